@@ -206,24 +206,24 @@ _skep() {
     flags='--help'
     ;;
   'compose build')
-    flags='--all-resources --ansi --build-arg --builder --compatibility --dry-run --env-file --file -f --force-rm --no-cache --parallel --profile --progress --project-directory --project-name -p --pull --quiet -q --ssh --with-dependencies --help'
-    takes=' --ansi --build-arg --builder --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --ssh --memory -m --provenance --sbom '
+    flags='--all-resources --ansi --build-arg --builder --compatibility --confirm --dry-run --env-file --file -f --force-rm --no-cache --parallel --profile --progress --project-directory --project-name -p --pull --quiet -q --ssh --with-dependencies --help'
+    takes=' --ansi --build-arg --builder --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --ssh --memory -m --provenance --sbom '
     ;;
   'compose config')
     flags='--all-resources --ansi --compatibility --dry-run --env-file --environment --file -f --format --images --networks --output -o --parallel --profile --profiles --progress --project-directory --project-name -p --quiet -q --services --volumes --help'
     takes=' --ansi --env-file --file -f --format --output -o --parallel --profile --progress --project-directory --project-name -p --hash '
     ;;
   'compose cp')
-    flags='--all --all-resources --ansi --compatibility --dry-run --env-file --file -f --follow-link -L --index --parallel --profile --progress --project-directory --project-name -p --help'
-    takes=' --ansi --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p '
+    flags='--all --all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --follow-link -L --index --parallel --profile --progress --project-directory --project-name -p --help'
+    takes=' --ansi --confirm --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose down')
     flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --remove-orphans --rmi --timeout -t --volumes -v --yes -y --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --rmi --timeout -t '
     ;;
   'compose exec')
-    flags='--all-resources --ansi --compatibility --detach -d --dry-run --env -e --env-file --file -f --index --interactive -i --no-TTY --no-tty -T --parallel --profile --progress --project-directory --project-name -p --tty -t --user -u --workdir -w --help'
-    takes=' --ansi --env -e --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p --user -u --workdir -w '
+    flags='--all-resources --ansi --compatibility --confirm --detach -d --dry-run --env -e --env-file --file -f --index --interactive -i --no-TTY --no-tty -T --parallel --profile --progress --project-directory --project-name -p --tty -t --user -u --workdir -w --help'
+    takes=' --ansi --confirm --env -e --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p --user -u --workdir -w '
     stops='1'
     ;;
   'compose logs')
@@ -239,12 +239,12 @@ _skep() {
     takes=' --ansi --env-file --file -f --filter --format --parallel --profile --progress --project-directory --project-name -p --status '
     ;;
   'compose pull')
-    flags='--all-resources --ansi --compatibility --dry-run --env-file --file -f --ignore-buildable --ignore-pull-failures --include-deps --parallel --policy --profile --progress --project-directory --project-name -p --quiet -q --help'
-    takes=' --ansi --env-file --file -f --parallel --policy --profile --progress --project-directory --project-name -p '
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --ignore-buildable --ignore-pull-failures --include-deps --parallel --policy --profile --progress --project-directory --project-name -p --quiet -q --help'
+    takes=' --ansi --confirm --env-file --file -f --parallel --policy --profile --progress --project-directory --project-name -p '
     ;;
   'compose restart')
-    flags='--all-resources --ansi --compatibility --dry-run --env-file --file -f --no-deps --parallel --profile --progress --project-directory --project-name -p --timeout -t --help'
-    takes=' --ansi --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --timeout -t '
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-deps --parallel --profile --progress --project-directory --project-name -p --timeout -t --help'
+    takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --timeout -t '
     ;;
   'compose run')
     flags='--all-resources --ansi --build --cap-add --cap-drop --compatibility --confirm --detach -d --dry-run --entrypoint --env -e --env-file --env-from-file --file -f --interactive -i --keep-data --label -l --name --no-TTY --no-deps --no-tty -T --parallel --profile --progress --project-directory --project-name --publish -p --pull --quiet -q --quiet-build --quiet-pull --remove-orphans --rm --send --service-ports -P --start-empty --tty -t --use-aliases --user -u --volume -v --with-registry-auth --workdir -w --yes -y --help'
@@ -252,12 +252,12 @@ _skep() {
     stops='1'
     ;;
   'compose start')
-    flags='--all-resources --ansi --compatibility --dry-run --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --wait --wait-timeout --help'
-    takes=' --ansi --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --wait-timeout '
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --wait --wait-timeout --help'
+    takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --wait-timeout '
     ;;
   'compose stop')
-    flags='--all-resources --ansi --compatibility --dry-run --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --timeout -t --help'
-    takes=' --ansi --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --timeout -t '
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --timeout -t --help'
+    takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --timeout -t '
     ;;
   'compose up')
     flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --compatibility --confirm --detach -d --dry-run --env-file --exit-code-from --file -f --force-recreate --images-from --keep-data --menu --no-attach --no-build --no-color --no-deps --no-log-prefix --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --reset --restore --restore-from --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --wait --wait-timeout --with-registry-auth --yes -y --help'
@@ -283,8 +283,8 @@ _skep() {
     flags='--help'
     ;;
   'config update')
-    flags='--detach -d --dry-run --quiet -q --roll --timeout --help'
-    takes=' --timeout '
+    flags='--confirm --detach -d --dry-run --quiet -q --roll --timeout --help'
+    takes=' --confirm --timeout '
     ;;
   'context create')
     flags='--host --identity --keep-connection --ssh-config --jump --help'
@@ -304,20 +304,20 @@ _skep() {
     flags='--help'
     ;;
   'env import')
-    flags='--dry-run --file -f --no-wait --project-directory --project-name -p --quiet -q --timeout --help'
-    takes=' --file -f --project-directory --project-name -p --timeout '
+    flags='--confirm --dry-run --file -f --no-wait --project-directory --project-name -p --quiet -q --timeout --help'
+    takes=' --confirm --file -f --project-directory --project-name -p --timeout '
     ;;
   'env ls')
     flags='--file -f --format --project-directory --project-name -p --quiet -q --show-values --help'
     takes=' --file -f --format --project-directory --project-name -p '
     ;;
   'env rm')
-    flags='--dry-run --file -f --no-wait --project-directory --project-name -p --quiet -q --timeout --help'
-    takes=' --file -f --project-directory --project-name -p --timeout '
+    flags='--confirm --dry-run --file -f --no-wait --project-directory --project-name -p --quiet -q --timeout --help'
+    takes=' --confirm --file -f --project-directory --project-name -p --timeout '
     ;;
   'env set')
-    flags='--dry-run --file -f --no-wait --project-directory --project-name -p --quiet -q --timeout --help'
-    takes=' --file -f --project-directory --project-name -p --timeout '
+    flags='--confirm --dry-run --file -f --no-wait --project-directory --project-name -p --quiet -q --timeout --help'
+    takes=' --confirm --file -f --project-directory --project-name -p --timeout '
     ;;
   'image ls')
     flags='--format --quiet -q --help'
@@ -351,8 +351,8 @@ _skep() {
     takes=' --filter -f --format '
     ;;
   'job run')
-    flags='--detach -d --dry-run --quiet -q --timeout --help'
-    takes=' --timeout '
+    flags='--confirm --detach -d --dry-run --quiet -q --timeout --help'
+    takes=' --confirm --timeout '
     ;;
   'middleware import')
     flags='--help'
@@ -369,15 +369,16 @@ _skep() {
     flags='--help'
     ;;
   'network connect')
-    flags='--alias --ip --ip6 --help'
-    takes=' --alias --ip --ip6 --driver-opt --gw-priority --link --link-local-ip '
+    flags='--alias --confirm --ip --ip6 --help'
+    takes=' --alias --confirm --ip --ip6 --driver-opt --gw-priority --link --link-local-ip '
     ;;
   'network create')
     flags='--attachable --driver -d --dry-run --gateway --internal --ip-range --ipv6 --label --opt -o --subnet --help'
     takes=' --driver -d --gateway --ip-range --label --opt -o --subnet --aux-address --config-from --ipam-driver --ipam-opt --scope '
     ;;
   'network disconnect')
-    flags='--force -f --help'
+    flags='--confirm --force -f --help'
+    takes=' --confirm '
     ;;
   'network inspect')
     flags='--format -f --verbose -v --help'
@@ -479,21 +480,21 @@ _skep() {
     flags='--help'
     ;;
   'secret update')
-    flags='--detach -d --dry-run --quiet -q --roll --timeout --help'
-    takes=' --timeout '
+    flags='--confirm --detach -d --dry-run --quiet -q --roll --timeout --help'
+    takes=' --confirm --timeout '
     ;;
   'service create')
-    flags='--annotation --blkio-weight --blkio-weight-device --cap-add --cap-drop --cgroup-parent --cgroupns --config --constraint --container-label --cpu-period --cpu-quota --cpu-rt-period --cpu-rt-runtime --cpu-shares --cpuset-cpus --cpuset-mems --detach -d --device --device-cgroup-rule --device-read-bps --device-read-iops --device-write-bps --device-write-iops --dns --dns-option --dns-search --domainname --dry-run --endpoint-mode --entrypoint --env -e --env-file --generic-resource --gpus --group --health-cmd --health-interval --health-retries --health-start-interval --health-start-period --health-timeout --host --hostname --init --ipc --label -l --limit-cpu --limit-memory --limit-pids --log-driver --log-opt --max-concurrent --memory-swap --memory-swappiness --mode --mount --name --network --no-healthcheck --no-resolve-image --oom-kill-disable --oom-score-adj --pid --placement-pref --privileged --publish -p --pull --quiet -q --read-only --replicas --replicas-max-per-node --reserve-cpu --reserve-memory --restart-condition --restart-delay --restart-max-attempts --restart-window --rollback-delay --rollback-failure-action --rollback-max-failure-ratio --rollback-monitor --rollback-order --rollback-parallelism --runtime --schedule --schedule-timezone --secret --security-opt --shm-size --stop-grace-period --stop-signal --storage-opt --sysctl --timeout --tty -t --ulimit --update-delay --update-failure-action --update-max-failure-ratio --update-monitor --update-order --update-parallelism --user -u --userns --uts --volume-writers --with-registry-auth --workdir -w --help'
-    takes=' --annotation --blkio-weight --blkio-weight-device --cap-add --cap-drop --cgroup-parent --cgroupns --config --constraint --container-label --cpu-period --cpu-quota --cpu-rt-period --cpu-rt-runtime --cpu-shares --cpuset-cpus --cpuset-mems --device --device-cgroup-rule --device-read-bps --device-read-iops --device-write-bps --device-write-iops --dns --dns-option --dns-search --domainname --endpoint-mode --entrypoint --env -e --env-file --generic-resource --gpus --group --health-cmd --health-interval --health-retries --health-start-interval --health-start-period --health-timeout --host --hostname --ipc --label -l --limit-cpu --limit-memory --limit-pids --log-driver --log-opt --max-concurrent --memory-swap --memory-swappiness --mode --mount --name --network --oom-score-adj --pid --placement-pref --publish -p --pull --replicas --replicas-max-per-node --reserve-cpu --reserve-memory --restart-condition --restart-delay --restart-max-attempts --restart-window --rollback-delay --rollback-failure-action --rollback-max-failure-ratio --rollback-monitor --rollback-order --rollback-parallelism --runtime --schedule --schedule-timezone --secret --security-opt --shm-size --stop-grace-period --stop-signal --storage-opt --sysctl --timeout --ulimit --update-delay --update-failure-action --update-max-failure-ratio --update-monitor --update-order --update-parallelism --user -u --userns --uts --volume-writers --workdir -w --credential-spec --isolation '
+    flags='--annotation --blkio-weight --blkio-weight-device --cap-add --cap-drop --cgroup-parent --cgroupns --config --confirm --constraint --container-label --cpu-period --cpu-quota --cpu-rt-period --cpu-rt-runtime --cpu-shares --cpuset-cpus --cpuset-mems --detach -d --device --device-cgroup-rule --device-read-bps --device-read-iops --device-write-bps --device-write-iops --dns --dns-option --dns-search --domainname --dry-run --endpoint-mode --entrypoint --env -e --env-file --generic-resource --gpus --group --health-cmd --health-interval --health-retries --health-start-interval --health-start-period --health-timeout --host --hostname --init --ipc --label -l --limit-cpu --limit-memory --limit-pids --log-driver --log-opt --max-concurrent --memory-swap --memory-swappiness --mode --mount --name --network --no-healthcheck --no-resolve-image --oom-kill-disable --oom-score-adj --pid --placement-pref --privileged --publish -p --pull --quiet -q --read-only --replicas --replicas-max-per-node --reserve-cpu --reserve-memory --restart-condition --restart-delay --restart-max-attempts --restart-window --rollback-delay --rollback-failure-action --rollback-max-failure-ratio --rollback-monitor --rollback-order --rollback-parallelism --runtime --schedule --schedule-timezone --secret --security-opt --shm-size --stop-grace-period --stop-signal --storage-opt --sysctl --timeout --tty -t --ulimit --update-delay --update-failure-action --update-max-failure-ratio --update-monitor --update-order --update-parallelism --user -u --userns --uts --volume-writers --with-registry-auth --workdir -w --help'
+    takes=' --annotation --blkio-weight --blkio-weight-device --cap-add --cap-drop --cgroup-parent --cgroupns --config --confirm --constraint --container-label --cpu-period --cpu-quota --cpu-rt-period --cpu-rt-runtime --cpu-shares --cpuset-cpus --cpuset-mems --device --device-cgroup-rule --device-read-bps --device-read-iops --device-write-bps --device-write-iops --dns --dns-option --dns-search --domainname --endpoint-mode --entrypoint --env -e --env-file --generic-resource --gpus --group --health-cmd --health-interval --health-retries --health-start-interval --health-start-period --health-timeout --host --hostname --ipc --label -l --limit-cpu --limit-memory --limit-pids --log-driver --log-opt --max-concurrent --memory-swap --memory-swappiness --mode --mount --name --network --oom-score-adj --pid --placement-pref --publish -p --pull --replicas --replicas-max-per-node --reserve-cpu --reserve-memory --restart-condition --restart-delay --restart-max-attempts --restart-window --rollback-delay --rollback-failure-action --rollback-max-failure-ratio --rollback-monitor --rollback-order --rollback-parallelism --runtime --schedule --schedule-timezone --secret --security-opt --shm-size --stop-grace-period --stop-signal --storage-opt --sysctl --timeout --ulimit --update-delay --update-failure-action --update-max-failure-ratio --update-monitor --update-order --update-parallelism --user -u --userns --uts --volume-writers --workdir -w --credential-spec --isolation '
     stops='1'
     ;;
   'service edit')
-    flags='--detach -d --quiet -q --timeout --help'
-    takes=' --timeout '
+    flags='--confirm --detach -d --quiet -q --timeout --help'
+    takes=' --confirm --timeout '
     ;;
   'service exec')
-    flags='--env -e --interactive -i --tty -t --user -u --workdir -w --help'
-    takes=' --env -e --user -u --workdir -w --env-file --detach-keys '
+    flags='--confirm --env -e --interactive -i --tty -t --user -u --workdir -w --help'
+    takes=' --confirm --env -e --user -u --workdir -w --env-file --detach-keys '
     stops='1'
     ;;
   'service inspect')
@@ -516,8 +517,8 @@ _skep() {
     flags='--all --dry-run --help'
     ;;
   'service restart')
-    flags='--detach -d --dry-run --timeout --help'
-    takes=' --timeout '
+    flags='--confirm --detach -d --dry-run --timeout --help'
+    takes=' --confirm --timeout '
     ;;
   'service revisions')
     flags='--format --help'
@@ -527,24 +528,24 @@ _skep() {
     flags='--dry-run --help'
     ;;
   'service rollback')
-    flags='--detach -d --dry-run --quiet -q --timeout --to --help'
-    takes=' --timeout --to '
+    flags='--confirm --detach -d --dry-run --quiet -q --timeout --to --help'
+    takes=' --confirm --timeout --to '
     ;;
   'service scale')
-    flags='--detach -d --dry-run --timeout --help'
-    takes=' --timeout '
+    flags='--confirm --detach -d --dry-run --timeout --help'
+    takes=' --confirm --timeout '
     ;;
   'service start')
-    flags='--detach -d --dry-run --timeout --help'
-    takes=' --timeout '
+    flags='--confirm --detach -d --dry-run --timeout --help'
+    takes=' --confirm --timeout '
     ;;
   'service stop')
-    flags='--detach -d --dry-run --timeout --help'
-    takes=' --timeout '
+    flags='--confirm --detach -d --dry-run --timeout --help'
+    takes=' --confirm --timeout '
     ;;
   'service update')
-    flags='--annotation-add --annotation-rm --args --blkio-weight --blkio-weight-device-add --blkio-weight-device-rm --cap-add --cap-drop --cgroup-parent --cgroupns --config-add --config-rm --constraint-add --constraint-rm --container-label-add --container-label-rm --cpu-period --cpu-quota --cpu-rt-period --cpu-rt-runtime --cpu-shares --cpuset-cpus --cpuset-mems --detach -d --device-add --device-cgroup-rule-add --device-cgroup-rule-rm --device-read-bps-add --device-read-bps-rm --device-read-iops-add --device-read-iops-rm --device-rm --device-write-bps-add --device-write-bps-rm --device-write-iops-add --device-write-iops-rm --dns-add --dns-option-add --dns-option-rm --dns-rm --dns-search-add --dns-search-rm --domainname --dry-run --endpoint-mode --entrypoint --env-add --env-rm --force --generic-resource-add --generic-resource-rm --gpus --group-add --group-rm --health-cmd --health-interval --health-retries --health-start-interval --health-start-period --health-timeout --host-add --host-rm --hostname --image --init --ipc --label-add --label-rm --limit-cpu --limit-memory --limit-pids --log-driver --log-opt --max-concurrent --memory-swap --memory-swappiness --mount-add --mount-rm --network-add --network-rm --no-healthcheck --no-resolve-image --oom-kill-disable --oom-score-adj --pid --placement-pref-add --placement-pref-rm --privileged --publish-add --publish-rm --pull --quiet -q --read-only --replicas --replicas-max-per-node --reserve-cpu --reserve-memory --restart-condition --restart-delay --restart-max-attempts --restart-window --rollback-delay --rollback-failure-action --rollback-max-failure-ratio --rollback-monitor --rollback-order --rollback-parallelism --runtime --schedule --schedule-timezone --secret-add --secret-rm --security-opt-add --security-opt-rm --shm-size --stop-grace-period --stop-signal --storage-opt-add --storage-opt-rm --sysctl-add --sysctl-rm --timeout --tty -t --ulimit-add --ulimit-rm --update-delay --update-failure-action --update-max-failure-ratio --update-monitor --update-order --update-parallelism --user -u --userns --uts --volume-writers --with-registry-auth --workdir -w --help'
-    takes=' --annotation-add --annotation-rm --args --blkio-weight --blkio-weight-device-add --blkio-weight-device-rm --cap-add --cap-drop --cgroup-parent --cgroupns --config-add --config-rm --constraint-add --constraint-rm --container-label-add --container-label-rm --cpu-period --cpu-quota --cpu-rt-period --cpu-rt-runtime --cpu-shares --cpuset-cpus --cpuset-mems --device-add --device-cgroup-rule-add --device-cgroup-rule-rm --device-read-bps-add --device-read-bps-rm --device-read-iops-add --device-read-iops-rm --device-rm --device-write-bps-add --device-write-bps-rm --device-write-iops-add --device-write-iops-rm --dns-add --dns-option-add --dns-option-rm --dns-rm --dns-search-add --dns-search-rm --domainname --endpoint-mode --entrypoint --env-add --env-rm --generic-resource-add --generic-resource-rm --gpus --group-add --group-rm --health-cmd --health-interval --health-retries --health-start-interval --health-start-period --health-timeout --host-add --host-rm --hostname --image --ipc --label-add --label-rm --limit-cpu --limit-memory --limit-pids --log-driver --log-opt --max-concurrent --memory-swap --memory-swappiness --mount-add --mount-rm --network-add --network-rm --oom-score-adj --pid --placement-pref-add --placement-pref-rm --publish-add --publish-rm --pull --replicas --replicas-max-per-node --reserve-cpu --reserve-memory --restart-condition --restart-delay --restart-max-attempts --restart-window --rollback-delay --rollback-failure-action --rollback-max-failure-ratio --rollback-monitor --rollback-order --rollback-parallelism --runtime --schedule --schedule-timezone --secret-add --secret-rm --security-opt-add --security-opt-rm --shm-size --stop-grace-period --stop-signal --storage-opt-add --storage-opt-rm --sysctl-add --sysctl-rm --timeout --ulimit-add --ulimit-rm --update-delay --update-failure-action --update-max-failure-ratio --update-monitor --update-order --update-parallelism --user -u --userns --uts --volume-writers --workdir -w --credential-spec --isolation '
+    flags='--annotation-add --annotation-rm --args --blkio-weight --blkio-weight-device-add --blkio-weight-device-rm --cap-add --cap-drop --cgroup-parent --cgroupns --config-add --config-rm --confirm --constraint-add --constraint-rm --container-label-add --container-label-rm --cpu-period --cpu-quota --cpu-rt-period --cpu-rt-runtime --cpu-shares --cpuset-cpus --cpuset-mems --detach -d --device-add --device-cgroup-rule-add --device-cgroup-rule-rm --device-read-bps-add --device-read-bps-rm --device-read-iops-add --device-read-iops-rm --device-rm --device-write-bps-add --device-write-bps-rm --device-write-iops-add --device-write-iops-rm --dns-add --dns-option-add --dns-option-rm --dns-rm --dns-search-add --dns-search-rm --domainname --dry-run --endpoint-mode --entrypoint --env-add --env-rm --force --generic-resource-add --generic-resource-rm --gpus --group-add --group-rm --health-cmd --health-interval --health-retries --health-start-interval --health-start-period --health-timeout --host-add --host-rm --hostname --image --init --ipc --label-add --label-rm --limit-cpu --limit-memory --limit-pids --log-driver --log-opt --max-concurrent --memory-swap --memory-swappiness --mount-add --mount-rm --network-add --network-rm --no-healthcheck --no-resolve-image --oom-kill-disable --oom-score-adj --pid --placement-pref-add --placement-pref-rm --privileged --publish-add --publish-rm --pull --quiet -q --read-only --replicas --replicas-max-per-node --reserve-cpu --reserve-memory --restart-condition --restart-delay --restart-max-attempts --restart-window --rollback-delay --rollback-failure-action --rollback-max-failure-ratio --rollback-monitor --rollback-order --rollback-parallelism --runtime --schedule --schedule-timezone --secret-add --secret-rm --security-opt-add --security-opt-rm --shm-size --stop-grace-period --stop-signal --storage-opt-add --storage-opt-rm --sysctl-add --sysctl-rm --timeout --tty -t --ulimit-add --ulimit-rm --update-delay --update-failure-action --update-max-failure-ratio --update-monitor --update-order --update-parallelism --user -u --userns --uts --volume-writers --with-registry-auth --workdir -w --help'
+    takes=' --annotation-add --annotation-rm --args --blkio-weight --blkio-weight-device-add --blkio-weight-device-rm --cap-add --cap-drop --cgroup-parent --cgroupns --config-add --config-rm --confirm --constraint-add --constraint-rm --container-label-add --container-label-rm --cpu-period --cpu-quota --cpu-rt-period --cpu-rt-runtime --cpu-shares --cpuset-cpus --cpuset-mems --device-add --device-cgroup-rule-add --device-cgroup-rule-rm --device-read-bps-add --device-read-bps-rm --device-read-iops-add --device-read-iops-rm --device-rm --device-write-bps-add --device-write-bps-rm --device-write-iops-add --device-write-iops-rm --dns-add --dns-option-add --dns-option-rm --dns-rm --dns-search-add --dns-search-rm --domainname --endpoint-mode --entrypoint --env-add --env-rm --generic-resource-add --generic-resource-rm --gpus --group-add --group-rm --health-cmd --health-interval --health-retries --health-start-interval --health-start-period --health-timeout --host-add --host-rm --hostname --image --ipc --label-add --label-rm --limit-cpu --limit-memory --limit-pids --log-driver --log-opt --max-concurrent --memory-swap --memory-swappiness --mount-add --mount-rm --network-add --network-rm --oom-score-adj --pid --placement-pref-add --placement-pref-rm --publish-add --publish-rm --pull --replicas --replicas-max-per-node --reserve-cpu --reserve-memory --restart-condition --restart-delay --restart-max-attempts --restart-window --rollback-delay --rollback-failure-action --rollback-max-failure-ratio --rollback-monitor --rollback-order --rollback-parallelism --runtime --schedule --schedule-timezone --secret-add --secret-rm --security-opt-add --security-opt-rm --shm-size --stop-grace-period --stop-signal --storage-opt-add --storage-opt-rm --sysctl-add --sysctl-rm --timeout --ulimit-add --ulimit-rm --update-delay --update-failure-action --update-max-failure-ratio --update-monitor --update-order --update-parallelism --user -u --userns --uts --volume-writers --workdir -w --credential-spec --isolation '
     ;;
   'service wait')
     flags='--quiet -q --timeout --help'
@@ -655,8 +656,8 @@ _skep() {
     takes=' --key '
     ;;
   'volume backup')
-    flags='--cancel --command --copy --keep --known-hosts-secret --max-pause --password-secret --repo --resume-retention --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone --help'
-    takes=' --command --copy --keep --known-hosts-secret --max-pause --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone '
+    flags='--cancel --command --confirm --copy --keep --known-hosts-secret --max-pause --password-secret --repo --resume-retention --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone --help'
+    takes=' --command --confirm --copy --keep --known-hosts-secret --max-pause --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone '
     ;;
   'volume create')
     flags='--driver -d --dry-run --label --node --opt -o --scratch --help'
@@ -675,8 +676,8 @@ _skep() {
     takes=' --filter -f --format '
     ;;
   'volume mv')
-    flags='--cancel --detach -d --dry-run --format --from --timeout --help'
-    takes=' --format --from --timeout '
+    flags='--cancel --confirm --detach -d --dry-run --format --from --timeout --help'
+    takes=' --confirm --format --from --timeout '
     ;;
   'volume promote')
     flags='--confirm --copy --detach -d --dry-run --format --from --timeout --yes --help'
@@ -699,12 +700,12 @@ _skep() {
     takes=' --format --known-hosts-secret --node --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --ssh-key-secret '
     ;;
   'volume update')
-    flags='--dry-run --label-add --label-rm --max-pause --scratch --standby --help'
-    takes=' --label-add --label-rm --max-pause --standby --availability '
+    flags='--confirm --dry-run --label-add --label-rm --max-pause --scratch --standby --help'
+    takes=' --confirm --label-add --label-rm --max-pause --standby --availability '
     ;;
   'volume verify')
-    flags='--command --known-hosts-secret --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --help'
-    takes=' --command --known-hosts-secret --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout '
+    flags='--command --confirm --known-hosts-secret --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --help'
+    takes=' --command --confirm --known-hosts-secret --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout '
     ;;
   'changes')
     flags='--format --since --tail -n --help'
@@ -715,7 +716,8 @@ _skep() {
     flags='--help'
     ;;
   'cp')
-    flags='--follow-link -L --help'
+    flags='--confirm --follow-link -L --help'
+    takes=' --confirm '
     ;;
   'daemon')
     flags='--help'
@@ -745,8 +747,8 @@ _skep() {
     takes=' --filter --format --since --until '
     ;;
   'exec')
-    flags='--env -e --interactive -i --tty -t --user -u --workdir -w --help'
-    takes=' --env -e --user -u --workdir -w --env-file --detach-keys '
+    flags='--confirm --env -e --interactive -i --tty -t --user -u --workdir -w --help'
+    takes=' --confirm --env -e --user -u --workdir -w --env-file --detach-keys '
     stops='1'
     ;;
   'forward')
@@ -773,29 +775,29 @@ _skep() {
     takes=' --fail-on --format --only '
     ;;
   'restart')
-    flags='--detach -d --dry-run --timeout --help'
-    takes=' --timeout '
+    flags='--confirm --detach -d --dry-run --timeout --help'
+    takes=' --confirm --timeout '
     ;;
   'run')
-    flags='--entrypoint --env -e --interactive -i --rm --tty -t --timeout --user -u --with-registry-auth --workdir -w --help'
-    takes=' --entrypoint --env -e --timeout --user -u --workdir -w '
+    flags='--confirm --entrypoint --env -e --interactive -i --rm --tty -t --timeout --user -u --with-registry-auth --workdir -w --help'
+    takes=' --confirm --entrypoint --env -e --timeout --user -u --workdir -w '
     stops='1'
     ;;
   'scale')
-    flags='--detach -d --dry-run --timeout --help'
-    takes=' --timeout '
+    flags='--confirm --detach -d --dry-run --timeout --help'
+    takes=' --confirm --timeout '
     ;;
   'start')
-    flags='--detach -d --dry-run --timeout --help'
-    takes=' --timeout '
+    flags='--confirm --detach -d --dry-run --timeout --help'
+    takes=' --confirm --timeout '
     ;;
   'stats')
     flags='--format --since --until --help'
     takes=' --format --since --until '
     ;;
   'stop')
-    flags='--detach -d --dry-run --timeout --help'
-    takes=' --timeout '
+    flags='--confirm --detach -d --dry-run --timeout --help'
+    takes=' --confirm --timeout '
     ;;
   'top')
     flags='--ascii --at --read-only --help'

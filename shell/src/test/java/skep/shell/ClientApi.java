@@ -1,6 +1,7 @@
 package skep.shell;
 
 import java.util.UUID;
+import java.util.function.Consumer;
 import skep.client.ApiClient;
 import skep.client.ApiPath;
 import skep.client.TransferRequest;
@@ -8,7 +9,13 @@ import skep.client.TransferStream;
 import skep.shell.kit.Api;
 
 /// A real daemon for commands under test. A stream is read whole, so it has to end.
-record ClientApi(ApiClient client) implements Api {
+///
+/// @param beforeWrite hears of each request that may change something: `POST /path?query`
+record ClientApi(ApiClient client, Consumer<String> beforeWrite) implements Api {
+  ClientApi(ApiClient client) {
+    this(client, _ -> {});
+  }
+
   @Override
   public String get(ApiPath path) {
     return client.get(path.toString()).body();
@@ -16,16 +23,19 @@ record ClientApi(ApiClient client) implements Api {
 
   @Override
   public String post(ApiPath path, String json) {
+    beforeWrite.accept("POST " + path);
     return client.post(path.toString(), json, UUID.randomUUID().toString()).body();
   }
 
   @Override
   public TransferStream transfer(TransferRequest request) {
+    beforeWrite.accept("TRANSFER " + request.kind());
     return client.transfer(request);
   }
 
   @Override
   public String delete(ApiPath path) {
+    beforeWrite.accept("DELETE " + path);
     return client.delete(path.toString(), UUID.randomUUID().toString()).body();
   }
 

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import skep.client.ApiClient;
 import skep.shell.kit.Api;
 import skep.shell.kit.Command;
@@ -72,6 +73,15 @@ public final class Run implements Pacer, NodeEntry {
       Map<String, String> environment, ApiClient client, String line, String... typed) {
     var keyboard = typed.length == 0 ? FakeKeyboard.NOBODY : new FakeKeyboard(typed);
     return of(new ClientApi(client), line, false, keyboard, environment);
+  }
+
+  /// The same without a terminal, for a test that watches the writes or acts between them.
+  public static Run watched(
+      Map<String, String> environment,
+      ApiClient client,
+      String line,
+      Consumer<String> beforeWrite) {
+    return of(new ClientApi(client, beforeWrite), line, false, FakeKeyboard.NOBODY, environment);
   }
 
   private static Run of(FakeApi api, String line, boolean isTerminal, FakeKeyboard keyboard) {

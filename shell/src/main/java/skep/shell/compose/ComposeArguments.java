@@ -47,9 +47,7 @@ final class ComposeArguments {
   }
 
   static Arguments with(Arguments arguments, String flag, String value) {
-    var values = new TreeMap<>(arguments.values());
-    values.put(flag, List.of(value));
-    return new Arguments(arguments.command(), values, arguments.positionals());
+    return arguments.with(flag, List.of(value));
   }
 
   /// The arguments for one of skep's commands, whose `--timeout` limits the wait.

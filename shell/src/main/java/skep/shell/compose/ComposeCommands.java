@@ -125,6 +125,7 @@ public final class ComposeCommands {
         command.lacking(),
         command.examples(),
         false,
+        command.projectUse(),
         (context, arguments) -> run(command, context, arguments));
   }
 

@@ -3,14 +3,12 @@ package skep.shell.compose;
 import static skep.shell.kit.Command.Option.flag;
 import static skep.shell.kit.Command.Option.value;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import skep.compose.ComposeApp;
 import skep.model.ClusterObject;
 import skep.model.Service;
 import skep.model.VolumeInfo;
@@ -23,7 +21,6 @@ import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
 import skep.shell.kit.Exit;
-import skep.shell.origin.OriginGuard;
 import skep.shell.project.DownCommand;
 import skep.shell.project.OneOffs;
 import skep.shell.volume.VolumeClient;
@@ -53,6 +50,7 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
         .takes(Positionals.any("[SERVICE...]"))
         .flags(flags)
         .examples("skep compose down", "skep compose down --volumes --confirm shop")
+        .deploysProject()
         .runs(ComposeDown::run);
   }
 
@@ -88,13 +86,7 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
       volumes.forEach(
           volume ->
               progress.warn("    %s: %s".formatted(volume.name(), VolumeText.location(volume))));
-      if (leaving.isEmpty()) {
-        // `down` checks the origin only if it removes services, and the data outlasts them.
-        new OriginGuard(progress, arguments, stack.name())
-            .beforeDown(
-                ComposeApp.directory(stack.given()).map(Path::of),
-                "the volumes of " + stack.name());
-      }
+
       Confirmation.severe(progress, arguments, "project", stack.name());
     }
     if (!isWhole()) {
@@ -109,7 +101,7 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
         !isWhole() && leaving.isEmpty()
             ? Exit.OK
             : DownCommand.remove(
-                progress, ComposeArguments.forSkep(arguments, List.of()), stack.given(), staying);
+                progress, ComposeArguments.forSkep(arguments, List.of()), stack.project(), staying);
     if (exit != Exit.OK) {
       return exit;
     }

@@ -61,6 +61,7 @@ final class ComposeExec {
             "--privileged!",
             "a command has the privileges of its container; `skep compose run --cap-add` gives a new one more")
         .examples("skep compose exec web sh", "skep compose exec -T db pg_dump -U postgres shop")
+        .changesProject()
         .runs(ComposeExec::runExec);
   }
 
@@ -75,6 +76,7 @@ final class ComposeExec {
             "--archive! -a!",
             "owners are not copied; set them with `skep compose exec SERVICE chown`")
         .examples("skep compose cp db:/tmp/shop.dump .")
+        .changesProject()
         .runs(ComposeExec::runCopy);
   }
 

@@ -45,6 +45,7 @@ final class ComposeImages {
             value("--policy", "string", "Which images: always, or missing for those not deployed"),
             flag("--quiet", "-q", "Print only errors"))
         .examples("skep compose pull")
+        .deploysProject()
         .runs(ComposeImages::runPull);
   }
 
@@ -67,6 +68,7 @@ final class ComposeImages {
         .refuses("--provenance --sbom", "nodes get images without attestations")
         .refuses("--push!", "nodes get the images without a registry; for one, use `docker push`")
         .examples("skep compose build", "skep compose build --no-cache --build-arg VERSION=2 web")
+        .deploysProject()
         .runs(ComposeImages::runBuild);
   }
 

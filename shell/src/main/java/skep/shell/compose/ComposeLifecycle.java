@@ -48,6 +48,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
         .takes(SERVICES)
         .flags(flag("--wait", "", "Wait until they are healthy"), ComposeArguments.WAIT_TIMEOUT)
         .examples("skep compose start web")
+        .changesProject()
         .runs(
             (context, arguments) -> {
               var stack = ComposeStack.open(context, arguments, arguments.positionals());
@@ -62,6 +63,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
         .takes(SERVICES)
         .flags(ComposeArguments.STOP_TIMEOUT)
         .examples("skep compose stop", "skep compose stop web")
+        .changesProject()
         .runs(
             (context, arguments) -> {
               var stack = opened(context, arguments);
@@ -76,6 +78,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
             flag("--no-deps", "", "Refuse if a dependent service would restart too"),
             ComposeArguments.STOP_TIMEOUT)
         .examples("skep compose restart web")
+        .changesProject()
         .runs((context, arguments) -> new ComposeLifecycle(opened(context, arguments)).restart());
   }
 

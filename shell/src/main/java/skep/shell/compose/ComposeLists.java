@@ -48,6 +48,7 @@ final class ComposeLists {
             many(
                 "--status", "Only containers in this state (running, restarting, created, exited)"))
         .examples("skep compose ps", "skep compose ps --services --status running")
+        .readsProject()
         .runs(ComposeLists::runPs);
   }
 

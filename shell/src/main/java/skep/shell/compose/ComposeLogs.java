@@ -85,6 +85,7 @@ final class ComposeLogs implements MergedLog.Lines {
             flag("--timestamps", "-t", "Show timestamps"),
             value("--until", "string", "Show logs before a time, or a duration ago (42m)"))
         .examples("skep compose logs -f --tail 100 web")
+        .readsProject()
         .runs(ComposeLogs::run);
   }
 

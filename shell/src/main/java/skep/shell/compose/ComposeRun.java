@@ -18,7 +18,6 @@ import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
-import skep.shell.origin.OriginGuard;
 import skep.shell.service.ServiceRun;
 import skep.shell.stack.StackDeploy;
 import skep.text.Value;
@@ -49,7 +48,6 @@ final class ComposeRun extends ComposeVariant {
             flag("--build", "", "Build all images, and not only the missing ones"),
             many("--cap-add", "Add Linux capabilities"),
             many("--cap-drop", "Drop Linux capabilities"),
-            OriginGuard.CONFIRM,
             DataChoice.KEEP,
             DataChoice.EMPTY,
             ServiceRun.ENTRYPOINT,
@@ -74,6 +72,7 @@ final class ComposeRun extends ComposeVariant {
         .takes(new Positionals("SERVICE [COMMAND] [ARG...]", 1, Integer.MAX_VALUE, true))
         .flags(flags)
         .examples("skep compose run --rm web ./manage.py migrate")
+        .deploysProject()
         .runs(ComposeRun::run);
   }
 

@@ -17,28 +17,25 @@ import skep.compose.StackSpecs;
 import skep.model.ComposeOrder;
 import skep.model.Service;
 import skep.model.Task;
-import skep.shell.data.ProjectName;
-import skep.shell.data.VolumeCensus;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
-import skep.shell.project.ProjectFlags;
+import skep.shell.project.CommandProject;
 import skep.shell.stack.ComposeFlags;
-import skep.shell.stack.StackCommands;
 import skep.shell.stack.StackDeploy;
 import skep.text.GoDuration;
 
 /// A project as its files and the swarm have it at the start of a command. A *key* is the name of a
 /// service in the files. Faults of the files do not keep anybody from reaching what runs.
 ///
-/// @param given the options from the flags
+/// @param project as the command has found it
 /// @param options read the project under the name of its stack
 /// @param deployed sorted by name
 record ComposeStack(
     CommandContext context,
     Arguments arguments,
-    ProjectOptions given,
+    CommandProject project,
     ProjectOptions options,
     String name,
     ComposeConfig files,
@@ -47,21 +44,35 @@ record ComposeStack(
   /// @param keys of the services that the command names
   /// @throws UserError if one of them is neither in the files nor deployed
   static ComposeStack open(CommandContext context, Arguments arguments, List<String> keys) {
-    var given = ProjectFlags.options(context, arguments, keys);
     try {
-      var project = new ProjectName(context, given);
-      StackCommands.checked(project.stack());
-      project.followQuietly(VolumeCensus.read(context));
-      var deployed = deployed(context, project.stack());
-      var options = project.options();
-      var files = ComposeConfig.readLeniently(options);
-      var stack =
-          new ComposeStack(context, arguments, given, options, project.stack(), files, deployed);
+      var project = CommandProject.open(context, arguments, keys);
+      var stack = of(context, arguments, project, project.name().options(), project.stack());
       keys.forEach(stack::require);
       return stack;
     } catch (ComposeException e) {
       throw ComposeFlags.refused(context, e);
     }
+  }
+
+  private static ComposeStack of(
+      CommandContext context,
+      Arguments arguments,
+      CommandProject project,
+      ProjectOptions options,
+      String name) {
+    var deployed = deployed(context, name);
+    return new ComposeStack(
+        context, arguments, project, options, name, ComposeConfig.readLeniently(options), deployed);
+  }
+
+  /// The project as the earlier stack that its deployment has chosen.
+  ComposeStack renamed(String stack) {
+    return of(context, arguments, project, options.withName(stack), stack);
+  }
+
+  /// The options from the flags.
+  ProjectOptions given() {
+    return project.given();
   }
 
   private static List<Service> deployed(CommandContext context, String name) {
@@ -73,7 +84,7 @@ record ComposeStack(
   /// After a deployment, which may have chosen an earlier stack for a renamed project.
   ComposeStack refreshed(String stack) {
     return new ComposeStack(
-        context, arguments, given, options, stack, files, deployed(context, stack));
+        context, arguments, project, options, stack, files, deployed(context, stack));
   }
 
   void require(String key) {
@@ -123,12 +134,12 @@ record ComposeStack(
   /// The deployed ones of the named services. Without names all, except those of inactive profiles;
   /// as in Compose, the files do not count if only `-p` selects the project.
   List<Service> selected() {
-    if (!given.services().isEmpty()) {
-      return given.services().stream().distinct().flatMap(key -> service(key).stream()).toList();
+    if (!given().services().isEmpty()) {
+      return given().services().stream().distinct().flatMap(key -> service(key).stream()).toList();
     }
     var inactive = new TreeSet<>(files.complete().get("services").fields().keySet());
     inactive.removeAll(files.chosen().get("services").fields().keySet());
-    boolean isByName = !given.name().isEmpty() && given.source().composeFiles().isEmpty();
+    boolean isByName = !given().name().isEmpty() && given().source().composeFiles().isEmpty();
     return deployed.stream()
         .filter(service -> isByName || !inactive.contains(keyOf(service.name())))
         .toList();
@@ -139,7 +150,7 @@ record ComposeStack(
     if (deployed.isEmpty()) {
       return Optional.of("project %s is not deployed; `skep up` deploys it".formatted(name));
     }
-    return given.services().stream()
+    return given().services().stream()
         .filter(key -> service(key).isEmpty())
         .findFirst()
         .map("service %1$s is not deployed; `skep up %1$s` deploys it"::formatted);

@@ -84,6 +84,7 @@ final class ComposeUp extends ComposeVariant {
             "up never deletes data; run `skep compose down SERVICE`, then `skep volume rm` for its volume")
         .refuses("--watch! -w!", "run `skep compose up -d --build` after a change")
         .examples("skep compose up -d", "skep compose up -d --wait --scale worker=3")
+        .deploysProject()
         .runs(ComposeUp::run);
   }
 

@@ -7,13 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import skep.compose.ComposeApp;
-import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
 import skep.shell.image.ProjectImages;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
-import skep.shell.project.ProjectFlags;
+import skep.shell.project.CommandProject;
 import skep.shell.project.UpCommand;
 import skep.shell.project.UpVariant;
 import skep.shell.service.ImageResolver;
@@ -68,18 +67,14 @@ abstract class ComposeVariant implements UpVariant {
   }
 
   @Override
-  public Optional<ProjectOptions> options() {
-    return Optional.of(stack.given());
+  public Optional<CommandProject> project() {
+    return Optional.of(stack.project());
   }
 
   @Override
   public ComposeApp adjusted(ComposeApp app) {
     if (!app.name().equals(stack.name())) {
-      stack =
-          ComposeStack.open(
-              stack.context(),
-              ComposeArguments.with(stack.arguments(), ProjectFlags.NAME.name(), app.name()),
-              stack.given().services());
+      stack = stack.renamed(app.name());
     }
     var services = new TreeMap<>(app.specs().services());
     applyFlags(services);

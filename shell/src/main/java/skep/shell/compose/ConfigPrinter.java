@@ -17,7 +17,6 @@ import skep.client.UnreachableException;
 import skep.compose.ComposeConfig;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectOptions;
-import skep.shell.data.ProjectName;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -27,7 +26,7 @@ import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.shell.kit.UserError.FileTrouble;
 import skep.shell.kit.WorkingDirectory;
-import skep.shell.project.ProjectFlags;
+import skep.shell.project.CommandProject;
 import skep.shell.stack.ComposeFlags;
 import skep.spec.ProjectBackup;
 import skep.text.JsonText;
@@ -60,17 +59,14 @@ record ConfigPrinter(ComposeConfig config, Arguments arguments) {
             "--no-consistency! --no-env-resolution! --no-interpolate! --no-normalize! --no-path-resolution! --variables!",
             "skep fills in, checks and merges the files in one step; --environment prints the variables")
         .examples("skep compose config", "skep compose config --services")
+        .readsProject()
         .runs(ConfigPrinter::run);
   }
 
   private static Exit run(CommandContext context, Arguments arguments) {
     ComposeConfig config;
     try {
-      var name =
-          new ProjectName(
-              context, ProjectFlags.options(context, arguments, arguments.positionals()));
-      name.followIfReachable();
-      var options = name.options();
+      var options = CommandProject.withoutSwarm(context, arguments).options();
       config = ComposeConfig.read(options.withStored(project -> stored(context, options, project)));
     } catch (ComposeException e) {
       throw ComposeFlags.refused(context, e);

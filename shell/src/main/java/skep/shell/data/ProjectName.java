@@ -139,8 +139,13 @@ public final class ProjectName {
   /// Follows an earlier decision, or the stack that the real directory has.
   ///
   /// @throws UserError if several stacks claim the name
-  public void follow(VolumeCensus swarm) {
+  void follow(VolumeCensus swarm) {
     followQuietly(swarm);
+    noteEarlierName();
+  }
+
+  /// Says so if the project goes on under an earlier name.
+  public void noteEarlierName() {
     if (!stack.equals(logical)) {
       context.warn(
           "note: project %1$s goes on as stack %2$s; `name: %2$s` in the Compose file says so for good"

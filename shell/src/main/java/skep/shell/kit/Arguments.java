@@ -1,6 +1,7 @@
 package skep.shell.kit;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,17 @@ public record Arguments(
 
   public List<String> texts(String name) {
     return values.getOrDefault(name, List.of());
+  }
+
+  /// The same call with other values of a flag; without any, the flag is not given.
+  public Arguments with(String name, List<String> given) {
+    var all = new LinkedHashMap<>(values);
+    if (given.isEmpty()) {
+      all.remove(name);
+    } else {
+      all.put(name, given);
+    }
+    return new Arguments(command, all, positionals);
   }
 
   public String positional(int index) {

@@ -1,5 +1,6 @@
 package skep.shell.kit;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
 /// @param examples lines that work if pasted
 /// @param isReading whether it only asks the API and prints: it changes nothing, asks the user
 ///   nothing, and needs no file and no variable of the user. A daemon runs such a command for him
+/// @param projectUse what it does to the project of the working directory
 public record Command(
     List<String> path,
     String summary,
@@ -22,6 +24,7 @@ public record Command(
     Lacking lacking,
     List<String> examples,
     boolean isReading,
+    ProjectUse projectUse,
     Handler handler) {
 
   public Command {
@@ -46,6 +49,7 @@ public record Command(
     private Lacking lacking = Lacking.NOTHING;
     private List<String> examples = List.of();
     private boolean isReading;
+    private ProjectUse projectUse = ProjectUse.NONE;
     private boolean hasDryRun;
     private boolean isEachWordOne;
 
@@ -90,6 +94,24 @@ public record Command(
     /// Says that the command only asks the API and prints.
     public Builder reads() {
       isReading = true;
+      return readsProject();
+    }
+
+    /// See [ProjectUse#READS].
+    public Builder readsProject() {
+      projectUse = ProjectUse.READS;
+      return this;
+    }
+
+    /// See [ProjectUse#CHANGES]. Adds `--confirm`, unless the command has it.
+    public Builder changesProject() {
+      projectUse = ProjectUse.CHANGES;
+      return this;
+    }
+
+    /// See [ProjectUse#DEPLOYS]. Adds `--confirm`, unless the command has it.
+    public Builder deploysProject() {
+      projectUse = ProjectUse.DEPLOYS;
       return this;
     }
 
@@ -107,10 +129,36 @@ public record Command(
 
     public Command runs(Handler handler) {
       var words = List.of(path.split(" "));
+      var flags = projectUse.writes() ? withOption(options, Confirmation.ORIGIN) : options;
       var command =
-          new Command(words, summary, positionals, options, lacking, examples, isReading, handler);
+          new Command(
+              words,
+              summary,
+              positionals,
+              flags,
+              lacking,
+              examples,
+              isReading,
+              projectUse,
+              handler);
       return hasDryRun ? DryRunFlag.offered(command, isEachWordOne) : command;
     }
+  }
+
+  /// The options with one more in its alphabetical place, unless one has its name.
+  static List<Option> withOption(List<Option> options, Option added) {
+    var all = new ArrayList<>(options);
+    int place = 0;
+    while (place < all.size() && all.get(place).name().compareTo(added.name()) < 0) {
+      place++;
+    }
+    for (var option : options) {
+      if (option.name().equals(added.name())) {
+        return options;
+      }
+    }
+    all.add(place, added);
+    return all;
   }
 
   /// Runs a command.
@@ -163,6 +211,7 @@ public record Command(
         lacking,
         examples.stream().map(line -> line.replace(fullName(), "skep " + shortPath)).toList(),
         isReading,
+        projectUse,
         handler);
   }
 

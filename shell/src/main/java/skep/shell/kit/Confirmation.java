@@ -3,11 +3,22 @@ package skep.shell.kit;
 import static skep.shell.kit.Command.Option.flag;
 import static skep.shell.kit.Command.Option.value;
 
+import java.util.List;
+import java.util.Locale;
 import skep.shell.kit.Command.Option;
+import skep.view.SafeText;
 
 /// Asking before something severe: the name of what it happens to must be typed, never just a key.
 public final class Confirmation {
   public static final Option CONFIRM = confirm("swarm");
+
+  /// The way past the origin check.
+  public static final Option ORIGIN =
+      value(
+          "--confirm",
+          "NAME",
+          "Go on with the stack of this name although its origin or swarm is another");
+
   public static final Option YES = flag("--yes", "", "Do not ask for confirmation");
 
   private Confirmation() {}
@@ -44,6 +55,17 @@ public final class Confirmation {
     var question = "Type the name of the %s (%s) to go on: ".formatted(what, name);
     if (!keyboard.line(question).equals(name)) {
       throw refused("not confirmed");
+    }
+  }
+
+  /// Asks a question whose default is no.
+  ///
+  /// @throws UserError with exit code 9 and this hint unless the answer is yes
+  public static void ask(CommandContext context, String question, String hint) {
+    context.console().out().flush();
+    var answer = context.console().keyboard().line(SafeText.line(question) + " [y/N] ");
+    if (!List.of("y", "yes").contains(answer.strip().toLowerCase(Locale.ROOT))) {
+      throw new UserError(Exit.NEEDS_CONFIRMATION, "not confirmed; nothing was changed", hint);
     }
   }
 

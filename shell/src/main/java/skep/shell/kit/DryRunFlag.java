@@ -1,6 +1,5 @@
 package skep.shell.kit;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -39,20 +38,16 @@ public final class DryRunFlag {
   ///
   /// @param isEachWordOne whether each word after the command is a change of its own
   static Command offered(Command command, boolean isEachWordOne) {
-    var options = new ArrayList<>(command.options());
-    int place = 0; // by name, as flags are
-    while (place < options.size() && options.get(place).name().compareTo(NAME) < 0) {
-      place++;
-    }
-    options.add(place, OPTION);
+
     return new Command(
         command.path(),
         command.summary(),
         command.positionals(),
-        options,
+        Command.withOption(command.options(), OPTION),
         command.lacking(),
         command.examples(),
         command.isReading(),
+        command.projectUse(),
         (context, arguments) ->
             arguments.isOn(NAME)
                 ? run(command, context, arguments, isEachWordOne)

@@ -62,6 +62,11 @@ public final class CurrentProject {
     }
   }
 
+  /// Its directory; empty if a variable names it, and there is no Compose file.
+  static Optional<Path> directory(Map<String, String> environment) {
+    return ComposeApp.directory(options(environment)).map(Path::of);
+  }
+
   private static ProjectOptions options(Map<String, String> environment) {
     return ProjectOptions.of(
         new Source(

@@ -1,5 +1,7 @@
 package skep.shell.names;
 
+import static java.util.stream.Collectors.partitioningBy;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -8,15 +10,19 @@ import skep.client.ApiException;
 import skep.compose.StackSpecs;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
+import skep.shell.kit.Confirmation;
 import skep.shell.kit.Exit;
 import skep.shell.kit.NameResolver;
 import skep.shell.kit.NameResolver.Resolved;
+import skep.shell.kit.ProjectUse;
 import skep.shell.kit.SavedLogClient;
 import skep.shell.kit.UserError;
+import skep.shell.origin.OriginGuard;
 import skep.view.NaturalOrder;
 
 /// Reads `web` as `shop_web` in the directory of project `shop`. An exact name comes first, then
-/// the project's, then the prefixes of ids that the command itself accepts. Used for one command.
+/// the project's, then the prefixes of ids that the command itself accepts. A command that changes
+/// the project by a short name passes the origin check here. Used for one command.
 public final class ShortNames {
   private final ProjectFinder finder;
   private final CommandContext context;
@@ -27,6 +33,7 @@ public final class ShortNames {
 
   private @Nullable Boolean mayHaveProject;
   private String stack = "";
+  private boolean hasShortName;
 
   private ShortNames(ProjectFinder finder, CommandContext context, Arguments arguments) {
     this.finder = finder;
@@ -37,12 +44,35 @@ public final class ShortNames {
   public static NameResolver resolver(ProjectFinder finder) {
     return (context, arguments) -> {
       var names = new ShortNames(finder, context, arguments);
-      return new Resolved(NameSlots.map(arguments, names::full), names::hint);
+      return new Resolved(names.checked(NameSlots.map(arguments, names::full)), names::hint);
     };
   }
 
   public static boolean isDeployed(CommandContext context, String stack) {
     return NameKind.STACK.exists(context, stack);
+  }
+
+  /// Some commands have `--confirm` for an object's name, and then take the flag twice.
+  ///
+  /// @return the arguments without the stack's name in that flag
+  private Arguments checked(Arguments resolved) {
+    if (!hasShortName || !arguments.command().projectUse().writes()) {
+      return resolved;
+    }
+    var flag = Confirmation.ORIGIN.name();
+    boolean isOnlyForOrigin = arguments.command().options().contains(Confirmation.ORIGIN);
+    var given =
+        resolved.texts(flag).stream()
+            .collect(partitioningBy(name -> isOnlyForOrigin || name.equals(stack)));
+    CurrentProject.directory(context.console().environment())
+        .ifPresent(
+            directory ->
+                OriginGuard.check(
+                    context,
+                    resolved.with(flag, given.getOrDefault(true, List.of())),
+                    stack,
+                    directory));
+    return resolved.with(flag, given.getOrDefault(false, List.of()));
   }
 
   private String full(String word, List<NameKind> kinds) {
@@ -72,13 +102,18 @@ public final class ShortNames {
       var full =
           kind == NameKind.SERVICE ? StackSpecs.serviceName(stack, word) : stack + "_" + word;
       if (kind.isInProjects() && kind.exists(context, full)) {
-        if (NameSlots.deletes(arguments.command()) || isOverwritten(word)) {
+        boolean deletes = NameSlots.deletes(arguments.command()) || isOverwritten(word);
+        if (deletes || arguments.command().projectUse() == ProjectUse.NONE) {
           throw new UserError(
               Exit.NOT_FOUND,
-              "no %s is named %s, and commands that delete need the full name"
-                  .formatted(kind.word(), word),
+              "no %s is named %s, and %s the full name"
+                  .formatted(
+                      kind.word(),
+                      word,
+                      deletes ? "commands that delete need" : "this command needs"),
               "in project %s that is %s; nothing was changed".formatted(stack, full));
         }
+        hasShortName = true;
         return Optional.of(full);
       }
     }

@@ -43,6 +43,7 @@ public final class NetworkCommands {
                 value("--ip6", "", "string", "IPv6 address"))
             .lacks("--driver-opt --gw-priority --link --link-local-ip")
             .examples("skep network connect tools psql", "skep network connect --alias db tools pg")
+            .changesProject()
             .runs(NetworkCommands::runConnect),
         Command.of("network create", "Create a network for services on any host")
             .takes(Positionals.one("NETWORK"))
@@ -66,6 +67,7 @@ public final class NetworkCommands {
             .takes(CONTAINER)
             .flags(flag("--force", "-f", "Force the container to disconnect from a network"))
             .examples("skep network disconnect tools psql")
+            .changesProject()
             .runs(NetworkCommands::runDisconnect),
         Command.of("network inspect", "Display detailed information on one or more networks")
             .takes(Positionals.some("NETWORK [NETWORK...]"))

@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -20,7 +19,6 @@ import skep.model.StackOrigin.FileSelection;
 import skep.model.StackOrigin.OriginLocation;
 import skep.model.User;
 import skep.shell.kit.Arguments;
-import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
 import skep.shell.kit.Exit;
@@ -32,34 +30,54 @@ import skep.shell.origin.LastSwarm.NamedSwarm;
 import skep.shell.stack.ComposeFlags;
 import skep.view.SafeText;
 
-/// Stops `up` and `down` before they change a stack that came from elsewhere, or one in another
-/// swarm than last time. Used for one run.
+/// Stops a command before it changes a stack that came from elsewhere, or one in another swarm than
+/// last time. Used for one run.
 public final class OriginGuard {
-  public static final Option CONFIRM =
-      Option.value(
-          "--confirm",
-          "NAME",
-          "Go on with the stack of this name although its origin or swarm is another");
+  private static final String CONFIRM = Confirmation.ORIGIN.name();
 
   private final CommandContext context;
   private final Arguments arguments;
   private final Map<String, String> environment;
   private final String stack;
-  private final NamedSwarm swarm;
+
   private final Optional<List<StackOrigin>> origins;
 
+  private final Checkout here;
+  private final LastSwarm lastSwarm;
   private final List<String> doubts = new ArrayList<>();
-  private OriginMatch match = OriginMatch.SAME;
+  private final OriginMatch match;
   private boolean isConfirmed;
-  private LastSwarm lastSwarm = new LastSwarm(Optional.empty());
 
-  public OriginGuard(CommandContext context, Arguments arguments, String stack) {
+  private OriginGuard(CommandContext context, Arguments arguments, String stack, Path directory) {
     this.context = context;
     this.arguments = arguments;
     this.environment = context.console().environment();
     this.stack = stack;
     this.origins = OriginList.read(context);
-    this.swarm = NamedSwarm.of(context);
+    this.here = Checkout.read(directory, environment);
+    this.lastSwarm = LastSwarm.of(here.directory(), stack, environment);
+    this.match = stored().map(origin -> here.match(origin.location())).orElse(OriginMatch.SAME);
+  }
+
+  /// Compares the project in `directory` with the origin of `stack`.
+  ///
+  /// @throws UserError with exit code 9 if the user has to agree, and has not
+  public static OriginGuard check(
+      CommandContext context, Arguments arguments, String stack, Path directory) {
+    var guard = new OriginGuard(context, arguments, stack, directory);
+    guard.findDoubts();
+    guard.decide();
+    return guard;
+  }
+
+  /// Whether the user has agreed already, by a flag or an answer.
+  public boolean isConfirmed() {
+    return isConfirmed;
+  }
+
+  /// The swarm that commands go to, for people.
+  public static String swarmName(CommandContext context) {
+    return NamedSwarm.of(context).name();
   }
 
   private Optional<StackOrigin> stored() {
@@ -85,13 +103,8 @@ public final class OriginGuard {
   /// @param isOneOff whether it only prepares a job, whose files and profiles are not the stack's
   /// @param imagesFrom the stack whose images, and so whose commit, it releases; empty: none
   /// @return what the deployment is to store; empty if the swarm cannot
-  /// @throws UserError with exit code 9 if the user has to agree, and has not
-  public Optional<StackOrigin> beforeUp(ComposeApp app, boolean isOneOff, String imagesFrom) {
+  public Optional<StackOrigin> originOf(ComposeApp app, boolean isOneOff, String imagesFrom) {
     var directory = Path.of(app.directory());
-    var here = compare(directory);
-    decide(
-        doubts.isEmpty() ? "" : "Deploy %s from here to %s?".formatted(stack, swarm.name()),
-        CONFIRM.name());
     if (origins.isEmpty()) {
       context.warn(
           "note: until its managers are upgraded, this swarm does not keep the origin and commit of a stack");
@@ -106,7 +119,7 @@ public final class OriginGuard {
                 context.warn(
                     "note: %s was last deployed with %s, and now with %s"
                         .formatted(stack, listed(old), listed(selection.files()))));
-    var location = stored().map(StackOrigin::location).filter(old -> staysAt(old, here));
+    var location = stored().map(StackOrigin::location).filter(this::staysAt);
     var source =
         imagesFrom.isEmpty() ? here.source(environment, this::user) : lastCommitOf(imagesFrom);
     return Optional.of(
@@ -134,7 +147,7 @@ public final class OriginGuard {
 
   /// A clone does not replace a repository's name by a worse one. Nor does a copy outside git,
   /// unless the user has agreed.
-  private boolean staysAt(OriginLocation old, Checkout here) {
+  private boolean staysAt(OriginLocation old) {
     return old.isInGit()
         && (match == OriginMatch.SAME
             ? GitRemote.isOnServer(old.repository())
@@ -145,98 +158,75 @@ public final class OriginGuard {
   /// Remembers the swarm for the next run from this directory.
   public void afterUp() {
     try {
-      lastSwarm.write(swarm);
+      lastSwarm.write(NamedSwarm.of(context));
     } catch (IOException e) {
       context.warn("warning: cannot remember the swarm of this project: " + FileTrouble.reason(e));
     }
   }
 
-  /// @param directory of the project; empty if there is only a name
-  /// @param what is removed: the stack, or some of its services
-  /// @throws UserError with exit code 9 if the user has to agree, and has not
-  public void beforeDown(Optional<Path> directory, String what) {
-    directory.ifPresent(this::compare);
-    boolean deletes = arguments.isOn("--volumes");
-    // There --confirm is the usual consent to the deletion, so it says nothing about the origin.
-    if (deletes
-        && match == OriginMatch.OTHER
-        && arguments.has(CONFIRM.name())
-        && !arguments.isOn("--yes")
-        && !arguments.isOn("--dry-run")) {
-      throw new UserError(
-          Exit.NEEDS_CONFIRMATION,
-          String.join("; ", doubts) + "; nothing was changed",
-          "if it is another project, name it with -p or name:; to delete its data, add --yes too");
-    }
-    var data = deletes ? "" : " Its data stays.";
-    decide("Remove %s from %s?%s".formatted(what, swarm.name(), data), CONFIRM.name());
-  }
-
-  /// For `skep env`, where `-p` names a stack without regard to any directory.
-  ///
-  /// @throws UserError with exit code 9 if the user has to agree, and has not
-  public void beforeVariables(Path directory) {
-    compare(directory);
-    decide(
-        doubts.isEmpty() ? "" : "Change the variables of %s in %s?".formatted(stack, swarm.name()),
-        "-p");
-  }
-
-  private Checkout compare(Path directory) {
-    var here = Checkout.read(directory, environment);
-    var origin = stored().map(StackOrigin::location);
-    match = origin.map(here::match).orElse(OriginMatch.SAME);
+  private void findDoubts() {
     if (match != OriginMatch.SAME) {
       doubts.add(
           "stack %s was deployed from %s, and this is %s"
               .formatted(
-                  stack, OriginList.text(origin.orElseThrow()), OriginList.text(here.location())));
+                  stack,
+                  OriginList.text(stored().orElseThrow().location()),
+                  OriginList.text(here.location())));
     }
-    lastSwarm = LastSwarm.of(here.directory(), stack, environment);
-    lastSwarm
-        .read()
-        .filter(last -> !last.id().equals(swarm.id()))
-        .ifPresent(
-            last ->
-                doubts.add(
-                    "from here, %s last went to %s, and this is %s"
-                        .formatted(stack, last.name(), swarm.name())));
-    return here;
+    var last = lastSwarm.read();
+    if (last.isPresent()) {
+      var swarm = NamedSwarm.of(context);
+      if (!last.get().id().equals(swarm.id())) {
+        doubts.add(
+            "from here, %s last went to %s, and this is %s"
+                .formatted(stack, last.get().name(), swarm.name()));
+      }
+    }
   }
 
-  /// @param question for a terminal; empty: none
-  /// @param flag that goes on, if it has the stack's name
-  private void decide(String question, String flag) {
-    if (arguments.has(CONFIRM.name())) {
+  private void decide() {
+    boolean isOther = match == OriginMatch.OTHER;
+    boolean isDry = arguments.isOn("--dry-run");
+    if (arguments.has(CONFIRM)) {
       Confirmation.severe(context, arguments, "stack", stack);
+      // With --volumes, --confirm is the usual consent to the deletion, and says nothing about the
+      // origin.
+      if (isOther && arguments.isOn("--volumes") && !arguments.isOn("--yes") && !isDry) {
+        throw refused("to delete its data, add --yes too");
+      }
       isConfirmed = true;
       return;
     }
-    boolean isOther = match == OriginMatch.OTHER;
-    boolean isDry = arguments.isOn("--dry-run");
-    var keyboard = context.console().keyboard();
+    var wayOut = "to go on, add %s %s".formatted(CONFIRM, stack);
     boolean asks =
-        !question.isEmpty()
+        !doubts.isEmpty()
             && !isDry
             && (isOther || !arguments.isOn("--yes"))
-            && keyboard.isAttended();
-    var hint =
-        "if it is another project, name it with -p or name:; to go on, add %s %s"
-            .formatted(flag, stack);
+            && context.console().keyboard().isAttended();
     if (isOther && !isDry && !asks) {
-      throw new UserError(
-          Exit.NEEDS_CONFIRMATION, String.join("; ", doubts) + "; nothing was changed", hint);
+      throw refused(wayOut);
     }
     doubts.forEach(doubt -> context.warn("warning: " + doubt));
     if (asks) {
-      context.console().out().flush();
-      var answer = keyboard.line(SafeText.line(question) + " [y/N] ");
-      isConfirmed = List.of("y", "yes").contains(answer.strip().toLowerCase(Locale.ROOT));
-      if (!isConfirmed) {
-        throw new UserError(
-            Exit.NEEDS_CONFIRMATION, "not confirmed; nothing was changed", isOther ? hint : "");
-      }
+      var question =
+          "Run `%s` from here on %s in %s?"
+              .formatted(arguments.command().fullName(), stack, swarmName(context));
+      Confirmation.ask(context, question, isOther ? hint(wayOut) : "");
+      isConfirmed = true;
     }
+  }
+
+  private UserError refused(String wayOut) {
+    return new UserError(
+        Exit.NEEDS_CONFIRMATION, String.join("; ", doubts) + "; nothing was changed", hint(wayOut));
+  }
+
+  private String hint(String wayOut) {
+    var naming =
+        arguments.command().option("--project-name").isPresent()
+            ? "-p or name:"
+            : "name: in its file";
+    return "if it is another project, name it with %s; %s".formatted(naming, wayOut);
   }
 
   private FileSelection selection(ComposeApp app, Path directory) {

@@ -2,24 +2,20 @@ package skep.shell.project;
 
 import static skep.shell.kit.Command.Option.flag;
 
-import java.nio.file.Path;
 import java.util.List;
-import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
-import skep.compose.ProjectOptions;
 import skep.model.Service;
 import skep.shell.data.MountRecorder;
-import skep.shell.data.ProjectName;
 import skep.shell.data.VolumeCensus;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.CommandContext;
+import skep.shell.kit.Confirmation;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.shell.origin.OriginGuard;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.stack.ComposeFlags;
-import skep.shell.stack.StackCommands;
 import skep.shell.stack.StackDeploy;
 import skep.shell.stack.StackRemoval;
 import skep.shell.volume.VolumeClient;
@@ -31,7 +27,6 @@ public final class DownCommand {
   public static Command command() {
     return Command.of("down", "Remove the Compose project in this directory, and keep its data")
         .flags(
-            OriginGuard.CONFIRM,
             flag("--dry-run", "", "Show what would be removed, and change nothing"),
             ComposeFlags.ENV_FILE,
             ProjectFlags.FILE,
@@ -44,6 +39,7 @@ public final class DownCommand {
             flag("--yes", "-y", "Do not ask, unless the stack came from another repository"))
         .lacks("--rmi")
         .examples("skep down", "skep down -p shop")
+        .deploysProject()
         .runs(DownCommand::run);
   }
 
@@ -53,18 +49,19 @@ public final class DownCommand {
           "skep down never deletes data",
           "run it without --volumes; it names the volumes for `skep volume rm`");
     }
-    return remove(
-        context, arguments, ProjectFlags.options(context, arguments, List.of()), List.of());
+    try {
+      return remove(
+          context, arguments, CommandProject.open(context, arguments, List.of()), List.of());
+    } catch (ComposeException e) {
+      throw ComposeFlags.refused(context, e);
+    }
   }
 
   /// @param arguments with the flags of [#command]; `--volumes` only leaves out the hint
   /// @param staying names of the services that are not removed, with all that they use
   public static Exit remove(
-      CommandContext context, Arguments arguments, ProjectOptions options, List<String> staying) {
-    var project = project(context, options);
-    StackCommands.checked(project.stack());
-    var swarm = VolumeCensus.read(context);
-    project.follow(swarm);
+      CommandContext context, Arguments arguments, CommandProject project, List<String> staying) {
+    project.name().noteEarlierName();
     var name = project.stack();
     var services =
         context.list(Service.class, StackDeploy.servicesOf(name)).stream()
@@ -73,10 +70,7 @@ public final class DownCommand {
     var leaving = services.stream().map(Service::name).toList();
     KeptChanges.warnOfLoss(context, services);
     if (!leaving.isEmpty()) {
-      new OriginGuard(context, arguments, name)
-          .beforeDown(
-              ComposeApp.directory(options).map(Path::of),
-              staying.isEmpty() ? name : String.join(", ", leaving));
+      confirm(context, arguments, project, staying.isEmpty() ? name : String.join(", ", leaving));
     }
     var volumes = volumes(context, leaving);
     if (arguments.isOn("--dry-run")) {
@@ -84,7 +78,7 @@ public final class DownCommand {
       StackDeploy.show(context, plan, "WOULD");
       return Exit.OK;
     }
-    new MountRecorder(context, swarm, name).beforeRemoval(project);
+    new MountRecorder(context, VolumeCensus.read(context), name).beforeRemoval(project.name());
     boolean hadJobs = staying.isEmpty() && OneOffs.remove(context, name);
     if (!StackRemoval.remove(context, name, staying) && !hadJobs) {
       context.warn("%s is not deployed; see `skep stack ls`".formatted(name));
@@ -99,11 +93,22 @@ public final class DownCommand {
     return exit;
   }
 
-  private static ProjectName project(CommandContext context, ProjectOptions options) {
-    try {
-      return new ProjectName(context, options);
-    } catch (ComposeException e) {
-      throw ComposeFlags.refused(context, e);
+  /// Asks on a terminal, unless the user has agreed already.
+  ///
+  /// @param what is removed: the stack, or some of its services
+  private static void confirm(
+      CommandContext context, Arguments arguments, CommandProject project, String what) {
+    if (arguments.has(Confirmation.ORIGIN.name())) {
+      Confirmation.severe(context, arguments, "stack", project.stack());
+    } else if (project.guard().filter(OriginGuard::isConfirmed).isEmpty()
+        && !arguments.isOn("--yes")
+        && !arguments.isOn("--dry-run")
+        && context.console().keyboard().isAttended()) {
+      var data = arguments.isOn("--volumes") ? "" : " Its data stays.";
+      Confirmation.ask(
+          context,
+          "Remove %s from %s?%s".formatted(what, OriginGuard.swarmName(context), data),
+          "");
     }
   }
 

@@ -2,7 +2,6 @@ package skep.shell.project;
 
 import static skep.shell.kit.Command.Option.flag;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -12,8 +11,6 @@ import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeFaults.Fault;
 import skep.model.ProjectVariables;
-import skep.shell.data.ProjectName;
-import skep.shell.data.VolumeCensus;
 import skep.shell.env.DeployedProject;
 import skep.shell.env.SwarmVariables;
 import skep.shell.format.Listing;
@@ -25,7 +22,6 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.OutputFlags;
 import skep.shell.kit.UserError;
-import skep.shell.origin.OriginGuard;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.stack.ComposeFlags;
 
@@ -52,6 +48,7 @@ public final class EnvCommands {
             .takes(Positionals.one("FILE"))
             .flags(CHANGE_FLAGS)
             .examples("skep env import .env", "skep env import -p shop-staging staging.env")
+            .changesProject()
             .runs(EnvCommands::runImport),
         Command.of("env ls", "List the project's variables, and the services that use them")
             .flags(
@@ -62,49 +59,42 @@ public final class EnvCommands {
                 flag("--quiet", "-q", "Only display names"),
                 VALUES)
             .examples("skep env ls", "skep env ls -p shop --show-values")
+            .readsProject()
             .runs(EnvCommands::runLs),
         Command.of("env rm", "Remove variables, and update the services that use them")
             .takes(Positionals.some("NAME [NAME...]"))
             .flags(CHANGE_FLAGS)
             .examples("skep env rm DEBUG")
+            .changesProject()
             .runs(EnvCommands::runRm),
         Command.of("env set", "Store variables and update their services; a NAME alone reads stdin")
             .takes(Positionals.some("NAME[=VALUE] [NAME=VALUE...]"))
             .flags(CHANGE_FLAGS)
             .examples("skep env set LOG_LEVEL=debug", "skep env set -p shop DB_PASSWORD")
+            .changesProject()
             .runs(EnvCommands::runSet));
   }
 
-  /// The stack to change, unless another project of its name has deployed it.
-  private static String ownStack(CommandContext context, Arguments arguments) {
-    var project = project(context, arguments);
-    if (!arguments.has(ProjectFlags.NAME.name())) {
-      ComposeApp.directory(project.options())
-          .ifPresent(
-              directory ->
-                  new OriginGuard(context, arguments, project.stack())
-                      .beforeVariables(Path.of(directory)));
-    }
-    return project.stack();
-  }
-
-  private static ProjectName project(CommandContext context, Arguments arguments) {
-    ProjectName project;
+  private static String stack(CommandContext context, Arguments arguments) {
+    checkProject(arguments.text(ProjectFlags.NAME.name()));
+    CommandProject project;
     try {
-      project = new ProjectName(context, ProjectFlags.options(context, arguments, List.of()));
+      project = CommandProject.open(context, arguments, List.of());
     } catch (ComposeException e) {
       throw new UserError(
           Exit.FAILED, String.valueOf(e.getMessage()), "elsewhere, name the project with -p");
     }
-    if (!project.stack().equals(ComposeApp.normalized(project.stack()))) {
+    checkProject(project.stack());
+    project.name().noteEarlierName();
+    return project.stack();
+  }
+
+  private static void checkProject(String name) {
+    if (!name.equals(ComposeApp.normalized(name))) {
       throw UserError.usage(
-          "invalid project name \"%s\"".formatted(project.stack()),
+          "invalid project name \"%s\"".formatted(name),
           "it has lower-case letters, digits, - and _");
     }
-    if (!arguments.has(ProjectFlags.NAME.name())) {
-      project.follow(VolumeCensus.read(context));
-    }
-    return project;
   }
 
   private static Exit runSet(CommandContext context, Arguments arguments) {
@@ -115,7 +105,7 @@ public final class EnvCommands {
           "quote a value with spaces; `skep env set NAME` reads one value from stdin");
     }
     words.forEach(word -> checkName(word.split("=", 2)[0]));
-    var stack = ownStack(context, arguments);
+    var stack = stack(context, arguments);
     var values = new TreeMap<String, String>();
     for (var word : words) {
       var parts = word.split("=", 2);
@@ -155,12 +145,12 @@ public final class EnvCommands {
 
   private static Exit runRm(CommandContext context, Arguments arguments) {
     arguments.positionals().forEach(EnvCommands::checkName);
-    return new EnvUpdate(context, arguments, ownStack(context, arguments))
+    return new EnvUpdate(context, arguments, stack(context, arguments))
         .run(new TreeMap<>(), List.copyOf(new TreeSet<>(arguments.positionals())));
   }
 
   private static Exit runImport(CommandContext context, Arguments arguments) {
-    var stack = ownStack(context, arguments);
+    var stack = stack(context, arguments);
     var warnings = new ArrayList<Fault>();
     SortedMap<String, String> values;
     try {
@@ -189,7 +179,7 @@ public final class EnvCommands {
   }
 
   private static Exit runLs(CommandContext context, Arguments arguments) {
-    var project = DeployedProject.read(context, project(context, arguments).stack());
+    var project = DeployedProject.read(context, stack(context, arguments));
     var values = project.variables().values();
     var listing =
         Listing.of(values.keySet())

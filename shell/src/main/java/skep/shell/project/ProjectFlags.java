@@ -1,12 +1,6 @@
 package skep.shell.project;
 
-import java.util.List;
-import skep.compose.ProjectOptions;
-import skep.shell.env.SwarmVariables;
-import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandContext;
-import skep.shell.stack.ComposeFlags;
 
 /// Docker Compose's flags that select a project.
 public final class ProjectFlags {
@@ -23,18 +17,4 @@ public final class ProjectFlags {
           "Where relative paths start (default: beside the first file)");
 
   private ProjectFlags() {}
-
-  /// The project with the variables that the swarm stores for it.
-  ///
-  /// @param services the only ones wanted; none: all
-  public static ProjectOptions options(
-      CommandContext context, Arguments arguments, List<String> services) {
-    return new ProjectOptions(
-        ComposeFlags.source(context, arguments, arguments.texts(FILE.name())),
-        arguments.text(NAME.name()),
-        arguments.text(DIRECTORY.name()),
-        arguments.texts(ComposeFlags.ENV_FILE.name()),
-        services,
-        new SwarmVariables(context));
-  }
 }

@@ -33,7 +33,6 @@ import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
-import skep.shell.origin.OriginGuard;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.stack.ComposeFlags;
 import skep.shell.stack.StackDeploy;
@@ -56,6 +55,7 @@ public final class UpCommand {
 
   private final CommandContext context;
   private final Arguments arguments;
+  private final CommandProject project;
   private final SwarmVariables variables;
   private final DataGuard data;
   private final UpVariant variant;
@@ -74,11 +74,10 @@ public final class UpCommand {
     this.prunes = arguments.isOn("--remove-orphans");
     this.answerLimit = arguments.duration("--timeout").orElse(ANSWER_LIMIT);
     try {
-      var options =
-          variant
-              .options()
-              .orElseGet(() -> ProjectFlags.options(context, arguments, arguments.positionals()))
-              .withStored(variables);
+      var opened = variant.project();
+      this.project =
+          opened.isPresent() ? opened.get() : CommandProject.openForUp(context, arguments);
+      var options = project.given().withStored(variables);
       this.arguments =
           withDefaultTimeout(ProjectRestore.variables(context, arguments, options, variables));
       this.data = DataGuard.open(context, this.arguments, options);
@@ -93,7 +92,6 @@ public final class UpCommand {
         .takes(Positionals.any("[SERVICE...]"))
         .flags(
             flag("--build", "", "Build images (the default)"),
-            OriginGuard.CONFIRM,
             flag("--detach", "-d", "Do not follow the logs (the default)"),
             flag("--dry-run", "", "Show the plan, and build and change nothing"),
             ComposeFlags.ENV_FILE,
@@ -127,6 +125,7 @@ public final class UpCommand {
         .lacks("--abort-on-container-exit! --renew-anon-volumes! --scale --watch!")
         .examples(
             "skep up", "skep up --dry-run", "skep up -f compose.yaml -f production.yaml -p shop")
+        .deploysProject()
         .runs((context, arguments) -> run(context, arguments, UpVariant.PLAIN));
   }
 
@@ -148,8 +147,8 @@ public final class UpCommand {
     variables.explain(data.app());
     new DeployRights(context, variables, app)
         .beforeUp(!arguments.isOn("--no-build") && !arguments.has(ImagesFrom.FLAG.name()));
-    var guard = new OriginGuard(context, arguments, app.name());
-    var origin = guard.beforeUp(app, variant.isOneOff(), arguments.text(ImagesFrom.FLAG.name()));
+    var guard = project.guardOf(context, arguments, app);
+    var origin = guard.originOf(app, variant.isOneOff(), arguments.text(ImagesFrom.FLAG.name()));
     var deployed = context.list(Service.class, StackDeploy.servicesOf(app.name()));
     boolean canSpare = checkManagers();
     var spared = checkOrphans(deployed, canSpare);
@@ -193,9 +192,9 @@ public final class UpCommand {
     var restarts =
         UpRestarts.of(
             context, specs, deployed, name -> isForced && isNamed(name), shown.onlyAddsLabels());
-    var project = variables.deployment(data.app(), specs.services().keySet());
+    var change = variables.deployment(data.app(), specs.services().keySet());
     var changes =
-        StackDeploy.send(context, restarts.addedTo(specs), project, origin, prunes, spared, false);
+        StackDeploy.send(context, restarts.addedTo(specs), change, origin, prunes, spared, false);
     guard.afterUp();
     data.finish();
     StackDeploy.warn(context, changes);

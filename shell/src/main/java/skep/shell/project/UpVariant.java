@@ -2,7 +2,6 @@ package skep.shell.project;
 
 import java.util.Optional;
 import skep.compose.ComposeApp;
-import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
 import skep.view.ServiceHealth;
 
@@ -12,7 +11,7 @@ public interface UpVariant {
   UpVariant PLAIN = new UpVariant() {};
 
   /// The project, if the caller has read it already: a pipe gives its content only once.
-  default Optional<ProjectOptions> options() {
+  default Optional<CommandProject> project() {
     return Optional.empty();
   }
 

@@ -35,6 +35,7 @@ public final class JobCommands {
             .flags(ConvergenceWait.DETACH, ConvergenceWait.QUIET, ConvergenceWait.TIMEOUT)
             .examples("skep job run backup")
             .dryRun()
+            .changesProject()
             .runs(JobCommands::runNow));
   }
 

@@ -64,6 +64,7 @@ public final class PortForward implements AutoCloseable {
     return Command.of("forward", "Reach a port of a service from this machine, until Ctrl-C")
         .takes(new Positionals("SERVICE|TASK [LOCAL:]PORT...", 2, Integer.MAX_VALUE, false))
         .examples("skep forward db 5432", "skep forward shop_web.2 8080:80 9229")
+        .readsProject()
         .runs(PortForward::run);
   }
 

@@ -64,6 +64,7 @@ public final class ServiceCommands {
                 "skep service create --secret password --config site nginx",
                 "skep service create --mode global --mount type=volume,src=logs,dst=/logs agent")
             .dryRun()
+            .changesProject()
             .runs(ServiceCommands::runCreate),
         ServiceEdit.command(),
         ServiceExec.command(),
@@ -96,6 +97,7 @@ public final class ServiceCommands {
             .flags(ConvergenceWait.DETACH, ConvergenceWait.TIMEOUT)
             .examples("skep service restart web api", "skep service restart web.2")
             .dryRunEach()
+            .changesProject()
             .runs(ServiceCommands::runRestart),
         new RevisionCommands("service").listCommand("web"),
         Command.of("service rm", "Remove one or more services")
@@ -112,24 +114,28 @@ public final class ServiceCommands {
                 RevisionCommands.TO)
             .examples("skep service rollback web", "skep service rollback --to 3 web")
             .dryRun()
+            .changesProject()
             .runs(ServiceCommands::runRollback),
         Command.of("service scale", "Scale one or multiple replicated services")
             .takes(Positionals.some("SERVICE=REPLICAS [SERVICE=REPLICAS...]"))
             .flags(ConvergenceWait.DETACH, ConvergenceWait.TIMEOUT)
             .examples("skep service scale web=5 api=3")
             .dryRunEach()
+            .changesProject()
             .runs(ServiceCommands::runScale),
         Command.of("service start", "Start stopped services with their earlier number of tasks")
             .takes(Positionals.some("SERVICE [SERVICE...]"))
             .flags(ConvergenceWait.DETACH, ConvergenceWait.TIMEOUT)
             .examples("skep service start web")
             .dryRunEach()
+            .changesProject()
             .runs(ServiceCommands::runStart),
         Command.of("service stop", "Stop the tasks of one or more replicated services")
             .takes(Positionals.some("SERVICE [SERVICE...]"))
             .flags(ConvergenceWait.DETACH, ConvergenceWait.TIMEOUT)
             .examples("skep service stop web")
             .dryRunEach()
+            .changesProject()
             .runs(ServiceCommands::runStop),
         Command.of("service update", "Update a service")
             .takes(Positionals.one("SERVICE"))
@@ -138,11 +144,13 @@ public final class ServiceCommands {
             .examples(
                 "skep service update --image nginx:1.27 web", "skep service update --force web")
             .dryRun()
+            .changesProject()
             .runs(ServiceCommands::runUpdate),
         Command.of("service wait", "Wait until one or more services have converged")
             .takes(Positionals.some("SERVICE [SERVICE...]"))
             .flags(ConvergenceWait.QUIET, ConvergenceWait.TIMEOUT)
             .examples("skep service wait web", "skep service wait web api --timeout 5m")
+            .readsProject()
             .runs(ServiceCommands::runWait),
         ServiceWhy.command());
   }

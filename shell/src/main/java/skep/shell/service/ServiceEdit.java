@@ -33,6 +33,7 @@ final class ServiceEdit {
         .takes(Positionals.one("SERVICE"))
         .flags(ConvergenceWait.DETACH, ConvergenceWait.QUIET, ConvergenceWait.TIMEOUT)
         .examples("skep service edit web", "EDITOR=nano skep service edit web")
+        .changesProject()
         .runs(ServiceEdit::run);
   }
 

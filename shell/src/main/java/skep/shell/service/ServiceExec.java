@@ -66,6 +66,7 @@ public final class ServiceExec {
             value("--workdir", "-w", "string", "Working directory inside the container"))
         .lacks("--detach! --privileged! --env-file --detach-keys")
         .examples("skep service exec -it web.1 sh", "skep service exec web.2 cat /etc/hostname")
+        .changesProject()
         .runs(ServiceExec::run);
   }
 

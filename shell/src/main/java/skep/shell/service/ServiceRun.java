@@ -92,6 +92,7 @@ public final class ServiceRun {
             flag("--with-registry-auth", "", "Send registry authentication details to the node"),
             WORKDIR)
         .examples("skep run web ./manage.py migrate", "skep run -it db psql -h db")
+        .changesProject()
         .runs(ServiceRun::run);
   }
 

@@ -60,6 +60,7 @@ public final class TaskCopy {
         .flags(flag("--follow-link", "-L", "Copy what SOURCE points to if it is a symbolic link"))
         .lacks("--archive!")
         .examples("skep cp db:/tmp/shop.dump .", "skep cp site/. web.2:/usr/share/nginx/html")
+        .changesProject()
         .runs(TaskCopy::run);
   }
 

@@ -83,6 +83,7 @@ public record FileCommands(String noun) {
                 "skep %s update site ./site.conf".formatted(noun),
                 "skep %s update --roll site ./site.conf".formatted(noun))
             .dryRun()
+            .changesProject()
             .runs(this::runUpdate));
   }
 

@@ -44,6 +44,7 @@ final class MoveCommands {
         .flags(flag("--cancel", "", "Give up the running move"), DETACH, FORMAT, FROM, TIMEOUT)
         .examples("skep volume mv pgdata n3", "skep volume mv --cancel pgdata")
         .dryRun()
+        .changesProject()
         .runs(MoveCommands::runMove);
   }
 
@@ -60,6 +61,7 @@ final class MoveCommands {
             Confirmation.YES)
         .examples("skep volume promote pgdata")
         .dryRun()
+        .changesProject()
         .runs(MoveCommands::runPromote);
   }
 

@@ -81,6 +81,7 @@ public final class VolumeBackupCommands {
                 "skep volume backup --command 'pg_dumpall -U postgres' pgdata all.sql",
                 "skep volume backup --repo /backup --password-secret pw --schedule @daily data",
                 "skep volume backup pgdata")
+            .changesProject()
             .runs(VolumeBackupCommands::runBackup),
         Command.of("volume restore", "Replace a volume's data with a backup; asks first")
             .takes(new Positionals("VOLUME [FILE|-]", 1, 2, false))
@@ -99,6 +100,7 @@ public final class VolumeBackupCommands {
                 "skep volume restore pgdata pgdata.tar",
                 "skep volume restore --snapshot 1a2b3c4d pgdata",
                 "skep volume restore --from pgdata --node n3 pgdata-test pgdata.tar")
+            .changesProject()
             .runs((context, arguments) -> new VolumeRestore(context, arguments).run()),
         VolumeVerify.command(),
         Command.of("volume snapshots", "List the backups in a restic repository")
@@ -110,6 +112,7 @@ public final class VolumeBackupCommands {
                     value("--node", "string", "Node that reads the repository (default: the home)"),
                     flag("--quiet", "-q", "Only display IDs")))
             .examples("skep volume snapshots pgdata")
+            .readsProject()
             .runs(VolumeBackupCommands::runSnapshots));
   }
 

@@ -69,6 +69,7 @@ public final class VolumeCommands {
                 Confirmation.YES)
             .examples("skep volume home pgdata n2", "skep volume home pgdata n3 --empty")
             .dryRun()
+            .changesProject()
             .runs(supported(VolumeCommands::runHome)),
         Command.of("volume inspect", "Display one or more volumes with their copies on all nodes")
             .takes(Positionals.some("VOLUME [VOLUME...]"))
@@ -134,6 +135,7 @@ public final class VolumeCommands {
                 "skep volume update --scratch cache",
                 "skep volume update --label-add backup=daily pgdata")
             .dryRun()
+            .changesProject()
             .runs(supported(VolumeCommands::runUpdate)));
   }
 

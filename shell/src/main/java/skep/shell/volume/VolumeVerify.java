@@ -44,6 +44,7 @@ final class VolumeVerify {
         .examples(
             "skep volume verify pgdata",
             "skep volume verify --command 'test -s /data/app.db' --schedule @weekly data")
+        .changesProject()
         .runs(VolumeVerify::run);
   }
 

@@ -91,6 +91,7 @@ final class ShortNamesTest {
                         c.lacking(),
                         List.of(),
                         false,
+                        c.projectUse(),
                         noting))
             .toList();
     return Run.with(

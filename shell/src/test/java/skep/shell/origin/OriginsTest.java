@@ -145,7 +145,7 @@ final class OriginsTest {
     in("ours/app", "up --pull never").exits(0);
     in("ours/app", "env set A=1").exits(0);
 
-    assertThat(in("theirs/app", "env set B=2").exits(9).err()).contains("add -p app");
+    assertThat(in("theirs/app", "env set B=2").exits(9).err()).contains("add --confirm app");
     in("theirs/app", "env rm A").exits(9);
     in("theirs/app", "env set -p app C=3").exits(0);
     in("ours/app", "env ls -q").prints("A\nC\n");

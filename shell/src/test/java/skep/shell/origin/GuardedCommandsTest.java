@@ -1,0 +1,244 @@
+package skep.shell.origin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import skep.api.CommandHandler;
+import skep.base.Subprocess;
+import skep.client.ApiClient;
+import skep.node.Demo;
+import skep.shell.Commands;
+import skep.shell.Run;
+import skep.shell.context.DaemonApi;
+import skep.shell.image.SampleImages;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.CommandTable;
+import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectUse;
+import skep.shell.kit.Shell;
+import skep.shell.names.ProjectFinder;
+import skep.shell.names.ShortNames;
+import skep.shell.project.CommandProject;
+
+/// Walks the command table in the directory `app` of one repository, while the stack `app` runs
+/// from another.
+final class GuardedCommandsTest {
+  /// They reach the project and do not declare [Command#isReading], so a person has judged each.
+  private static final List<String> ONLY_READ =
+      List.of(
+          "compose config",
+          "compose logs",
+          "compose ps",
+          "env ls",
+          "forward",
+          "service wait",
+          "volume snapshots");
+
+  /// The arguments of each command that changes the project, by short names.
+  private static final String CALLS =
+      """
+      compose build
+      compose cp web:/a b
+      compose down
+      compose exec web true
+      compose pull
+      compose restart
+      compose run web true
+      compose start
+      compose stop
+      compose up -d --no-recreate
+      config update conf compose.yaml
+      cp compose.yaml web:/a
+      down
+      env import compose.yaml
+      env rm A
+      env set A=2
+      exec web true
+      job run web
+      network connect default box
+      network disconnect default box
+      restart web
+      run web true
+      scale web=0
+      secret update key compose.yaml
+      service create --network default registry.test/web
+      service edit web
+      service exec web true
+      service restart web.1
+      service rollback web
+      service scale web=0
+      service start web
+      service stop web
+      service update --force web
+      start web
+      stop web
+      up --restore
+      volume backup --schedule off data
+      volume home data node2
+      volume mv data node2
+      volume promote --yes data
+      volume restore --confirm app_data data compose.yaml
+      volume update --scratch data
+      volume verify data
+      """;
+
+  @TempDir static Path root;
+  @AutoClose private static Demo demo;
+  private final List<String> writes = new ArrayList<>();
+
+  @BeforeAll
+  static void deploy() throws IOException {
+    demo = Demo.start(false, "test", CommandHandler.NONE);
+    var script =
+        """
+        for repository in ours theirs; do
+          mkdir -p $repository/app; git init -q $repository
+          cat >$repository/app/compose.yaml <<END
+        services: {web: {image: registry.test/web, volumes: ["data:/data"], secrets: [key], configs: [conf]}}
+        volumes: {data: {}}
+        secrets: {key: {environment: HOME}}
+        configs: {conf: {content: text}}
+        END
+          git -C $repository -c user.name=Ann -c user.email=a@b commit -qm $repository --allow-empty
+        done
+        """;
+    var result = Subprocess.of("sh", "-ec", script).in(root).run();
+    assertThat(result.isOk()).as(result.stderr()).isTrue();
+    Run.live(in("ours"), client(), "up").exits(0);
+  }
+
+  private static ApiClient client() {
+    return ApiClient.unix(demo.socket());
+  }
+
+  private static Map<String, String> in(String repository) {
+    return Map.of("HOME", root.toString(), "PWD", root.resolve(repository + "/app").toString());
+  }
+
+  private Run theirs(String line) {
+    return Run.watched(in("theirs"), client(), line, writes::add);
+  }
+
+  private static Stream<Command> commands() {
+    return Commands.table().commands().stream();
+  }
+
+  private static String name(Command command) {
+    return String.join(" ", command.path());
+  }
+
+  @Test
+  void every_command_that_can_reach_the_project_declares_what_it_does_there() {
+    var undeclared =
+        commands()
+            .filter(command -> command.projectUse() == ProjectUse.NONE)
+            .filter(
+                command ->
+                    command.option("--project-name").isPresent()
+                        || command
+                            .positionals()
+                            .usage()
+                            .matches(".*(SERVICE|TASK|JOB|VOLUME|NETWORK|SECRET|CONFIG).*"))
+            .map(GuardedCommandsTest::name);
+    // These create or delete, and take only full names, or have no use for the flag.
+    assertThat(undeclared)
+        .allMatch(name -> name.matches(".* (create|rm|prune|purge-logs)|compose (ls|version)"));
+    assertThat(
+            commands()
+                .filter(command -> command.projectUse() == ProjectUse.READS && !command.isReading())
+                .map(GuardedCommandsTest::name))
+        .containsExactlyInAnyOrderElementsOf(ONLY_READ);
+    assertThat(commands().filter(command -> command.projectUse().writes()))
+        .allMatch(command -> !command.isReading() && command.option("--confirm").isPresent());
+  }
+
+  @Test
+  void every_command_that_changes_the_project_refuses_another_repository() {
+    var calls = new ArrayList<>(CALLS.lines().toList());
+    for (var command : commands().filter(each -> each.projectUse().writes()).toList()) {
+      var line =
+          calls.stream().filter(call -> (call + " ").startsWith(name(command) + " ")).findFirst();
+      assertThat(line).as("a call of " + name(command)).isPresent();
+      calls.remove(line.orElseThrow());
+      assertThat(theirs(line.orElseThrow()).exits(9).err())
+          .as(line.orElseThrow())
+          .contains("stack app was deployed from", "add --confirm app");
+      assertThat(writes).as(line.orElseThrow()).isEmpty();
+    }
+    assertThat(calls).isEmpty();
+  }
+
+  @Test
+  void a_full_name_the_flag_or_an_answer_goes_on() {
+    for (var line :
+        List.of(
+            "scale -d app_web=1",
+            "scale -d --confirm app web=1",
+            "compose -p app start",
+            "compose start --confirm app",
+            "env set --confirm app B=1",
+            "env rm -p app B",
+            "compose ps",
+            "service inspect web")) {
+      assertThat(theirs(line).exits(0).err()).as(line).doesNotContain("deployed from");
+    }
+    assertThat(theirs("scale --dry-run web=0").exits(0).err()).startsWith("warning: stack app");
+    Run.live(in("theirs"), client(), "scale -d web=1", "y").exits(0);
+    Run.live(in("theirs"), client(), "compose stop", "n").exits(9);
+    Run.live(in("ours"), client(), "compose start", "n").exits(0);
+    theirs("scale --confirm other web=0").exits(9);
+    theirs("compose stop --confirm other").exits(9);
+    theirs("compose -p '' stop").exits(9);
+    theirs("compose -p app down").exits(9);
+    theirs("compose down -v --confirm app").exits(9);
+  }
+
+  @Test
+  void the_name_of_the_stack_does_not_confirm_a_volume() throws IOException {
+    var archive = root.resolve("files.tar");
+    SampleImages.write(archive, "any");
+    assertThat(theirs("volume restore --confirm app data " + archive).exits(9).err())
+        .contains("use --confirm app_data");
+    assertThat(writes).isEmpty();
+  }
+
+  @Test
+  void a_command_that_declares_nothing_cannot_reach_the_project() {
+    var forgetful =
+        Command.of("wipe", "").takes(Command.Positionals.one("SERVICE")).runs((_, _) -> Exit.OK);
+    var context = Run.context(in("theirs"));
+    assertThatThrownBy(
+            () ->
+                CommandProject.open(
+                    context, new Arguments(forgetful, new TreeMap<>(), List.of()), List.of()))
+        .hasMessage("skep wipe does not declare what it does to the project");
+    var live =
+        new CommandContext(
+            context.console(),
+            new DaemonApi(client(), _ -> {}),
+            context.pacer(),
+            () -> {},
+            context.nodeEntry(),
+            () -> "test");
+    var shell =
+        new Shell(
+            new CommandTable(Map.of(), List.of(forgetful)),
+            live,
+            ShortNames.resolver(ProjectFinder.LOCAL));
+    assertThat(shell.run(List.of("wipe", "web"))).isEqualTo(3);
+    assertThat(shell.run(List.of("wipe", "app_web"))).isZero();
+  }
+}
