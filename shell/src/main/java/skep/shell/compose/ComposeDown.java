@@ -148,7 +148,7 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
     var users = new TreeSet<String>();
     leaving.forEach(service -> users.add(service.name()));
     if (isWhole()) {
-      OneOffs.of(stack.context(), stack.name()).forEach(job -> users.add(job.name()));
+      OneOffs.withOthers(stack.context(), stack.name()).forEach(job -> users.add(job.name()));
     }
     var chosen = new ArrayList<VolumeInfo>();
     for (var volume : all) {

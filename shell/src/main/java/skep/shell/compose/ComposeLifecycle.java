@@ -175,7 +175,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
             health -> !mustConverge.test(health.service()) && hasStarted(progress, health));
   }
 
-  /// Also runs while the process ends, so it registers nothing for an interrupt.
+  /// Also called from a shutdown hook, so it must not add one.
   Exit stop(List<Service> services) {
     var exit = Exit.OK;
     for (var group : stack.inOrder(services).reversed()) {

@@ -15,8 +15,14 @@ public interface Pacer {
 
   void pause(Duration length) throws InterruptedException;
 
-  /// Registers what to say when the user interrupts the process; closing it takes that back.
+  /// Registers what to do when SIGINT or SIGTERM ends the process; closing it takes that back. It
+  /// does not run after SIGHUP, because a closed terminal is no request to stop anything.
   Watch onInterrupt(Runnable farewell);
+
+  /// The same for any signal. Only for clean-up on this machine.
+  default Watch onExit(Runnable cleanUp) {
+    return onInterrupt(cleanUp);
+  }
 
   /// Something registered.
   interface Watch extends AutoCloseable {

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /// Real time, and the process's own interrupt signal.
@@ -19,20 +18,54 @@ public sealed class SystemPacer implements Pacer {
     Thread.sleep(length);
   }
 
-  /// SIGINT ends the JVM with exit code 130 by itself; all that is left is to say something first.
   @Override
   public Watch onInterrupt(Runnable farewell) {
-    var isOver = new AtomicBoolean();
-    var hook =
-        new Thread(
-            () -> {
-              if (!isOver.get()) {
-                farewell.run();
-              }
-            },
-            "skep-farewell");
-    Runtime.getRuntime().addShutdownHook(hook);
-    return () -> isOver.set(true);
+    return onExit(
+        () -> {
+          if (isInterrupted()) {
+            farewell.run();
+          }
+        });
+  }
+
+  /// A signal ends the JVM by itself, with 128 plus its number as the exit code.
+  @Override
+  public Watch onExit(Runnable cleanUp) {
+    var hook = new ExitHook(cleanUp);
+    Runtime.getRuntime().addShutdownHook(new Thread(hook, "skep-farewell"));
+    return hook;
+  }
+
+  /// The JVM runs shutdown hooks for SIGHUP too, and no supported API tells which signal came. But
+  /// it handles each on a thread that is named after it, and that waits for the hooks. If these
+  /// names ever change, nothing is stopped and `SignalsTest` fails. systemd ends a login with
+  /// SIGTERM and SIGHUP together.
+  private static boolean isInterrupted() {
+    var threads = Thread.getAllStackTraces().keySet().stream().map(Thread::getName).toList();
+    return (threads.contains("SIGINT handler") || threads.contains("SIGTERM handler"))
+        && !threads.contains("SIGHUP handler");
+  }
+
+  /// Closing waits for an action that has begun, so that the command's end does not cut it short.
+  private static final class ExitHook implements Runnable, Watch {
+    private final Runnable action;
+    private boolean isClosed;
+
+    ExitHook(Runnable action) {
+      this.action = action;
+    }
+
+    @Override
+    public synchronized void run() {
+      if (!isClosed) {
+        action.run();
+      }
+    }
+
+    @Override
+    public synchronized void close() {
+      isClosed = true;
+    }
   }
 
   /// Real time for a command that is ended by an interrupt of its thread, not of the process: what
@@ -63,7 +96,7 @@ public sealed class SystemPacer implements Pacer {
     }
 
     @Override
-    public Watch onInterrupt(Runnable farewell) {
+    public Watch onExit(Runnable cleanUp) {
       return () -> {};
     }
   }

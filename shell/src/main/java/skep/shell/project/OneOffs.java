@@ -1,11 +1,13 @@
 package skep.shell.project;
 
 import java.util.List;
+import java.util.TreeMap;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.model.ComposeLabels;
 import skep.model.Service;
 import skep.shell.kit.CommandContext;
+import skep.shell.service.LeftJobs;
 
 /// The jobs of `skep compose run`. They are in no stack, which would give it a revision for each,
 /// so labels tell their project.
@@ -21,9 +23,17 @@ public final class OneOffs {
     return context.list(Service.class, ApiPath.of("services").filter("label", STACK + "=" + stack));
   }
 
+  /// These and the jobs of `skep run`, which all keep the stack's networks and volumes in use.
+  public static List<Service> withOthers(CommandContext context, String stack) {
+    var jobs = new TreeMap<String, Service>();
+    of(context, stack).forEach(job -> jobs.put(job.name(), job));
+    LeftJobs.ofStack(context, stack).forEach(job -> jobs.put(job.name(), job));
+    return List.copyOf(jobs.values());
+  }
+
   /// @return whether there was one
   static boolean remove(CommandContext context, String stack) {
-    var jobs = of(context, stack);
+    var jobs = withOthers(context, stack);
     for (var job : jobs) {
       context.line("Removing service " + job.name());
       try {

@@ -68,7 +68,15 @@ public final class ServiceRun {
   private final String id;
   private String reportedWait = "";
   private boolean isAltered;
-  private boolean isKept;
+
+  /// Whether its command may be running although this process no longer follows it.
+  private boolean isAbandoned;
+
+  /// Whether its command waits for input that cannot reach it.
+  private boolean isWithoutInput;
+
+  private boolean isDetached;
+  private volatile boolean isRemoved;
 
   private ServiceRun(CommandContext context, String id) {
     this.context = context;
@@ -207,7 +215,7 @@ public final class ServiceRun {
           if (!TaskStart.hasStarted(task)) {
             throw new UserError(Exit.FAILED, "the command did not run: " + task.reason(), "");
           }
-          run.isKept = true;
+          run.isDetached = true;
           context.line(task.id());
           return Exit.OK;
         });
@@ -224,13 +232,52 @@ public final class ServiceRun {
     var run = new ServiceRun(context, created.get("ID").text());
     created.get("Warnings").texts().forEach(context::warn);
     try (var _ = context.pacer().onInterrupt(run::remove)) {
-      return use.run(run, run.started(limit));
-    } catch (InterruptedException _) {
-      return Exit.INTERRUPTED;
-    } finally {
-      if (!run.isKept) {
-        run.remove();
+      try {
+        LeftJobs.removeEnded(context, job.get("Name").text());
+        return run.follow(run.started(limit), use);
+      } catch (InterruptedException _) {
+        return Exit.INTERRUPTED;
+      } finally {
+        run.finish();
       }
+    }
+  }
+
+  /// A lost connection and a closed input or output end this command, but not the job's.
+  private Exit follow(Task task, JobUse use) throws InterruptedException {
+    try {
+      var exit = use.run(this, task);
+      isAbandoned = exit != Exit.INTERRUPTED && context.console().out().checkError();
+      return exit;
+    } catch (UserError | ApiException | UnreachableException e) {
+      isAbandoned = !isWithoutInput && !Thread.currentThread().isInterrupted();
+      throw e;
+    }
+  }
+
+  private void finish() {
+    if (isDetached) {
+      return;
+    }
+    if (!isAbandoned || hasEnded()) {
+      remove();
+    } else if (!isRemoved) {
+      context.warn(
+          "the command goes on as job %1$s; `skep logs %1$s` shows its output, and `skep service rm %1$s` ends it"
+              .formatted(id));
+    }
+  }
+
+  /// Waits a moment, because a short command ends just after its reader.
+  private boolean hasEnded() {
+    try {
+      return new Wait(context.pacer(), LAST_LINES, POLL)
+          .found(
+              () -> task().filter(task -> task.state().isTerminal()).map(_ -> true), () -> false);
+    } catch (ApiException e) {
+      return e.status() == 404;
+    } catch (InterruptedException _) {
+      return true; // Ctrl-C removes it.
     }
   }
 
@@ -256,7 +303,7 @@ public final class ServiceRun {
   /// @param command empty: that of the image
   public static Value spec(Value service, List<String> command, List<String> environment) {
     var suffix =
-        "-run-" + Integer.toHexString(ThreadLocalRandom.current().nextInt(0x1000, 0x10000));
+        LeftJobs.INFIX + Integer.toHexString(ThreadLocalRandom.current().nextInt(0x1000, 0x10000));
     var name = service.get("Name").text();
     var labels = withoutRoutes(service.get("Labels"));
     // The label of its containers tells which stack's deployers the job belongs to.
@@ -338,6 +385,7 @@ public final class ServiceRun {
             ? ExecTransfer.attach(context, target(started), hasInput, isTty)
             : Optional.<Exit>empty();
     if (exit.isEmpty() && hasInput && TaskStart.hasStarted(started)) {
+      isWithoutInput = true;
       throw ServiceExec.lost("its node could not give it the input");
     }
     if (exit.isEmpty()) {
@@ -378,6 +426,10 @@ public final class ServiceRun {
                 "upgrade skep on all nodes, or use `skep run -i`, which carries exact bytes");
           }
           return exit(task);
+        }
+        // An error means that the reader has gone, as with `| head`.
+        if (context.console().out().checkError()) {
+          return Exit.OK;
         }
         if (!hasMore) {
           context.pacer().pause(POLL);
@@ -424,6 +476,7 @@ public final class ServiceRun {
   }
 
   private void remove() {
+    isRemoved = true;
     try {
       context.api().delete(ApiPath.of("services", id));
     } catch (ApiException | UnreachableException e) {

@@ -122,7 +122,7 @@ public final class TaskCopy {
     }
     try (var unpacker = new TarUnpacker(target);
         var stream = open(TaskTransfers.READ, source.path());
-        var _ = context.pacer().onInterrupt(() -> discard(stream, unpacker))) {
+        var _ = context.pacer().onExit(() -> discard(stream, unpacker))) {
       unpacker.unpack(stream.in(), source.name(), this::skipped);
     }
   }

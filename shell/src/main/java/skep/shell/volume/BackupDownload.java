@@ -55,7 +55,7 @@ record BackupDownload(CommandContext context, String target) {
     }
     var file = ProcessDirectory.absolute(Path.of(target));
     var partial = partial(file);
-    try (var _ = context.pacer().onInterrupt(() -> delete(partial));
+    try (var _ = context.pacer().onExit(() -> delete(partial));
         var channel = FileChannel.open(partial, WRITE)) {
       var out = Channels.newOutputStream(channel);
       if (isArchive && (target.endsWith(".gz") || target.endsWith(".tgz"))) {

@@ -201,7 +201,8 @@ public final class Dashboard {
       poller.close();
       record.close();
       logs.close();
-      commands.shutdownNow();
+      // An interrupt means Ctrl-C, which stops services or a job. A closed terminal must not.
+      commands.shutdown();
       questions.shutdownNow();
       // An interrupt would leave a node half stopped.
       demoKeys.shutdown();

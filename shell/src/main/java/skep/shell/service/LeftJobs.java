@@ -1,0 +1,73 @@
+package skep.shell.service;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.TaskTransfers;
+import skep.client.UnreachableException;
+import skep.model.ClusterObject;
+import skep.model.Service;
+import skep.model.Task;
+import skep.shell.kit.CommandContext;
+
+/// The jobs that `run` has left running when it lost its terminal or its connection.
+public final class LeftJobs {
+  /// Stands between the service's name and the random end of a job's.
+  static final String INFIX = "-run-";
+
+  /// For so long the exit code and the output of an ended job can be read.
+  private static final Duration KEPT = Duration.ofHours(1);
+
+  private LeftJobs() {}
+
+  /// The attached jobs of a stack's services. Only their containers have the stack's label.
+  public static List<Service> ofStack(CommandContext context, String stack) {
+    return context.list(Service.class, ApiPath.of("services").filter("name", stack + "_")).stream()
+        .filter(
+            job ->
+                isOfRun(job) && stack.equals(containerLabels(job).get(ClusterObject.STACK_LABEL)))
+        .toList();
+  }
+
+  /// Removes the earlier jobs of the same service that ended a while ago.
+  ///
+  /// @param next the name of the new job
+  static void removeEnded(CommandContext context, String next) {
+    int end = next.lastIndexOf(INFIX);
+    if (end < 0) {
+      return;
+    }
+    var limit = context.pacer().now().minus(KEPT);
+    var siblings = ApiPath.of("services").filter("name", next.substring(0, end) + INFIX);
+    try {
+      for (var job : context.list(Service.class, siblings)) {
+        if (isOfRun(job) && !job.name().equals(next) && hasEnded(context, job, limit)) {
+          context.api().delete(ApiPath.of("services", job.id()));
+        }
+      }
+    } catch (ApiException | UnreachableException _) {
+      // The new job matters more, and the next run tries again.
+    }
+  }
+
+  private static boolean isOfRun(Service job) {
+    return job.stack().isEmpty()
+        && job.spec().mode().isJob()
+        && containerLabels(job).containsKey(TaskTransfers.ATTACH_LABEL);
+  }
+
+  private static Map<String, String> containerLabels(Service job) {
+    return job.spec().taskTemplate().containerSpec().labels();
+  }
+
+  private static boolean hasEnded(CommandContext context, Service job, Instant before) {
+    var tasks = context.list(Task.class, ApiPath.of("tasks").filter("service", job.id()));
+    return !tasks.isEmpty()
+        && tasks.stream()
+            .allMatch(
+                task -> task.state().isTerminal() && task.status().timestamp().isBefore(before));
+  }
+}

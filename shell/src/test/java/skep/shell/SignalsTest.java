@@ -1,0 +1,223 @@
+package skep.shell;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import skep.api.CommandHandler;
+import skep.base.Subprocess;
+import skep.client.ApiClient;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.node.Demo;
+import skep.shell.context.DaemonApi;
+import skep.shell.kit.Api;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Console;
+import skep.shell.kit.Shell;
+import skep.shell.kit.SystemPacer;
+
+/// Real signals and a closed pipe for a real process of skep, against a swarm in this process.
+@Timeout(120)
+final class SignalsTest {
+  @AutoClose private static Demo demo;
+  @TempDir static Path directory;
+  private final List<Process> processes = new ArrayList<>();
+
+  @BeforeAll
+  static void start() throws IOException {
+    demo = Demo.start(false, "test", CommandHandler.NONE);
+    Files.writeString(
+        directory.resolve("compose.yaml"),
+        "name: shop\nservices: {web: {image: registry.test/web}, task: {image: hello-world, scale: 0}}");
+    skep("compose up -d").exits(0);
+  }
+
+  @AfterEach
+  void end() {
+    processes.forEach(Process::destroyForcibly);
+  }
+
+  private static Map<String, String> environment() {
+    return Map.of("HOME", "/nowhere", "PWD", directory.toString());
+  }
+
+  private static Run skep(String line) {
+    return Run.live(environment(), ApiClient.unix(demo.socket()), line);
+  }
+
+  /// The test's own parent may ignore these signals, which its children would inherit.
+  private ProcessBuilder process(String line) {
+    var words =
+        new ArrayList<>(
+            List.of(
+                "env",
+                "--default-signal=HUP,INT",
+                System.getProperty("java.home") + "/bin/java",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-cp",
+                System.getProperty("java.class.path"),
+                "skep.Main"));
+    words.addAll(List.of(line.split(" ")));
+    var builder = new ProcessBuilder(words).directory(directory.toFile()).redirectErrorStream(true);
+    builder.environment().putAll(environment());
+    builder.environment().put("SKEP_HOST", "unix://" + demo.socket());
+    return builder;
+  }
+
+  /// Returns when the process has printed a line that matches.
+  private Process started(String line, String awaited) throws IOException {
+    var process = process(line).start();
+    processes.add(process);
+    var reader = process.inputReader();
+    var seen = new StringBuilder();
+    assertThat(
+            reader
+                .lines()
+                .peek(text -> seen.append(text).append('\n'))
+                .anyMatch(text -> text.matches(awaited)))
+        .as("%s in %s", awaited, seen)
+        .isTrue();
+    return process;
+  }
+
+  private static int signal(Process process, String name) throws InterruptedException {
+    assertThat(Subprocess.of("sh", "-c", "kill -%s %d".formatted(name, process.pid())).run().isOk())
+        .isTrue();
+    return process.waitFor();
+  }
+
+  private static List<String> jobs() {
+    return skep("service ls --format {{.Name}}")
+        .exits(0)
+        .out()
+        .lines()
+        .filter(name -> name.contains("-run-"))
+        .toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"HUP, 129, 1", "INT, 130, 0"})
+  void only_an_interrupt_stops_the_services_of_an_attached_up(String name, int exit, int replicas)
+      throws Exception {
+    skep("compose stop").exits(0); // Only new tasks print something.
+    assertThat(signal(started("compose up", "web-1 .*"), name)).isEqualTo(exit);
+    skep("service inspect -f {{.Spec.Mode.Replicated.Replicas}} web").prints(replicas + "\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"HUP, 129, 1", "TERM, 143, 0"})
+  void only_an_interrupt_or_down_removes_a_running_job(String name, int exit, int left)
+      throws Exception {
+    assertThat(signal(started("run web serve", ".+"), name)).isEqualTo(exit);
+    assertThat(jobs()).hasSize(left);
+    skep("down").exits(0);
+    assertThat(jobs()).isEmpty();
+    skep("compose up -d").exits(0);
+  }
+
+  /// Runs a command whose output fails, or whose connection breaks, once it follows a log.
+  private static int broken(
+      String line, boolean losesConnection, Duration later, ByteArrayOutputStream errors)
+      throws IOException {
+    var closed = OutputStream.nullOutputStream();
+    closed.close();
+    var out =
+        new PrintStream(losesConnection ? OutputStream.nullOutputStream() : closed, true, UTF_8);
+    var daemon = new DaemonApi(ApiClient.unix(demo.socket()), _ -> {});
+    var api =
+        new Api() {
+          @Override
+          public String get(ApiPath path) {
+            return daemon.get(path);
+          }
+
+          @Override
+          public String post(ApiPath path, String json) {
+            return daemon.post(path, json);
+          }
+
+          @Override
+          public String delete(ApiPath path) {
+            return daemon.delete(path);
+          }
+
+          @Override
+          public LineFeed stream(ApiPath path) {
+            if (losesConnection) {
+              throw new ApiException(503, "no manager answers", "NO_MANAGER", "");
+            }
+            return daemon.stream(path);
+          }
+        };
+    var context =
+        new CommandContext(
+            new Console(
+                out,
+                new PrintStream(errors, true, UTF_8),
+                false,
+                environment(),
+                Console.Keyboard.NOBODY),
+            api,
+            new SystemPacer.InterruptiblePacer(
+                InstantSource.offset(InstantSource.system(), later), () -> ZoneOffset.UTC),
+            () -> {},
+            Run.context(environment()).nodeEntry(),
+            () -> "test");
+    return new Shell(Commands.table(), context).run(List.of(line.split(" ")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_closed_output_or_a_lost_connection_leaves_services_and_jobs(boolean losesConnection)
+      throws IOException {
+    var errors = new ByteArrayOutputStream();
+    skep("compose stop").exits(0);
+    broken("compose up", losesConnection, Duration.ZERO, errors);
+    skep("service inspect -f {{.Spec.Mode.Replicated.Replicas}} web").prints("1\n");
+
+    broken("run shop_web serve", losesConnection, Duration.ZERO, errors);
+    assertThat(errors.toString(UTF_8)).contains("the command goes on as job");
+    var job = jobs().getFirst();
+
+    assertThat(skep("service ps --format {{.CurrentState}} " + job).out()).startsWith("Running");
+    skep("service rm " + job).exits(0);
+  }
+
+  @Test
+  void a_later_run_removes_the_jobs_that_have_ended() throws IOException {
+    var create =
+        "service create -d --name shop_task-run-%s --mode replicated-job --container-label skep.run.attach=true %s";
+    skep(create.formatted("1111", "hello-world")).exits(0);
+    skep(create.formatted("2222", "registry.test/web")).exits(0);
+    skep("service wait shop_task-run-1111").exits(0);
+    var errors = new ByteArrayOutputStream();
+
+    broken("run shop_task true", false, Duration.ofMinutes(30), errors);
+    assertThat(jobs()).contains("shop_task-run-1111", "shop_task-run-2222");
+    broken("run shop_task true", false, Duration.ofHours(2), errors);
+    assertThat(jobs()).containsExactly("shop_task-run-2222");
+    skep("service rm shop_task-run-2222").exits(0);
+  }
+}
