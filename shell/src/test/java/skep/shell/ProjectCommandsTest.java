@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -94,6 +96,31 @@ final class ProjectCommandsTest {
     assertThat(skep("ps --no-trunc slow_db").out()).contains("not healthy yet" + check);
     assertThat(skep("service ps -q slow_db").out()).isEqualTo(task);
     project("down", text.formatted("1h")).exits(0);
+  }
+
+  @Test
+  void an_up_that_is_refused_for_changed_variables_removes_no_renamed_service() throws IOException {
+    var text =
+        "name: kept\nservices: {%s: {image: registry.test/db, volumes: [/data], environment: {A: '${A:-}'}}}";
+    project("up", text.formatted("old")).exits(0);
+    Files.writeString(directory.resolve("compose.yaml"), text.formatted("new"));
+    // A colleague sets a variable just before each of the two dry runs.
+    for (int before = 1; before <= 2; before++) {
+      var left = new AtomicInteger(before);
+      var change = "env set -p kept B=" + before;
+      var up =
+          Run.watched(
+              Map.of("HOME", "/nowhere"),
+              ApiClient.unix(demo.socket()),
+              "up --keep-data --project-directory " + directory,
+              write -> {
+                if (write.startsWith("POST /skep/stacks/kept?") && left.decrementAndGet() == 0) {
+                  skep(change).exits(0);
+                }
+              });
+      assertThat(up.exits(4).err()).contains("the variables of kept have changed");
+      skep("stack services --format {{.Name}} kept").prints("kept_old\n");
+    }
   }
 
   @Test

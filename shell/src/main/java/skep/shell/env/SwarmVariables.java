@@ -91,11 +91,22 @@ public final class SwarmVariables implements StoredVariables {
   /// What the leader needs beside the specs of these services: their source, for `skep env set`,
   /// and the version of the variables, so that no change made during the build is undone.
   public ProjectChange deployment(ComposeApp app, Collection<String> services) {
+    return change(
+        app.name(),
+        List.of(new ServicesSource(List.copyOf(services), SourceCodec.encode(app.inputs()))));
+  }
+
+  /// For a dry run, which is then refused if the variables have changed since they were read.
+  public ProjectChange unchanged(String project) {
+    return change(project, List.of());
+  }
+
+  private ProjectChange change(String project, List<ServicesSource> sources) {
     return new ProjectChange(
-        Optional.ofNullable(known.get(app.name())).map(ProjectVariables::version),
+        Optional.ofNullable(known.get(project)).map(ProjectVariables::version),
         new TreeMap<>(),
         new TreeMap<>(),
         List.of(),
-        List.of(new ServicesSource(List.copyOf(services), SourceCodec.encode(app.inputs()))));
+        sources);
   }
 }

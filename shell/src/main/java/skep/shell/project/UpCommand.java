@@ -5,6 +5,7 @@ import static skep.shell.kit.Command.Option.flag;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
@@ -186,6 +187,10 @@ public final class UpCommand {
       StackDeploy.warn(context, plan);
       return Exit.OK;
     }
+    if (!data.replaced().isEmpty()) {
+      // The upload may have taken long, and a refusal must come before a service is removed.
+      var _ = plan(specs, deployed, spared, canSpare);
+    }
     data.handOver();
     specs = kept(kept.files()).specs();
     boolean isForced = arguments.isOn("--force-recreate");
@@ -232,18 +237,22 @@ public final class UpCommand {
   private StackChanges plan(
       StackSpecs specs, List<Service> deployed, List<String> spared, boolean canSpare) {
     if (prunes || data.replaced().isEmpty()) {
-      return StackDeploy.send(context, specs, prunes, spared, true);
+      return dryRun(specs, prunes, spared);
     }
     var others = new TreeSet<String>();
     deployed.forEach(service -> others.add(service.name()));
     others.removeAll(specs.services().keySet());
     others.removeAll(data.replaced());
-    var plan =
-        StackDeploy.send(context, specs, canSpare || others.isEmpty(), List.copyOf(others), true);
+    var plan = dryRun(specs, canSpare || others.isEmpty(), List.copyOf(others));
     var changes = new ArrayList<>(plan.changes());
     changes.removeIf(
         change -> change.action().equals(StackChange.REMOVE) && !change.kind().equals("service"));
     return new StackChanges(changes, plan.unchanged(), plan.warnings());
+  }
+
+  private StackChanges dryRun(StackSpecs specs, boolean removes, List<String> spared) {
+    return StackDeploy.send(
+        context, specs, variables.unchanged(app.name()), Optional.empty(), removes, spared, true);
   }
 
   /// As in Compose, a tag that has moved does not change a running service unless that is asked
