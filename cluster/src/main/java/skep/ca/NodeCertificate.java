@@ -44,6 +44,11 @@ public record NodeCertificate(List<X509Certificate> chain, List<X509Certificate>
 
   /// Time of its creation. Its validity begins earlier.
   Instant issuedAt() {
-    return leaf().getNotBefore().toInstant().plus(BACKDATE);
+    return issuedAt(leaf());
+  }
+
+  /// When a node's certificate was issued, by the issuer's clock and rounded down to a second.
+  public static Instant issuedAt(X509Certificate leaf) {
+    return leaf.getNotBefore().toInstant().plus(BACKDATE);
   }
 }

@@ -2,6 +2,7 @@ package skep.raft;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Optional;
 import skep.model.Epoch;
 import skep.raft.WireReader.MalformedException;
 
@@ -52,6 +53,16 @@ final class EpochFrame {
       throw new MalformedException("epoch " + number);
     }
     return new EpochFrame(new Epoch(number, id), message);
+  }
+
+  /// The raft id that the message in `bytes` names as its sender. Empty for a notice, and for
+  /// anything that this version cannot read and so never acts on.
+  static Optional<String> senderOf(byte[] bytes) {
+    try {
+      return MessageCodec.senderOf(read(bytes).message);
+    } catch (MalformedException _) {
+      return Optional.empty();
+    }
   }
 
   Epoch epoch() {

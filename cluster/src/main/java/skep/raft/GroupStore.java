@@ -121,6 +121,12 @@ public final class GroupStore implements Store, GroupMembers, RaftStateMachine, 
     return groupView(groupOrFail().status());
   }
 
+  /// Who may use the Raft port, by this store's state. Usable before the group has started.
+  public RaftAccess access() {
+    return new RaftAccess(
+        this::state, () -> Optional.ofNullable(group).map(started -> groupView(started.status())));
+  }
+
   @Override
   public CompletableFuture<Void> addLearner(String raftId) {
     return groupOrFail().addLearner(raftId);

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,6 @@ import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSession;
 import org.jgroups.Address;
-import org.jgroups.BytesMessage;
 import org.jgroups.Event;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
@@ -35,7 +35,6 @@ import org.jgroups.Receiver;
 import org.jgroups.View;
 import org.jgroups.protocols.FD_ALL3;
 import org.jgroups.protocols.MERGE3;
-import org.jgroups.protocols.PerDestinationBundler;
 import org.jgroups.protocols.TCP;
 import org.jgroups.protocols.TCPPING;
 import org.jgroups.protocols.UNICAST3;
@@ -48,12 +47,15 @@ import org.jgroups.stack.Protocol;
 import org.jgroups.util.ExtendedUUID;
 import org.jgroups.util.LazyThreadFactory;
 import org.jgroups.util.MessageBatch;
+import skep.model.Epoch;
+import skep.raft.AuthenticatedTcp.AddressedMessage;
+import skep.raft.AuthenticatedTcp.AddressingBundler;
 import skep.raft.RaftCore.RaftLogging;
 
-/// Transport between managers over JGroups: TCP, with mutual TLS outside of tests. Messages are
-/// single unicasts without JGroups' own ordering and retransmission, which Raft does better. They
-/// are sent whether or not the target is in the view, so Raft never waits for a view. Views are
-/// used only for {@link #reachable}.
+/// Transport between managers over JGroups: TCP, with mutual TLS ({@link AuthenticatedTcp}) outside
+/// of tests. Messages are single unicasts without JGroups' own ordering and retransmission, which
+/// Raft does better. They are sent whether or not the target is in the view, so Raft never waits
+/// for a view. Views are used only for {@link #reachable}.
 ///
 /// JGroups' diagnostics (an unauthenticated multicast port) are disabled. Thread-safe.
 public final class JGroupsTransport implements RaftTransport, AutoCloseable {
@@ -89,8 +91,7 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
   private static final long MERGE_MAX_MS = 3_000;
 
   private final JGroupsConfig config;
-  private final Optional<ManagerSockets> sockets;
-  private final TCP tcp = new TCP();
+  private final TCP tcp;
   private final CopyOnWriteArraySet<PhysicalAddress> seeds = new CopyOnWriteArraySet<>();
   private final ConcurrentMap<String, Address> addresses = new ConcurrentHashMap<>();
   private final ConcurrentMap<String, InetSocketAddress> book = new ConcurrentHashMap<>();
@@ -102,7 +103,7 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
 
   private JGroupsTransport(JGroupsConfig config) throws IOException {
     this.config = config;
-    this.sockets = config.tls().map(ManagerSockets::new);
+    this.tcp = config.security().<TCP>map(AuthenticatedTcp::new).orElseGet(TCP::new);
     this.contacts = new LastContactProtocol(config.self(), JGroupsTransport::idOf);
     this.channel = called(() -> new JChannel(protocols()), "the protocols");
   }
@@ -128,7 +129,7 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
     channel
         .getProtocolStack()
         .down(
-            new BytesMessage(target.get(), message)
+            new AddressedMessage(targetId, target.get(), message)
                 .setFlag(Message.Flag.OOB, Message.Flag.NO_RELIABILITY, Message.Flag.NO_FC)
                 .setFlag(Message.TransientFlag.DONT_BLOCK));
   }
@@ -203,7 +204,9 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
   /// Closes the connections with certain peers. The trust manager of the TLS context decides
   /// whether they may reconnect.
   public void disconnect(Predicate<SSLSession> peers) {
-    sockets.ifPresent(each -> each.close(peers));
+    if (tcp instanceof AuthenticatedTcp authenticated) {
+      authenticated.disconnect(peers);
+    }
   }
 
   @Override
@@ -245,7 +248,7 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
     tcp.setThreadFactory(new LazyThreadFactory("jgroups", /* createDaemons= */ true, true));
     // One sender thread for each target. Connecting to a host without power takes the full time
     // limit, repeatedly, and must not delay messages to the others.
-    tcp.setBundler(new PerDestinationBundler().useSingleSenderThread(false));
+    tcp.setBundler(new AddressingBundler().useSingleSenderThread(false));
     // A broken connection raises a suspicion, so a killed manager is noticed at once.
     tcp.enableSuspectEvents(true);
     config
@@ -256,7 +259,6 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
               tcp.setExternalAddr(address.getAddress());
               tcp.setExternalPort(address.getPort());
             });
-    sockets.ifPresent(tcp::tls);
     config.peers().values().forEach(peer -> seeds.add(physical(peer)));
     if (seeds.isEmpty()) {
       seeds.add(physical(config.advertise().orElse(config.listen())));
@@ -292,7 +294,14 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
     return new IpAddress(address.getAddress(), address.getPort());
   }
 
-  private static Optional<String> idOf(Address address) {
+  static byte[] bytesOf(Message message) {
+    int offset = message.getOffset();
+    return message.getLength() == 0
+        ? new byte[0]
+        : Arrays.copyOfRange(message.getArray(), offset, offset + message.getLength());
+  }
+
+  static Optional<String> idOf(Address address) {
     if (address instanceof ExtendedUUID uuid && uuid.keyExists(MEMBER_ID)) {
       return Optional.of(new String(uuid.get(MEMBER_ID), UTF_8));
     }
@@ -317,9 +326,7 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
     public void receive(Message message) {
       idOf(message.getSrc()).ifPresent(id -> addresses.put(id, message.getSrc()));
       if (message.getLength() > 0) {
-        var bytes = new byte[message.getLength()];
-        System.arraycopy(message.getArray(), message.getOffset(), bytes, 0, bytes.length);
-        receiver.accept(bytes);
+        receiver.accept(bytesOf(message));
       }
     }
 
@@ -342,19 +349,25 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
   ///   listening on any address)
   /// @param peers raft ids and addresses of the known managers; one that is alive is enough to find
   ///   the rest
-  /// @param tls for both directions, TLS 1.3 only. Its trust manager must refuse certificates that
-  ///   are not a manager's. Its key and trust managers may be replaced at run time, see {@link
-  ///   JGroupsTransport#reconnect}. Empty: plain text, for tests
+  /// @param security empty: plain text, for tests
   public record JGroupsConfig(
       String self,
       InetSocketAddress listen,
       Optional<InetSocketAddress> advertise,
       SortedMap<String, InetSocketAddress> peers,
-      Optional<SSLContext> tls) {
+      Optional<RaftSecurity> security) {
     public JGroupsConfig {
       peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
     }
   }
+
+  /// How peers are authenticated, and what they may do.
+  ///
+  /// @param tls for both directions, TLS 1.3 only. Its trust manager must refuse certificates that
+  ///   are not a manager's. Its key and trust managers may be replaced at run time, see {@link
+  ///   JGroupsTransport#reconnect}
+  /// @param epoch of this manager's log
+  public record RaftSecurity(SSLContext tls, RaftAccess access, Epoch epoch) {}
 
   /// Records when each manager last sent anything; JGroups' heartbeats count too. Sits directly
   /// above TCP and changes nothing. Thread-safe.

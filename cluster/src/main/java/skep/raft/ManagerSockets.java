@@ -32,10 +32,18 @@ final class ManagerSockets extends TLS {
   private static final int HANDSHAKE_LIMIT_MS = 2_000;
 
   private final SSLContext context;
+  private final Admission admission;
   private final Set<SSLSocket> open = ConcurrentHashMap.newKeySet();
 
-  ManagerSockets(SSLContext context) {
+  /// Decides about an accepted connection after its handshake, within the handshake's time limit.
+  interface Admission {
+    /// @throws IOException to refuse it
+    void check(SSLSocket accepted) throws IOException;
+  }
+
+  ManagerSockets(SSLContext context, Admission admission) {
     this.context = context;
+    this.admission = admission;
     enabled(true);
   }
 
@@ -90,6 +98,7 @@ final class ManagerSockets extends TLS {
     socket.setEnabledProtocols(PROTOCOLS);
     socket.setEnabledCipherSuites(SwarmTls.cipherSuites());
     socket.startHandshake();
+    admission.check(socket);
     remember(socket);
     return socket;
   }

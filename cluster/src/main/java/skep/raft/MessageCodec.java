@@ -19,6 +19,7 @@ import io.microraft.model.message.VoteResponse;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import skep.raft.WireReader.MalformedException;
 
 /// Wire format of messages between managers: version, kind, sender, term, then the fields of the
@@ -93,6 +94,18 @@ final class MessageCodec {
     var message = read(in, kind, sender, term);
     in.end();
     return message;
+  }
+
+  /// Reads only the start of a message. Empty for another version.
+  ///
+  /// @throws MalformedException when it ends before its sender
+  static Optional<String> senderOf(byte[] bytes) {
+    var in = new WireReader(ByteBuffer.wrap(bytes));
+    if (in.u8() != VERSION) {
+      return Optional.empty();
+    }
+    in.u8();
+    return Optional.of(in.text());
   }
 
   private static WireWriter begin(WireWriter out, int kind, RaftMessage message) {

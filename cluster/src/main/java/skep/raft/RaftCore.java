@@ -359,7 +359,10 @@ final class RaftCore implements Transport {
   static final class RaftLogging {
     /// Kept in a field, because java.util.logging forgets the level of an unreferenced logger.
     private static final List<Logger> LIBRARIES =
-        List.of(Logger.getLogger("io.microraft"), Logger.getLogger("org.jgroups"));
+        List.of(
+            Logger.getLogger("io.microraft"),
+            Logger.getLogger("org.jgroups"),
+            Logger.getLogger(AuthenticatedTcp.class.getName()));
 
     private RaftLogging() {}
 
@@ -368,9 +371,9 @@ final class RaftCore implements Transport {
       for (var library : LIBRARIES) {
         if (library.getLevel() == null) {
           library.setLevel(
-              library.getName().startsWith("org.jgroups")
-                  ? java.util.logging.Level.OFF
-                  : java.util.logging.Level.SEVERE);
+              library.getName().equals("io.microraft")
+                  ? java.util.logging.Level.SEVERE
+                  : java.util.logging.Level.OFF);
         }
       }
     }

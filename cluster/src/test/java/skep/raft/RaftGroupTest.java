@@ -244,7 +244,8 @@ class RaftGroupTest {
                 TestManager.loopback(0),
                 Optional.empty(),
                 peers(),
-                Optional.of(new TestCa("swarm").contextFor("n9"))))) {
+                Optional.of(
+                    TestManager.security(new TestCa("swarm").contextFor("n9"), Epoch.FIRST))))) {
       long rounds = leader().group.status().commitIndex();
       leader().write("secret=2");
       until(() -> leader().group.status().commitIndex() > rounds);

@@ -26,9 +26,11 @@ import javax.net.ssl.SSLContext;
 import skep.loop.ThreadLoop;
 import skep.model.Epoch;
 import skep.raft.JGroupsTransport.JGroupsConfig;
+import skep.raft.JGroupsTransport.RaftSecurity;
 import skep.raft.RaftGroup.AppliedCommand;
 import skep.raft.RaftGroupConfig.RaftListener;
 import skep.raft.RaftGroupConfig.RaftPorts;
+import skep.store.ClusterState;
 
 /// A real manager in this JVM: sockets, disk and threads. Its state is a map, a command
 /// `key=value`.
@@ -55,13 +57,15 @@ final class TestManager implements AutoCloseable {
       Optional<SSLContext> tls)
       throws IOException {
     this.id = id;
-    this.transport =
-        JGroupsTransport.open(new JGroupsConfig(id, loopback(0), Optional.empty(), peers, tls));
     this.loop = new ThreadLoop("raft-" + id, Throwable::printStackTrace);
     var log = RaftLog.open(slowed(disk));
     if (!log.isInitialized()) {
       log.begin(joined);
     }
+    var security = tls.map(context -> security(context, log.epoch()));
+    this.transport =
+        JGroupsTransport.open(
+            new JGroupsConfig(id, loopback(0), Optional.empty(), peers, security));
     this.group =
         RaftGroup.start(
             RaftGroupConfig.of(id, new TreeSet<>(founders)),
@@ -95,6 +99,11 @@ final class TestManager implements AutoCloseable {
     return (LogStorage)
         Proxy.newProxyInstance(
             LogStorage.class.getClassLoader(), new Class<?>[] {LogStorage.class}, handler);
+  }
+
+  /// For a manager that knows no nodes, and so admits every manager's certificate.
+  static RaftSecurity security(SSLContext tls, Epoch epoch) {
+    return new RaftSecurity(tls, new RaftAccess(() -> ClusterState.EMPTY, Optional::empty), epoch);
   }
 
   static InetSocketAddress loopback(int port) {

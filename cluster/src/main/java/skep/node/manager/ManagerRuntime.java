@@ -70,6 +70,7 @@ import skep.node.state.StateDirectory;
 import skep.raft.GroupStore;
 import skep.raft.JGroupsTransport;
 import skep.raft.JGroupsTransport.JGroupsConfig;
+import skep.raft.JGroupsTransport.RaftSecurity;
 import skep.raft.RaftGroup;
 import skep.raft.RaftGroupConfig;
 import skep.raft.RaftGroupConfig.RaftPorts;
@@ -180,11 +181,13 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
         log.requireHistory();
       }
       epoch = epochOf(log, wiring.epochs());
+      store = new GroupStore(managerLoop, wiring.ended());
+      var security = new RaftSecurity(tls.mutual(Set.of(NodeRole.MANAGER)), store.access(), epoch);
       // A read-only manager does not use its raft id, because the others count on its holder.
       transport =
-          JGroupsTransport.open(raftAddresses(wiring, isReadOnly ? self + "-read-only" : self));
+          JGroupsTransport.open(
+              raftAddresses(wiring, isReadOnly ? self + "-read-only" : self, security));
       opened.add(transport);
-      store = new GroupStore(managerLoop, wiring.ended());
       var config = RaftGroupConfig.of(self, new TreeSet<>(wiring.saved().founders()));
       var ports =
           new RaftPorts(raftLoop, transport, log, store, store, new Random(RANDOM.nextLong()));
@@ -257,7 +260,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
     return log.epoch();
   }
 
-  private static JGroupsConfig raftAddresses(Wiring wiring, String self) {
+  private static JGroupsConfig raftAddresses(Wiring wiring, String self, RaftSecurity security) {
     var listen = wiring.saved().listenAddress();
     var advertise = wiring.saved().advertiseAddress();
     return new JGroupsConfig(
@@ -265,7 +268,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
         new InetSocketAddress(listen.host(), Addresses.raftPort(listen.port())),
         Optional.of(new InetSocketAddress(advertise.host(), Addresses.raftPort(advertise.port()))),
         GroupConnections.addresses(wiring.saved().raftPeers()),
-        Optional.of(wiring.tls().mutual(Set.of(NodeRole.MANAGER))));
+        Optional.of(security));
   }
 
   private NodeServer listen(Wiring wiring, Dispatcher dispatcher) throws IOException {
