@@ -1,9 +1,10 @@
 package skep;
 
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /// Waits for what other threads and processes do. The limit only ends a test that hangs: it is not
 /// a promise of the product, and far longer than a busy machine needs.
@@ -23,12 +24,18 @@ public final class Await {
   }
 
   public static void await(Supplier<String> what, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + LIMIT.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new AssertionError("not within a minute: " + what.get());
-      }
-      LockSupport.parkNanos(PAUSE.toNanos());
+    try {
+      Awaitility.await()
+          .pollInSameThread()
+          .pollDelay(Duration.ZERO)
+          .pollInterval(PAUSE)
+          .atMost(LIMIT)
+          // Otherwise each wait would replace the JVM's handler, which parallel waits share.
+          .dontCatchUncaughtExceptions()
+          .until(condition::getAsBoolean);
+    } catch (ConditionTimeoutException e) {
+      // An alias would be computed before the wait, but `what` describes the state after it.
+      throw new AssertionError("not within a minute: " + what.get(), e);
     }
   }
 }
