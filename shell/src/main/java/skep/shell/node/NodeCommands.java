@@ -44,9 +44,11 @@ public final class NodeCommands {
 
   public static List<Command> all() {
     return List.of(
-        Command.of("node demote", "Demote one or more nodes from manager in the swarm")
+        Command.of(
+                "node demote",
+                "Demote managers; their hosts can control the swarm until removal and a new CA")
             .takes(Positionals.some("NODE [NODE...]"))
-            .examples("skep node demote n2")
+            .examples("skep node demote n2", "skep node rm --force n2", "skep swarm ca --rotate")
             .dryRunEach()
             .runs((context, arguments) -> changeRole(context, arguments, "worker")),
         NodeDf.command(),

@@ -68,6 +68,8 @@ public final class RoleChange {
       return Exit.OK;
     }
     var changed = List.copyOf(asked.keySet());
+    var demoted =
+        asked.values().stream().filter(each -> !each.isPromotion()).map(Asked::name).toList();
     var waited =
         new Wait(context.pacer(), LIMIT, POLL)
             .until(
@@ -81,7 +83,20 @@ public final class RoleChange {
     if (waited != Exit.INTERRUPTED) {
       advise(context, changed);
     }
+    if (!demoted.isEmpty()) {
+      warnOfTrust(demoted);
+    }
     return waited == Exit.OK && isStuck ? Exit.TIMED_OUT : waited;
+  }
+
+  /// The managers refuse a demoted node's certificate, but the CA's key can issue any other.
+  private void warnOfTrust(List<String> demoted) {
+    context.warn(
+        "%s had the CA key and all secrets, and can still control the swarm"
+            .formatted(String.join(", ", demoted)));
+    context.warn(
+        "to end that: `skep node rm --force %s`, then `skep swarm ca --rotate`, and replace the secrets and any unlock key"
+            .formatted(String.join(" ", demoted)));
   }
 
   /// Explains the risk of an unsuitable number of managers. Best effort: what was asked for is

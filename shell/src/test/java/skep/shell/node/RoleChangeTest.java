@@ -115,8 +115,21 @@ class RoleChangeTest {
             """
             managers 3 -> 2, can lose 1 -> 0
             two managers: while either is away nothing can be changed, which is riskier than one; have three: skep swarm join-token manager tells how one more joins
+            n3 had the CA key and all secrets, and can still control the swarm
+            to end that: `skep node rm --force n3`, then `skep swarm ca --rotate`, and replace the secrets and any unlock key
             """);
     Run.of(swarm(List.of(after)), "node demote n3").prints("Node n3 is already a worker.\n");
+  }
+
+  @Test
+  void update_warns_of_what_a_demoted_host_knows_too() {
+    var before = nodes(voter("n1"), voter("n2"), voter("n3"));
+    var after = nodes(voter("n1"), voter("n2"), worker("n3"));
+
+    var run = Run.of(swarm(List.of(before, after)), "node update --role worker n3");
+
+    run.exits(0).prints("n3\n");
+    assertThat(run.err()).contains("n3 had the CA key", "`skep node rm --force n3`");
   }
 
   @Test
