@@ -2,12 +2,15 @@ package skep.node;
 
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.Optional;
 import skep.agent.AgentListener;
 import skep.agent.AgentSession.SessionState;
 import skep.api.Admission.JoinResponse;
 import skep.ca.NodeIdentity;
 import skep.model.Epoch;
 import skep.model.Node.NodeRole;
+import skep.node.Membership.Parts;
+import skep.node.manager.ManagerRuntime;
 import skep.raft.GroupStore;
 import skep.session.AgentMessage;
 
@@ -17,11 +20,13 @@ final class MemberMessages implements AgentListener, Renewal.Listener, GroupStor
   private static final System.Logger LOG = System.getLogger(MemberMessages.class.getName());
 
   private final Membership member;
+  private final NodeSteps steps;
   private final NodeThread thread;
   private volatile boolean isOver;
 
-  MemberMessages(Membership member, NodeThread thread) {
+  MemberMessages(Membership member, NodeSteps steps, NodeThread thread) {
     this.member = member;
+    this.steps = steps;
     this.thread = thread;
   }
 
@@ -34,6 +39,10 @@ final class MemberMessages implements AgentListener, Renewal.Listener, GroupStor
     if (!isOver) {
       message.run();
     }
+  }
+
+  private Optional<Parts> currentParts() {
+    return isOver ? Optional.empty() : member.parts();
   }
 
   /// The membership may end before the node's thread comes to the message.
@@ -58,27 +67,41 @@ final class MemberMessages implements AgentListener, Renewal.Listener, GroupStor
 
   @Override
   public void role(AgentMessage.Role role) {
-    now(() -> member.role(role));
+    now(() -> steps.role(role));
   }
 
   @Override
   public void trust(AgentMessage.Trust trust) {
-    now(() -> member.trust(trust));
+    currentParts()
+        .ifPresent(
+            parts -> {
+              parts.trust().follow(trust);
+              parts.renewal().adopt(trust.rootsPem(), trust.issuer());
+            });
   }
 
   @Override
   public void epochSeen(Epoch epoch) {
-    now(() -> member.epochSeen(epoch));
+    now(() -> steps.epochSeen(epoch));
   }
 
   @Override
   public void removedFromSwarm() {
-    later(member::removedFromSwarm);
+    later(steps::removedFromSwarm);
   }
 
+  /// Peers see a new certificate only in new connections, so the manager reconnects.
   @Override
   public void certified(NodeIdentity identity, boolean hasNewKey) {
-    now(() -> member.certified(identity, hasNewKey));
+    currentParts()
+        .ifPresent(
+            parts -> {
+              parts.agent().certified(identity.tlsInfo());
+              if (hasNewKey) {
+                parts.manager().ifPresent(ManagerRuntime::reconnect);
+              }
+              parts.manager().ifPresent(ManagerRuntime::checkRoots);
+            });
   }
 
   @Override
@@ -100,6 +123,6 @@ final class MemberMessages implements AgentListener, Renewal.Listener, GroupStor
 
   @Override
   public void outdated(Epoch newer) {
-    later(() -> member.epochSeen(newer));
+    later(() -> steps.epochSeen(newer));
   }
 }

@@ -1,16 +1,13 @@
 package skep.node;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +15,6 @@ import skep.agent.AgentSession.SessionState;
 import skep.api.NodeControl.NodeInfo.LocalState;
 import skep.api.SwarmTexts;
 import skep.api.server.SwarmApi;
-import skep.base.Directories;
 import skep.ca.NodeIdentity;
 import skep.ca.SwarmTls;
 import skep.data.files.NodeFiles;
@@ -26,9 +22,7 @@ import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
 import skep.model.Epoch;
 import skep.model.Node.NodeRole;
-import skep.node.NodePlan.NodeStep;
 import skep.node.NodePlan.Part;
-import skep.node.Renewal.Issued;
 import skep.node.address.Addresses;
 import skep.node.agent.AgentRuntime;
 import skep.node.manager.ManagerRuntime;
@@ -48,17 +42,14 @@ import skep.raft.RaftLog;
 import skep.seal.KeyFile;
 import skep.session.AgentMessage;
 
-/// Membership of this node in a swarm: its files, its running parts, and what managers have sent.
-/// It changes only on the node's own thread ({@link NodeThread}). Messages arrive on any thread and
-/// are stored; then {@link NodePlan} chooses the next step, and {@link #followPlan} carries it out.
+/// Membership of this node in a swarm: its files, its addresses and its running parts. It changes
+/// only on the node's own thread ({@link NodeThread}). What managers send arrives in {@link
+/// MemberMessages}, and {@link NodeSteps} acts on it.
 ///
-/// Within each step, the order of the writes is such that a node that crashes at any point starts
-/// again and continues. A manager is a node with both a manager's certificate and a raft id in its
-/// saved notes.
+/// A manager is a node with both a manager's certificate and a raft id in its saved notes.
 final class Membership {
   private static final System.Logger LOG = System.getLogger(Membership.class.getName());
   private static final Condition OUTSIDE = new Condition(LocalState.INACTIVE, "");
-  private static final Duration RETRY = Duration.ofSeconds(1);
   private static final int ACTIVE_SECONDS = 20;
 
   private final NodeSettings settings;
@@ -66,8 +57,7 @@ final class Membership {
   private final NodeThread thread;
   private final Consumer<String> onUnstoppable;
   private final MetricsPort metrics;
-  private final RestartPause agentPause;
-  private final RestartPause managerPause;
+  private final NodeSteps steps;
 
   private @Nullable SwarmApi api;
   private volatile Condition condition = OUTSIDE;
@@ -86,24 +76,6 @@ final class Membership {
   /// Whether this manager must reach itself at its advertised address: that finds a wrong one
   /// before a swarm is founded on it.
   private volatile boolean provesAddress;
-
-  /// The role that a manager last sent for this node.
-  private volatile Optional<AgentMessage.Role> role = Optional.empty();
-
-  /// That role until this node acts on it, then empty.
-  private final AtomicReference<Optional<AgentMessage.Role>> newRole =
-      new AtomicReference<>(Optional.empty());
-
-  // On the node's thread only.
-
-  /// Certificate that the leader has issued and this node does not use yet.
-  private Optional<Issued> granted = Optional.empty();
-
-  /// Manager that was stopped after a failure; its threads may still run.
-  private Optional<ManagerRuntime> lastManager = Optional.empty();
-
-  private boolean isRemoved;
-  private boolean isRetryPlanned;
 
   /// State of this node, for its operator.
   ///
@@ -134,11 +106,11 @@ final class Membership {
       return saved.raftIdOf(identity().nodeId());
     }
 
-    private boolean hasAgentFailed() {
+    boolean hasAgentFailed() {
       return agent.hasFailed() || renewal.hasFailed();
     }
 
-    private void closeAgent() {
+    void closeAgent() {
       renewal.close();
       agent.close();
     }
@@ -155,9 +127,8 @@ final class Membership {
     this.thread = thread;
     this.onUnstoppable = onUnstoppable;
     this.metrics = new MetricsPort(thread, request -> api().handle(request));
-    this.messages = new MemberMessages(this, thread);
-    this.agentPause = new RestartPause("this node's agent", thread, this::followPlan);
-    this.managerPause = new RestartPause("this node's manager", thread, this::followPlan);
+    this.steps = new NodeSteps(this, directory, thread, onUnstoppable);
+    this.messages = new MemberMessages(this, steps, thread);
   }
 
   /// Once, before anything else.
@@ -180,6 +151,10 @@ final class Membership {
     return parts;
   }
 
+  void setParts(Parts next) {
+    parts = Optional.of(next);
+  }
+
   /// Where the parts of the present membership send what managers say.
   MemberMessages messages() {
     return messages;
@@ -191,7 +166,7 @@ final class Membership {
 
   /// The role that a manager last sent for this node.
   Optional<AgentMessage.Role> role() {
-    return role;
+    return steps.role();
   }
 
   /// Whether the swarm has begun a later epoch without this manager.
@@ -202,6 +177,11 @@ final class Membership {
   /// Whether this manager's log is damaged or missing.
   boolean hasLostLog() {
     return !lostRaftId.isEmpty();
+  }
+
+  /// The raft id of that log; empty: none.
+  String lostRaftId() {
+    return lostRaftId;
   }
 
   /// The keys of this node's disk. Only a member has them.
@@ -313,7 +293,7 @@ final class Membership {
   private String obstacleToVote() {
     return parts.filter(own -> own.agent().mayOpenFirewall()).isPresent()
         ? ""
-        : role.map(AgentMessage.Role::message).orElse("");
+        : role().map(AgentMessage.Role::message).orElse("");
   }
 
   /// Starts the parts of a member that has its files, or none of them.
@@ -335,7 +315,7 @@ final class Membership {
             && saved.founders().equals(List.of(saved.raftId()))
             && saved.listenAddress().isAny();
     messages.end();
-    messages = new MemberMessages(this, thread);
+    messages = new MemberMessages(this, steps, thread);
     var removedNodes = new RemovedNodes(directory.removedNodes());
     var tls = new SwarmTls(identity, removedNodes, InstantSource.system());
     var trust =
@@ -347,16 +327,16 @@ final class Membership {
                 parts.orElseThrow(() -> new IOException("this node is starting")).agent().reseal(),
             () -> tls.identity().role(),
             _ -> onUnstoppable.accept("the keeper of this node's trust has failed"));
-    agentPause.end();
-    managerPause.end();
+    steps.agentPause.end();
+    steps.managerPause.end();
     // They open the published ports. Clients have waited for these since the last daemon ended.
     var means = means(identity);
     Optional<ManagerRuntime> manager = Optional.empty();
     try {
       if (identity.role() == NodeRole.MANAGER && saved.isManager()) {
-        manager = manager(saved, tls, trust, use);
+        manager = startManager(saved, tls, trust, use);
       }
-      run(withAgent(tls, means, saved, manager, trust));
+      runAgent(tls, means, saved, manager, trust);
     } catch (IOException | RuntimeException e) {
       manager.ifPresent(ManagerRuntime::close);
       trust.close();
@@ -365,13 +345,7 @@ final class Membership {
     }
   }
 
-  /// The parts are stored first, because messages to the agent are about them.
-  private void run(Parts next) {
-    parts = Optional.of(next);
-    next.agent().start();
-  }
-
-  private Parts withAgent(
+  void runAgent(
       SwarmTls tls,
       AgentRuntime.Means means,
       SavedNode saved,
@@ -386,7 +360,7 @@ final class Membership {
             keys(),
             Renewal.managers(tls, () -> parts.map(Parts::saved).orElse(saved), () -> lostRaftId),
             messages,
-            cause -> failed(agentPause, cause));
+            cause -> steps.failed(steps.agentPause, cause));
     var agent =
         new AgentRuntime(
             tls,
@@ -406,13 +380,15 @@ final class Membership {
             () -> parts.map(Parts::saved).orElse(saved).managersForAgent(),
             epochs().newest(),
             messages,
-            cause -> failed(agentPause, cause));
-    return new Parts(tls, saved, manager, agent, renewal, trust);
+            cause -> steps.failed(steps.agentPause, cause));
+    // The parts are stored first, because messages to the agent are about them.
+    setParts(new Parts(tls, saved, manager, agent, renewal, trust));
+    agent.start();
   }
 
   /// A manager whose log is damaged only shows what can be read of it. Empty when nothing can be
   /// read, and when the swarm has begun a later epoch without this manager.
-  private Optional<ManagerRuntime> manager(
+  Optional<ManagerRuntime> startManager(
       SavedNode saved, SwarmTls tls, TrustKeeper trust, LogUse use) throws IOException {
     try {
       var started = newManager(saved, tls, trust, use);
@@ -447,7 +423,7 @@ final class Membership {
             trust::follow,
             peers -> thread.later(() -> updateSaved(known -> known.withRaftPeers(peers))),
             epochs(),
-            cause -> failed(managerPause, cause)));
+            cause -> steps.failed(steps.managerPause, cause)));
   }
 
   /// Whether there is a swarm in what can be read of a damaged log.
@@ -459,7 +435,7 @@ final class Membership {
     return replayed.state().cluster().isPresent();
   }
 
-  private void retired(String why) {
+  void retired(String why) {
     LOG.log(Level.ERROR, why);
     isOutdated = true;
     setCondition(LocalState.ERROR, why);
@@ -488,11 +464,7 @@ final class Membership {
     boolean isKept = isOutdated || hasLostLog();
     isOutdated = false;
     lostRaftId = "";
-    role = Optional.empty();
-    newRole.set(Optional.empty());
-    granted = Optional.empty();
-    lastManager = Optional.empty();
-    isRemoved = false;
+    steps.reset();
     condition = OUTSIDE;
     settings.onOutside().run();
     try {
@@ -537,61 +509,10 @@ final class Membership {
     metrics.listen(address);
   }
 
-  void role(AgentMessage.Role assigned) {
-    var message = assigned.message();
-    if (!message.isEmpty() && !role.map(AgentMessage.Role::message).orElse("").equals(message)) {
-      LOG.log(Level.WARNING, () -> "this manager has no vote: " + message);
-    }
-    role = Optional.of(assigned);
-    newRole.set(role);
-    thread.later(this::followPlan);
-  }
-
-  void trust(AgentMessage.Trust given) {
-    parts.ifPresent(
-        now -> {
-          now.trust().follow(given);
-          now.renewal().adopt(given.rootsPem(), given.issuer());
-        });
-  }
-
-  void epochSeen(Epoch seen) {
-    try {
-      epochs().saw(seen);
-    } catch (IOException e) {
-      throw new UncheckedIOException("the new epoch of the swarm could not be saved", e);
-    }
-    thread.later(this::followPlan);
-  }
-
-  void removedFromSwarm() {
-    LOG.log(Level.WARNING, "this node was removed from the swarm");
-    isRemoved = true;
-    followPlan();
-  }
-
-  /// Peers see a new certificate only in new connections, so the manager reconnects.
-  void certified(NodeIdentity identity, boolean hasNewKey) {
-    parts.ifPresent(
-        now -> {
-          now.agent().certified(identity.tlsInfo());
-          now.manager().filter(_ -> hasNewKey).ifPresent(ManagerRuntime::reconnect);
-          now.manager().ifPresent(ManagerRuntime::checkRoots);
-        });
-  }
-
   /// The manager's disk failed.
   void failed(String why) {
     LOG.log(Level.ERROR, () -> why + "; fix the cause and restart the daemon");
     setCondition(LocalState.ERROR, why);
-  }
-
-  private void failed(RestartPause pause, Throwable cause) {
-    thread.later(
-        () -> {
-          pause.because(cause);
-          followPlan();
-        });
   }
 
   /// Changes the notes of a member that runs, here and on disk.
@@ -621,16 +542,16 @@ final class Membership {
     boolean hasMoved =
         !next.advertise().equals(before.advertise()) || !next.listen().equals(before.listen());
     if (hasMoved && manager().isPresent()) {
-      stopManager(parts.orElseThrow(), next);
-      startManager(parts.orElseThrow());
+      steps.stopManager(parts.orElseThrow(), next);
+      steps.startManager(parts.orElseThrow());
     }
     boolean hasNewManager =
         next.managers().stream()
             .anyMatch(each -> !before.managers().contains(each) && !each.equals(next.advertise()));
     if ((hasNewManager || !next.dataPath().equals(before.dataPath()))
-        && agentPause.state() == Part.RUNS) {
+        && steps.agentPause.state() == Part.RUNS) {
       parts.orElseThrow().closeAgent();
-      startAgent(parts.orElseThrow());
+      steps.startAgent(parts.orElseThrow());
     }
   }
 
@@ -659,197 +580,7 @@ final class Membership {
         .orElse(address);
   }
 
-  // Steps of the plan, on the node's thread.
-
-  private void followPlan() {
-    while (parts.isPresent()) {
-      var step = next(parts.get());
-      if (step == NodeStep.REST) {
-        return;
-      }
-      try {
-        carryOut(step, parts.get());
-      } catch (IOException e) {
-        var wanted = role.map(AgentMessage.Role::role).orElse(NodeRole.WORKER).wire();
-        LOG.log(
-            Level.WARNING,
-            () ->
-                "this node cannot become a %s yet, and tries again: %s"
-                    .formatted(wanted, e.getMessage()));
-        step = NodeStep.WAIT;
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return;
-      }
-      if (step == NodeStep.WAIT) {
-        newRole.compareAndSet(Optional.empty(), role);
-        retry();
-        return;
-      }
-    }
-  }
-
-  private void retry() {
-    if (!isRetryPlanned) {
-      isRetryPlanned = true;
-      thread.later(
-          RETRY,
-          () -> {
-            isRetryPlanned = false;
-            followPlan();
-          });
-    }
-  }
-
-  private NodeStep next(Parts now) {
-    return NodePlan.next(
-        new NodePlan.Saved(now.identity().role(), now.raftId(), lostRaftId),
-        new NodePlan.Running(
-            agentPause.state() == Part.RUNS && now.hasAgentFailed()
-                ? Part.FAILED
-                : agentPause.state(),
-            managerPart(now),
-            now.manager().map(ManagerRuntime::epoch).orElse(Epoch.FIRST)),
-        new NodePlan.Wanted(
-            epochs().newest(),
-            isRemoved,
-            newRole.get(),
-            granted
-                .map(Issued::response)
-                .map(a -> new AgentMessage.Role(a.role(), a.raftId(), ""))));
-  }
-
-  private Part managerPart(Parts now) {
-    if (isOutdated) {
-      return Part.OUTDATED;
-    }
-    if (managerPause.state() != Part.RUNS) {
-      return managerPause.state();
-    }
-    return now.manager()
-        .map(own -> own.hasFailed() ? Part.FAILED : own.isReadOnly() ? Part.READ_ONLY : Part.RUNS)
-        .orElse(Part.ABSENT);
-  }
-
-  private void carryOut(NodeStep step, Parts now) throws IOException, InterruptedException {
-    switch (step) {
-      case REST -> {}
-      case WAIT -> granted = Optional.empty();
-      case LEAVE -> forgetSwarm();
-      case STOP_FAILED_AGENT -> {
-        now.closeAgent();
-        agentPause.begin();
-      }
-      case START_AGENT -> startAgent(now);
-      case STOP_FAILED_MANAGER -> {
-        // This gives up what is left of the leadership, too: the other managers elect another.
-        lastManager = now.manager();
-        stopManager(now, now.saved());
-        managerPause.begin();
-      }
-      case START_MANAGER -> startManager(now);
-      case RETIRE_MANAGER -> {
-        retired(OutdatedException.text(now.manager().orElseThrow().epoch(), epochs().newest()));
-        stopManager(now, now.saved());
-      }
-      case ASK_LEADER -> {
-        var asked = newRole.get();
-        var issued = now.renewal().issue();
-        epochs().saw(issued.response().epoch());
-        granted = Optional.of(issued);
-        // Unless a manager has assigned another role meanwhile.
-        newRole.compareAndSet(asked, Optional.empty());
-      }
-      case KEEP_CERTIFICATE -> now.renewal().keep(granted().identity());
-      case BECOME_MANAGER -> becomeManager(now, granted());
-      case BECOME_WORKER -> becomeWorker(now, granted().identity());
-    }
-  }
-
-  private Issued granted() {
-    var taken = granted.orElseThrow();
-    granted = Optional.empty();
-    return taken;
-  }
-
-  private void startAgent(Parts now) {
-    try {
-      run(withAgent(now.tls(), means(now.identity()), now.saved(), now.manager(), now.trust()));
-      agentPause.end();
-      LOG.log(Level.INFO, "this node's agent runs again");
-    } catch (RuntimeException e) {
-      agentPause.again(e);
-    }
-  }
-
-  private void startManager(Parts now) {
-    try {
-      if (lastManager.filter(last -> !last.hasEnded()).isPresent()) {
-        if (lastManager.get().isComputing()) {
-          onUnstoppable.accept("a thread of this node's manager cannot be stopped");
-        }
-        throw new IOException("a thread of its last run has not ended yet");
-      }
-      var started = manager(now.saved(), now.tls(), now.trust(), LogUse.RESUME);
-      lastManager = Optional.empty();
-      managerPause.end();
-      parts = Optional.of(now.with(now.saved(), started));
-      started.ifPresent(_ -> LOG.log(Level.INFO, "this node's manager runs again"));
-    } catch (IOException | RuntimeException e) {
-      managerPause.again(e);
-    }
-  }
-
-  private void becomeManager(Parts now, Issued issued) throws IOException {
-    var response = issued.response();
-    var saved = now.saved();
-    stopManager(now, saved);
-    setCondition(LocalState.ACTIVE, "");
-    if (!saved.isManager() || !saved.raftId().equals(response.raftId())) {
-      dropLog();
-      saved = saved.asManager(response);
-      saved.save(directory.path());
-    }
-    // Its peers must see a manager from the first connection on; the certificate is kept once the
-    // log it goes with is there.
-    now.tls().update(issued.identity());
-    var started = manager(saved, now.tls(), now.trust(), LogUse.BEGIN);
-    if (started.isPresent()) {
-      parts = Optional.of(now.with(saved, started));
-      now.renewal().keep(issued.identity());
-      LOG.log(Level.INFO, () -> "this node is a manager now, raft id " + response.raftId());
-    }
-  }
-
-  private void becomeWorker(Parts now, NodeIdentity next) throws IOException {
-    var saved = now.saved().asWorker();
-    stopManager(now, saved);
-    lastManager = Optional.empty();
-    managerPause.end();
-    setCondition(LocalState.ACTIVE, "");
-    saved.save(directory.path());
-    dropLog();
-    Directories.deleteTreeQuietly(directory.stats());
-    now.trust().becameWorker();
-    now.renewal().keep(next);
-    LOG.log(Level.INFO, "this node is a worker now");
-  }
-
-  private void stopManager(Parts now, SavedNode saved) {
-    parts = Optional.of(now.with(saved, Optional.empty()));
-    now.manager().ifPresent(ManagerRuntime::close);
-  }
-
-  private void dropLog() throws IOException {
-    if (hasLostLog()) {
-      var aside = directory.setLogAside(InstantSource.system().instant());
-      LOG.log(Level.WARNING, () -> "the damaged log is kept in " + aside);
-    } else {
-      directory.forgetLog();
-    }
-  }
-
-  private AgentRuntime.Means means(NodeIdentity identity) {
+  AgentRuntime.Means means(NodeIdentity identity) {
     var ingress = settings.ingress().apply(identity.nodeId());
     ingress.sealWith(keys());
     var engine = settings.engine().apply(identity.clusterId());

@@ -6,7 +6,7 @@ import skep.model.Node.NodeRole;
 import skep.session.AgentMessage;
 
 /// Plan of a node: chooses the next step from what is on disk, what runs, and what managers have
-/// sent. Pure. {@link Membership} carries out the steps until nothing is left to do.
+/// sent. Pure. {@link NodeSteps} carries out the steps until nothing is left to do.
 final class NodePlan {
   private NodePlan() {}
 
