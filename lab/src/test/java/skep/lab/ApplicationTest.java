@@ -20,7 +20,7 @@ final class ApplicationTest {
   /// those of a crashed one are replaced elsewhere, after five seconds.
   private static final Duration ANSWERS_AGAIN = Duration.ofSeconds(20);
 
-  private static final Duration RECOVERED = Duration.ofSeconds(60);
+  private static final Duration RECOVERED = Duration.ofMinutes(2);
 
   private Skep skep;
 
@@ -109,7 +109,7 @@ final class ApplicationTest {
     for (int i = 0; i < IN_A_ROW; i++) {
       for (int host : hosts) {
         var url = "http://%s:%d/cgi-bin/page".formatted(skep.host(host).address(), PORT);
-        var page = Result.of(Duration.ofSeconds(5), List.of("curl", "-sm", "2", url)).stdout();
+        var page = Result.of(Duration.ofMinutes(1), List.of("curl", "-sm", "2", url)).stdout();
         if (!page.startsWith("web: api: this is")) {
           return false;
         }

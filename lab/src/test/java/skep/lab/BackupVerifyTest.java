@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /// `skep volume verify` beside a running PostgreSQL.
 @Tag("slow")
 final class BackupVerifyTest {
-  private static final Duration SOON = Duration.ofSeconds(80);
+  private static final Duration SOON = Duration.ofMinutes(3);
   private static final String DATA = "/var/lib/postgresql/data";
   private static final String REPOSITORY = " --repo /srv/repo --password-secret pw ";
   private static final String LEFTOVERS =

@@ -63,7 +63,7 @@ final class BadInputTest {
     assertThat(created.stderr()).contains("skep service why noimage");
     // A registry may take its time to say so, the more so when an engine asks for the first time.
     Await.within(
-        Duration.ofSeconds(60),
+        Duration.ofMinutes(2),
         "the task is rejected and another made",
         () -> tasks("noimage").size() > 1);
     assertThat(tasks("noimage"))
@@ -172,7 +172,7 @@ final class BadInputTest {
     skep.killDaemon(1);
     damage(file);
 
-    var refused = skep.host(1).exec(Duration.ofSeconds(30), "timeout", "20", "skep", "daemon");
+    var refused = skep.host(1).exec(Duration.ofMinutes(2), "timeout", "20", "skep", "daemon");
 
     restore(file);
     assertThat(refused.exit()).as(refused.stderr()).isEqualTo(1);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 @Timeout(600)
 final class BalancersTest {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String NAME = "shop.apps.example.com";
   private static final String HEALTH = "/.well-known/skep/health";
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class BusyHostsTest {
   private static final Duration BUSY = Duration.ofSeconds(Long.getLong("skep.busy.seconds", 600));
-  private static final Duration LIMIT = Duration.ofSeconds(90);
+  private static final Duration LIMIT = Duration.ofMinutes(3);
 
   /// Five heartbeats, and the time of a write and of the question.
   private static final Duration NOTICED = Duration.ofSeconds(9);

@@ -41,12 +41,12 @@ final class CausesAndLogsTest {
     return result;
   }
 
-  private void await(int seconds, String line, String expected) {
+  private void await(String line, String expected) {
     softly
         .assertThatCode(
             () ->
                 Await.within(
-                    Duration.ofSeconds(seconds),
+                    Duration.ofMinutes(3),
                     line + ": " + expected,
                     () -> out(line).contains(expected)))
         .doesNotThrowAnyException();
@@ -75,9 +75,9 @@ final class CausesAndLogsTest {
   }
 
   private void memory() {
-    await(20, "ps hog", "non-zero exit (137): " + OOM);
-    await(10, "ps parent", "killed: " + OOM);
-    await(10, "ps killed", "non-zero exit (137)\"");
+    await("ps hog", "non-zero exit (137): " + OOM);
+    await("ps parent", "killed: " + OOM);
+    await("ps killed", "non-zero exit (137)\"");
     var _ = shown("ps hog parent killed");
     softly.assertThat(shown("why parent").stdout()).contains(OOM, "--limit-memory 32M parent");
     softly.assertThat(shown("changes parent").stdout()).contains("process killed", OOM);
@@ -102,11 +102,11 @@ final class CausesAndLogsTest {
   }
 
   private void removal() {
-    await(10, "logs -n 1 talker", "the end");
+    await("logs -n 1 talker", "the end");
     var _ = skep.ok(1, "service", "rm", "talker", "hog", "killed");
     long removed = System.nanoTime();
     Await.within(
-        Duration.ofSeconds(20),
+        Duration.ofMinutes(1),
         "no container",
         () -> skep.shell(1, "docker ps -aq -f name=talker").ok().isEmpty());
     System.out.println("removed after " + Duration.ofNanos(System.nanoTime() - removed));
@@ -120,7 +120,7 @@ final class CausesAndLogsTest {
   }
 
   private void crashLoop() {
-    await(120, "logs loop", "run 51");
+    await("logs loop", "run 51");
     assertRuns();
   }
 
@@ -137,7 +137,7 @@ final class CausesAndLogsTest {
   private void deadNode() {
     skep.host(2).sync();
     skep.host(2).kill();
-    await(40, "node ls", "Down");
+    await("node ls", "Down");
     var other = shown("logs --since 1h --grep end talker");
     softly.assertThat(other.exit()).isZero();
     softly.assertThat(other.stderr()).contains("its saved logs are missing: the node is down");
@@ -145,7 +145,7 @@ final class CausesAndLogsTest {
 
     skep.host(2).start();
     skep.startDaemon(2);
-    await(30, "logs loop", "run 52");
+    await("logs loop", "run 52");
     assertRuns();
 
     // The only manager is never Down, so its tasks are not known to have ended with it.
@@ -153,7 +153,7 @@ final class CausesAndLogsTest {
     skep.host(1).kill();
     skep.host(1).start();
     skep.startDaemon(1);
-    await(30, "changes parent", "task interrupted");
+    await("changes parent", "task interrupted");
     softly.assertThat(shown("changes parent").stdout()).doesNotContain("task failed");
     softly.assertThat(shown("why parent").stdout()).doesNotContain("failure");
     var _ = shown("logs -n 1 loop");

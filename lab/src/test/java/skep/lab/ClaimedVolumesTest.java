@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 @Tag("slow")
 final class ClaimedVolumesTest {
-  private static final Duration LIMIT = Duration.ofSeconds(40);
+  private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String CLAIM = "skep.claimed-by";
 
   private final Skep skep = Skep.onFreshHosts(2);

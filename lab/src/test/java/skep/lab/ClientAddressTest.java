@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @SuppressWarnings("NullAway.Init") // set before each test needs them
 final class ClientAddressTest {
-  private static final Duration CONVERGED = Duration.ofSeconds(40);
+  private static final Duration CONVERGED = Duration.ofMinutes(2);
 
   /// Responds with its peer's address on the ports 25 (TCP), 53 (UDP) and 81 (HTTP). It runs on a
   /// host, in a container's network.

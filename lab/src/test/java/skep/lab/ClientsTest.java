@@ -78,7 +78,7 @@ final class ClientsTest {
     skep.shell(1, command).ok();
 
     Await.within(
-        Duration.ofSeconds(30),
+        Duration.ofMinutes(2),
         "targets of all kinds",
         () -> {
           var targets = skep.shell(1, "curl -s localhost:9090/api/v1/targets").stdout();

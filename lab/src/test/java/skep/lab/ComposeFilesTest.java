@@ -152,7 +152,7 @@ final class ComposeFilesTest {
     var script =
         "cd /srv/%s && SKEP_FILE_OWNERS=%s skep up --timeout 90s %s"
             .formatted(project, project.equals("mac") ? "container" : "", flags);
-    return skep.host(1).exec(Duration.ofSeconds(150), "sh", "-c", script);
+    return skep.host(1).exec(Duration.ofMinutes(5), "sh", "-c", script);
   }
 
   private String in(String service, String script) {

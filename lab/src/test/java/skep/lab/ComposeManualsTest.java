@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class ComposeManualsTest {
   private static final Path FILES = Path.of("src/test/resources/compose-manuals");
-  private static final Duration LIMIT = Duration.ofSeconds(100);
+  private static final Duration LIMIT = Duration.ofMinutes(3);
 
   private static final String NEW_PROJECT =
       """

@@ -43,11 +43,11 @@ final class ContextTest {
       bare.host(1).start();
       bare.host(1).exec("/etc/init.d/skep", "start").ok();
       Await.within(
-          Duration.ofSeconds(40),
+          Duration.ofMinutes(2),
           "the first manager is back",
           () -> named(operator, first).stdout().lines().count() == 3);
       Await.within(
-          Duration.ofSeconds(40),
+          Duration.ofMinutes(2),
           "all managers are well",
           () -> operator.skep("bootstrap", "status", "-f", file).stdout().contains("quorum 3/3"));
       assertThat(operator.skep("node", "ls", "-q").stderr()).isEmpty();

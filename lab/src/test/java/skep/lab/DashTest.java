@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 @Tag("slow")
 final class DashTest {
-  private static final Duration SOON = Duration.ofSeconds(20);
-  private static final Duration MOVED = Duration.ofSeconds(60);
+  private static final Duration SOON = Duration.ofMinutes(1);
+  private static final Duration MOVED = Duration.ofMinutes(2);
   private static Skep skep;
 
   private Optional<Tmux> terminal = Optional.empty();

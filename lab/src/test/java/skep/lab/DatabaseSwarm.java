@@ -13,7 +13,7 @@ record DatabaseSwarm(Lab lab, Operator operator) implements AutoCloseable {
   static final String SERVICE = "shop_db";
   static final String VOLUME = "shop_data";
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /// New hosts, without skep.
   static DatabaseSwarm up(Path home) {

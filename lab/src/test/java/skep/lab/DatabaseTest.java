@@ -91,7 +91,7 @@ final class DatabaseTest {
 
   private static void cutPowerOfLeader(DatabaseSwarm swarm, Host home, Host other) {
     Await.within(
-        Duration.ofSeconds(30),
+        Duration.ofMinutes(2),
         "the home leads",
         () -> {
           swarm.skep("swarm transfer-leader " + node(home));

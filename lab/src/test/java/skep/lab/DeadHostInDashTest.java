@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(600)
 final class DeadHostInDashTest {
-  private static final Duration SOON = Duration.ofSeconds(60);
+  private static final Duration SOON = Duration.ofMinutes(2);
   private static final Duration INSTALLED = Duration.ofMinutes(3);
   private static final String DATA = "/var/lib/postgresql/data";
 

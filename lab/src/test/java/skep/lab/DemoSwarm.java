@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 ///
 /// @param socket of its first node, as `SKEP_HOST` takes it
 record DemoSwarm(Process process, String socket) implements AutoCloseable {
-  private static final Duration START = Duration.ofSeconds(40);
+  private static final Duration START = Duration.ofMinutes(2);
 
   /// @param directory where it may write what it prints
   static DemoSwarm start(Path directory) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 @Tag("slow")
 final class DisksAndLoginsTest {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final Duration LIMIT = Duration.ofMinutes(2);
 
   /// The user `me` with the password `hush`.
   private static final String HTPASSWD =

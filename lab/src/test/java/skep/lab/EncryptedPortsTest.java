@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 @Tag("slow")
 final class EncryptedPortsTest {
-  private static final Duration SOON = Duration.ofSeconds(30);
+  private static final Duration SOON = Duration.ofMinutes(2);
   private static final String UPDATE = "swarm update --encrypt-ports";
 
   /// `ip` of a host whose kernel has WireGuard.

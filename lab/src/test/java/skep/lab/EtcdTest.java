@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 @Tag("slow")
 final class EtcdTest {
-  private static final Duration CONVERGED = Duration.ofSeconds(60);
+  private static final Duration CONVERGED = Duration.ofMinutes(2);
   private static final List<Integer> HOSTS = List.of(1, 2, 3);
 
   @Test

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(1800)
 final class FailoverTest {
   private static final int KILLS = Integer.getInteger("skep.kills", 20);
-  private static final Duration BACK = Duration.ofSeconds(60);
+  private static final Duration BACK = Duration.ofMinutes(2);
   private static Skep skep;
 
   @BeforeAll

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class FailureTest {
   private static final Duration NEW_LEADER = Duration.ofSeconds(10);
   private static final Duration FAILOVER = Duration.ofSeconds(12);
-  private static final Duration BACK = Duration.ofSeconds(30);
+  private static final Duration BACK = Duration.ofMinutes(2);
   private static Skep skep;
 
   @BeforeAll
@@ -75,7 +75,7 @@ final class FailureTest {
     var client = skep.socket(other);
     assertThat(isDone(() -> create(client, "before"))).isTrue();
 
-    Lab.run(Duration.ofSeconds(30), List.of("fill", skep.host(follower).name())).ok();
+    Lab.run(Duration.ofMinutes(2), List.of("fill", skep.host(follower).name())).ok();
 
     var acknowledged = new ArrayList<>(List.of("before"));
     for (int number = 0; number < 20; number++) {
@@ -85,7 +85,7 @@ final class FailureTest {
       }
     }
     assertThat(acknowledged).as("two of three managers have room").hasSizeGreaterThan(15);
-    Lab.run(Duration.ofSeconds(30), List.of("unfill", skep.host(follower).name())).ok();
+    Lab.run(Duration.ofMinutes(2), List.of("unfill", skep.host(follower).name())).ok();
     // A manager whose disk failed stops voting; its daemon may have ended or may still answer.
     skep.shell(follower, "kill -9 $(pgrep -f '[s]kep.Main daemon')");
     skep.startDaemon(follower);

@@ -12,7 +12,7 @@ record FixedStack(Skep skep, String socket) {
   private static final int SERVICES = 10;
   private static final int REPLICAS = 3;
   private static final List<Integer> HOSTS = List.of(1, 2, 3);
-  private static final Duration TIMEOUT = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   static FixedStack onSkep(Skep skep) {
     return new FixedStack(skep, "run/skep/skep.sock");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 @Tag("slow")
 final class FloodedProxyTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration FLOOD_TIMEOUT = Duration.ofMinutes(3);
   private static final String SCRIPT = "/usr/local/lib/flood.py";
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @SuppressWarnings("NullAway.Init") // set before each test needs them
 final class FreshImagesTest {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final Duration LIMIT = Duration.ofMinutes(2);
 
   /// Logs its calls. With a variable it reports a builder outside the Engine, which the lab lacks.
   private static final String SPY =

@@ -11,8 +11,8 @@ import java.util.List;
 /// @param name `h1`, `h2`, ...
 /// @param address its IPv4 address, reachable from this machine and from the other hosts
 record Host(String name, String address) {
-  private static final Duration EXEC_LIMIT = Duration.ofSeconds(30);
-  private static final Duration POWER_LIMIT = Duration.ofSeconds(90);
+  private static final Duration EXEC_LIMIT = Duration.ofMinutes(2);
+  private static final Duration POWER_LIMIT = Duration.ofMinutes(3);
 
   /// Stops all services as a reboot does, without its last step, which the lab's `kill` takes.
   private static final String SHUT_DOWN =
@@ -30,8 +30,8 @@ record Host(String name, String address) {
     }
   }
 
-  /// Runs a command inside the host, as root, for at most 30 s. A process it leaves behind lives on
-  /// until it ends or the host dies.
+  /// Runs a command inside the host, as root, for at most two minutes. A process it leaves behind
+  /// lives on until it ends or the host dies.
   Result exec(String... command) {
     return exec(EXEC_LIMIT, command);
   }

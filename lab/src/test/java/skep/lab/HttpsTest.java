@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /// HTTPS on three real hosts, with certificates of a {@link LabCa}.
 @Tag("slow")
 final class HttpsTest {
-  private static final Duration ORDERED = Duration.ofSeconds(40);
+  private static final Duration ORDERED = Duration.ofMinutes(2);
   private static final List<Integer> HOSTS = List.of(1, 2, 3);
 
   /// A certificate is renewed after two thirds of it.
@@ -125,7 +125,7 @@ final class HttpsTest {
     skep().host(2).start();
     skep().startDaemon(2);
     Await.within(
-        Duration.ofSeconds(60),
+        Duration.ofMinutes(2),
         "the upload ends",
         () -> !skep().shell(3, "cat /tmp/uploaded").stdout().isEmpty());
     skep().shell(3, "touch /tmp/stop-talking").ok();

@@ -136,7 +136,7 @@ final class IngressTest {
 
     var victim = skep.containers(2, WEB).getFirst();
     skep.host(2).exec("docker", "kill", "-s", "KILL", victim).ok();
-    Await.within(Duration.ofSeconds(30), "it is replaced", () -> skep.running(WEB, 1, 2, 3) == 3);
+    Await.within(Duration.ofMinutes(2), "it is replaced", () -> skep.running(WEB, 1, 2, 3) == 3);
     var cutByKill = HOSTS.stream().flatMap(host -> failures(host).stream()).toList();
     skep.typed(1, "service update --env-add A=1 myweb").ok();
     skep.typed(1, "service scale myweb=1").ok();
@@ -273,7 +273,7 @@ final class IngressTest {
   private static int stopAsking(int host) {
     skep.shell(host, "rm -f /tmp/asked; touch /tmp/stop").ok();
     Await.within(
-        Duration.ofSeconds(10),
+        Duration.ofMinutes(1),
         "h" + host + " stopped asking",
         () -> skep.shell(host, "test -s /tmp/asked").exit() == 0);
     return Integer.parseInt(skep.shell(host, "cat /tmp/asked").ok().strip());

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 /// @param hosts h1, h2, ... in order
 /// @param registry `address:port` of the registry that serves the test images
 record Lab(List<Host> hosts, String registry) implements AutoCloseable {
-  private static final Duration UP_LIMIT = Duration.ofSeconds(150);
-  private static final Duration DOWN_LIMIT = Duration.ofSeconds(60);
-  private static final Duration SHORT_LIMIT = Duration.ofSeconds(10);
+  private static final Duration UP_LIMIT = Duration.ofMinutes(5);
+  private static final Duration DOWN_LIMIT = Duration.ofMinutes(2);
+  private static final Duration SHORT_LIMIT = Duration.ofMinutes(1);
 
   Lab {
     hosts = List.copyOf(hosts);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /// would befall a real one. Each test leaves all hosts up and plugged in.
 @Tag("lab")
 final class LabTest {
-  private static final Duration SOON = Duration.ofSeconds(10);
+  private static final Duration SOON = Duration.ofMinutes(1);
   private static Optional<Lab> lab = Optional.empty();
 
   @BeforeAll

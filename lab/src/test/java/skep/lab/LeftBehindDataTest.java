@@ -9,13 +9,13 @@ import org.junit.jupiter.api.Test;
 /// Data that a rename or a promotion would leave behind, on real Engines.
 @Tag("slow")
 final class LeftBehindDataTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String IDLE = "trap exit TERM; sleep 9999 & wait";
 
   private final Skep skep = Skep.onFreshHosts();
 
   private Result shell(String script) {
-    return skep.host(1).exec(Duration.ofSeconds(90), "sh", "-ec", script);
+    return skep.host(1).exec(Duration.ofMinutes(3), "sh", "-ec", script);
   }
 
   private String in(int host, String service, String script) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /// Slow starts and host names under `skep up`, on real Engines. All tasks run on host 2.
 @Tag("slow")
 final class LifeCycleTest {
-  private static final Duration LIMIT = Duration.ofSeconds(90);
+  private static final Duration LIMIT = Duration.ofMinutes(3);
 
   private static final String BASE =
       """

@@ -117,9 +117,9 @@ final class LoginTest {
     var line = String.join(" ", operator.command("bootstrap", "check", "-f", file.toString()));
 
     try (var screen = new Screen(150, 30, Map.of(), line)) {
-      screen.shows(Duration.ofSeconds(20), "Passphrase of .*key:");
+      screen.shows(Duration.ofMinutes(1), "Passphrase of .*key:");
       screen.line("wrong").shows("(?s)Passphrase of .*Passphrase of");
-      screen.line(PASSWORD).shows(Duration.ofSeconds(20), "debian");
+      screen.line(PASSWORD).shows(Duration.ofMinutes(1), "debian");
       assertThat(screen.text()).doesNotContain(PASSWORD).contains("NEW");
     }
   }

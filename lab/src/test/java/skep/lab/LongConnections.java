@@ -82,13 +82,13 @@ final class LongConnections implements AutoCloseable {
                         + " nc -ll -p 90 -e sh -c")
                     .split(" ")));
     command.add(SERVER);
-    host.exec(Duration.ofSeconds(60), command.toArray(String[]::new)).ok();
+    host.exec(Duration.ofMinutes(2), command.toArray(String[]::new)).ok();
     awaitServed(host);
   }
 
   static void awaitServed(Host host) {
     Await.within(
-        Duration.ofSeconds(30),
+        Duration.ofMinutes(2),
         "the port and the HTTPS route are served",
         () -> host.exec("sh", "-c", NEW_REQUESTS).exit() == 0);
   }

@@ -28,7 +28,7 @@ class MixedVersionsTest {
   /// A manager takes a snapshot after 5,000 commits. Each pair of writes is two.
   private static final int PAIRS = 2_600;
 
-  private static final Duration SOON = Duration.ofSeconds(60);
+  private static final Duration SOON = Duration.ofMinutes(2);
   private static final Pattern TOKEN = Pattern.compile("\"(Worker|Manager)\":\"(SKEPTKN-[^\"]+)\"");
   private static final Pattern NAME = Pattern.compile("\"Spec\":\\{\"Name\":\"([^\"]+)\"");
 

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /// `db` is PostgreSQL with checksums on `pgdata`. The service `lite` has SQLite on `litedata`, and
 /// notes each row that it has committed in a file of its host.
 final class MovingSwarm implements AutoCloseable {
-  static final Duration TIMEOUT = Duration.ofSeconds(90);
+  static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private static final String ACKNOWLEDGED = "/var/tmp/acknowledged";
 

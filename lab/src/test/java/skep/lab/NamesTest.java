@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 final class NamesTest {
   private static final String DOCKER = "docker -H unix:///run/skep/skep.sock ";
-  private static final Duration CONVERGED = Duration.ofSeconds(30);
+  private static final Duration CONVERGED = Duration.ofMinutes(2);
   private static Skep skep;
 
   @BeforeAll

@@ -29,7 +29,7 @@ import skep.lab.UnixHttp.Response;
 @Tag("slow")
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 final class NemesisTest {
-  private static final Duration RECOVERY = Duration.ofSeconds(90);
+  private static final Duration RECOVERY = Duration.ofMinutes(3);
   private static final int CLIENTS = 4;
   private static final Pattern NAME = Pattern.compile("\"Spec\":\\{\"Name\":\"([^\"]+)\"");
   private static final List<String> KINDS = List.of("/services", "/nodes", "/tasks", "/swarm");

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /// Follows the guide and the runbooks on this machine, in the directory `shop`. Only names and
 /// addresses are replaced, and `--yes` answers questions.
 final class Newcomer {
-  static final Duration SOON = Duration.ofSeconds(60);
+  static final Duration SOON = Duration.ofMinutes(2);
 
   private static final Pattern ASKS =
       Pattern.compile("^(skep (bootstrap \\w+|volume (promote|restore)|swarm recover))");

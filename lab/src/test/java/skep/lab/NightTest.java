@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /// | 2 | `web` is redeployed; the leader loses its power |
 @Tag("slow")
 final class NightTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final List<Integer> HOSTS = List.of(1, 2, 3);
 
   /// `/cgi-bin/fail` responds with 500. Nothing listens while `/tmp/down` exists.

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /// the leader has not got the response.
 @Tag("slow")
 final class OrderFailoverTest {
-  private static final Duration ORDERED = Duration.ofSeconds(40);
+  private static final Duration ORDERED = Duration.ofMinutes(2);
   private static final int PROXY_PORT = 14_001;
 
   /// Names lead to a worker, whose daemon stays.

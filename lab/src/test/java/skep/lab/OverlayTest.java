@@ -19,7 +19,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Tag("lab")
 final class OverlayTest {
   private static final List<Integer> HOSTS = List.of(1, 2, 3);
-  private static final Duration CONVERGED = Duration.ofSeconds(30);
+  private static final Duration CONVERGED = Duration.ofMinutes(2);
   private static Skep skep;
 
   @BeforeAll
@@ -35,7 +35,7 @@ final class OverlayTest {
               + " node.hostname==docker-node0%d %s".formatted(host, skep.image("nginx")));
     }
     Await.within(
-        Duration.ofSeconds(60),
+        Duration.ofMinutes(2),
         "the application runs",
         () -> Stream.of("web", "api", "db").allMatch(name -> skep.running(name, 1, 2, 3) == 1));
   }
@@ -273,7 +273,7 @@ final class OverlayTest {
   void a_network_goes_with_its_last_service() {
     docker("service rm web api db spy");
     Await.within(
-        Duration.ofSeconds(60),
+        Duration.ofMinutes(2),
         "no node has a bridge of it",
         () ->
             HOSTS.stream().allMatch(host -> !skep.shell(host, "ip -br link").ok().contains("sk-")));

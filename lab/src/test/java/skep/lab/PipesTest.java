@@ -29,7 +29,7 @@ final class PipesTest {
 
   private static String sh(String script) {
     var prefix = "set -e; mkdir -p /tmp/pipes; cd /tmp/pipes\n";
-    return skep.host(1).exec(Duration.ofSeconds(60), "bash", "-c", prefix + script).ok();
+    return skep.host(1).exec(Duration.ofMinutes(2), "bash", "-c", prefix + script).ok();
   }
 
   @Test

@@ -28,7 +28,7 @@ import skep.lab.SwarmSocket.NodeSeen;
 /// no other node can repair it.
 @Tag("slow")
 final class PowerCutTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(45);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String STATE = "/var/lib/skep";
   private static final String UNITS = "/etc/systemd/system";
   private static final String COPIES = "/var/lib/docker/skep-copies/copies";

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 /// @param host made with `--cgroup2`
 /// @param afterBoot waits until the host has recovered, and checks it; gets the last run's output
 record PowerCuts(Host host, Consumer<String> afterBoot) {
-  private static final Duration RUN_LIMIT = Duration.ofSeconds(60);
+  private static final Duration RUN_LIMIT = Duration.ofMinutes(2);
   private static final Duration POLL = Duration.ofMillis(2);
 
   /// One run of the command.

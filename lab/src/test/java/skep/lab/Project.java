@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /// A Compose project in root's home on host 1 of a bootstrapped swarm, where its commands are
 /// typed.
 record Project(Lab lab, String name) implements AutoCloseable {
-  private static final Duration RECOVERED = Duration.ofSeconds(60);
+  private static final Duration RECOVERED = Duration.ofMinutes(2);
 
   /// Its files find the lab's registry in the variable `REGISTRY`.
   static Project copy(Lab lab, Path directory) {

@@ -88,7 +88,7 @@ final class ProjectBackupsTest {
   private void await(String command, String text) {
     try {
       Await.within(
-          Duration.ofSeconds(100),
+          Duration.ofMinutes(3),
           text,
           () -> swarm.sh(1, "sleep 2; " + command).stdout().contains(text));
     } finally {

@@ -28,7 +28,7 @@ import skep.lab.ProjectRunner.Tool;
 /// names, addresses and mounts, and the command's exit code. `-Dskep.seeds=3,4` replays seeds.
 @Tag("lab")
 final class ProjectComparisonTest {
-  private static final Duration SETTLED = Duration.ofSeconds(60);
+  private static final Duration SETTLED = Duration.ofMinutes(2);
 
   private static Optional<Skep> hosts = Optional.empty();
 

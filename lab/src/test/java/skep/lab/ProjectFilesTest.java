@@ -149,8 +149,7 @@ final class ProjectFilesTest {
     skep.ok(1, "node", "update", "--label-add", "site=yes", "docker-node03");
     try {
       skep.host(1).kill();
-      Await.within(
-          Duration.ofSeconds(60), "it runs on h3", () -> skep.running("shop_site", 3) == 1);
+      Await.within(Duration.ofMinutes(2), "it runs on h3", () -> skep.running("shop_site", 3) == 1);
       var container = skep.containers(3, "shop_site").getFirst();
       assertThat(skep.host(3).exec("docker", "exec", container, "/site/run").ok()).isEqualTo("ran");
     } finally {
@@ -220,7 +219,7 @@ final class ProjectFilesTest {
   private Result up(String flags) {
     return skep.host(1)
         .exec(
-            Duration.ofSeconds(90),
+            Duration.ofMinutes(3),
             "sh",
             "-c",
             "cd %s && skep up --timeout 60s %s".formatted(PROJECT, flags));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /// volume of several replicas, and a proxy that reads the Docker socket.
 @Tag("slow")
 final class ProjectPlacementTest {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final Duration LIMIT = Duration.ofMinutes(2);
 
   private static final String TUNNEL =
       """

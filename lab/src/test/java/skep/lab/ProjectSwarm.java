@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /// @param scratch a directory of this machine
 record ProjectSwarm(Lab lab, Path scratch) implements AutoCloseable {
   private static final String IMAGES = "./application-images";
-  private static final Duration COMMAND_LIMIT = Duration.ofSeconds(60);
+  private static final Duration COMMAND_LIMIT = Duration.ofMinutes(2);
 
   /// @param options of `lab up`
   static ProjectSwarm bootstrap(Path scratch, String... options) {

@@ -79,7 +79,7 @@ final class ProjectUpgradeTest {
       skep.startDaemon(number);
     }
     Await.within(
-        Duration.ofSeconds(60),
+        Duration.ofMinutes(2),
         "both nodes are ready",
         () -> skep.run(1, "node", "ls").stdout().split("Ready", -1).length == 3);
     var first = project("skep up");
@@ -128,6 +128,6 @@ final class ProjectUpgradeTest {
   }
 
   private Result project(String script) {
-    return skep.host(1).exec(Duration.ofSeconds(90), "sh", "-ec", "cd /srv/shop\n" + script);
+    return skep.host(1).exec(Duration.ofMinutes(3), "sh", "-ec", "cd /srv/shop\n" + script);
   }
 }

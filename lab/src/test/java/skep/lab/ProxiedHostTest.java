@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 final class ProxiedHostTest {
   private static final String PASSWORD = " right \\ 'horse' $x";
-  private static final Duration TIMEOUT = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   @TempDir Path home;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /// under systemd.
 @Tag("lab")
 final class ProxyProcessTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /// Prepares a launcher whose Java and jar only root can read, as in root's home.
   private static final String WITH_PRIVATE_JAVA =

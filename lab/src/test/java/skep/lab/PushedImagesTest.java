@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("lab")
 @Tag("slow")
 final class PushedImagesTest {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String DOCKER = "docker -H unix:///run/skep/skep.sock ";
 
   @TempDir private Path home;

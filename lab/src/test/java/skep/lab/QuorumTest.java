@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 final class QuorumTest {
   private static final Duration NOTICED = Duration.ofSeconds(15);
-  private static final Duration BACK = Duration.ofSeconds(60);
+  private static final Duration BACK = Duration.ofMinutes(2);
   private static final int LEFT = 1;
   private static final int WORKER = 4;
   private static final Pattern CURL = Pattern.compile("(\\d+) ([0-9.]+)");

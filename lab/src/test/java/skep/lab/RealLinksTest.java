@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /// change. Hosts 1 to 3 are nodes; host 4 is the NAT.
 @Tag("slow")
 final class RealLinksTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(45);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final List<Integer> NODES = List.of(1, 2, 3);
   private static final String BYTES = "2000000";
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /// volumes of the hosts' Engines, and whether a write succeeds. Hosts 1 to 3 are managers.
 @Tag("slow")
 final class RehearseTest {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Duration STEADY = Duration.ofSeconds(3);
   private static final Map<String, Integer> REPLICAS =
       Map.of("web", 4, "spread", 4, "db", 1, "ssd", 2, "kv", 2);

@@ -123,9 +123,7 @@ final class RemoveHostTest {
     assertThat(traces(host)).isEmpty();
     assertThat(skep("node", "ls", "--format", "{{.Hostname}}").ok()).isEqualTo("docker-node02");
     Await.within(
-        Duration.ofSeconds(60),
-        "all tasks moved",
-        () -> skep("service", "ls").ok().contains("3/3"));
+        Duration.ofMinutes(2), "all tasks moved", () -> skep("service", "ls").ok().contains("3/3"));
     assertThat(skep("context", "show").ok()).doesNotContain(host.address(), bare.host(3).address());
     assertThat(skep("bootstrap", "resume").ok()).contains("0 changes", "1 of 1 nodes");
     assertThat(skep("bootstrap", "rm", "--yes", "m1").exit()).isEqualTo(3);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// no service.
 @Tag("lab")
 final class ReplTest {
-  private static final Duration START = Duration.ofSeconds(40);
+  private static final Duration START = Duration.ofMinutes(2);
   private static final String PROMPT = "^local ●3/3 ›";
 
   @TempDir static Path directory;
@@ -72,7 +72,7 @@ final class ReplTest {
       screen.type("node inspect node");
       // The other swarm's names arrive a moment after the switch.
       Await.within(
-          Duration.ofSeconds(10),
+          Duration.ofMinutes(1),
           "its nodes are offered",
           () -> screen.press("Tab").text().contains("(worker ready, "));
       screen.press("C-u").line("use default").shows("^local .*no daemon ›");
@@ -86,7 +86,7 @@ final class ReplTest {
     try (var screen = shell()) {
       screen.type("nodx");
       Await.within(
-          Duration.ofSeconds(5), "red", () -> screen.colouredText().contains("\033[31mnodx"));
+          Duration.ofMinutes(1), "red", () -> screen.colouredText().contains("\033[31mnodx"));
       // With the next prompt, since what is typed before it is echoed between the lines.
       var expected = "^first-line\nlocal .*›$";
       screen.press("C-u").line("echo first-line").shows(expected);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 @Tag("slow")
 final class ReplTutorialTest {
-  private static final Duration LONG = Duration.ofSeconds(60);
+  private static final Duration LONG = Duration.ofMinutes(2);
   private static Skep skep;
 
   @BeforeAll

@@ -27,7 +27,6 @@ record Result(int exit, String stdout, String stderr) {
 
   /// Runs `command` of this machine with no standard input, and kills it after `limit`.
   ///
-  /// @param limit on a machine that has nothing else to do
   /// @throws AssertionError when it did not end in time, or the thread was interrupted
   static Result of(Duration limit, List<String> command) {
     try {

@@ -2,7 +2,6 @@ package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,9 +20,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 final class RolesTest {
   private static final String ID = "[0-9a-z]{25}";
   private static final String REFUSED = "Error response from daemon: ";
-
-  /// A node whose daemon was killed has 15 s to start another.
-  private static final Duration DOWN = Skep.SOON.multipliedBy(2);
 
   private static Skep skep;
 
@@ -145,7 +141,7 @@ final class RolesTest {
   void a_manager_that_was_demoted_while_it_was_away_comes_back_as_a_worker() {
     skep.killDaemon(3);
     Await.within(
-        DOWN, "it is missed", () -> row("docker-node03").matches(".* Down .* Unreachable .*"));
+        Skep.SOON, "it is missed", () -> row("docker-node03").matches(".* Down .* Unreachable .*"));
     var demoted = skep.typed(1, "node demote docker-node03");
     assertThat(demoted.ok()).isEqualTo("Manager docker-node03 demoted in the swarm.");
     assertThat(demoted.stderr()).startsWith("managers 3 -> 2, can lose 0 -> 0\n");
@@ -163,7 +159,7 @@ final class RolesTest {
   void a_manager_that_is_away_counts_and_one_that_leaves_takes_itself_out() {
     skep.killDaemon(3);
     Await.within(
-        DOWN,
+        Skep.SOON,
         "it is down and counted on still",
         () -> row("docker-node03").matches(ID + " +docker-node03 +Down +Active +Unreachable .*"));
 
@@ -231,7 +227,7 @@ final class RolesTest {
     var joined = skep.run(3, "swarm", "join", "--token", token, skep.host(1).address() + ":2377");
 
     assertThat(joined.exit()).isNotZero();
-    Await.within(DOWN, "its row is down", () -> rows().anyMatch(r -> r.contains(" Down ")));
+    Await.within(Skep.SOON, "its row is down", () -> rows().anyMatch(r -> r.contains(" Down ")));
     var id = rows().filter(r -> r.contains(" Down ")).findFirst().orElseThrow().substring(0, 25);
     assertThat(skep.typed(1, "node rm " + id).stderr())
         .startsWith(REFUSED + "node " + id + " is a manager but cannot access node information")

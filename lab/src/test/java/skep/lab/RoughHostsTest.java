@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Engine, so images also cross from the containerd store to the classic one.
 @Tag("lab")
 final class RoughHostsTest {
-  private static final Duration SOON = Duration.ofSeconds(60);
+  private static final Duration SOON = Duration.ofMinutes(2);
 
   private static final Pattern WARNING = Pattern.compile("(?i)\\bwarn(ings?)?\\b");
 

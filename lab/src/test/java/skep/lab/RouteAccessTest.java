@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /// Forward auth and trusted proxies with the installed program on two hosts.
 @Tag("lab")
 final class RouteAccessTest {
-  private static final Duration SERVED = Duration.ofSeconds(60);
+  private static final Duration SERVED = Duration.ofMinutes(2);
   private static final String MIDDLEWARE =
       """
       [http.middlewares.sso.forwardAuth]

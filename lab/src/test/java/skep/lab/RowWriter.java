@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 /// turn. Like an application, it creates its table in an empty database.
 final class RowWriter implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(100);
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final List<Host> hosts;
   private final List<String> acknowledged = new CopyOnWriteArrayList<>();

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 ///
 /// Not thread-safe.
 final class Screen implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration LIMIT = Duration.ofMinutes(1);
 
   private final String server;
 

@@ -89,7 +89,7 @@ final class SecondOperatorTest {
   }
 
   private static void withoutQuorum(Operator bob, BareHosts bare) {
-    var limit = Duration.ofSeconds(60);
+    var limit = Duration.ofMinutes(2);
     bare.host(2).cut();
     try {
       Await.within(

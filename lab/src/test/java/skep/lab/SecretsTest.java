@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 final class SecretsTest {
   private static final String DOCKER = "docker -H unix:///run/skep/skep.sock ";
-  private static final Duration CONVERGED = Duration.ofSeconds(30);
+  private static final Duration CONVERGED = Duration.ofMinutes(2);
 
   /// In no other file, since the hosts see this machine's.
   private static final String PASSWORD = "%012d".formatted(System.nanoTime() % 1_000_000_000_000L);

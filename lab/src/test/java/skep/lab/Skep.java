@@ -24,8 +24,10 @@ import java.util.stream.Stream;
 ///
 /// @param lab three hosts or more, with a small disk under `/var/lib/skep`
 record Skep(Lab lab) {
-  static final Duration SOON = Duration.ofSeconds(15);
-  private static final Duration COMMAND_LIMIT = Duration.ofSeconds(60);
+  /// For what takes seconds. It only ends a hang.
+  static final Duration SOON = Duration.ofMinutes(1);
+
+  private static final Duration COMMAND_LIMIT = Duration.ofMinutes(2);
   private static final String[] LAB_OPTIONS = {"--disk", "64M"};
   private static final Set<String> INSTALLED = ConcurrentHashMap.newKeySet();
 
@@ -86,7 +88,7 @@ record Skep(Lab lab) {
     return lab.host(number);
   }
 
-  /// Runs one command line of skep on a host, for at most 60 s.
+  /// Runs one command line of skep on a host, for at most two minutes.
   Result run(int host, String... words) {
     var command = Stream.concat(Stream.of("skep"), Stream.of(words)).toArray(String[]::new);
     return host(host).exec(COMMAND_LIMIT, command);

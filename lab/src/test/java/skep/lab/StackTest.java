@@ -22,7 +22,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Tag("slow")
 final class StackTest {
   private static final String DOCKER = "docker -H unix:///run/skep/skep.sock ";
-  private static final Duration CONVERGED = Duration.ofSeconds(60);
+  private static final Duration CONVERGED = Duration.ofMinutes(2);
   private static final List<String> PARTS = List.of("vote", "redis", "worker", "db", "result");
   private static Skep skep;
 

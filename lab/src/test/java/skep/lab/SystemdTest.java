@@ -186,7 +186,7 @@ final class SystemdTest {
 
   private static void awaitAnswer(Host host) {
     Await.within(
-        Duration.ofSeconds(60), "it answers", () -> host.exec("skep", "node", "ls").exit() == 0);
+        Duration.ofMinutes(2), "it answers", () -> host.exec("skep", "node", "ls").exit() == 0);
   }
 
   /// It cannot have a link to the socket of the next daemon.
@@ -208,7 +208,7 @@ final class SystemdTest {
 
     host.exec("systemctl", "restart", "skep").ok();
     Await.within(
-        Duration.ofSeconds(60),
+        Duration.ofMinutes(2),
         "the same container reads the swarm again",
         () -> host.exec("sh", "-c", question).stdout().contains("\"Name\":\"reader\""));
   }
@@ -239,7 +239,7 @@ final class SystemdTest {
         .ok();
     var https = "curl -sSfk -m 30 --resolve app.lan:443:127.0.0.1 https://app.lan/";
     Await.within(
-        Duration.ofSeconds(20), "HTTPS answers", () -> host.exec(https.split(" ")).exit() == 0);
+        Duration.ofMinutes(1), "HTTPS answers", () -> host.exec(https.split(" ")).exit() == 0);
     host.exec(
             "sh",
             "-c",
@@ -259,7 +259,7 @@ final class SystemdTest {
     awaitAnswer(host); // the ports were served before
     host.exec("skep", "service", "rm", "web").ok();
     Await.within(
-        Duration.ofSeconds(20),
+        Duration.ofMinutes(1),
         "clients are refused",
         () -> host.exec("curl", "-s", "http://127.0.0.1:8080/").exit() == 7);
   }
@@ -283,7 +283,7 @@ final class SystemdTest {
   private static void assertFindsItself(Operator operator) {
     for (int slot : HOSTS) {
       Await.within(
-          Duration.ofSeconds(20),
+          Duration.ofMinutes(1),
           "web." + slot + " finds the service",
           () ->
               operator
@@ -295,7 +295,7 @@ final class SystemdTest {
 
   private static void awaitReady(Operator operator) {
     Await.within(
-        Duration.ofSeconds(60),
+        Duration.ofMinutes(2),
         "all nodes are ready and vote",
         () ->
             operator
@@ -303,7 +303,7 @@ final class SystemdTest {
                 .stdout()
                 .contains("\"State\":\"HEALTHY\""));
     Await.within(
-        Duration.ofSeconds(60),
+        Duration.ofMinutes(2),
         "the service runs",
         () ->
             operator
@@ -319,10 +319,10 @@ final class SystemdTest {
       for (int port : PORTS) {
         var url = "http://%s:%d/".formatted(lab.host(host).address(), port);
         Await.within(
-            Duration.ofSeconds(20),
+            Duration.ofMinutes(1),
             url + " answers",
             () ->
-                Result.of(Duration.ofSeconds(5), List.of("curl", "-sf", "-m", "3", url)).exit()
+                Result.of(Duration.ofMinutes(1), List.of("curl", "-sf", "-m", "3", url)).exit()
                     == 0);
       }
     }

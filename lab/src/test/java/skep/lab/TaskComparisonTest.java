@@ -28,7 +28,7 @@ import skep.lab.GeneratedStack.Step;
 @Tag("lab")
 @Tag("slow")
 final class TaskComparisonTest {
-  private static final Duration CONVERGED = Duration.ofSeconds(90);
+  private static final Duration CONVERGED = Duration.ofMinutes(3);
   private static final List<String> INTENDED = intended();
 
   private static Optional<Skep> hosts = Optional.empty();

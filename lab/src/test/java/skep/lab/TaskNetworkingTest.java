@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 @Tag("slow")
 final class TaskNetworkingTest {
-  private static final Duration CONVERGED = Duration.ofSeconds(90);
+  private static final Duration CONVERGED = Duration.ofMinutes(3);
 
   /// A DNS server on the address `argv[1]` that answers every A query with `argv[2]`.
   private static final String DNS_SERVER =

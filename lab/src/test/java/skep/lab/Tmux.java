@@ -8,7 +8,7 @@ import java.util.Map;
 /// A terminal with a person at it: a shell in a tmux session of its own. Keys go in by name,
 /// screens come out as text. Every call is bounded in time.
 final class Tmux implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration LIMIT = Duration.ofMinutes(1);
 
   private final String server;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("lab")
 final class ToolsTest {
-  private static final Duration SOON = Duration.ofSeconds(30);
+  private static final Duration SOON = Duration.ofMinutes(2);
   private static final int WORKER = 2;
   private static final Pattern TIME = Pattern.compile("(?m)^(\\S+Z) ");
   private static final String SCRIPT =

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 final class TraefikTest {
   private static final Path FILES = Path.of("src/test/resources/https");
   private static final String ADMIN = "admin.test.example.com";
-  private static final Duration SERVED = Duration.ofSeconds(60);
+  private static final Duration SERVED = Duration.ofMinutes(2);
 
   /// Lines that may differ: about the proxy's own texts, its name and its wish for compression.
   private static final Pattern OWN =

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// builds. Bob works on this machine, over SSH, and never builds.
 @Tag("slow")
 final class TwoClientsTest {
-  private static final Duration LIMIT = Duration.ofSeconds(100);
+  private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final String REMOTE = "https://git.example.test/shop.git";
 
   private static final String PROJECT =
@@ -100,7 +100,7 @@ final class TwoClientsTest {
   }
 
   private void assertServes(String page) {
-    Await.within(Duration.ofSeconds(40), "the route serves " + page, () -> page(80).equals(page));
+    Await.within(Duration.ofMinutes(2), "the route serves " + page, () -> page(80).equals(page));
   }
 
   private String page(int port) {

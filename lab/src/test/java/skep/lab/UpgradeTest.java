@@ -99,7 +99,7 @@ final class UpgradeTest {
 
   private static void assertPortsNamesAndSecretsWork(Host host) {
     var request = List.of("curl", "-fsS", "-m", "5", "--noproxy", "*", host.address() + ":8080");
-    assertThat(Result.of(Duration.ofSeconds(10), request).ok()).contains("index page");
+    assertThat(Result.of(Duration.ofMinutes(1), request).ok()).contains("index page");
     var app = host.exec("docker", "ps", "-q", "--filter", "name=shop_app").ok();
     assertThat(
             host.exec("docker", "exec", app, "sh", "-c", "cat /run/secrets/token; wget -qO- store")

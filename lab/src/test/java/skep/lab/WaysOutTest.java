@@ -17,7 +17,7 @@ final class WaysOutTest {
       "Error response from daemon: The swarm does not have a"
           + " leader. It's possible that too few managers are online. Make sure more than half of"
           + " the managers are online.";
-  private static final Duration DOWN = Duration.ofSeconds(30);
+  private static final Duration DOWN = Duration.ofMinutes(2);
   private Skep skep;
 
   @BeforeEach
