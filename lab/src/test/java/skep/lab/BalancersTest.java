@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 /// CA, HAProxy and the client. Host 2 is the manager, host 3 a worker.
 @Tag("slow")
 @Timeout(600)
+@DeletesHosts
 final class BalancersTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String NAME = "shop.apps.example.com";

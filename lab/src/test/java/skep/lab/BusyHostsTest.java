@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three managers with systemd and cgroup v1, whose containers use all CPU and sync files all the
 /// time, for `skep.busy.seconds`.
 @Tag("slow")
+@DeletesHosts
 final class BusyHostsTest {
   private static final Duration BUSY = Duration.ofSeconds(Long.getLong("skep.busy.seconds", 600));
   private static final Duration LIMIT = Duration.ofMinutes(3);

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 @Tag("slow")
 @SuppressWarnings("NullAway.Init") // set before each test needs them
+@DeletesHosts
 final class ClientAddressTest {
   private static final Duration CONVERGED = Duration.ofMinutes(2);
 

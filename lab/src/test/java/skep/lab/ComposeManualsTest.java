@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /// `-Dskep.projects=daily,tests` takes only those.
 @Tag("lab")
 @Tag("slow")
+@DeletesHosts
 final class ComposeManualsTest {
   private static final Path FILES = Path.of("src/test/resources/compose-manuals");
   private static final Duration LIMIT = Duration.ofMinutes(3);

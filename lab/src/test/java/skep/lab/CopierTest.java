@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The copier in its unit, beside the daemon's hardened one: no freeze outlives the process that
 /// made it, and a move keeps what only root can keep.
 @Tag("slow")
+@DeletesHosts
 final class CopierTest {
   private static final String DATA = "/var/lib/docker/volumes/data/_data";
 

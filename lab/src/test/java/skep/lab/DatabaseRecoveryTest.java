@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// PostgreSQL keeps its rows when the log and the disks disagree about its volume.
 @Tag("slow")
+@DeletesHosts
 final class DatabaseRecoveryTest {
   private static final String CHOOSE = "volume home " + VOLUME + " ";
 

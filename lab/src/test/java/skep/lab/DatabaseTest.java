@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// PostgreSQL without any constraint keeps every acknowledged row through daily work and failures.
 @Tag("lab")
 @Tag("slow")
+@DeletesHosts
 final class DatabaseTest {
   @TempDir Path directory;
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 /// the manager that wants a password.
 @Tag("lab")
 @Tag("slow")
+@DeletesHosts
 final class DisksAndLoginsTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 

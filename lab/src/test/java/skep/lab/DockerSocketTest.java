@@ -10,14 +10,14 @@ import org.junit.jupiter.api.Test;
 
 /// Docker's client on skep's socket, for everything: the swarm, and the Docker Engine of the host.
 @Tag("lab")
+@SharedSwarm("worker")
 final class DockerSocketTest {
   private static final String DOCKER = "export DOCKER_HOST=unix:///run/skep/skep.sock; docker ";
   private static Skep skep;
 
   @BeforeAll
-  static void form() {
-    skep = Skep.onFreshHosts();
-    skep.form("worker");
+  static void use(Skep shared) {
+    skep = shared;
   }
 
   private static String docker(int host, String arguments) {

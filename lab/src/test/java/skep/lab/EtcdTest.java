@@ -14,18 +14,17 @@ import org.junit.jupiter.api.Test;
 /// must find each other by hostname before any is healthy.
 @Tag("lab")
 @Tag("slow")
+@SharedSwarm({"worker", "worker"})
 final class EtcdTest {
   private static final Duration CONVERGED = Duration.ofMinutes(2);
   private static final List<Integer> HOSTS = List.of(1, 2, 3);
 
   @Test
-  void members_find_each_other_by_hostname_and_keep_their_data_through_an_update() {
+  void members_find_each_other_by_hostname_and_keep_their_data_through_an_update(Skep skep) {
     assumeTrue(
         Files.isExecutable(Path.of("/usr/bin/etcd"))
             && Files.isExecutable(Path.of("/usr/bin/etcdctl")),
         "etcd is missing: apt install etcd-server etcd-client");
-    var skep = Skep.onFreshHosts();
-    skep.form("worker", "worker");
 
     deploy(skep, 1);
     var before = HOSTS.stream().map(host -> member(skep, host)).toList();

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A manager with ufw and one with firewalld, behind 1:1 NAT, under the hardened unit and without
 /// ping. `-Dskep.firewalld` names a directory with firewalld's Debian packages.
 @Tag("slow")
+@DeletesHosts
 class FirewallTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String UFW_RULES = "ufw show added";

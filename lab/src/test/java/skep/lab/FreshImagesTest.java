@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Engine of host 3 is the operator's, with BuildKit and the containerd store.
 @Tag("slow")
 @SuppressWarnings("NullAway.Init") // set before each test needs them
+@DeletesHosts
 final class FreshImagesTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// for Let's Encrypt. The fourth host builds the images and has the S3 server.
 @Tag("slow")
 @SuppressWarnings("NullAway.Init") // set before the test needs them
+@DeletesHosts
 final class GuideTest {
   private static final String PAGE = "guide.md";
 

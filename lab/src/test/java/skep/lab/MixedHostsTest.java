@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// one has no Java; one has no Docker, which is installed from Debian; one is behind another; one
 /// runs somebody else's container, and is adopted.
 @Tag("slow")
+@DeletesHosts
 final class MixedHostsTest {
   private static final String PASSWORD = "right horse";
   private static final Duration PACKAGES = Duration.ofMinutes(3);

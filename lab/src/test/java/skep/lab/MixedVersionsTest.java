@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// An upgrade of a swarm by hand, manager by manager: a release and this build lead in turn. Three
 /// managers and a worker, each started by the launcher of its version.
 @Tag("slow")
+@DeletesHosts
 class MixedVersionsTest {
   /// A manager takes a snapshot after 5,000 commits. Each pair of writes is two.
   private static final int PAIRS = 2_600;

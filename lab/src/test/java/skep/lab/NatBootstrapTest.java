@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The addresses that bootstrap chooses for two hosts behind 1:1 NAT, whose firewalls allow SSH
 /// only.
 @Tag("slow")
+@DeletesHosts
 final class NatBootstrapTest {
   @TempDir Path home;
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 /// A daemon under systemd in a company's network: only a proxy with a password resolves outside
 /// names, the root certificate is private, and the CA requires an external account binding.
 @Tag("slow")
+@DeletesHosts
 final class OutgoingProxyTest {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final String HMAC_KEY = "k".repeat(64);

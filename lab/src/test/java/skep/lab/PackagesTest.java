@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Each way to get skep, on an operator's machine (h1), makes a swarm of a host without Java (h2).
 @Tag("slow")
+@DeletesHosts
 final class PackagesTest {
   private static final Duration LIMIT = Duration.ofMinutes(10);
 

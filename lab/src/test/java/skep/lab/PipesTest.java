@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 /// `run`, `exec`, `cp` and `forward` on a manager, for a task on a worker with a real Engine.
 @Tag("lab")
 @Tag("slow")
+@SharedSwarm("worker")
 final class PipesTest {
   private static Skep skep;
 
   @BeforeAll
-  static void form() {
-    skep = Skep.onFreshHosts(2);
-    skep.form("worker");
+  static void createService(Skep shared) {
+    skep = shared;
     sh(
         """
        skep network create app

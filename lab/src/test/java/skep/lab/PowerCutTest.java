@@ -27,6 +27,7 @@ import skep.lab.SwarmSocket.NodeSeen;
 /// repairs it, and nothing acknowledged is missing. Except in joins, host 1 is the whole swarm, so
 /// no other node can repair it.
 @Tag("slow")
+@DeletesHosts
 final class PowerCutTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String STATE = "/var/lib/skep";

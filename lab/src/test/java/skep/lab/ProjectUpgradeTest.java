@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /// A project that the last release has deployed with `up`, before, during and after an upgrade.
 @Tag("slow")
+@DeletesHosts
 final class ProjectUpgradeTest {
   private static final String PROJECT =
       """

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// to one that joins later. Until it joins, the Engine of host 3 is the operator's.
 @Tag("lab")
 @Tag("slow")
+@DeletesHosts
 final class PushedImagesTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String DOCKER = "docker -H unix:///run/skep/skep.sock ";

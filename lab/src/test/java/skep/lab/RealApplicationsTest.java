@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// that replaces its containers, and after a reboot.
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@DeletesHosts
 final class RealApplicationsTest {
   private static final String BLOG = "Host: blog.example.test";
   private static final String FORGE = "Host: git.example.test";

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 /// Networks on hosts like rented ones: a VPN, a small MTU, routed subnets, 1:1 NAT, addresses that
 /// change. Hosts 1 to 3 are nodes; host 4 is the NAT.
 @Tag("slow")
+@DeletesHosts
 final class RealLinksTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final List<Integer> NODES = List.of(1, 2, 3);

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `bootstrap apply` on a host with systemd whose daemon no longer starts.
 @Tag("slow")
+@DeletesHosts
 final class RepairTest {
   @TempDir Path home;
   private Lab lab;

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `bootstrap rm` and `replace` take PostgreSQL along, on systemd hosts.
 @Tag("slow")
+@DeletesHosts
 final class RetireHostTest {
   @TempDir Path directory;
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// All hosts have cgroup v2. The operator builds with BuildKit. The third server has this machine's
 /// Engine, so images also cross from the containerd store to the classic one.
 @Tag("lab")
+@DeletesHosts
 final class RoughHostsTest {
   private static final Duration SOON = Duration.ofMinutes(2);
 

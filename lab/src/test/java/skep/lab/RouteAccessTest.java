@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /// Forward auth and trusted proxies with the installed program on two hosts.
 @Tag("lab")
+@SharedSwarm("worker")
 final class RouteAccessTest {
   private static final Duration SERVED = Duration.ofMinutes(2);
   private static final String MIDDLEWARE =
@@ -18,11 +19,14 @@ final class RouteAccessTest {
       authResponseHeaders = ["Remote-User"]
       """;
 
-  private final Skep skep = Skep.onFreshHosts(2);
+  private final Skep skep;
+
+  RouteAccessTest(Skep shared) {
+    skep = shared;
+  }
 
   @Test
   void an_imported_middleware_asks_a_service_and_a_balancer_names_the_client() {
-    skep.form("worker");
     skep.host(1).install(Path.of("src/test/resources/https/guarded.yml"), "/root/guarded.yml");
     skep.shell(1, "cat >/root/dynamic.toml <<'END'\n" + MIDDLEWARE + "END").ok();
     assertThat(skep.ok(1, "middleware", "import", "/root/dynamic.toml")).contains("sso");
@@ -49,6 +53,7 @@ final class RouteAccessTest {
     awaitResponse(1, "app.test/", "-H 'Cookie: session'", "503");
     assertThat(skep.ok(1, "route", "ls"))
         .contains("closed", "auth server sso_authelia: no task runs");
+    skep.ok(1, "swarm", "update", "--proxy-protocol-from", "");
   }
 
   private void awaitResponse(int host, String url, String options, String expected) {

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// swarm's own CA signs the certificate. The last host builds the images and has the S3 server.
 @Tag("slow")
 @SuppressWarnings("NullAway.Init") // set before each test needs them
+@DeletesHosts
 final class RunbooksTest {
   private static final String THREE_HOSTS =
       "root@192.0.2.%1$d1 root@192.0.2.%1$d2 root@192.0.2.%1$d3";

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Bootstrap of hosts on which the operator's Java does not run. The first host has a Java 25; the
 /// second has none, and BusyBox in place of the GNU tools.
 @Tag("slow")
+@DeletesHosts
 final class RuntimeSourcesTest {
   private static final String MAC = "JAVA_TOOL_OPTIONS=-Dos.name='Mac OS X'";
   private static final String LOADER_ERROR = "error while loading shared libraries: libjli.so";

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `skep up` neither damages a database nor takes a site down, and fails when a deploy is bad.
 @Tag("lab")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@DeletesHosts
 final class SafeDeploysTest {
   private static final int LEDGER_PORT = 8000;
   private static final int GUESTBOOK_PORT = 8081;

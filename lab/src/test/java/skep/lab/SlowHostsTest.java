@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Daemons that get 15 % of a core restart and are upgraded, and all containers stay.
 @Tag("slow")
+@DeletesHosts
 final class SlowHostsTest {
   private static final Duration LIMIT = Duration.ofMinutes(4);
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Hosts with a real systemd, whose unit takes most rights from the daemon: what it does must still
 /// be possible, and must come back after a crash and after a power cut.
 @Tag("slow")
+@DeletesHosts
 final class SystemdTest {
   private static final Path SYSTEMD = Path.of("/lib/systemd/systemd");
   private static final List<Integer> HOSTS = List.of(1, 2, 3);

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /// question is asked on the node of the other task and on another.
 @Tag("lab")
 @Tag("slow")
+@SharedSwarm("worker")
 final class TaskNetworkingTest {
   private static final Duration CONVERGED = Duration.ofMinutes(3);
 
@@ -34,10 +35,8 @@ final class TaskNetworkingTest {
   private static Optional<Skep> hosts = Optional.empty();
 
   @BeforeAll
-  static void form() {
-    var skep = Skep.onFreshHosts();
+  static void prepare(Skep skep) {
     hosts = Optional.of(skep);
-    skep.form("worker");
     skep.ok(1, "network", "create", "--attachable", "balancer");
     write(1, "/tmp/dns.py", DNS_SERVER);
     skep.shell(1, "cp /etc/resolv.conf /tmp/resolv.conf").ok();

@@ -13,14 +13,14 @@ import org.junit.jupiter.api.Test;
 
 /// What runs after an update or a restart, on two real hosts.
 @Tag("lab")
+@SharedSwarm("worker")
 final class UpdatesTest {
   private static final String DOCKER = "docker -H unix:///run/skep/skep.sock ";
   private static Skep skep;
 
   @BeforeAll
-  static void form() {
-    skep = Skep.onFreshHosts(2);
-    skep.form("worker");
+  static void use(Skep shared) {
+    skep = shared;
   }
 
   @AfterEach

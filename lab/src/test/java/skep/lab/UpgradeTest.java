@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// A release bootstraps a swarm, and this build upgrades it with the same command, inventory and
 /// context.
 @Tag("lab")
+@DeletesHosts
 final class UpgradeTest {
   private static final String STACK =
       """

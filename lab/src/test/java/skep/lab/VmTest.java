@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// service, loses its power, and boots on an older CPU.
 @Tag("slow")
 @Timeout(value = 2, unit = TimeUnit.HOURS)
+@DeletesHosts
 final class VmTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(30);
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("lab")
 @Tag("slow")
 @TestMethodOrder(OrderAnnotation.class)
+@DeletesHosts
 final class WeekTest {
   private static final Duration SOON = Duration.ofMinutes(3);
 

@@ -1,0 +1,27 @@
+package skep.lab;
+
+import java.util.Comparator;
+import org.junit.jupiter.api.ClassDescriptor;
+import org.junit.jupiter.api.ClassOrderer;
+import org.junit.jupiter.api.ClassOrdererContext;
+
+/// Runs classes with the same {@link SharedSwarm} in a row, and those with {@link DeletesHosts}
+/// last. New hosts are expensive: each pulls its images and trains its AOT caches again, and runs
+/// commands slowly until then.
+public final class LabOrder implements ClassOrderer {
+  @Override
+  public void orderClasses(ClassOrdererContext context) {
+    context
+        .getClassDescriptors()
+        .sort(
+            Comparator.comparing((ClassDescriptor test) -> test.isAnnotated(DeletesHosts.class))
+                .thenComparing(LabOrder::sharedRoles)
+                .thenComparing(test -> test.getTestClass().getName()));
+  }
+
+  private static String sharedRoles(ClassDescriptor test) {
+    return test.findAnnotation(SharedSwarm.class)
+        .map(swarm -> "manager " + String.join(" ", swarm.value()))
+        .orElse("");
+  }
+}
