@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -23,10 +24,11 @@ final class SharedSwarmExtension implements BeforeAllCallback, ParameterResolver
   private static final String REMOVE_CONTAINERS =
       "until [ -z \"$(docker ps -aq)\" ]; do docker ps -aq | xargs -r docker rm -f || sleep 0.2; done";
 
+  /// `$1` is the first state, which has the predefined networks.
   private static final String REMOVE_THE_REST =
       """
       for kind in secret config middleware; do skep $kind ls -q | xargs -r skep $kind rm; done
-      skep network ls -q | xargs -r skep network rm
+      skep network ls -q | { grep -vxF "$1" || true; } | xargs -r skep network rm
       skep volume ls -q | xargs -r skep volume rm --yes
       """;
 
@@ -87,7 +89,7 @@ final class SharedSwarmExtension implements BeforeAllCallback, ParameterResolver
     try {
       run(manager, REMOVE_SERVICES);
       swarm.skep().lab().hosts().parallelStream().forEach(host -> run(host, REMOVE_CONTAINERS));
-      run(manager, REMOVE_THE_REST);
+      run(manager, REMOVE_THE_REST, swarm.state());
       assertThat(run(manager, DESCRIBE)).isEqualTo(swarm.state());
       System.out.println("The shared swarm is used again.");
       return true;
@@ -97,7 +99,10 @@ final class SharedSwarmExtension implements BeforeAllCallback, ParameterResolver
     }
   }
 
-  private static String run(Host host, String script) {
-    return host.exec(CLEANING_LIMIT, "bash", "-o", "pipefail", "-ec", script).ok();
+  private static String run(Host host, String script, String... arguments) {
+    var bash = Stream.of("bash", "-o", "pipefail", "-ec", script, "bash");
+    return host.exec(
+            CLEANING_LIMIT, Stream.concat(bash, Stream.of(arguments)).toArray(String[]::new))
+        .ok();
   }
 }
