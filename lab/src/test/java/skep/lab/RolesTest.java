@@ -79,7 +79,7 @@ final class RolesTest {
     assertThat(demoted.ok()).isEqualTo("Manager docker-node02 demoted in the swarm.");
     assertThat(demoted.stderr()).startsWith("managers 3 -> 2, can lose 1 -> 0\ntwo managers: ");
     assertThat(row("docker-node02")).matches(ID + "     docker-node02 +Ready +Active +\\d.*");
-    Await.within(Skep.SOON, "its log is gone", () -> !hasLog(2));
+    awaitWorker(2);
     assertThat(skep.ok(2, "info", "--format", "{{.Swarm.ControlAvailable}}")).isEqualTo("false");
   }
 
@@ -97,8 +97,7 @@ final class RolesTest {
 
     assertThat(demoted.ok()).isEqualTo("Manager " + name + " demoted in the swarm.");
     assertThat(demoted.stderr()).startsWith("managers 3 -> 2, can lose 1 -> 0\n");
-    // Until the node has learned its role, it may answer from its own log, with a warning.
-    Await.within(Skep.SOON, "its log is gone", () -> !hasLog(leader));
+    awaitWorker(leader);
     assertThat(row(name)).matches(ID + " .{3} " + name + " +Ready +Active +\\d.*");
     assertThat(skep.ok(leader, "node", "ls")).containsOnlyOnce(" Leader ");
     assertThat(List.of(web(1), web(2), web(3))).isEqualTo(before);
@@ -119,6 +118,8 @@ final class RolesTest {
     // If the first one led, the second demotion may begin while it hands over.
     assertThat(demoted.stderr().replaceAll("warning: no leader: .*\n", ""))
         .startsWith("managers 3 -> 2, can lose 1 -> 0\nmanagers 2 -> 1, can lose 0 -> 0\n");
+    awaitWorker(1);
+    awaitWorker(2);
     assertThat(row("docker-node03")).contains(" Leader ");
     var last = skep.typed(3, "node demote docker-node03");
     assertThat(last.exit()).isEqualTo(4);
@@ -148,7 +149,7 @@ final class RolesTest {
 
     skep.startDaemon(3);
 
-    Await.within(Skep.SOON, "its log is gone", () -> !hasLog(3));
+    awaitWorker(3);
     Await.within(Skep.SOON, "it is ready", () -> row("docker-node03").contains(" Ready "));
     assertThat(row("docker-node03")).matches(ID + " +docker-node03 +Ready +Active +\\d.*");
     skep.ok(1, "node", "promote", "docker-node03");
@@ -212,6 +213,7 @@ final class RolesTest {
     assertThat(skep.shell(3, "grep -c '" + why + "' /var/log/skep.log").exit()).isZero();
     assertThat(skep.typed(1, "node demote docker-node03").ok())
         .isEqualTo("Manager docker-node03 demoted in the swarm.");
+    awaitWorker(3);
     assertThat(skep.typed(3, "swarm leave").ok()).isEqualTo("Node left the swarm.");
     Await.within(Skep.SOON, "it is down", () -> row("docker-node03").contains(" Down "));
     skep.ok(1, "node", "rm", "docker-node03");
@@ -253,8 +255,13 @@ final class RolesTest {
     return Integer.parseInt(row.replaceFirst(".*docker-node0(\\d).*", "$1"));
   }
 
-  private static boolean hasLog(int host) {
-    return skep.shell(host, "test -e /var/lib/skep/raft").exit() == 0;
+  /// `node demote` returns when the group has dropped the node, which may learn that later. Until
+  /// then it answers from its own outdated log, and refuses to leave as a manager does.
+  private static void awaitWorker(int host) {
+    Await.within(
+        Skep.SOON,
+        "the log of h" + host + " is gone",
+        () -> skep.shell(host, "test -e /var/lib/skep/raft").exit() != 0);
   }
 
   private static Stream<String> rows() {
