@@ -60,7 +60,7 @@ class MixedVersionsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("skep.lab.Release#all")
+  @MethodSource("skep.lab.Release#chosen")
   void old_and_new_managers_lead_in_turn_and_nothing_is_lost(Release release) {
     var now = Skep.jar();
     var old = release.jar();
@@ -103,14 +103,17 @@ class MixedVersionsTest {
     assertThat(ask("GET", "/services/web", "")).contains(SETTINGS);
   }
 
-  static List<Release> releasesWithoutVolumes() {
-    return Release.all().stream().filter(release -> release.level() <= 1).toList();
+  @Test
+  void a_feature_waits_for_the_last_manager_of_level_0_and_keeps_it_out_from_then_on() {
+    assertVolumesWaitFor(new Release(0));
   }
 
-  @ParameterizedTest
-  @MethodSource("releasesWithoutVolumes")
-  void a_feature_waits_for_the_last_old_manager_and_keeps_old_ones_out_from_then_on(
-      Release release) {
+  @Test
+  void a_feature_waits_for_the_last_manager_of_level_1_and_keeps_it_out_from_then_on() {
+    assertVolumesWaitFor(new Release(1));
+  }
+
+  private void assertVolumesWaitFor(Release release) {
     var now = Skep.jar();
     var old = release.jar();
     form(old);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A project that the last release has deployed with `up`, before, during and after an upgrade.
+/// A project that a release has deployed with `up`, before, during and after an upgrade.
 @Tag("slow")
 @DeletesHosts
 final class ProjectUpgradeTest {
@@ -53,7 +53,6 @@ final class ProjectUpgradeTest {
   private static final String FILES =
       "mkdir conf state; echo site >conf/site; : >conf/.DS_Store; echo key >key; chmod 400 key";
 
-  private final Path oldJar = Release.last().jar();
   private final Skep skep = Skep.onFreshHosts(2);
 
   @AfterEach
@@ -63,6 +62,22 @@ final class ProjectUpgradeTest {
 
   @Test
   void neither_the_upgrade_nor_the_next_up_replaces_a_task() {
+    upgradeFrom(Release.last());
+  }
+
+  /// That release lacks Compose's rules. `up` and `doctor` point that out.
+  @Test
+  void the_same_from_level_18() {
+    var messages = upgradeFrom(new Release(18));
+
+    assertThat(messages.ofNewClientOnOldSwarm()).contains("upgrade");
+    assertThat(messages.ofDoctorAfterUpgrade()).contains("shop_web");
+  }
+
+  private record Messages(String ofNewClientOnOldSwarm, String ofDoctorAfterUpgrade) {}
+
+  private Messages upgradeFrom(Release release) {
+    var oldJar = release.jar();
     List.of(1, 2).forEach(number -> install(number, oldJar));
     skep.form("worker");
     var file = PROJECT.replace("IMAGE", skep.image("nginx"));
@@ -71,7 +86,7 @@ final class ProjectUpgradeTest {
     project("skep up").ok();
     var runs = inside("db", "cat /data/runs");
     var hostname = inside("db", "hostname");
-    assertNewClientDeploysToOldSwarm();
+    var warnings = deployWithNewClient();
     var containers = containers();
 
     for (int number : List.of(2, 1)) {
@@ -88,7 +103,7 @@ final class ProjectUpgradeTest {
     assertThat(first.ok()).contains(":8080");
     assertThat(containers()).as(first.stdout() + first.stderr()).isEqualTo(containers);
     assertThat(inside("db", "cat /data/runs")).as(first.stdout()).isEqualTo(runs);
-    assertThat(skep.run(1, "doctor").stdout()).contains("shop_web");
+    var doctor = skep.run(1, "doctor").stdout();
     assertThat(project("skep up --dry-run").ok()).contains("shop is up to date");
 
     skep.ok(1, "restart", "shop_db");
@@ -98,17 +113,19 @@ final class ProjectUpgradeTest {
         .startsWith("2\nsite\nthis is");
     assertThat(skep.running("shop_worker", 1)).isEqualTo(1);
     assertThat(skep.running("shop_worker", 2)).isEqualTo(1);
+    return new Messages(warnings, doctor);
   }
 
-  private void assertNewClientDeploysToOldSwarm() {
+  /// Returns what the first deploy wrote to standard error.
+  private String deployWithNewClient() {
     skep.host(1).install(Skep.jar(), "/srv/new/skep.jar");
     skep.host(1).install(Skep.command(), "/srv/new/skep");
     var client = "PORT=8081 SKEP_AOT=0 SKEP_JAR=/srv/new/skep.jar /srv/new/skep ";
     var deployed = project(client + "up -p early");
 
     assertThat(deployed.ok()).contains(":8081");
-    assertThat(deployed.stderr()).contains("upgrade");
     project("RELEASE=2 " + client + "up -p early").ok();
+    return deployed.stderr();
   }
 
   private void install(int number, Path jar) {

@@ -35,7 +35,7 @@ final class UpgradeTest {
   @TempDir Path home;
 
   static List<Release> earlierReleases() {
-    return Release.all().stream().filter(release -> !release.equals(Release.last())).toList();
+    return Release.chosen().stream().filter(release -> !release.equals(Release.last())).toList();
   }
 
   @Test
