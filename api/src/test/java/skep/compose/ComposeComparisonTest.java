@@ -43,6 +43,7 @@ class ComposeComparisonTest {
 
   @Test
   @Tag("slow")
+  @Tag("long")
   void a_thousand_more_do_too() throws Exception {
     compare(IntStream.range(30, 30 + Integer.getInteger("skep.seeds", 1000)));
   }

@@ -13,6 +13,7 @@ import skep.model.Node.NodeRole;
 /// Prints how many MB a second of CPU time both ends of a connection encrypt and decrypt, for each
 /// cipher in turn. As a daemon runs: with the options of `lab/jvm-options daemon`.
 @Tag("slow")
+@Tag("long")
 final class TlsBenchmark {
   private static final int ROUNDS = 4;
   private static final int BYTES = 32 << 20;

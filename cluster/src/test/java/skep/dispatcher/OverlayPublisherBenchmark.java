@@ -19,6 +19,7 @@ import skep.session.SessionLink;
 /// nodes, 100 networks and 50 services in each: the leader's part, the messages, and the nodes'
 /// part, one node after the other. Without the network between them.
 @Tag("slow")
+@Tag("long")
 final class OverlayPublisherBenchmark {
   private static final int NODES = 100;
   private static final int NETWORKS = 100;

@@ -70,6 +70,7 @@ final class RequestFuzzTest {
 
   @Test
   @Tag("slow")
+  @Tag("long")
   void no_request_of_ten_thousand_does_harm() throws Exception {
     run(10_000);
   }

@@ -18,6 +18,7 @@ import skep.seal.DataKeys;
 /// Prints how long a write takes in a group of three managers that keep an {@link AckRecord}, and
 /// in one that keeps none, in turns.
 @Tag("slow")
+@Tag("long")
 final class AckRecordBenchmark {
   private static final List<String> IDS = List.of("n1", "n2", "n3");
   private static final int WARM_UP = 300;

@@ -90,6 +90,7 @@ class RaftSimulationTest {
   /// In parts: `-Dskep.first=2001 -Dskep.seeds=4000`.
   @Test
   @Tag("slow")
+  @Tag("long")
   void ten_thousand_seeds_of_damaged_disks_lose_nothing_that_was_acknowledged() {
     runAll(
         Integer.getInteger("skep.first", 1),
@@ -99,6 +100,7 @@ class RaftSimulationTest {
 
   @Test
   @Tag("slow")
+  @Tag("long")
   void a_thousand_seeds_lose_nothing_and_recover() {
     runAll(1, Integer.getInteger("skep.seeds", THOROUGH_SEEDS), false);
   }

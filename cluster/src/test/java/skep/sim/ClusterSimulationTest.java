@@ -23,6 +23,7 @@ class ClusterSimulationTest {
 
   @Test
   @Tag("slow")
+  @Tag("long")
   void more_seeds_keep_the_invariants() {
     runSeeds(300, ClusterSimulationTest::usualWorkload);
   }
@@ -50,6 +51,7 @@ class ClusterSimulationTest {
 
   @Test
   @Tag("slow")
+  @Tag("long")
   void more_seeds_of_moves_and_promotions_keep_the_data() {
     runSeeds(500, _ -> Workload.MOVES);
   }
@@ -75,6 +77,7 @@ class ClusterSimulationTest {
 
   @Test
   @Tag("slow")
+  @Tag("long")
   void more_seeds_of_ordered_deploys_keep_the_order() {
     runSeeds(300, _ -> Workload.ORDERED);
   }

@@ -45,6 +45,7 @@ class DeploySimulationTest {
 
   @Test
   @Tag("slow")
+  @Tag("long")
   void more_seeds() {
     runSeeds(200, false);
     runSeeds(200, true);

@@ -41,6 +41,7 @@ class RehearsalAgreementTest {
 
   @Test
   @Tag("slow")
+  @Tag("long")
   void two_hundred_seeds_agree() {
     var verdicts = agreeing(200);
     var reasons =

@@ -16,6 +16,7 @@ import skep.store.StoreFsm;
 /// applies on 5,000 nodes: the whole way of a task through drafts of `SERVICES_PER_BATCH` services
 /// each, state machine included.
 @Tag("slow")
+@Tag("long")
 final class PassBenchmark {
   private static final int NODES = 5_000;
   private static final int SERVICES = 1_000;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three managers with systemd and cgroup v1, whose containers use all CPU and sync files all the
-/// time, for `skep.busy.seconds`.
+/// time. `-Dskep.busy.seconds` sets the length of the long run.
 @Tag("slow")
 @DeletesHosts
 final class BusyHostsTest {
@@ -63,8 +63,18 @@ final class BusyHostsTest {
   }
 
   @Test
-  @Timeout(value = 60, unit = TimeUnit.MINUTES)
   void a_busy_host_is_not_dead_and_a_dead_one_is_noticed(@TempDir Path home) {
+    keepBusy(home, Duration.ofMinutes(2));
+  }
+
+  @Test
+  @Tag("long")
+  @Timeout(value = 60, unit = TimeUnit.MINUTES)
+  void the_same_for_ten_minutes(@TempDir Path home) {
+    keepBusy(home, BUSY);
+  }
+
+  private void keepBusy(Path home, Duration length) {
     var operator = Operator.at(home);
     var inventory = operator.write("hosts.yaml", hosts.inventory()).toString();
     operator.skep("bootstrap", "apply", "--yes", "-f", inventory).ok();
@@ -78,7 +88,7 @@ final class BusyHostsTest {
                 .formatted(image, LOAD))
         .ok();
     var failures = new ArrayList<String>();
-    long end = System.nanoTime() + BUSY.toNanos();
+    long end = System.nanoTime() + length.toNanos();
     for (int round = 0; System.nanoTime() - end < 0; round++) {
       int number = round % 3 + 1;
       if (round < 6) {

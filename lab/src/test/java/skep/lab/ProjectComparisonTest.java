@@ -72,6 +72,7 @@ final class ProjectComparisonTest {
   }
 
   @Tag("slow")
+  @Tag("long")
   @ParameterizedTest
   @MethodSource("moreSeeds")
   void with_more_seeds_and_steps_too(long seed) {

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /// Prints what recorded numbers cost. It needs an idle machine, and no figure fails it.
 @Tag("slow")
+@Tag("long")
 final class StatsBenchmark {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration WARM_UP = Duration.ofMinutes(1);

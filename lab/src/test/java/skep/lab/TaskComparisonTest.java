@@ -116,6 +116,7 @@ final class TaskComparisonTest {
         : Stream.of(chosen.split(",")).mapToLong(Long::parseLong);
   }
 
+  @Tag("long")
   @ParameterizedTest
   @MethodSource("moreSeeds")
   void with_more_seeds_and_steps_too(long seed) {

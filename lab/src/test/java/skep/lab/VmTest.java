@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Debian 13 with its own kernel, in an emulated machine (`lab/vm`): it is bootstrapped, gets a
 /// service, loses its power, and boots on an older CPU.
 @Tag("slow")
+@Tag("long")
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 @DeletesHosts
 final class VmTest {

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Power cuts and full disks in each phase of a move, of a standby round and of a promotion, among
-/// three managers. Host 1 leads and has no part in a move. `-Dskep.phases=copying,installing` and
-/// `-Dskep.faults=source,disk` select cells.
+/// three managers. Host 1 leads and has no part in a move. `-Dskep.faults=source,disk` selects the
+/// faults of a move.
 @Tag("slow")
 @Timeout(value = 40, unit = TimeUnit.MINUTES)
 final class VolumeMoveFaultsTest {
@@ -25,19 +25,32 @@ final class VolumeMoveFaultsTest {
   /// Makes the stop and the last round last long enough to be hit.
   private static final String SLOW_STOP = "head -c 40000000 /dev/urandom >/data/ballast; sleep 1";
 
-  private static List<String> selected(String property, String all) {
-    return List.of(System.getProperty(property, all).split(","));
+  @Test
+  void a_move_survives_each_fault_while_copying() {
+    moveWithEachFault("copying");
   }
 
   @Test
-  void a_move_survives_each_fault_in_each_phase() {
+  void a_move_survives_each_fault_while_stopping() {
+    moveWithEachFault("stopping");
+  }
+
+  @Test
+  void a_move_survives_each_fault_while_finishing() {
+    moveWithEachFault("finishing");
+  }
+
+  @Test
+  void a_move_survives_each_fault_while_installing() {
+    moveWithEachFault("installing");
+  }
+
+  private static void moveWithEachFault(String phase) {
     try (var swarm = new MovingSwarm("manager", SLOW_STOP)) {
       int home = 2;
-      for (var phase : selected("skep.phases", "installing,finishing,stopping,copying")) {
-        for (var fault : selected("skep.faults", "target,source,leader,disk")) {
-          moveWith(swarm, home, phase, fault);
-          home = 5 - home;
-        }
+      for (var fault : System.getProperty("skep.faults", "target,source,leader,disk").split(",")) {
+        moveWith(swarm, home, phase, fault);
+        home = 5 - home;
       }
     }
   }

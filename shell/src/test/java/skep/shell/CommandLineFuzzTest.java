@@ -110,6 +110,7 @@ class CommandLineFuzzTest {
 
   @Test
   @Tag("slow")
+  @Tag("long")
   void ten_thousand_wrong_command_lines_end_with_a_message() {
     run(10_000);
   }

@@ -48,6 +48,7 @@ import skep.model.TaskSpec;
 /// how long it takes from start to first frame, from key to drawing, from change to screen, and
 /// what it costs. Prints one line for each.
 @Tag("slow")
+@Tag("long")
 @Timeout(600)
 final class DashBenchmark {
   private static final int NODES = 100;

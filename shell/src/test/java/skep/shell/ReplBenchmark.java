@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// echo, from Tab to candidates, and what a line costs that does nothing. Prints one line for each.
 /// `-Dskep.launcher=FILE` starts it by an installed launcher.
 @Tag("slow")
+@Tag("long")
 @Timeout(120)
 final class ReplBenchmark {
   private static final int SAMPLES = 40;

@@ -170,6 +170,7 @@ final class VolumeSyncTest {
 
   @Test
   @Tag("slow")
+  @Tag("long")
   void the_same_with_many_seeds() throws IOException {
     runSeeds(1_000);
   }

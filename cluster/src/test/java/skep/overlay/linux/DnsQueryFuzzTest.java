@@ -16,6 +16,7 @@ import skep.Fuzzing;
 
 /// Any packet is dropped, or gets answers that have its id, fit, and are not taken for queries.
 @Tag("slow")
+@Tag("long")
 public class DnsQueryFuzzTest {
   private static final List<byte[]> ADDRESSES = Collections.nCopies(100, new byte[4]);
   private static final ByteBuffer ANSWER = ByteBuffer.allocate(DnsQuery.MAX_BYTES);

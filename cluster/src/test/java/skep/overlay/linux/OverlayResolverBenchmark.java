@@ -22,6 +22,7 @@ import skep.overlay.table.OverlayTable.OverlayService;
 /// Prints what 1,000 lookups a second cost a node that has 100 networks with 50 services each. As a
 /// daemon runs: with the options of `lab/jvm-options daemon`.
 @Tag("slow")
+@Tag("long")
 final class OverlayResolverBenchmark {
   private static final int NETWORKS = 100;
   private static final int SERVICES = 50;

@@ -19,6 +19,7 @@ import skep.ingress.http.ClientHello.Reading;
 
 /// Any bytes get a reading, and later bytes do not change one that is complete.
 @Tag("slow")
+@Tag("long")
 public class ClientHelloFuzzTest {
   @Test
   void first_messages(@TempDir Path directory) throws Exception {

@@ -16,6 +16,7 @@ import skep.model.RouteSpec;
 
 /// Any bytes are refused, or are passed on as a message that reads as it was understood.
 @Tag("slow")
+@Tag("long")
 public class Http1FuzzTest {
   private static final RouteSpec ROUTE = RouteLabels.route("a/api", "80/http,strip");
   private static final RouteTable<RouteSpec> ROUTES =

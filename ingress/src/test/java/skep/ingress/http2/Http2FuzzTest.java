@@ -22,6 +22,7 @@ import skep.ingress.http.RequestHead;
 /// Any frames, from a client or a task, end the connection or become messages. A stream never
 /// yields more than one request of HTTP/1.1.
 @Tag("slow")
+@Tag("long")
 public class Http2FuzzTest {
   private static final Logger JETTY = Logger.getLogger("org.eclipse.jetty");
   private static final HeadEncoder HEADS = new HeadEncoder();

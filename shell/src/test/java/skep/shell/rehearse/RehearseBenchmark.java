@@ -17,6 +17,7 @@ import skep.shell.FakeDaemon;
 /// process without an AOT cache, over a daemon that only serves the state. `-Dskep.rounds=N` sets
 /// the rounds.
 @Tag("slow")
+@Tag("long")
 @Timeout(600)
 final class RehearseBenchmark {
   private static final Path PROGRAM = Path.of("target/skep");

@@ -108,6 +108,7 @@ class InventoryFuzzTest {
   }
 
   @Tag("slow")
+  @Tag("long")
   @Test
   void ten_thousand_damaged_inventories_are_refused_with_place_and_fix() throws Exception {
     run(LongStream.range(0, 10_000));
