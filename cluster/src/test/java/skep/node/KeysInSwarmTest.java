@@ -89,6 +89,7 @@ final class KeysInSwarmTest {
   }
 
   @Test
+  @Tag("slow")
   void certificates_are_renewed_in_time_without_a_lost_session_or_leader() throws Exception {
     var validity = Duration.ofSeconds(20);
     form(settings(validity), false);
@@ -473,6 +474,7 @@ final class KeysInSwarmTest {
   }
 
   @Test
+  @Tag("slow")
   void a_connection_under_the_old_root_ends_after_a_rotation() throws Exception {
     form(ClusterSpec.defaults().withWorkerAccess(Optional.of(WorkerAccess.READ)), false);
     join(2, "worker");

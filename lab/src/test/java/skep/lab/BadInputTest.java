@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 /// with the code that says so, and is none the worse for it. Host 1 manages, host 2 works, host 3
 /// stays outside.
 @Tag("lab")
+@Tag("slow")
 final class BadInputTest {
   private static Skep skep;
 

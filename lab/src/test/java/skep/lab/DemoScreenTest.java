@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `skep demo` of the packaged program on a terminal, as a user without root. Needs no hosts.
 @Tag("lab")
+@Tag("slow")
 final class DemoScreenTest {
   private static final Duration LONG = Duration.ofMinutes(2);
 

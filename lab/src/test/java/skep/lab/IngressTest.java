@@ -93,6 +93,7 @@ final class IngressTest {
   }
 
   @Test
+  @Tag("slow")
   void a_node_without_a_task_answers_too_until_the_port_is_removed() {
     skep.ok(
         1,
@@ -154,6 +155,7 @@ final class IngressTest {
   }
 
   @Test
+  @Tag("slow")
   void an_update_that_fails_is_taken_back() {
     skep.ok(
         1,
@@ -181,6 +183,7 @@ final class IngressTest {
   }
 
   @Test
+  @Tag("slow")
   void a_real_nginx_is_told_the_client_s_own_address() {
     assumeTrue(skep.shell(1, "command -v nginx").exit() == 0, "no nginx on this machine");
     var create =
@@ -195,6 +198,7 @@ final class IngressTest {
   }
 
   @Test
+  @Tag("slow")
   void a_port_that_another_program_holds_is_named_and_the_other_nodes_serve() {
     skep.shell(2, "busybox httpd -f -p 8081 -h /tmp >/dev/null 2>&1 & echo $! >/tmp/holder").ok();
     try {
@@ -219,6 +223,7 @@ final class IngressTest {
   }
 
   @Test
+  @Tag("slow")
   void a_taken_port_is_refused_in_swarm_s_words() {
     skep.ok(1, "service", "create", "-p", "80:80", "--name", WEB, nginx());
 

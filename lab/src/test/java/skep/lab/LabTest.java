@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 /// The lab keeps its word: its hosts are separate machines, and what is done to one of them is what
 /// would befall a real one. Each test leaves all hosts up and plugged in.
 @Tag("lab")
+@Tag("slow")
 final class LabTest {
   private static final Duration SOON = Duration.ofMinutes(1);
   private static Optional<Lab> lab = Optional.empty();

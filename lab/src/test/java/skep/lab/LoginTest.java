@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Logging in to a real host as `skep bootstrap check` does: with a password that PAM asks for,
 /// with a key whose passphrase a person types, to a host that ssh has met before.
 @Tag("lab")
+@Tag("slow")
 final class LoginTest {
   private static final String PASSWORD = "right horse";
   private static final String LOG = "/var/log/lab-sshd.log";

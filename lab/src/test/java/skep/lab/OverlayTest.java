@@ -17,6 +17,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /// 4 is in no swarm.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("lab")
+@Tag("slow")
 final class OverlayTest {
   private static final List<Integer> HOSTS = List.of(1, 2, 3);
   private static final Duration CONVERGED = Duration.ofMinutes(2);

@@ -27,6 +27,7 @@ import skep.lab.ProjectRunner.Tool;
 /// Compose on a third, and compares what a probe sees in every container: start order, names, host
 /// names, addresses and mounts, and the command's exit code. `-Dskep.seeds=3,4` replays seeds.
 @Tag("lab")
+@Tag("slow")
 @DeletesHosts
 final class ProjectComparisonTest {
   private static final Duration SETTLED = Duration.ofMinutes(2);
@@ -71,7 +72,6 @@ final class ProjectComparisonTest {
         : Stream.of(chosen.split(",")).mapToLong(Long::parseLong);
   }
 
-  @Tag("slow")
   @Tag("long")
   @ParameterizedTest
   @MethodSource("moreSeeds")

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `skep up` with the mounts that real projects have, on real Engines. The project is on host 1,
 /// and constraints keep its services on the others.
 @Tag("lab")
+@Tag("slow")
 final class ProjectFilesTest {
   private static final String PROJECT = "/srv/shop";
 
@@ -56,7 +57,6 @@ final class ProjectFilesTest {
 
   /// The unit hides `/home` from the daemon, and gives it an ASCII locale.
   @Test
-  @Tag("slow")
   void the_same_under_systemd(@TempDir Path home) {
     try (var swarm = DatabaseSwarm.up(home)) {
       swarm.bootstrap(swarm.operator(), "worker");
@@ -131,7 +131,6 @@ final class ProjectFilesTest {
   }
 
   @Test
-  @Tag("slow")
   void a_task_finds_its_files_after_its_node_and_the_leader_are_gone() {
     skep = Skep.onFreshHosts();
     skep.form("manager", "manager");
@@ -158,7 +157,6 @@ final class ProjectFilesTest {
   }
 
   @Test
-  @Tag("slow")
   void a_host_directory_is_found_and_never_guessed() {
     skep = Skep.onFreshHosts();
     skep.form("worker", "worker");

@@ -30,6 +30,7 @@ final class SafeDeploysTest {
   }
 
   @Test
+  @Tag("slow")
   void postgres_survives_a_slow_import_a_failing_migration_and_a_reboot() throws Exception {
     try (var ledger = swarm.project("ledger", "postgres")) {
       ledger.type("skep up").ok();

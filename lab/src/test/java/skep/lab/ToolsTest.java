@@ -114,6 +114,7 @@ final class ToolsTest {
 
   @Test
   @Order(5)
+  @Tag("slow")
   void the_webhook_gets_a_failure_and_a_finished_update_once_each() throws IOException {
     var notices = new CopyOnWriteArrayList<String>();
     var receiver = HttpServer.create(new InetSocketAddress(skep.lab().address(), 0), 0);

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Backups of databases under load have each row from before their instant, also in a new swarm.
+@Tag("slow")
 final class VolumeBackupTest {
   private static final String ATTRIBUTES =
       """
@@ -16,7 +17,6 @@ final class VolumeBackupTest {
       """;
 
   @Test
-  @Tag("lab")
   void databases_are_restored_from_tar() {
     var swarm = BackupSwarm.formed("worker");
     swarm.createPostgres();
@@ -28,7 +28,6 @@ final class VolumeBackupTest {
   }
 
   @Test
-  @Tag("slow")
   void databases_are_restored_into_a_new_swarm_from_s3_and_a_pipe() {
     var swarm = BackupSwarm.formed("worker");
     try (var s3 = S3Server.start(swarm.skep().host(3))) {
