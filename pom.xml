@@ -546,7 +546,7 @@
         <skep.excluded.tags>slow</skep.excluded.tags>
       </properties>
     </profile>
-    <!-- adds those and the long runs -->
+    <!-- adds those and the slow ones; .ci/slow leaves out those that are also tagged `long` -->
     <profile>
       <id>slow</id>
       <properties>
@@ -556,6 +556,26 @@
         <skep.test.jit />
         <surefire.includes>**/*Test.java,**/*Benchmark.java</surefire.includes>
       </properties>
+    </profile>
+    <!-- For the phase `test` after a build of the same sources: runs tests, and compiles nothing. -->
+    <profile>
+      <id>built</id>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+        <maven.resources.skip>true</maven.resources.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skipMain>true</skipMain>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- What .ci/lint runs, up to the phase process-test-classes. It has a directory of its own,
          because the compiler would skip classes that were compiled without lint. -->
