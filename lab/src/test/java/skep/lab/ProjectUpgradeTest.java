@@ -62,21 +62,30 @@ final class ProjectUpgradeTest {
 
   @Test
   void neither_the_upgrade_nor_the_next_up_replaces_a_task() {
-    upgradeFrom(Release.last());
+    var outcome = upgradeFrom(Release.last());
+
+    assertThat(outcome.migrations()).as("a one-shot runs once for each `up`").isOne();
+    assertThat(outcome.workers()).as("they share a volume").containsExactlyInAnyOrder(2, 0);
   }
 
   /// That release lacks Compose's rules. `up` and `doctor` point that out.
   @Test
   void the_same_from_level_18() {
-    var messages = upgradeFrom(new Release(18));
+    var outcome = upgradeFrom(new Release(18));
 
-    assertThat(messages.ofNewClientOnOldSwarm()).contains("upgrade");
-    assertThat(messages.ofDoctorAfterUpgrade()).contains("shop_web");
+    assertThat(outcome.migrations()).isZero();
+    assertThat(outcome.workers()).containsExactly(1, 1);
+    assertThat(outcome.warningsOnOldSwarm()).contains("upgrade");
+    assertThat(outcome.doctor()).contains("shop_web");
   }
 
-  private record Messages(String ofNewClientOnOldSwarm, String ofDoctorAfterUpgrade) {}
+  /// @param migrations runs of `migrate` in the first `up` after the upgrade
+  /// @param doctor its output after that
+  /// @param workers tasks of `worker` on each host at the end
+  private record Outcome(
+      String warningsOnOldSwarm, long migrations, String doctor, List<Integer> workers) {}
 
-  private Messages upgradeFrom(Release release) {
+  private Outcome upgradeFrom(Release release) {
     var oldJar = release.jar();
     List.of(1, 2).forEach(number -> install(number, oldJar));
     skep.form("worker");
@@ -84,7 +93,7 @@ final class ProjectUpgradeTest {
     skep.shell(1, "mkdir -p /srv/shop").ok();
     project("cat >compose.yaml <<'END'\n" + file + "END\n" + FILES).ok();
     project("skep up").ok();
-    var runs = inside("db", "cat /data/runs");
+    long runs = inside("db", "cat /data/runs").lines().count();
     var hostname = inside("db", "hostname");
     var warnings = deployWithNewClient();
     var containers = containers();
@@ -102,7 +111,7 @@ final class ProjectUpgradeTest {
 
     assertThat(first.ok()).contains(":8080");
     assertThat(containers()).as(first.stdout() + first.stderr()).isEqualTo(containers);
-    assertThat(inside("db", "cat /data/runs")).as(first.stdout()).isEqualTo(runs);
+    long migrations = inside("db", "cat /data/runs").lines().count() - runs;
     var doctor = skep.run(1, "doctor").stdout();
     assertThat(project("skep up --dry-run").ok()).contains("shop is up to date");
 
@@ -111,9 +120,8 @@ final class ProjectUpgradeTest {
     project("RELEASE=2 skep up").ok();
     assertThat(inside("web", "echo $RELEASE; cat /site; wget -qO- database"))
         .startsWith("2\nsite\nthis is");
-    assertThat(skep.running("shop_worker", 1)).isEqualTo(1);
-    assertThat(skep.running("shop_worker", 2)).isEqualTo(1);
-    return new Messages(warnings, doctor);
+    var workers = List.of(skep.running("shop_worker", 1), skep.running("shop_worker", 2));
+    return new Outcome(warnings, migrations, doctor, workers);
   }
 
   /// Returns what the first deploy wrote to standard error.
@@ -125,6 +133,8 @@ final class ProjectUpgradeTest {
 
     assertThat(deployed.ok()).contains(":8081");
     project("RELEASE=2 " + client + "up -p early").ok();
+    // `up` returns when the new task serves, and the old one stops after that.
+    Await.within(Skep.SOON, "the old task has ended", () -> skep.running("early_web", 1, 2) == 1);
     return deployed.stderr();
   }
 
