@@ -24,6 +24,9 @@ public record FileTree(SortedMap<String, TreeEntry> entries) {
   /// A node holds two manifests in memory when it compares them.
   public static final int ENTRIES_MAX = 100_000;
 
+  /// Limits a manifest's memory: the characters of paths and contents, for each permitted entry.
+  private static final long CHARS_PER_ENTRY = 256;
+
   private static final int FORMAT = 1;
   private static final int ID_DIGITS = 40;
   private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
@@ -186,10 +189,11 @@ public record FileTree(SortedMap<String, TreeEntry> entries) {
     }
     var kinds = EntryKind.values();
     var entries = new TreeMap<String, TreeEntry>();
+    long chars = 0;
     try {
       for (int i = 0; i < count; i++) {
-        entries.put(
-            in.readUTF(),
+        var path = in.readUTF();
+        var entry =
             new TreeEntry(
                 kinds[in.readUnsignedByte()],
                 in.readUnsignedShort(),
@@ -198,7 +202,12 @@ public record FileTree(SortedMap<String, TreeEntry> entries) {
                 in.readLong(),
                 in.readUTF(),
                 in.readLong(),
-                in.readBoolean()));
+                in.readBoolean());
+        chars += path.length() + entry.content().length();
+        if (chars > CHARS_PER_ENTRY * Math.max(limit, ENTRIES_MAX)) {
+          throw new IOException("the paths of a file tree are too long in total; send fewer files");
+        }
+        entries.put(path, entry);
       }
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new IOException("invalid entry in a file tree", e);

@@ -15,8 +15,10 @@ import skep.model.ClusterObject;
 import skep.model.ClusterObject.Access;
 import skep.model.ModelJson;
 import skep.model.StoredFile;
+import skep.model.Task;
 import skep.store.Batch;
 import skep.store.ClusterState;
+import skep.store.HeapCost;
 import skep.store.StoreAction;
 
 /// Recent changes of the state, oldest first, and a stream of new ones. Written by a listener of
@@ -27,22 +29,30 @@ import skep.store.StoreAction;
 /// Thread-safe; the writer never waits for a reader.
 public final class EventLog implements Store.Listener {
   private static final int KEPT_DEFAULT = 10_000;
+
+  /// Limit of the {@link HeapCost} of kept changes. It counts four copies, of which events hold
+  /// one.
+  private static final long COST_MAX = 96 << 20;
+
   private static final int LINES_AT_ONCE = 500;
 
   /// @param before the object before the change; empty for a new one
   /// @param object after the change; of a removed object, its last state
+  /// @param cost its share of {@link #COST_MAX}
   record Change(
       long number,
       long revision,
       Instant time,
       String action,
       Optional<ClusterObject> before,
-      ClusterObject object) {}
+      ClusterObject object,
+      long cost) {}
 
   private final int kept;
   private final InstantSource clock;
   private final ArrayDeque<Change> changes = new ArrayDeque<>();
   private long nextNumber;
+  private long cost;
 
   /// `changes` has every change after this revision.
   private long oldestRevision;
@@ -73,6 +83,7 @@ public final class EventLog implements Store.Listener {
     newest = after.revision();
     if (batch.isEmpty()) {
       changes.clear();
+      cost = 0;
       oldestRevision = after.revision();
       oldestTime = clock.instant();
       era++;
@@ -147,19 +158,26 @@ public final class EventLog implements Store.Listener {
           case StoreAction.Remove _ -> "remove";
         };
     var time = what.equals("remove") ? clock.instant() : object.get().updatedAt();
-    changes.addLast(
-        new Change(
-            nextNumber++,
-            after.revision(),
-            time,
-            what,
-            old.map(EventLog::withoutFileData),
-            withoutFileData(object.get())));
-    if (changes.size() > kept) {
+    var earlier = old.map(EventLog::withoutFileData);
+    var later = withoutFileData(object.get());
+    var change =
+        new Change(nextNumber++, after.revision(), time, what, earlier, later, cost(later));
+    changes.addLast(change);
+    cost += change.cost();
+    while (changes.size() > kept || (cost > COST_MAX && changes.size() > 1)) {
       var dropped = changes.removeFirst();
+      cost -= dropped.cost();
       oldestRevision = dropped.revision();
       oldestTime = dropped.time();
     }
+  }
+
+  /// The object before a change is that of the change before it, so it costs nothing more. Tasks
+  /// share their spec with their service, whose own changes count it.
+  private static long cost(ClusterObject object) {
+    return object instanceof Task task
+        ? HeapCost.of(task.status()) + HeapCost.of(task.endpoint())
+        : HeapCost.of(object);
   }
 
   /// Data that is no longer in the state must not stay in memory for thousands of events.

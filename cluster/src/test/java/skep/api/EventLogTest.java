@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import skep.Await;
@@ -145,5 +147,22 @@ class EventLogTest {
     var text = String.join("\n", log2.since(0).orElseThrow().next(NO_WAIT).orElseThrow());
 
     assertThat(text).contains("\"kind\":\"cluster\"").doesNotContain("token").doesNotContain("key");
+  }
+
+  @Test
+  void large_objects_displace_changes_before_their_number_does() {
+    var large = new EventLog(state, InstantSource.fixed(SampleSwarm.T));
+    var service = SampleSwarm.service("a", "a", 0);
+    var labels = new TreeMap<>(Map.of("l", "x".repeat(500_000)));
+    for (int i = 0; i < 60; i++) {
+      var draft = new Draft(state);
+      draft.put(service.withSpec(service.spec().withLabels(labels)));
+      var before = state;
+      state = ((StoreFsm.Outcome.Applied) StoreFsm.apply(before, draft.batch())).state();
+      large.applied(before, state, draft.batch());
+    }
+
+    assertThat(large.since(5)).isEmpty();
+    assertThat(large.since(20)).isPresent();
   }
 }

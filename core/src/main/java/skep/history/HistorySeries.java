@@ -25,6 +25,9 @@ enum HistorySeries {
   /// Requests that exceeded their user's rights.
   REFUSALS(300);
 
+  /// What a shorter line counts as, so that an entry has a limited number of lines.
+  private static final int DETAIL_CHARS_MIN = 20;
+
   private static final int DETAIL_CHARS_MAX = 300;
   private static final int DETAILS_CHARS_MAX = 1_000;
   private static final int DIGITS = 12;
@@ -46,7 +49,12 @@ enum HistorySeries {
     var entries = entries(draft.state());
     long number =
         entries.isEmpty() ? 1 : Long.parseLong(entries.lastKey().substring(prefix.length())) + 1;
-    draft.put(entry.withId(id(number)).withDetails(bounded(entry.details())));
+    draft.put(
+        entry
+            .withId(id(number))
+            .withName(Limits.shortened(entry.name(), DETAIL_CHARS_MAX))
+            .withStack(Limits.shortened(entry.stack(), DETAIL_CHARS_MAX))
+            .withDetails(bounded(entry.details())));
     if (number > entriesMax) {
       draft.remove(HistoryEntry.KIND, id(number - entriesMax));
     }
@@ -73,7 +81,7 @@ enum HistorySeries {
     int chars = 0;
     for (var detail : details) {
       var text = Limits.shortened(detail, DETAIL_CHARS_MAX);
-      chars += text.length();
+      chars += Math.max(text.length(), DETAIL_CHARS_MIN);
       if (chars > DETAILS_CHARS_MAX) {
         kept.add("and " + (details.size() - kept.size()) + " more");
         break;

@@ -1,47 +1,79 @@
 package skep.orchestrator;
 
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import skep.model.ClusterObject.ObjectKind;
 import skep.model.Feature;
+import skep.model.HistoryEntry;
 import skep.model.Node;
 import skep.model.Service;
+import skep.model.ServiceRevision;
+import skep.model.Task;
 import skep.store.ClusterState;
+import skep.store.StateSize;
 import skep.store.TaskSize;
 
-/// How many tasks the managers can hold. Each manager has the whole state in memory, so the
-/// smallest heap counts. Sizes are bytes of JSON: one spec for each service, and the rest for each
-/// task.
+/// How much the managers can hold. Each manager has the whole state in memory, so the smallest heap
+/// counts. Sizes are bytes of heap, from the state's {@link StateSize}.
 ///
 /// @param smallest the manager with the smallest heap; empty before the swarm has one
 /// @param tasks that all services request
-/// @param used size of these services and tasks
-public record Capacity(Optional<Node> smallest, long tasks, long used) {
+/// @param taskBytes what these tasks cost, with their history
+/// @param serviceBytes what the services themselves cost
+/// @param otherBytes all other objects that requests create
+/// @param pastBytes what the leader keeps of the past, and trims by itself
+public record Capacity(
+    Optional<Node> smallest,
+    long tasks,
+    long taskBytes,
+    long serviceBytes,
+    long otherBytes,
+    long pastBytes) {
   /// The heap of earlier versions, which report none.
   private static final long DEFAULT_HEAP_BYTES = 256 << 20;
 
-  /// For everything else: the log since the last snapshot, events, secrets, requests and the agent.
+  /// For the daemon itself, the log since the last snapshot, events, requests and the agent.
   private static final long RESERVED_HEAP_BYTES = 128 << 20;
 
-  /// A slot has up to six tasks with its history, each as an object and in two snapshots while one
-  /// replaces the other.
-  private static final int HEAP_PER_BYTE = 16;
+  /// The part of the reserved heap for the nodes, networks, secrets and so on of an ordinary swarm.
+  private static final long RESERVED_OTHER_BYTES = 8 << 20;
+
+  /// The part of the reserved heap for revisions and history, which have limits of their own.
+  private static final long RESERVED_PAST_BYTES = 40 << 20;
+
+  private static final List<ObjectKind<?>> PAST =
+      List.of(ServiceRevision.KIND, HistoryEntry.KIND, Task.KIND);
 
   /// What versions without {@link Feature#LARGE_SWARMS} hold, counting a spec for each task.
   private static final long UNSHARED_BYTES_MAX = 8_000_000;
 
-  /// Keeps the arithmetic from overflowing; far more than any heap holds.
-  private static final long WANTED_MAX = 100_000_000;
-
   private static final int WARNING_PERCENT = 80;
 
   public static Capacity of(ClusterState state) {
-    long tasks = 0;
-    long used = 0;
-    for (var service : state.services().values()) {
-      tasks += wanted(state, service);
-      used += bytes(state, service);
-    }
-    return new Capacity(smallest(state), tasks, used);
+    var size = state.size();
+    var slots = size.slots(state.nodes().size());
+    long all = size.byKind().values().stream().mapToLong(Long::longValue).sum();
+    long services = size.bytes(Service.KIND);
+    long past = PAST.stream().mapToLong(size::bytes).sum();
+    long unpaidTasks = Math.max(0, state.tasks().size() - StateSize.TASKS_PER_SLOT * slots.count());
+    return new Capacity(
+        smallest(state),
+        slots.count(),
+        slots.bytes(),
+        services,
+        all - services - past,
+        past + unpaidTasks * StateSize.SLOT_BYTES / StateSize.TASKS_PER_SLOT);
+  }
+
+  /// What takes the most memory, for people: `tasks`, `volume objects`.
+  public static String largestPart(ClusterState state) {
+    var size = state.size();
+    var kind = Collections.max(ObjectKind.all(), Comparator.comparingLong(size::bytes));
+    return size.slots(state.nodes().size()).bytes() > size.bytes(kind)
+        ? "tasks"
+        : kind.word().replace('_', ' ') + " objects";
   }
 
   private static Optional<Node> smallest(ClusterState state) {
@@ -52,7 +84,8 @@ public record Capacity(Optional<Node> smallest, long tasks, long used) {
 
   /// The capacity if `manager` were the smallest.
   public Capacity on(Node manager) {
-    return new Capacity(Optional.of(manager), tasks, used);
+    return new Capacity(
+        Optional.of(manager), tasks, taskBytes, serviceBytes, otherBytes, pastBytes);
   }
 
   private static long heapBytes(Node node) {
@@ -64,21 +97,39 @@ public record Capacity(Optional<Node> smallest, long tasks, long used) {
   }
 
   private long limit() {
-    return Math.max(1, (heapBytes() - RESERVED_HEAP_BYTES) / HEAP_PER_BYTE);
+    return Math.max(1, heapBytes() - RESERVED_HEAP_BYTES);
+  }
+
+  /// What requests have asked for. The past is left out, because every change adds to it.
+  public long requested() {
+    return taskBytes + serviceBytes + otherBytes;
+  }
+
+  private long used() {
+    return taskBytes + serviceBytes + beyondReserve();
+  }
+
+  private long beyondReserve() {
+    return Math.max(0, otherBytes - RESERVED_OTHER_BYTES)
+        + Math.max(0, pastBytes - RESERVED_PAST_BYTES);
   }
 
   /// Rounded down; above 100 when a heap is too small.
   public long percent() {
-    return 100 * used / limit();
+    return 100 * used() / limit();
   }
 
   /// Negative when a heap is too small.
   public long spareBytes() {
-    return limit() - used;
+    return limit() - used();
   }
 
   public boolean isExceeded() {
-    return used > limit();
+    return used() > limit();
+  }
+
+  public boolean isExceededByTasks() {
+    return taskBytes > limit();
   }
 
   public boolean isNearlyFull() {
@@ -87,7 +138,10 @@ public record Capacity(Optional<Node> smallest, long tasks, long used) {
 
   /// How many tasks fit if further services are like the present ones.
   public long possibleTasks() {
-    return tasks == 0 ? Math.max(0, limit() - used) / TaskSize.BARE_BYTES : tasks * limit() / used;
+    return tasks == 0
+        ? Math.max(0, spareBytes()) / StateSize.SLOT_BYTES
+        : (long)
+            ((double) tasks * Math.max(0, limit() - beyondReserve()) / (taskBytes + serviceBytes));
   }
 
   /// What the operator can do for more capacity.
@@ -96,25 +150,10 @@ public record Capacity(Optional<Node> smallest, long tasks, long used) {
         .formatted(heapBytes() >> 20, smallest.map(Node::name).orElse("the managers"));
   }
 
-  /// How many tasks `service` may have, given all other services of `state`.
-  public long room(ClusterState state, Service service) {
-    long own = state.service(service.id()).map(stored -> bytes(state, stored)).orElse(0L);
-    return Math.max(0, (limit() - used + own - specBytes(service)) / TaskSize.BARE_BYTES);
-  }
-
-  /// Size of `service` and its tasks.
-  public static long bytes(ClusterState state, Service service) {
-    return specBytes(service) + wanted(state, service) * TaskSize.BARE_BYTES;
-  }
-
-  private static long specBytes(Service service) {
-    return TaskSize.bytes(service.spec().taskTemplate());
-  }
-
   /// Number of tasks that `service` requests.
   public static long wanted(ClusterState state, Service service) {
     return service.spec().mode().isReplicated()
-        ? Math.min(service.spec().mode().replicas(), WANTED_MAX)
+        ? StateSize.replicas(service)
         : state.nodes().size();
   }
 
@@ -137,7 +176,7 @@ public record Capacity(Optional<Node> smallest, long tasks, long used) {
   }
 
   private static long unshared(ClusterState state, Service service) {
-    return (1 + wanted(state, service)) * specBytes(service);
+    return (1 + wanted(state, service)) * TaskSize.bytes(service.spec().taskTemplate());
   }
 
   /// Limits a service's slots, because a log of an earlier version may request more than a manager
@@ -146,7 +185,7 @@ public record Capacity(Optional<Node> smallest, long tasks, long used) {
     if (wanted <= Math.max(existing, UNSHARED_BYTES_MAX / TaskSize.BARE_BYTES)) {
       return (int) wanted;
     }
-    long possible = new Capacity(smallest(state), 0, 0).possibleTasks();
+    long possible = new Capacity(smallest(state), 0, 0, 0, 0, 0).possibleTasks();
     return (int) Math.min(wanted, Math.max(existing, possible));
   }
 }

@@ -18,6 +18,7 @@ import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileVersion;
 import skep.store.ClusterState;
 import skep.store.Draft;
+import skep.store.HeapCost;
 import skep.store.StoreAction;
 import skep.text.ImageName;
 
@@ -156,7 +157,7 @@ public final class RevisionKeeper {
         excess.add(revision.id());
       } else if (count > 1) {
         var needs = needs(revision.spec()).stream().filter(id -> !counted.contains(id)).toList();
-        long data = revision.bytes() + needs.stream().mapToLong(id -> fileBytes(state, id)).sum();
+        long data = bytes(revision) + needs.stream().mapToLong(id -> fileBytes(state, id)).sum();
         long images = needs.stream().mapToLong(id -> imageBytes(state, id)).sum();
         if (stateBytes + data > STATE_BYTES_MAX || imageBytes + images > IMAGE_BYTES_MAX) {
           excess.add(revision.id());
@@ -169,6 +170,11 @@ public final class RevisionKeeper {
       }
     }
     return excess;
+  }
+
+  /// A spec of very many short entries takes far more memory than its JSON suggests.
+  private static long bytes(ServiceRevision revision) {
+    return Math.max(revision.bytes(), HeapCost.of(revision.spec()) / HeapCost.COPIES);
   }
 
   /// Ids of a spec's file data and pushed image.

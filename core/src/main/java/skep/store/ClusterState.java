@@ -1,5 +1,7 @@
 package skep.store;
 
+import static java.util.Objects.requireNonNull;
+
 import io.avaje.jsonb.Json;
 import java.util.Collection;
 import java.util.List;
@@ -43,6 +45,7 @@ import skep.model.Task.TaskState;
 ///   the owner of their network namespace
 /// @param outcomes of recent requests, by request id
 /// @param outcomeOrder request ids by arrival, to drop the oldest first
+/// @param size what all of this costs a manager
 public record ClusterState(
     long revision,
     int level,
@@ -51,10 +54,14 @@ public record ClusterState(
     TaskIndex taskIndex,
     PSortedMap<String, Service> referrers,
     PSortedMap<String, RequestOutcome> outcomes,
-    PVector<String> outcomeOrder) {
+    PVector<String> outcomeOrder,
+    StateSize size) {
 
   /// Number of request results that are kept.
   static final int OUTCOMES_MAX = 1_000;
+
+  /// Limit of these results together. That of a deployment lists all of its changes.
+  static final int OUTCOME_CHARS_MAX = 2 << 20;
 
   public static final ClusterState EMPTY =
       new ClusterState(
@@ -65,7 +72,8 @@ public record ClusterState(
           TaskIndex.EMPTY,
           TreePMap.empty(),
           TreePMap.empty(),
-          TreePVector.empty());
+          TreePVector.empty(),
+          StateSize.EMPTY);
 
   /// A state with these objects, which keep their versions.
   public static ClusterState of(long revision, int level, List<ClusterObject> objects) {
@@ -239,7 +247,7 @@ public record ClusterState(
   /// The same objects one revision later.
   ClusterState withRevision(long next) {
     return new ClusterState(
-        next, level, objects, ids, taskIndex, referrers, outcomes, outcomeOrder);
+        next, level, objects, ids, taskIndex, referrers, outcomes, outcomeOrder, size);
   }
 
   /// The same objects, with features up to `needed` in use.
@@ -252,7 +260,8 @@ public record ClusterState(
         taskIndex,
         referrers,
         outcomes,
-        outcomeOrder);
+        outcomeOrder,
+        size);
   }
 
   /// The state after `action`, with the same revision: for the state machine, and for drafts.
@@ -270,7 +279,15 @@ public record ClusterState(
     if (!(action instanceof StoreAction.Put(var object))) {
       var left = minus(objects, kind.name(), id);
       return new ClusterState(
-          revision, level, left, names, index, referring, outcomes, outcomeOrder);
+          revision,
+          level,
+          left,
+          names,
+          index,
+          referring,
+          outcomes,
+          outcomeOrder,
+          size.with(before, Optional.empty()));
     }
     names = kind.access() == Access.FULL ? plus(names, kind.name(), object.name(), id) : names;
     index = object instanceof Task task ? index.plus(task) : index;
@@ -280,7 +297,16 @@ public record ClusterState(
       referring = referring.plus(id, service);
     }
     var more = plus(objects, kind.name(), id, object);
-    return new ClusterState(revision, level, more, names, index, referring, outcomes, outcomeOrder);
+    return new ClusterState(
+        revision,
+        level,
+        more,
+        names,
+        index,
+        referring,
+        outcomes,
+        outcomeOrder,
+        size.with(before, Optional.of(object)));
   }
 
   ClusterState with(RequestOutcome outcome) {
@@ -289,11 +315,15 @@ public record ClusterState(
     }
     var known = outcomes.plus(outcome.requestId(), outcome);
     var order = outcomeOrder.plus(outcome.requestId());
-    if (order.size() > OUTCOMES_MAX) {
+    var sized = size.plusOutcome(outcome.result().length());
+    while (order.size() > OUTCOMES_MAX
+        || (order.size() > 1 && sized.outcomeChars() > OUTCOME_CHARS_MAX)) {
+      sized = sized.plusOutcome(-requireNonNull(known.get(order.getFirst())).result().length());
       known = known.minus(order.getFirst());
       order = order.minus(0);
     }
-    return new ClusterState(revision, level, objects, ids, taskIndex, referrers, known, order);
+    return new ClusterState(
+        revision, level, objects, ids, taskIndex, referrers, known, order, sized);
   }
 
   private static <V> PSortedMap<String, PSortedMap<String, V>> plus(

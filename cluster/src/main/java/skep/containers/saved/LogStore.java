@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import skep.base.AtomicFile;
 import skep.base.Directories;
+import skep.base.DiskReserve;
 import skep.containers.saved.SavedLogFile.FileHeader;
 import skep.containers.saved.SavedLogFile.LogWriter;
 import skep.engine.LogOwner;
@@ -24,9 +25,6 @@ import skep.model.ModelJson;
 public final class LogStore {
   private static final String RECORD = "record.json";
   private static final int LOSSES_MAX = 1_000;
-
-  /// Logs leave a twentieth of the disk free for the managers' log, but no more than this.
-  private static final long RESERVE_MAX = 1L << 30;
 
   private final Path root;
   private final Path directory;
@@ -69,7 +67,7 @@ public final class LogStore {
 
   /// @param root has a directory for each swarm; those of other swarms are deleted
   public LogStore(Path root, String swarmId, InstantSource clock) {
-    this(root, swarmId, clock, () -> room(root));
+    this(root, swarmId, clock, () -> DiskReserve.of(root).spareBytes());
   }
 
   LogStore(Path root, String swarmId, InstantSource clock, Room room) {
@@ -77,11 +75,6 @@ public final class LogStore {
     this.directory = root.resolve(swarmId);
     this.clock = clock;
     this.room = room;
-  }
-
-  private static long room(Path directory) throws IOException {
-    var disk = Files.getFileStore(directory);
-    return disk.getUsableSpace() - Math.min(RESERVE_MAX, disk.getTotalSpace() / 20);
   }
 
   private void load() throws IOException {

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -28,14 +29,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
 import skep.base.AtomicFile;
 import skep.base.Directories;
+import skep.base.DiskReserve;
 import skep.base.Failures;
 import skep.model.ProjectMount;
 import skep.seal.DataKeys;
 import skep.seal.SealKey;
 import skep.seal.SealKey.SealException;
-import skep.text.ByteSize;
 import skep.tree.FileTree;
 import skep.tree.TreeExchange;
 
@@ -48,6 +50,7 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
   static final Duration GRACE = Duration.ofMinutes(10);
 
   private static final int CHUNK_BYTES = 64 << 10;
+  private static final long UNPACKED_ENTRY_BYTES = 4 << 10;
   private static final String SEALED = "sealed-";
   private static final String RESEALING = "resealing";
 
@@ -56,6 +59,7 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
   private final DataKeys dataKeys;
   private final Map<SealKey, Sealed> byKey = new ConcurrentHashMap<>();
   private final InstantSource clock;
+  private final TreeSpace space;
 
   /// Last use, by tree id. A tree that is not listed counts as used now.
   private final Map<String, Instant> lastUse = new ConcurrentHashMap<>();
@@ -63,7 +67,8 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
   /// When a manager last needed each tree for the swarm.
   private final Map<String, Instant> lastKept = new ConcurrentHashMap<>();
 
-  /// When the last transfer ended. The blobs of a failed one wait for the next attempt.
+  /// When the first transfer since the last removal of blobs ended. The blobs of a failed one wait
+  /// for the next attempt; later transfers do not extend that time.
   private volatile Optional<Instant> strayBlobsSince;
 
   /// Read: a tree is being stored or unpacked. Write: unused files are being removed.
@@ -74,7 +79,12 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
 
   /// @param root is created with the first tree
   TreeStore(Path root, DataKeys dataKeys, InstantSource clock) {
+    this(root, dataKeys, clock, () -> DiskReserve.of(root));
+  }
+
+  TreeStore(Path root, DataKeys dataKeys, InstantSource clock, Supplier<DiskReserve> disk) {
     this.root = root;
+    this.space = new TreeSpace(root, disk);
     this.dataKeys = dataKeys;
     this.unpacked = root.resolve("trees");
     this.clock = clock;
@@ -257,50 +267,47 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
   @Override
   public void store(FileTree tree, SortedMap<String, Long> missing, InputStream blobs)
       throws IOException {
+    var bytes = new ByteArrayOutputStream();
+    FileTree.write(tree.entries(), new DataOutputStream(bytes));
+    var sizes = new ArrayList<>(missing.values());
+    sizes.add((long) bytes.size());
+    var unwritten = new ArrayDeque<Long>();
     lock.readLock().lock();
     try {
       Directories.createPrivate(root);
       var to = sealed();
       Directories.createPrivate(to.directory());
-      requireRoom(missing.values().stream().mapToLong(Long::longValue).sum());
+      space.claim(to.directory(), sizes);
+      unwritten.addAll(sizes);
       var written = new ArrayList<Path>();
       for (var blob : missing.entrySet()) {
         written.add(seal(to, blob.getKey(), blob.getValue(), blobs));
+        unwritten.removeFirst();
       }
       TreeWriter.force(written);
       if (!missing(tree).isEmpty()) {
         throw new IOException("files were removed during the transfer; try again");
       }
-      var bytes = new ByteArrayOutputStream();
-      FileTree.write(tree.entries(), new DataOutputStream(bytes));
       var manifest =
           seal(to, tree.id(), bytes.size(), new ByteArrayInputStream(bytes.toByteArray()));
+      unwritten.removeFirst();
       TreeWriter.force(List.of(manifest, to.directory()));
       lastUse.put(tree.id(), clock.instant());
     } finally {
-      strayBlobsSince = Optional.of(clock.instant());
+      space.release(unwritten);
+      strayBlobsSince = strayBlobsSince.or(() -> Optional.of(clock.instant()));
       lock.readLock().unlock();
     }
   }
 
-  /// The Raft log is on the same disk, so half of the free space stays free.
-  private void requireRoom(long bytes) throws IOException {
-    long free = Files.getFileStore(root).getUsableSpace();
-    if (bytes > free / 2) {
-      throw new IOException(
-          "%s of files need twice that much free space in %s, which has %s"
-              .formatted(ByteSize.format(bytes), root, ByteSize.format(free)));
-    }
-  }
-
   /// Writes chunks that are sealed one by one; the last is shorter than the others, or empty.
-  private static Path seal(Sealed to, String name, long size, InputStream in) throws IOException {
+  private Path seal(Sealed to, String name, long size, InputStream in) throws IOException {
     // The caller syncs all files in one go.
     var file = AtomicFile.at(to.directory().resolve(name)).concurrent().unsynced();
     return file.fill(
         draft -> {
           var digest = FileTree.sha256();
-          try (var out = Files.newOutputStream(draft)) {
+          try (var out = space.guarded(Files.newOutputStream(draft))) {
             for (long index = 0; index <= size / CHUNK_BYTES; index++) {
               int length = (int) Math.min(CHUNK_BYTES, size - index * CHUNK_BYTES);
               var chunk = in.readNBytes(length);
@@ -368,7 +375,16 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
       Directories.createPrivate(unpacked);
       var draft = unpacked.resolve("draft-" + tree.id());
       Directories.deleteTree(draft);
-      new TreeWriter(blobs, firstUserId).unpack(tree, draft);
+      // A tree can name one blob many times, and directories take space too.
+      space.require(UNPACKED_ENTRY_BYTES * tree.entries().size());
+      try {
+        new TreeWriter(
+                (digest, size, out) -> blobs.copy(digest, size, space.guarded(out)), firstUserId)
+            .unpack(tree, draft);
+      } catch (IOException e) {
+        Directories.deleteTree(draft);
+        throw e;
+      }
       AtomicFile.rename(draft, unpacked.resolve(tree.id()));
     } finally {
       lock.readLock().unlock();
@@ -398,6 +414,7 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
       }
       sweepSealed(kept, now);
     } finally {
+      space.forget();
       lock.writeLock().unlock();
     }
   }
@@ -441,6 +458,7 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
   /// For a node that has left its swarm.
   void clear() throws IOException {
     Directories.deleteTree(root);
+    space.forget();
   }
 
   private static String name(Path file) {

@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -14,14 +18,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.base.Directories;
+import skep.base.DiskReserve;
 import skep.seal.SealKey;
 import skep.tree.FileTree;
+import skep.tree.FileTree.EntryKind;
+import skep.tree.FileTree.TreeEntry;
 
 final class TreeStoreTest {
   @TempDir Path directory;
@@ -157,5 +167,143 @@ final class TreeStoreTest {
     assertThat(after.find(during.id())).contains(during);
     after.unpack(after.find(tree.id()).orElseThrow(), 0);
     assertThat(after.unpacked().resolve(tree.id() + "/b")).hasContent("x".repeat(131_072));
+  }
+
+  /// A disk of 4 MiB, on which other programs have `foreign` bytes.
+  private DiskReserve smallDisk(long foreign) {
+    try {
+      long used = files().stream().mapToLong(file -> file.toFile().length()).sum();
+      return new DiskReserve(4 << 20, (4 << 20) - foreign - used);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void openOnSmallDisk(long foreign) {
+    store =
+        new TreeStore(
+            directory.resolve("files"), SealKey.random(), () -> now, () -> smallDisk(foreign));
+  }
+
+  private FileTree numbered(int number, int bytes) {
+    return trees.of(Map.of("a", number + "x".repeat(bytes)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 100000, more than half of its disk",
+    "0, 1, more than half of its disk",
+    "3500000, 20000, a reserve of"
+  })
+  void repeated_uploads_are_refused_until_unused_ones_are_removed(
+      long foreign, int bytes, String refusal) throws IOException {
+    openOnSmallDisk(foreign);
+
+    assertThatThrownBy(
+            () -> {
+              for (int i = 0; i < 70; i++) {
+                put(numbered(i, bytes));
+              }
+            })
+        .hasMessageContaining(refusal);
+    assertThat(smallDisk(foreign).spareBytes()).isPositive();
+
+    sweepLater(Set.of(), Set.of());
+    assertThat(store.has(put(numbered(99, bytes)).id())).isTrue();
+  }
+
+  /// Each upload fits when it begins, and the next one begins before it has written anything.
+  @Test
+  void concurrent_uploads_leave_the_reserve() {
+    openOnSmallDisk(3_000_000);
+    var failures = new ArrayList<IOException>();
+
+    uploadDuringOthers(4, failures);
+
+    assertThat(failures).hasSize(2).allMatch(e -> e.toString().contains("except for its reserve"));
+    assertThat(smallDisk(3_000_000).spareBytes()).isPositive();
+  }
+
+  private void uploadDuringOthers(int number, List<IOException> failures) {
+    var tree = numbered(number, 400_000);
+    var content =
+        new ByteArrayInputStream((number + "x".repeat(400_000)).getBytes(ISO_8859_1)) {
+          @Override
+          public synchronized int read(byte[] bytes, int offset, int length) {
+            if (pos == 0 && number > 1) {
+              uploadDuringOthers(number - 1, failures);
+            }
+            return super.read(bytes, offset, length);
+          }
+        };
+    try {
+      store.store(tree, store.missing(tree), content);
+    } catch (IOException e) {
+      failures.add(e);
+    }
+  }
+
+  @Test
+  void declared_sizes_neither_overflow_nor_keep_their_claim() throws IOException {
+    openOnSmallDisk(0);
+    var entries = new TreeMap<>(trees.of("a=1 b=2").entries());
+    entries.replaceAll(
+        (_, entry) ->
+            entry.kind() == EntryKind.FILE
+                ? new TreeEntry(entry.kind(), 0, 0, 0, Long.MAX_VALUE, entry.content(), 0, true)
+                : entry);
+    var huge = new FileTree(entries);
+    var large = numbered(1, 1_500_000);
+
+    assertThatThrownBy(() -> store.store(huge, store.missing(huge), InputStream.nullInputStream()))
+        .hasMessageContaining("need twice that much");
+    assertThatThrownBy(
+            () -> store.store(large, store.missing(large), InputStream.nullInputStream()))
+        .hasMessageContaining("ended early");
+    assertThat(store.has(put(large).id())).isTrue();
+  }
+
+  @Test
+  void a_tree_that_repeats_one_blob_is_not_unpacked_into_the_reserve() throws IOException {
+    openOnSmallDisk(0);
+    var files = new TreeMap<String, String>();
+    List.of("a", "b", "c", "d").forEach(name -> files.put(name, "x".repeat(1 << 20)));
+    var tree = put(trees.of(files));
+
+    assertThatThrownBy(() -> store.unpack(tree, 0)).hasMessageContaining("except for its reserve");
+    assertThat(store.unpacked()).isEmptyDirectory();
+  }
+
+  @Test
+  void later_uploads_do_not_keep_the_blobs_of_a_failed_one() throws IOException {
+    var failed = trees.of("a=same b=other");
+    var first = failed.blobs().firstEntry();
+    var sent = new ByteArrayOutputStream();
+    trees.copy(first.getKey(), first.getValue(), sent);
+    assertThatThrownBy(
+            () ->
+                store.store(
+                    failed, store.missing(failed), new ByteArrayInputStream(sent.toByteArray())))
+        .hasMessageContaining("ended early");
+    assertThat(store.missing(failed)).hasSize(1);
+
+    now = now.plus(TreeStore.GRACE).plusSeconds(1);
+    put(trees.of("c=new"));
+    store.sweep(Set.of(), Set.of());
+
+    assertThat(store.missing(failed)).hasSize(2);
+  }
+
+  @Test
+  void a_manifest_that_would_fill_the_heap_is_not_read() throws IOException {
+    var entries = new TreeMap<String, TreeEntry>();
+    var link = new TreeEntry(EntryKind.LINK, 0, 0, 0, 0, "x".repeat(60_000), 0, true);
+    IntStream.range(0, 430).forEach(i -> entries.put("link" + i, link));
+    var bytes = new ByteArrayOutputStream();
+    FileTree.write(entries, new DataOutputStream(bytes));
+
+    assertThatThrownBy(
+            () -> FileTree.read(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()))))
+        .hasMessageContaining("too long in total");
   }
 }

@@ -97,6 +97,7 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
       variables(own, deploy.stack(), deploy.project().get());
       sources(own, deploy.stack(), deploy.project().get(), author(deploy));
     }
+    CapacityCheck.require(request, before, own);
     own.batch().actions().forEach(draft::add);
     return new Handled(result, actions);
   }

@@ -65,9 +65,6 @@ public final class ControlHandler {
   /// A deployment checks the volumes of its services together, when all are in the draft.
   private final boolean isInDeployment;
 
-  /// In a deployment, capacity that is certainly left; spares a sum over all services for each.
-  private long spareBytes;
-
   /// @param group the leader's view of the managers, to refuse changes that lose the quorum
   public ControlHandler(Draft draft, Instant now, Supplier<String> ids, GroupView group) {
     this(draft, now, ids, group, false);
@@ -535,28 +532,9 @@ public final class ControlHandler {
     return FileRules.referenced(state, new NetworkRules(state).attached(asked), choice);
   }
 
-  /// A service that does not grow always fits, so that a full swarm can still be changed.
   private void fits(Service service) {
     var state = draft.state();
-    long before = state.service(service.id()).map(old -> Capacity.bytes(state, old)).orElse(0L);
-    long growth = Capacity.bytes(state, service) - before;
-    if (growth > spareBytes) {
-      var capacity = Capacity.of(state);
-      spareBytes = isInDeployment ? capacity.spareBytes() : 0;
-      long wanted = Capacity.wanted(state, service);
-      long room = capacity.room(state, service);
-      if (wanted > room) {
-        var what =
-            service.spec().mode().isReplicated()
-                ? "%d replicas do".formatted(service.spec().mode().replicas())
-                : "a task on each of %d nodes does".formatted(wanted);
-        // In the message, because Docker's clients show no hint.
-        throw ControlException.invalid(
-            "%s not fit into the memory of the managers: %d do; %s"
-                .formatted(what, room, capacity.advice()));
-      }
-    }
-    spareBytes = Math.max(0, spareBytes - Math.max(0, growth));
+    CapacityCheck.requireTasks(state, service);
     if (!state.managersWithout(Feature.LARGE_SWARMS).isEmpty()
         && Capacity.needsLargeSwarms(state, service)) {
       allManagersKnow(Feature.LARGE_SWARMS);

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import skep.SampleGroup;
+import skep.access.Caller;
 import skep.manager.requests.ControlException.Kind;
 import skep.model.Cluster.JoinTokens;
 import skep.model.ClusterObject.Version;
@@ -397,9 +398,14 @@ class ControlHandlerTest {
   private String refusal(ServiceSpec spec) {
     return String.valueOf(
         catchThrowableOfType(
-                ControlException.class,
-                () -> handler.handle(new ControlRequest.CreateService(spec)))
+                ControlException.class, () -> checked(new ControlRequest.CreateService(spec)))
             .getMessage());
+  }
+
+  private void checked(ControlRequest request) {
+    var _ =
+        new CheckedRequests(draft.state(), Caller.OPERATOR, NOW)
+            .handle(request, draft, own -> new ControlHandler(own, NOW, () -> "fresh", GROUP));
   }
 
   @Test
@@ -418,7 +424,7 @@ class ControlHandlerTest {
     handler.handle(new ControlRequest.CreateService(StoredObjects.spec("new", room)));
 
     var more = new ControlRequest.UpdateService("web", 1, StoredObjects.spec("web", 100));
-    assertThat(catchThrowableOfType(ControlException.class, () -> handler.handle(more)))
+    assertThat(catchThrowableOfType(ControlException.class, () -> checked(more)))
         .hasMessageContaining("100 replicas do not fit");
   }
 
