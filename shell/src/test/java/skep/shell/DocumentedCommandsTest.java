@@ -7,19 +7,27 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandLineReader;
+import skep.shell.kit.CommandTable;
+import skep.shell.kit.Shell;
 import skep.shell.kit.UserError;
 import skep.text.ShellWords;
 
 /// Commands in README, CONTRIBUTING and docs/ are valid: `skep` lines pass the parser of their
 /// command, Maven lines name modules, tests and profiles that exist and work in a fresh clone, and
-/// scripts exist. `ReadmeTest` and `DocsTest` in lab/ run the examples in a swarm.
+/// scripts exist. `ReadmeTest` and `DocsTest` in lab/ run the examples in a swarm. Commands in the
+/// messages and hints of all modules exist too, with their flags.
 class DocumentedCommandsTest {
   /// Surefire runs tests in their module's directory.
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+
+  private static final CommandTable TABLE = Commands.table();
 
   /// Programs that are not part of this project; their lines are not checked.
   private static final List<String> FOREIGN =
@@ -40,6 +48,9 @@ class DocumentedCommandsTest {
           "ssh-keygen",
           "ssh-keyscan",
           "update-ca-certificates");
+
+  /// Texts of the code that only look like commands.
+  private static final List<String> PROSE = List.of("skep node key", "skep swarm from now on");
 
   private static final Pattern SPAN = Pattern.compile("`([^`]+)`");
   private static final Pattern OURS =
@@ -62,6 +73,114 @@ class DocumentedCommandsTest {
 
     assertThat(commands).hasSizeGreaterThan(100);
     assertThat(commands.stream().flatMap(DocumentedCommandsTest::faults)).isEmpty();
+  }
+
+  /// A hint may leave arguments out or have placeholders for them, so only its command and its
+  /// flags are checked.
+  @Test
+  void every_command_in_a_string_of_the_code_is_valid() throws IOException {
+    var hints = new ArrayList<Documented>();
+    for (var file : ShellLayersTest.sources()) {
+      for (var line : CodeHints.in(Files.readString(file))) {
+        if (!PROSE.contains(line)) {
+          hints.add(new Documented(file.getFileName().toString(), line, true));
+        }
+      }
+    }
+    assertThat(hints).hasSizeGreaterThan(500);
+    assertThat(
+            hints.stream()
+                .flatMap(
+                    hint ->
+                        hintFault(hint.line())
+                            .map(fault -> hint.place() + ": " + hint.line() + ": " + fault)
+                            .stream()))
+        .isEmpty();
+  }
+
+  @Test
+  void wrong_hints_are_found_in_any_form_of_string() {
+    var source =
+"""
+// `skep gone`
+char quote = '"';
+var a = "see `skep env get -p %s`, or `skep up --no-build`";
+var b = "run `skep service " + "rm --all " + name + "`";
+var c = "remove it with: skep volume delete " + name;
+var d = "skep needs a newer version; see 'skep servise ls'";
+var e = "`skep %s ls --wrong` and `skep compose -p %s down -x`";
+""";
+    assertThat(CodeHints.in(source).stream().flatMap(line -> hintFault(line).stream()))
+        .containsExactly(
+            "no command env get",
+            "no flag --all",
+            "no command volume delete",
+            "no command servise",
+            "no flag -x");
+  }
+
+  private static Optional<String> hintFault(String line) {
+    var all = List.of(line.replaceAll("'[^']*'", "TEXT").split(" +"));
+    var typed = ContextFlag.first(all.subList(1, all.size()));
+    var words =
+        TABLE.verbFirst(
+            typed.size() > 1 && typed.getFirst().equals("--context")
+                ? typed.subList(2, typed.size())
+                : typed);
+    if (words.isEmpty() || words.getFirst().matches("help|repl|__\\w+")) {
+      return Optional.empty();
+    }
+    if (words.getFirst().startsWith("-")) {
+      return unknownFlag(Shell.GLOBALS, words.getFirst());
+    }
+    int length = TABLE.isNoun(words.getFirst()) ? 2 : 1;
+    if (words.size() < length
+        || words.subList(0, length).stream().anyMatch(word -> !word.matches("[a-z][a-z-]*"))) {
+      return Optional.empty();
+    }
+    Command command;
+    try {
+      command = command(words.subList(0, length));
+    } catch (UserError e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+    for (int i = length; i < words.size() && !command.positionals().isPassedOn(); i++) {
+      var word = words.get(i);
+      if (word.equals("--") || (command.positionals().stopsFlags() && !word.startsWith("-"))) {
+        break;
+      }
+      var fault = unknownFlag(command.options(), word);
+      if (fault.isPresent()) {
+        return fault;
+      }
+      i += command.takesValue(word) ? 1 : 0;
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<String> unknownFlag(List<Option> options, String word) {
+    var name = word.replaceFirst("=.*", "");
+    if (!name.matches("--?[a-zA-Z][\\w-]*") || name.equals("--help")) {
+      return Optional.empty();
+    }
+    var flags =
+        name.startsWith("--")
+            ? Stream.of(name)
+            : name.chars().skip(1).mapToObj(letter -> "-" + (char) letter);
+    return flags
+        .filter(
+            flag ->
+                options.stream()
+                    .noneMatch(
+                        option -> option.name().equals(flag) || option.letter().equals(flag)))
+        .findFirst()
+        .map(flag -> "no flag " + flag);
+  }
+
+  private static Command command(List<String> path) {
+    return TABLE
+        .find(path)
+        .orElseThrow(() -> UserError.usage("no command " + String.join(" ", path), ""));
   }
 
   /// Each row has a task, the steps with Docker's client and the steps with skep.
@@ -165,23 +284,19 @@ class DocumentedCommandsTest {
   }
 
   private static void parse(List<String> typed, boolean isMention) {
-    var words = Commands.table().verbFirst(typed);
+    var words = TABLE.verbFirst(typed);
     if (words.getFirst().equals("--context")) {
       parse(words.subList(2, words.size()), isMention);
       return;
     }
-    var table = Commands.table();
-    int length = table.isNoun(words.getFirst()) ? 2 : 1;
+    int length = TABLE.isNoun(words.getFirst()) ? 2 : 1;
     if (words.getFirst().equals("help")
         || PLACEHOLDER.matcher(words.getFirst()).matches()
         || (isMention && words.size() < length)) {
       return;
     }
     var path = words.subList(0, Math.min(length, words.size()));
-    var command =
-        table
-            .find(path)
-            .orElseThrow(() -> UserError.usage("no command " + String.join(" ", path), ""));
+    var command = command(path);
     var rest = words.subList(length, words.size());
     if (!command.positionals().isPassedOn()
         && !rest.contains("--help")

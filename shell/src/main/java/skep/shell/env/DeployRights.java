@@ -137,7 +137,7 @@ public record DeployRights(CommandContext context, SwarmVariables variables, Com
         Exit.FAILED,
         "%s has set %s, and it shapes %s, %s"
             .formatted(author(use).orElseThrow(), use.variable(), use.field(), why),
-        "read it with `skep env get -p %1$s %2$s`; `skep env set -p %1$s %2$s=VALUE` makes it yours; nothing was changed"
+        "read it with `skep env ls -p %1$s --show-values`; `skep env set -p %1$s %2$s=VALUE` makes it yours; nothing was changed"
             .formatted(app.name(), use.variable()));
   }
 
