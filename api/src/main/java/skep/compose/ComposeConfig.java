@@ -29,6 +29,20 @@ public record ComposeConfig(
     return of(project);
   }
 
+  /// Like [#read], but only the names and kinds of the volumes are reliable. So the rest of the
+  /// files may lack the values of variables.
+  ///
+  /// @throws ComposeException with everything that could change those
+  public static ComposeConfig readVolumes(ProjectOptions options) throws ComposeException {
+    var project =
+        ComposeProject.open(
+            options,
+            Dialect.COMPOSE,
+            path -> path.matches("(?s)(services|networks|secrets|configs|x-skep-backup)(\\..*)?"));
+    project.faults().check();
+    return of(project);
+  }
+
   /// As much as can be read; without files, a project without services.
   public static ComposeConfig readLeniently(ProjectOptions options) {
     return of(ComposeProject.open(options, Dialect.COMPOSE, _ -> false));

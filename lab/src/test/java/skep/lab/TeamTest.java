@@ -52,19 +52,19 @@ final class TeamTest {
       assertThat(added).contains("docker-node01 or docker-node02 or docker-node03");
       root.ok(1, "node", "drain", "docker-node01");
 
-      ci.job(block(1)).ok();
+      ci.job(deployment()).ok();
       curl("-d", "text=hello", url(lab, 8081)).ok();
       assertThat(root.leader()).isEqualTo(1);
       lab.host(1).kill();
       ci.job(
               "sed -i s/first/second/ nginx.conf; sed -i 's/\"Guestbook\"/\"Good\"/' web/app.py\n"
-                  + block(1))
+                  + deployment())
           .ok();
       assertThat(curl("-i", url(lab, 8081)).ok())
           .contains("X-Guestbook: second", "<h1>Good", "<li>hello");
 
       ci.skipHost(1);
-      ci.job("export PORT=8082 PR=7\n" + block(2)).ok();
+      ci.job("export PORT=8082 PR=7 PREVIEW_PASSWORD=preview\n" + block(2)).ok();
       assertThat(curl(url(lab, 8082)).ok()).contains("<h1>Good").doesNotContain("<li>hello");
       ci.job("export PORT=8082 PR=7\n" + block(3)).ok();
       assertThat(
@@ -197,6 +197,11 @@ final class TeamTest {
   private static String block(int number) throws IOException {
     var section = Files.readString(PAGE).split("## Deploying from CI", -1)[1];
     return section.split("```sh\n", -1)[number + 1].split("```", -1)[0];
+  }
+
+  /// The page's stack is `shop`.
+  private static String deployment() throws IOException {
+    return block(1).replace("-p shop", "-p guestbook");
   }
 
   /// A machine with a key, the hosts' public keys, and a Docker Engine for builds: that of host 3.

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import skep.compose.ComposeConfig;
+import skep.compose.ComposeFaults.ComposeException;
 import skep.model.ClusterObject;
 import skep.model.Service;
 import skep.model.VolumeInfo;
@@ -21,8 +23,10 @@ import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
 import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
 import skep.shell.project.DownCommand;
 import skep.shell.project.OneOffs;
+import skep.shell.stack.ComposeFlags;
 import skep.shell.volume.VolumeClient;
 import skep.shell.volume.VolumeDeletion;
 import skep.view.VolumeText;
@@ -36,6 +40,7 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
     var own =
         List.of(
             Confirmation.confirm("project"),
+            ProjectRemains.PURGE,
             value(
                 "--rmi",
                 "string",
@@ -49,12 +54,23 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
     return Command.of("compose down", "Remove the project, or services and their dependents")
         .takes(Positionals.any("[SERVICE...]"))
         .flags(flags)
-        .examples("skep compose down", "skep compose down --volumes --confirm shop")
+        .examples(
+            "skep compose down",
+            "skep compose down --volumes --confirm shop",
+            "skep compose -p shop-pr-7 down --purge --confirm shop-pr-7")
         .deploysProject()
         .runs(ComposeDown::run);
   }
 
-  private static Exit run(CommandContext context, Arguments arguments) {
+  private static Exit run(CommandContext context, Arguments given) {
+    var arguments = given;
+    if (given.isOn(ProjectRemains.PURGE.name())) {
+      if (!given.positionals().isEmpty()) {
+        throw UserError.usage(
+            "--purge is for the whole project", "name no services, or use --volumes");
+      }
+      arguments = ComposeArguments.with(given, "--volumes", "true");
+    }
     var _ = ComposeArguments.choice(arguments, "--rmi", "local", "all");
     var stack = ComposeStack.open(context, arguments, arguments.positionals());
     var leaving =
@@ -62,6 +78,10 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
             ? stack.deployed()
             : ComposeStack.closure(stack.selected(), stack::dependents);
     return new ComposeDown(stack, leaving).run();
+  }
+
+  private boolean purges() {
+    return stack.arguments().isOn(ProjectRemains.PURGE.name());
   }
 
   private boolean isWhole() {
@@ -86,7 +106,11 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
       volumes.forEach(
           volume ->
               progress.warn("    %s: %s".formatted(volume.name(), VolumeText.location(volume))));
-
+    }
+    var remains =
+        purges() ? ProjectRemains.of(progress, stack.name(), leaving) : ProjectRemains.NONE;
+    remains.announce(progress, isDry);
+    if (!volumes.isEmpty() || !remains.variables().isEmpty()) {
       Confirmation.severe(progress, arguments, "project", stack.name());
     }
     if (!isWhole()) {
@@ -116,17 +140,20 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
         ProjectImages.remove(progress, image);
       }
     }
+    if (!isDry) {
+      remains.remove(progress, stack.name());
+    }
     return Exit.OK;
   }
 
   /// What Compose would delete: the volumes that the files declare, and the anonymous ones. The
-  /// copies of the project's directories stand for bind mounts, and stay.
+  /// copies of the project's directories stand for bind mounts, and go only with `--purge`.
   private List<VolumeInfo> volumes() {
     var all = new VolumeClient(stack.context()).all();
     var aliases = VolumeAliases.of(stack.name(), all);
     // Without its `external: true`, a volume would look like the project's own.
     var files =
-        stack.files().complete().get("services").isTrue() ? stack.checkedFiles() : stack.files();
+        stack.files().complete().get("services").isTrue() ? volumesOfFiles() : stack.files();
     var declared = new TreeSet<String>();
     var external = new TreeSet<String>();
     files
@@ -140,7 +167,8 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
                     .add(aliases.resolve(files.objectName("volumes", key)));
               }
             });
-    if (!files.complete().get("services").isTrue()) {
+    boolean hasFiles = files.complete().get("services").isTrue();
+    if (!hasFiles && !purges()) {
       stack
           .context()
           .warn("warning: without the project's files, only anonymous volumes are deleted");
@@ -152,8 +180,11 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
     }
     var chosen = new ArrayList<VolumeInfo>();
     for (var volume : all) {
-      if (external.contains(volume.name())
-          || !(declared.contains(volume.name()) || isAnonymous(volume))) {
+      boolean isMeant =
+          declared.contains(volume.name())
+              || isAnonymous(volume)
+              || (purges() && isCreatedByProject(volume));
+      if (external.contains(volume.name()) || !isMeant) {
         continue;
       }
       var owner = VolumeCensus.projectOf(volume);
@@ -168,6 +199,19 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
       }
     }
     return chosen;
+  }
+
+  private ComposeConfig volumesOfFiles() {
+    try {
+      return ComposeConfig.readVolumes(stack.options());
+    } catch (ComposeException e) {
+      throw ComposeFlags.refused(stack.context(), e);
+    }
+  }
+
+  /// External volumes and directories of hosts lack this label, although the project mounts them.
+  private boolean isCreatedByProject(VolumeInfo volume) {
+    return stack.name().equals(volume.labels().get(ClusterObject.STACK_LABEL));
   }
 
   private boolean mounts(String service, String volume) {
@@ -196,7 +240,8 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
 
   /// Pulled images are left to the nodes, which remove unused ones by themselves.
   private List<String> images() {
-    var kind = stack.arguments().text("--rmi");
+    var kind =
+        purges() && !stack.arguments().has("--rmi") ? "local" : stack.arguments().text("--rmi");
     var services = stack.files().complete().get("services");
     return keys().stream()
         .filter(key -> !kind.isEmpty() && services.get(key).get("build").isPresent())

@@ -12,6 +12,7 @@ import java.util.Optional;
 import skep.model.Node;
 import skep.model.ServiceSpec.DependencyCondition;
 import skep.shell.data.DataChoice;
+import skep.shell.env.SpecBackups;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
@@ -54,6 +55,7 @@ final class ComposeRun extends ComposeVariant {
             many("--env-from-file", "Set environment variables from a file"),
             many("--label", "-l", "Set a label of the container"),
             value("--name", "string", "Name of the job"),
+            SpecBackups.NONE,
             flag("--no-deps", "", "Do not start the dependencies"),
             many("--publish", "-p", "Publish a port while the command runs"),
             value("--pull", "string", "Ask registries for newer images (always, missing, never)"),

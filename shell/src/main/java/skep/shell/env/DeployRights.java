@@ -20,7 +20,10 @@ import skep.model.User.UserRole;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
+import skep.spec.BackupOptions;
+import skep.spec.ProjectBackup;
 import skep.text.ImageName;
+import skep.text.ShellWords;
 import skep.text.Value;
 
 /// The checks of rights before a project is built. A deployer learns early what the leader will
@@ -40,7 +43,11 @@ public record DeployRights(CommandContext context, SwarmVariables variables, Com
   /// @throws UserError or an {@link ApiException} with the refusal
   public void beforeUp(boolean pushes) {
     if (!isAdmin()) {
-      ask(path().with("pushes", pushes ? "1" : "0"), app.specs().services().keySet());
+      try {
+        ask(path().with("pushes", pushes ? "1" : "0"), app.specs().services().keySet());
+      } catch (ApiException e) {
+        throw withBackupHint(e);
+      }
       return;
     }
     requireNoneOnThisMachine();
@@ -75,14 +82,66 @@ public record DeployRights(CommandContext context, SwarmVariables variables, Com
   }
 
   private boolean isAdmin() {
+    return deployer(context).isEmpty();
+  }
+
+  /// The caller, unless that is an administrator.
+  public static Optional<User> deployer(CommandContext context) {
     try {
-      return context.get(User.class, ApiPath.of("skep", "whoami")).role() == UserRole.ADMIN;
+      var user = context.get(User.class, ApiPath.of("skep", "whoami"));
+      return user.role() == UserRole.ADMIN ? Optional.empty() : Optional.of(user);
     } catch (ApiException e) {
       if (e.status() != 404) {
         throw e;
       }
-      return true; // An older swarm has no users.
+      return Optional.empty(); // An older swarm has no users.
     }
+  }
+
+  /// For a project that no flag names. CI often checks out into a directory with another name than
+  /// the stack, and a grant for that name would create a second stack.
+  ///
+  /// @throws UserError if the caller is a deployer of other stacks only
+  public static void requireStack(CommandContext context, String stack) {
+    var user = deployer(context);
+    if (user.isEmpty()
+        || user.get().role() != UserRole.DEPLOY
+        || user.get().has(UserRole.DEPLOY, stack)) {
+      return;
+    }
+    var granted = user.get().grants().stacks();
+    var flags =
+        granted.stream().map(name -> "`-p %s`".formatted(name.replace("*", "NAME"))).toList();
+    throw new UserError(
+        Exit.FAILED,
+        "this is the project %s, and %s may deploy only %s"
+            .formatted(stack, user.get().name(), String.join(", ", granted)),
+        "name the stack with %s; for a new stack, an administrator runs `skep user add %s --stack %s`"
+            .formatted(
+                String.join(" or ", flags),
+                user.get().name(),
+                ShellWords.quoted(
+                    String.join(",", Stream.concat(granted.stream(), Stream.of(stack)).toList()))));
+  }
+
+  /// The leader knows only labels, and not the key of the file that they come from.
+  private RuntimeException withBackupHint(ApiException refusal) {
+    var reason = ApiException.reason(refusal);
+    boolean isOfProject =
+        reason.contains(ProjectBackup.LABEL_PREFIX)
+            || reason.contains(ProjectBackup.VERIFY_COMMAND);
+    if (refusal.status() != 403 || !(isOfProject || reason.contains(BackupOptions.LABEL_PREFIX))) {
+      return refusal;
+    }
+    return new ApiException(
+        403,
+        String.valueOf(refusal.getMessage()),
+        refusal.kind().orElse(""),
+        "these settings come from %s. For backups, an administrator runs `skep up -p %s` once; a preview does without them with %s"
+            .formatted(
+                isOfProject ? ProjectBackup.KEY : "labels under volumes:",
+                app.name(),
+                SpecBackups.NONE.name()));
   }
 
   private List<VariableUse> ofDeployers() {

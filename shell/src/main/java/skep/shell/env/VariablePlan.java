@@ -197,7 +197,10 @@ public final class VariablePlan {
         newImages.add(name);
       }
     }
-    return SpecPatch.apply(old, next, live);
+    // A service that was deployed without its backup settings must not get a part of them.
+    return SpecBackups.areIn(live)
+        ? SpecPatch.apply(old, next, live)
+        : SpecPatch.apply(SpecBackups.without(old), SpecBackups.without(next), live);
   }
 
   private static SortedMap<String, Value> changed(

@@ -8,8 +8,10 @@ import skep.client.UnreachableException;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectOptions;
+import skep.shell.data.DataChoice;
 import skep.shell.data.ProjectName;
 import skep.shell.data.VolumeCensus;
+import skep.shell.env.DeployRights;
 import skep.shell.env.SwarmVariables;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
@@ -66,6 +68,10 @@ public record CommandProject(ProjectOptions given, ProjectName name, Optional<Or
     }
     if (!use.writes() || (use == ProjectUse.CHANGES && isNamed)) {
       return new CommandProject(given, name, Optional.empty());
+    }
+    // With --keep-data, a renamed project may still turn out to be a granted stack.
+    if (!isNamed && use == ProjectUse.DEPLOYS && !arguments.isOn(DataChoice.KEEP.name())) {
+      DeployRights.requireStack(context, name.stack());
     }
     var guard =
         ComposeApp.directory(given)

@@ -21,6 +21,7 @@ import skep.model.Service;
 import skep.shell.data.DataChoice;
 import skep.shell.data.DataGuard;
 import skep.shell.env.DeployRights;
+import skep.shell.env.SpecBackups;
 import skep.shell.env.SwarmVariables;
 import skep.shell.files.ProjectFiles;
 import skep.shell.files.ProjectFiles.FileOptions;
@@ -82,10 +83,18 @@ public final class UpCommand {
       this.arguments =
           withDefaultTimeout(ProjectRestore.variables(context, arguments, options, variables));
       this.data = DataGuard.open(context, this.arguments, options);
-      this.app = variant.adjusted(data.app());
+      this.app = withOmissions(variant.adjusted(data.app()));
     } catch (ComposeException e) {
       throw ComposeFlags.refused(context, e);
     }
+  }
+
+  private ComposeApp withOmissions(ComposeApp whole) {
+    var specs = UpOmissions.withoutTakenAliases(context, whole.specs());
+    return whole.withSpecs(
+        arguments.isOn(SpecBackups.NONE.name())
+            ? UpOmissions.withoutBackups(context, specs)
+            : specs);
   }
 
   public static Command command() {
@@ -100,6 +109,7 @@ public final class UpCommand {
             flag("--force-recreate", "", "Replace the tasks of unchanged services too"),
             ImagesFrom.FLAG,
             DataChoice.KEEP,
+            SpecBackups.NONE,
             flag("--no-build", "", "Use the images that were built or pulled before"),
             flag("--no-deps", "", "Leave out the dependencies of the named services"),
             flag("--no-wait", "", "Exit without waiting for the services"),
@@ -132,6 +142,9 @@ public final class UpCommand {
 
   /// @param arguments with the flags of [#command]
   public static Exit run(CommandContext context, Arguments arguments, UpVariant variant) {
+    if (arguments.isOn(SpecBackups.NONE.name()) && arguments.isOn(ProjectRestore.RESTORE.name())) {
+      throw UserError.usage("--no-backups and --restore exclude each other", "use one of them");
+    }
     return new UpCommand(context, arguments, variant).run();
   }
 
@@ -146,11 +159,13 @@ public final class UpCommand {
     boolean restores = ProjectRestore.isWanted(arguments, app);
     ComposeFlags.warn(context, app.specs().warnings());
     variables.explain(data.app());
-    new DeployRights(context, variables, app)
+    var deployed = context.list(Service.class, StackDeploy.servicesOf(app.name()));
+    new DeployRights(
+            context, variables, app.withSpecs(SpecBackups.withoutNeedless(app.specs(), deployed)))
         .beforeUp(!arguments.isOn("--no-build") && !arguments.has(ImagesFrom.FLAG.name()));
     var guard = project.guardOf(context, arguments, app);
     var origin = guard.originOf(app, variant.isOneOff(), arguments.text(ImagesFrom.FLAG.name()));
-    var deployed = context.list(Service.class, StackDeploy.servicesOf(app.name()));
+
     boolean canSpare = checkManagers();
     var spared = checkOrphans(deployed, canSpare);
     UpClashes.check(context, arguments, data, app, variant::withholds);
@@ -169,9 +184,9 @@ public final class UpCommand {
         name -> arguments.isOn("--force-recreate") && isNamed(name),
         earlier ->
             StackDeploy.changedServices(
-                    StackDeploy.send(context, kept(earlier).specs(), false, true))
+                    StackDeploy.send(context, kept(earlier, deployed).specs(), false, true))
                 .keySet());
-    var kept = kept(withoutWithheld(files.specs()));
+    var kept = kept(withoutWithheld(files.specs(), deployed), deployed);
     kept.show(context);
     specs = kept.specs();
     boolean isWhole = specs.services().size() == app.specs().services().size();
@@ -192,7 +207,7 @@ public final class UpCommand {
       var _ = plan(specs, deployed, spared, canSpare);
     }
     data.handOver();
-    specs = kept(kept.files()).specs();
+    specs = kept(kept.files(), deployed).specs();
     boolean isForced = arguments.isOn("--force-recreate");
     var restarts =
         UpRestarts.of(
@@ -222,15 +237,18 @@ public final class UpCommand {
     return variant.checksUrls() ? ProjectUrls.print(context, arguments, specs, answerLimit) : exit;
   }
 
-  private StackSpecs withoutWithheld(StackSpecs specs) {
-    variant.prepared(kept(specs).specs());
+  private StackSpecs withoutWithheld(StackSpecs specs, List<Service> deployed) {
+    variant.prepared(kept(specs, deployed).specs());
     var services = new TreeMap<>(specs.services());
     services.keySet().removeIf(variant::withholds);
     return specs.withServices(services);
   }
 
-  private KeptChanges kept(StackSpecs specs) {
-    return KeptChanges.read(context, specs, arguments.isOn(KeptChanges.RESET.name()));
+  private KeptChanges kept(StackSpecs specs, List<Service> deployed) {
+    return KeptChanges.read(
+        context,
+        SpecBackups.withoutNeedless(specs, deployed),
+        arguments.isOn(KeptChanges.RESET.name()));
   }
 
   /// A service that hands its data to a renamed one goes also without `--remove-orphans`.

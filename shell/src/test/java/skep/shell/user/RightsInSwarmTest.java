@@ -1,17 +1,12 @@
 package skep.shell.user;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +20,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.api.CommandHandler;
-import skep.api.http.UnixApiServer;
 import skep.base.Subprocess;
 import skep.client.ApiClient;
 import skep.client.ApiException;
@@ -120,40 +114,10 @@ final class RightsInSwarmTest {
     root("service update -d --args hush-later bank_web").exits(0);
   }
 
-  /// A socket on which every connection has the user's key, as behind sshd.
   private static ServerSocketChannel login(String name, int key, String rights) throws IOException {
     var file = Files.writeString(tools.resolve(name + ".pub"), SampleKeys.line(key));
     root("user add %s --key %s %s".formatted(name, file, rights)).exits(0);
-    var relay = UnixDomainSocketAddress.of(UnixApiServer.forUsers(demo.socket()));
-    var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
-    server.bind(UnixDomainSocketAddress.of(tools.resolve(name)));
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            while (true) {
-              var client = server.accept();
-              var daemon = SocketChannel.open(relay);
-              daemon.write(US_ASCII.encode(SampleKeys.fingerprint(key) + "\n"));
-              Thread.startVirtualThread(() -> copy(client, daemon));
-              Thread.startVirtualThread(() -> copy(daemon, client));
-            }
-          } catch (IOException _) {
-            // The test has ended.
-          }
-        });
-    return server;
-  }
-
-  private static void copy(SocketChannel from, SocketChannel to) {
-    var buffer = ByteBuffer.allocate(1 << 16);
-    try (from) {
-      while (from.read(buffer.clear()) >= 0) {
-        to.write(buffer.flip());
-      }
-      to.shutdownOutput();
-    } catch (IOException _) {
-      // One end has closed.
-    }
+    return UserSockets.open(demo.socket(), key, tools.resolve(name));
   }
 
   private static Run run(Path socket, String line) {

@@ -1,0 +1,96 @@
+package skep.shell.compose;
+
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.RouteInfo;
+import skep.model.Certificate;
+import skep.model.Certificate.CertificateSource;
+import skep.model.Service;
+import skep.shell.env.DeployedProject;
+import skep.shell.env.SwarmVariables;
+import skep.shell.env.VariablePlan;
+import skep.shell.kit.Command.Option;
+import skep.shell.kit.CommandContext;
+
+/// What outlasts the services and volumes of a project, until `compose down --purge`.
+///
+/// @param variables the names of the stored ones
+/// @param hosts of the project's routes, which may have certificates
+record ProjectRemains(List<String> variables, List<String> hosts) {
+  static final Option PURGE =
+      Option.flag(
+          "--purge",
+          "",
+          "As --volumes --rmi local, and delete the project's other volumes, variables and certificates");
+
+  static final ProjectRemains NONE = new ProjectRemains(List.of(), List.of());
+
+  static ProjectRemains of(CommandContext context, String stack, List<Service> services) {
+    var ids = services.stream().map(Service::id).toList();
+    return new ProjectRemains(
+        List.copyOf(new SwarmVariables(context).of(stack).keySet()),
+        routes(context).stream()
+            .filter(route -> ids.contains(route.serviceId()))
+            .map(ProjectRemains::host)
+            .toList());
+  }
+
+  private static List<RouteInfo> routes(CommandContext context) {
+    return context.list(RouteInfo.class, ApiPath.of("skep", "routes"));
+  }
+
+  private static String host(RouteInfo route) {
+    return route.route().replaceFirst("/.*", "");
+  }
+
+  void announce(CommandContext context, boolean isDry) {
+    if (!variables.isEmpty()) {
+      context.warn(
+          "%s the stored variables %s"
+              .formatted(isDry ? "It would delete" : "This deletes", String.join(", ", variables)));
+    }
+  }
+
+  /// Comes after the removal of the services, which would need these.
+  void remove(CommandContext context, String stack) {
+    if (!variables.isEmpty()) {
+      context.line("Removing variables " + String.join(", ", variables));
+      var project = DeployedProject.read(context, stack);
+      var plan = new VariablePlan(project, new TreeMap<>(), variables);
+      var _ = project.send(context, plan.specs(), plan.change(), false);
+    }
+    if (hosts.isEmpty()) {
+      return;
+    }
+    var unused = new TreeSet<>(hosts);
+    for (var route : routes(context)) {
+      unused.remove(host(route));
+      unused.remove(route.tls());
+    }
+    for (var certificate : context.list(Certificate.class, ApiPath.of("certificates"))) {
+      // The swarm cannot get a certificate again that a user has added.
+      if (unused.contains(certificate.name())
+          && certificate.source() != CertificateSource.GIVEN
+          && certificate.hosts().stream().allMatch(unused::contains)) {
+        remove(context, certificate);
+      }
+    }
+  }
+
+  private static void remove(CommandContext context, Certificate certificate) {
+    try {
+      context.api().delete(ApiPath.of("certificates", certificate.id()));
+      context.line("Removing certificate " + certificate.name());
+    } catch (ApiException e) {
+      if (e.status() != 403) {
+        throw e;
+      }
+      context.warn(
+          "note: certificate %1$s stays, and is not renewed; an administrator removes it with `skep certificate rm %1$s`"
+              .formatted(certificate.name()));
+    }
+  }
+}
