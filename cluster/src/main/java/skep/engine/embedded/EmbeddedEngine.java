@@ -350,7 +350,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
   }
 
   /// Ends the container's process, if it is running.
-  private CompletableFuture<Void> end(String containerId, int exitCode) {
+  public CompletableFuture<Void> end(String containerId, int exitCode) {
     return change(
         containerId,
         container -> {

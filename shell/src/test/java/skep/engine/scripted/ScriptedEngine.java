@@ -1,0 +1,199 @@
+package skep.engine.scripted;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import skep.engine.Engine;
+import skep.engine.EngineData;
+import skep.engine.EngineImages;
+import skep.engine.EngineMounts;
+import skep.engine.EngineVolumes;
+import skep.engine.TaskContainer;
+import skep.engine.TaskContainer.Phase;
+import skep.engine.TaskNetworks;
+import skep.engine.TaskStreams;
+import skep.engine.embedded.EmbeddedEngine;
+import skep.model.NodeDescription;
+import skep.model.StoredFile.FileSpec;
+import skep.model.Task;
+import skep.model.TaskProbe;
+import skep.overlay.Overlay;
+import skep.overlay.plan.BridgeNetwork;
+
+/// The embedded engine with [ScriptedContainer]s and volumes that have files. It refuses any
+/// `runtime`. Like a Docker Engine, it outlives the node's daemon.
+public final class ScriptedEngine implements Engine {
+  private final EmbeddedEngine embedded;
+  private final DirectoryVolumes volumes;
+  private final List<EngineListener> listeners = new CopyOnWriteArrayList<>();
+
+  /// By task id. Removed ones stay, because a list that was taken earlier may still name them.
+  private final Map<String, ScriptedContainer> scripted = new ConcurrentHashMap<>();
+
+  public ScriptedEngine(String node, Path dataRoot) {
+    this.embedded = new EmbeddedEngine(node, "test");
+    this.volumes = new DirectoryVolumes(dataRoot, this::isMounted);
+  }
+
+  public List<ScriptedContainer> running() {
+    return embedded.containers().join().stream()
+        .filter(container -> container.phase() == Phase.RUNNING)
+        .map(container -> scripted.get(container.taskId()))
+        .toList();
+  }
+
+  private boolean isMounted(String volume) {
+    return running().stream().anyMatch(each -> each.volumes().contains(volume));
+  }
+
+  public Overlay overlay() {
+    return embedded.overlay();
+  }
+
+  /// Not `close`, which the daemon would call when it stops.
+  public void powerOff() {
+    embedded.close();
+    scripted.values().forEach(ScriptedContainer::closePorts);
+  }
+
+  @Override
+  public CompletableFuture<TaskContainer> create(Task task, TaskNetworks networks) {
+    return create(task, networks, new TreeMap<>());
+  }
+
+  @Override
+  public CompletableFuture<TaskContainer> create(
+      Task task, TaskNetworks networks, SortedMap<String, FileSpec> files) {
+    var runtime = task.spec().containerSpec().options().get("Runtime").text();
+    if (!runtime.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          EngineException.refused("unknown or invalid runtime name: " + runtime));
+    }
+    Runnable changed = () -> listeners.forEach(listener -> listener.changed(task.id()));
+    var container =
+        scripted.computeIfAbsent(
+            task.id(),
+            _ -> new ScriptedContainer(task, files, volumes, code -> exit(task, code), changed));
+    container.volumes().forEach(name -> volumes.create(name, new TreeMap<>()));
+    return embedded.create(task, networks).thenApply(this::described);
+  }
+
+  private void exit(Task task, int code) {
+    var container = embedded.containerOf(task.id()).join().orElseThrow();
+    embedded.end(container.containerId(), code).join();
+  }
+
+  private TaskContainer described(TaskContainer container) {
+    return scripted.get(container.taskId()).describe(container);
+  }
+
+  private Optional<ScriptedContainer> find(String containerId) {
+    return embedded.containers().join().stream()
+        .filter(container -> container.containerId().equals(containerId))
+        .map(container -> scripted.get(container.taskId()))
+        .findFirst();
+  }
+
+  @Override
+  public CompletableFuture<Void> start(String containerId) {
+    return embedded
+        .start(containerId)
+        .thenRun(() -> find(containerId).ifPresent(ScriptedContainer::start));
+  }
+
+  @Override
+  public CompletableFuture<Void> stop(String containerId, Duration grace) {
+    find(containerId).ifPresent(ScriptedContainer::closePorts);
+    return embedded.stop(containerId, grace);
+  }
+
+  @Override
+  public CompletableFuture<Void> remove(String containerId) {
+    find(containerId).ifPresent(ScriptedContainer::closePorts);
+    return embedded.remove(containerId);
+  }
+
+  @Override
+  public CompletableFuture<List<TaskContainer>> containers() {
+    return embedded.containers().thenApply(all -> all.stream().map(this::described).toList());
+  }
+
+  @Override
+  public CompletableFuture<TaskContainer> inspect(String containerId) {
+    return embedded.inspect(containerId).thenApply(this::described);
+  }
+
+  @Override
+  public CompletableFuture<TaskProbe> probe(TaskContainer container) {
+    var ports = scripted.get(container.taskId()).probePorts();
+    return CompletableFuture.completedFuture(new TaskProbe("", ports, 8 << 20, 1 << 30));
+  }
+
+  @Override
+  public AutoCloseable watch(EngineListener listener) {
+    listeners.add(listener);
+    var watch = embedded.watch(listener);
+    return () -> {
+      listeners.remove(listener);
+      watch.close();
+    };
+  }
+
+  @Override
+  public EngineVolumes volumes() {
+    return volumes.volumes();
+  }
+
+  @Override
+  public Optional<EngineMounts> mounts() {
+    return Optional.of(volumes);
+  }
+
+  @Override
+  public Optional<EngineData> data() {
+    return Optional.of(volumes);
+  }
+
+  @Override
+  public CompletableFuture<NodeDescription> describe() {
+    return embedded.describe();
+  }
+
+  @Override
+  public CompletableFuture<Void> pull(Task task, Consumer<String> progress) {
+    return embedded.pull(task, progress);
+  }
+
+  @Override
+  public CompletableFuture<List<BridgeNetwork>> networks() {
+    return embedded.networks();
+  }
+
+  @Override
+  public CompletableFuture<Void> createNetwork(BridgeNetwork network) {
+    return embedded.createNetwork(network);
+  }
+
+  @Override
+  public CompletableFuture<Void> removeNetwork(BridgeNetwork network) {
+    return embedded.removeNetwork(network);
+  }
+
+  @Override
+  public Optional<EngineImages> images() {
+    return embedded.images();
+  }
+
+  @Override
+  public TaskStreams streams() {
+    return embedded.streams();
+  }
+}

@@ -1,0 +1,185 @@
+package skep.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static skep.Await.await;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import skep.agent.Ingress;
+import skep.base.Directories;
+import skep.client.ApiClient;
+import skep.data.copier.InProcessCopier;
+import skep.engine.scripted.ScriptedContainer;
+import skep.engine.scripted.ScriptedEngine;
+import skep.engine.scripted.ScriptedRegistry;
+import skep.node.address.HostPort;
+import skep.node.process.IngressRuntime;
+import skep.node.state.NodeSettings;
+import skep.shell.Run;
+
+/// Real daemons in this process, on [ScriptedEngine]s. The first node founds the swarm and leads
+/// it. The last one takes the commands and, unless it is alone, serves the published ports.
+public final class ScriptedSwarm implements AutoCloseable {
+  private final Path directory = Files.createTempDirectory("skep-swarm-");
+  private final ScriptedRegistry registry = new ScriptedRegistry();
+  private final List<ScriptedHost> hosts = new ArrayList<>();
+
+  /// Those that run, by the node's number.
+  private final Map<Integer, Daemon> daemons = new TreeMap<>();
+
+  private record ScriptedHost(
+      NodeSettings settings, ScriptedEngine engine, InProcessCopier copier) {}
+
+  /// @param roles `manager` or `worker`, for `node2` and the following nodes
+  public ScriptedSwarm(String... roles) throws IOException {
+    var first = Demo.address();
+    add(false);
+    // With this heartbeat, a busy machine does not make a node Down.
+    skep("swarm init --dispatcher-heartbeat 10s" + addressFlags(first)).exits(0);
+    skep("swarm update --ingress-grace 20ms").exits(0);
+    for (var role : roles) {
+      var token = Run.live(client(1), "swarm join-token -q " + role).exits(0).out().strip();
+      add(hosts.size() == roles.length);
+      skep("swarm join --token " + token + addressFlags(Demo.address()) + " " + first).exits(0);
+    }
+    await(
+        "all nodes are ready",
+        () ->
+            Run.live(client(1), "node ls --format {{.Status}}")
+                .out()
+                .equals("Ready\n".repeat(hosts.size())));
+  }
+
+  private static String addressFlags(String address) {
+    return " --listen-addr %1$s --advertise-addr %1$s".formatted(address);
+  }
+
+  private void add(boolean servesPorts) throws IOException {
+    var name = "node" + (hosts.size() + 1);
+    var dataRoot = Files.createDirectory(directory.resolve(name + "-engine"));
+    var engine = new ScriptedEngine(name, dataRoot);
+    var copier = new InProcessCopier(directory.resolve(name + "-copier"));
+    var settings =
+        new NodeSettings(
+                directory.resolve(name),
+                directory.resolve(name + ".sock"),
+                name,
+                _ -> engine,
+                servesPorts ? IngressRuntime::portable : _ -> Ingress.NONE,
+                "test")
+            .withDialer(registry)
+            .withOverlay((_, _) -> engine.overlay())
+            .withCopier(Optional.of(copier));
+    hosts.add(new ScriptedHost(settings, engine, copier));
+    startDaemon(hosts.size());
+  }
+
+  /// A port to publish. It is below those that the system gives to outgoing connections.
+  public static int freePort() {
+    try {
+      return HostPort.parse(Demo.address(), 0).port();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public Path socket(int node) {
+    return hosts.get(node - 1).settings().socket();
+  }
+
+  private ApiClient client(int node) {
+    return ApiClient.unix(socket(node));
+  }
+
+  public InProcessCopier copier(int node) {
+    return hosts.get(node - 1).copier();
+  }
+
+  public ScriptedRegistry registry() {
+    return registry;
+  }
+
+  public Run skep(String line, String... typed) {
+    return skep(Map.of("HOME", "/nowhere"), line, typed);
+  }
+
+  public Run skep(Map<String, String> environment, String line, String... typed) {
+    return Run.live(environment, client(hosts.size()), line, typed);
+  }
+
+  /// For a command that waits for something that the test does meanwhile.
+  public CompletableFuture<Run> inBackground(String line) {
+    return CompletableFuture.supplyAsync(() -> skep(line), Thread::startVirtualThread);
+  }
+
+  /// Runs a volume's backup plan, which the leader derives from a project shortly after `up`.
+  public void backUp(String volume) {
+    await(
+        volume + " has a backup plan",
+        () -> !skep("volume snapshots " + volume).err().contains("no backup plan"));
+    skep("volume backup " + volume).exits(0);
+  }
+
+  /// The containers of a service that run now, on any node.
+  public List<ScriptedContainer> running(String service) {
+    return hosts.stream()
+        .flatMap(host -> host.engine().running().stream())
+        .filter(container -> container.task().serviceName().equals(service))
+        .toList();
+  }
+
+  /// The only container of a service that runs now.
+  public ScriptedContainer container(String service) {
+    return assertThat(running(service)).as(service).singleElement().actual();
+  }
+
+  /// Waits until a container of the service runs that is not one of `known`.
+  public ScriptedContainer awaitContainer(String service, List<ScriptedContainer> known) {
+    var found = new ArrayList<ScriptedContainer>();
+    await(
+        () -> service + " gets a new container\n" + skep("service ps --no-trunc " + service).out(),
+        () ->
+            found.addAll(
+                running(service).stream().filter(Predicate.not(known::contains)).toList()));
+    return found.getFirst();
+  }
+
+  /// Returns the number of the node that leads.
+  public int leader() {
+    return daemons.entrySet().stream()
+        .filter(
+            daemon ->
+                daemon.getValue().node().manager().stream()
+                    .anyMatch(manager -> manager.group().isLeader()))
+        .map(Map.Entry::getKey)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /// Stops a daemon without telling the others. Its containers keep running.
+  public void killDaemon(int node) throws IOException {
+    daemons.remove(node).close();
+  }
+
+  public void startDaemon(int node) throws IOException {
+    daemons.put(node, new Daemon(hosts.get(node - 1).settings()));
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (var daemon : daemons.values()) {
+      daemon.close();
+    }
+    hosts.forEach(host -> host.engine().powerOff());
+    Directories.deleteTree(directory);
+  }
+}

@@ -1,0 +1,149 @@
+package skep.shell.rules;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static skep.Await.await;
+import static skep.shell.rules.PageClient.awaitPage;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import skep.Await;
+import skep.api.http.UnixApiServer;
+import skep.client.ApiClient;
+import skep.client.DaemonDialer;
+import skep.client.TaskTransfers;
+import skep.client.TransferRequest;
+import skep.client.TransferStream;
+import skep.node.ScriptedSwarm;
+import skep.shell.Run;
+import skep.shell.user.SampleKeys;
+
+/// A deployer's key from `user add` to `user rm`. It enters by the socket that the SSH relay uses.
+final class DeployKeyTest {
+  private static final String COMPOSE =
+      """
+      services:
+        web:
+          <<: *base
+          command: http 80 200 %s
+          ports: ["%d:80"]
+          deploy: {<<: *deploy, placement: {constraints: [node.hostname == node3]}}
+      """;
+
+  private final int port = ScriptedSwarm.freePort();
+
+  @TempDir Path directory;
+  @AutoClose private ScriptedSwarm swarm;
+
+  @BeforeEach
+  void start() throws IOException {
+    swarm = new ScriptedSwarm("worker", "manager");
+  }
+
+  private ApiClient relay(int node) {
+    var socket = UnixApiServer.forUsers(swarm.socket(node));
+    return ApiClient.over(
+        "relay",
+        "",
+        () -> {
+          var connection = DaemonDialer.unix(socket).dial();
+          connection.out().write((SampleKeys.fingerprint(1) + "\n").getBytes(US_ASCII));
+          return connection;
+        });
+  }
+
+  private Run ci(int node, String line) {
+    return Run.live(relay(node), line);
+  }
+
+  private void deploy(int node, String version) throws IOException {
+    var shop = ComposeDirectory.create(directory, "shop").compose(COMPOSE.formatted(version, port));
+    ci(node, shop.line("up")).exits(0);
+    awaitPage(port, version);
+  }
+
+  @Test
+  void a_key_deploys_through_any_manager_and_a_change_of_leader_until_it_is_revoked()
+      throws IOException {
+    var key = Files.writeString(directory.resolve("key.pub"), SampleKeys.line(1));
+    swarm
+        .skep(
+            "user add ci --role deploy --stack shop --image registry.test/ --port %d --key %s"
+                .formatted(port, key))
+        .exits(0);
+    deploy(1, "first");
+
+    assertThat(ci(2, "service ls").err()).contains("no manager runs");
+    swarm.skep("node promote node2").exits(0);
+    await("the new manager serves the key", () -> ci(2, "service ls").out().contains("shop_web"));
+
+    assertThat(swarm.leader()).isEqualTo(1);
+    swarm.killDaemon(1);
+    deploy(2, "second");
+
+    worksInItsOwnTasks();
+    revocationEndsWhatIsOpen();
+    assertThat(swarm.skep("changes --format '{{.User}} {{.Action}}'").exits(0).out())
+        .contains("ci create", "ci scale", "ci refused", "ci exec", "ci cp", "ci forward");
+  }
+
+  private void worksInItsOwnTasks() {
+    assertThat(ci(2, "run shop_web exit 0").exits(0).out()).contains("exits with code 0");
+    ci(2, "exec shop_web echo ran").exits(0).prints("ran\n");
+    // The embedded engine has no files to copy and no network namespace to forward to.
+    for (var kind : List.of(TaskTransfers.READ, TaskTransfers.CONNECT)) {
+      transfer(kind).close();
+    }
+    ci(2, "service scale shop_web=2").exits(0);
+    assertThat(swarm.running("shop_web")).hasSize(2);
+    assertThat(swarm.skep("changes --format {{.Action}}").out()).doesNotContain("refused");
+
+    assertThat(ci(2, "service update --mount-add type=bind,src=/,dst=/h shop_web").exits(1).err())
+        .contains("only an administrator may set bind mount of /");
+  }
+
+  private TransferStream transfer(String kind) {
+    var task = swarm.running("shop_web").getFirst().task().id();
+    var parameters =
+        Map.of(TaskTransfers.TASK, task, TaskTransfers.PATH, "/a", TaskTransfers.PORT, "80");
+    return relay(2).transfer(new TransferRequest("", kind, parameters));
+  }
+
+  private void revocationEndsWhatIsOpen() {
+    var firstLine = new CompletableFuture<String>();
+    var end = new CompletableFuture<String>();
+    var _ =
+        relay(2).stream(
+            "/services/shop_web/logs?stdout=1&follow=1",
+            new ApiClient.LineHandler() {
+              @Override
+              public void line(String line) {
+                firstLine.complete(line);
+              }
+
+              @Override
+              public void ended(String why) {
+                end.complete(why);
+              }
+            });
+    assertThat(firstLine).succeedsWithin(Await.LIMIT);
+    try (var exec = transfer(TaskTransfers.EXEC)) {
+      assertThat(end).isNotDone();
+
+      swarm.skep("user rm ci").exits(0);
+
+      assertThat(end).succeedsWithin(Await.LIMIT);
+      assertThatThrownBy(() -> exec.in().read()).isInstanceOf(IOException.class);
+    }
+    assertThat(ci(2, "service ls").exits(1).err()).contains("this SSH key was removed");
+  }
+}

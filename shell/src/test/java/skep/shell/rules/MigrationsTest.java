@@ -1,0 +1,73 @@
+package skep.shell.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static skep.shell.rules.PageClient.awaitPage;
+import static skep.shell.rules.PageClient.page;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import skep.node.ScriptedSwarm;
+import skep.shell.Run;
+
+/// A release of `skep up` serves only after its migration has succeeded.
+final class MigrationsTest {
+  private static final String SHOP =
+      """
+      x-placed: &placed {<<: *deploy, placement: {constraints: [node.hostname == node3]}}
+      services:
+        migrate: {<<: *base, environment: {VERSION: "%1$d"}, deploy: *placed}
+        web:
+          <<: *base
+          command: http 80 200 v%1$d
+          ports: ["%2$d:80"]
+          depends_on: {migrate: {condition: service_completed_successfully}}
+          deploy: {<<: *placed, restart_policy: {delay: 1ms}}
+      """;
+
+  private final int port = ScriptedSwarm.freePort();
+
+  @TempDir Path directory;
+
+  @Test
+  void the_old_version_serves_until_a_migration_succeeds_even_under_a_new_leader()
+      throws IOException {
+    try (var swarm = new ScriptedSwarm("manager", "manager")) {
+      assertThat(release(swarm, 1, 0).exits(0).out()).endsWith(":" + port + "\n");
+      awaitPage(port, "v1");
+
+      assertThat(release(swarm, 2, 7).exits(1).err())
+          .contains("shop_migrate.1 printed last:", "| exits with code 7");
+      assertThat(page(port)).isEqualTo("v1");
+
+      var crashed = swarm.container("shop_web");
+      crashed.run("exit 137");
+      var replacement = swarm.awaitContainer("shop_web", List.of(crashed));
+      assertThat(replacement.task().spec().containerSpec().args()).endsWith("v1");
+      awaitPage(port, "v1");
+
+      swarm.skep(shop(3).line("up --no-wait")).exits(0);
+      var migration = swarm.awaitContainer("shop_migrate", List.of());
+      assertThat(swarm.running("shop_web")).containsExactly(replacement);
+      assertThat(swarm.leader()).isNotEqualTo(3);
+      swarm.killDaemon(swarm.leader());
+      migration.run("exit 0");
+      awaitPage(port, "v3");
+    }
+  }
+
+  private ComposeDirectory shop(int version) throws IOException {
+    return ComposeDirectory.create(directory, "shop").compose(SHOP.formatted(version, port));
+  }
+
+  private Run release(ScriptedSwarm swarm, int version, int exitCode) throws IOException {
+    var before = swarm.running("shop_web");
+    var up = swarm.inBackground(shop(version).line("up"));
+    var migration = swarm.awaitContainer("shop_migrate", List.of());
+    assertThat(swarm.running("shop_web")).isEqualTo(before);
+    migration.run("exit " + exitCode);
+    return up.join();
+  }
+}

@@ -1,0 +1,79 @@
+package skep.shell.rules;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import skep.Await;
+import skep.client.ApiClient;
+import skep.client.DaemonDialer;
+import skep.client.StreamConnection;
+import skep.shell.Run;
+import skep.shell.kit.Exit;
+import skep.shell.kit.UserError;
+
+/// Runs commands and watches their requests, which tell a test how far a command has come.
+final class RequestSpy implements DaemonDialer {
+  private final DaemonDialer daemon;
+  private final List<Consumer<String>> watchers = new CopyOnWriteArrayList<>();
+  private volatile boolean isKilled;
+
+  RequestSpy(Path socket) {
+    this.daemon = DaemonDialer.unix(socket);
+  }
+
+  /// Completes before the request is sent that contains `text` for the given time.
+  CompletableFuture<Void> seen(String text, int times) {
+    var seen = new CompletableFuture<Void>();
+    var count = new AtomicInteger();
+    watchers.add(
+        request -> {
+          if (request.contains(text) && count.incrementAndGet() == times) {
+            seen.complete(null);
+          }
+        });
+    return seen.orTimeout(Await.LIMIT_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /// The command ends at its next request, which does not reach the daemon.
+  void kill() {
+    isKilled = true;
+  }
+
+  Run run(Map<String, String> environment, String line) {
+    return Run.live(environment, ApiClient.over("daemon", "", this), line);
+  }
+
+  CompletableFuture<Run> inBackground(String line) {
+    return CompletableFuture.supplyAsync(
+        () -> run(Map.of("HOME", "/nowhere"), line), Thread::startVirtualThread);
+  }
+
+  @Override
+  public Connection dial() throws IOException {
+    var connection = daemon.dial();
+    var watched =
+        new FilterOutputStream(connection.out()) {
+          @Override
+          public void write(byte[] bytes, int offset, int length) throws IOException {
+            var text = new String(bytes, offset, length, ISO_8859_1);
+            watchers.forEach(watcher -> watcher.accept(text));
+            if (isKilled) {
+              // Not an IOException, after which a waiting command would try again.
+              connection.close();
+              throw new UserError(Exit.INTERRUPTED, "killed by the test", "");
+            }
+            out.write(bytes, offset, length);
+          }
+        };
+    return new StreamConnection(connection.in(), watched, connection);
+  }
+}

@@ -1,0 +1,46 @@
+#!/bin/sh
+# A stand-in for restic, for repositories in a directory. A snapshot is a plain copy in ID/, and a
+# line in the file `snapshots`.
+set -eu
+repo='' password='' host='' time=$(date '+%F %T') tags='' command='' id='' input=''
+for word; do
+  case $word in
+    --repo=*) repo=${word#*=} ;;
+    --password-file=*) password=${word#*=} ;;
+    --host=*) host=${word#*=} ;;
+    --time=*) time=${word#*=} ;;
+    --tag=*) tags="$tags${tags:+,}\"${word#*=}\"" ;;
+    --stdin-filename=*) input=${word#*=} ;;
+    -*) ;;
+    *) if [ -z "$command" ]; then command=$word; else id=${id:-$word}; fi ;;
+  esac
+done
+
+fail() {
+  echo "Fatal: $*" >&2
+  exit 1
+}
+
+case $command in
+  help) exec echo --sparse ;;
+  init) mkdir -p "$repo" && exec cp "$password" "$repo/password" ;;
+esac
+[ -e "$repo/password" ] ||
+  fail "no such file or directory. Is there a repository at the following location?"
+cmp -s "$password" "$repo/password" || fail "wrong password or no key found"
+
+case $command in
+  unlock) ;;
+  backup)
+    id=$(od -An -N32 -tx1 /dev/urandom | tr -d ' \n')
+    mkdir "$repo/$id"
+    if [ -n "$input" ]; then cat >"$repo/$id/$input"; else cp -a . "$repo/$id"; fi
+    printf '{"id":"%s","time":"%sT%sZ","hostname":"%s","tags":[%s],"summary":{}}\n' \
+      "$id" "${time% *}" "${time#* }" "$host" "$tags" >>"$repo/snapshots"
+    printf '{"message_type":"summary","snapshot_id":"%s"}\n' "$id"
+    ;;
+  snapshots) echo "[$(touch "$repo/snapshots" && paste -sd, "$repo/snapshots")]" ;;
+  restore) cp -a "$repo/$id/." . ;;
+  dump) cat "$repo/$id/dump" ;;
+  *) fail "the stand-in has no command $command" ;;
+esac
