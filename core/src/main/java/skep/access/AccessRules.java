@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 import skep.access.Need.NeedKind;
 import skep.data.volumes.SubpathBinds;
 import skep.data.volumes.TypedMount;
+import skep.model.Certificate;
+import skep.model.Certificate.CertificateSource;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
@@ -26,6 +28,7 @@ import skep.model.StoredFile.FileVersion;
 import skep.model.Task;
 import skep.model.User;
 import skep.model.Volume;
+import skep.routing.IngressRouter;
 import skep.store.ClusterState;
 import skep.store.StoreAction;
 
@@ -211,12 +214,29 @@ public final class AccessRules {
       case Volume _ -> volume(old.map(Volume.class::cast), now.map(Volume.class::cast));
       case PushedImage _ ->
           image(old.map(PushedImage.class::cast), now.map(PushedImage.class::cast));
+      case Certificate certificate when now.isEmpty() && isLeftOver(certificate) -> {}
       case ProjectVariables _ -> isGranted(subject, object.get().stack());
       // Any deployment removes those that nothing needs.
       case ProjectSource _, StackOrigin _ ->
           now.ifPresent(it -> isGranted("stack " + it.name(), it.name()));
       default -> forAdmins(subject);
     }
+  }
+
+  /// A preview's certificate: the swarm has obtained it for granted hosts that no route has any
+  /// more.
+  private boolean isLeftOver(Certificate certificate) {
+    var routed =
+        IngressRouter.wantedRoutes(held.before).stream()
+            .map(route -> route.spec().match())
+            .toList();
+    return certificate.source() != CertificateSource.GIVEN
+        && !certificate.hosts().isEmpty()
+        && certificate.hosts().stream()
+            .allMatch(
+                host ->
+                    held.user.grants().hasHost(host)
+                        && routed.stream().noneMatch(it -> it.has(host, it.pathPrefix())));
   }
 
   private void forAdmins(String subject) {

@@ -90,6 +90,7 @@ public final class RouteRoles {
         DEPLOY,
         Scopes.ANY,
         """
+        DELETE /certificates/{id}
         POST /configs/create
         POST /networks/create
         POST /secrets/create
@@ -131,7 +132,6 @@ public final class RouteRoles {
         ADMIN,
         Scopes.ANY,
         """
-        DELETE /certificates/{id}
         POST /certificates/create
         POST /networks/prune
         POST /networks/{id}/connect

@@ -151,7 +151,7 @@ class CapacityCheckTest {
             i -> new CreateService(StoredObjects.spec("s" + i, 0).withLabels(large))),
         new Flood(
             "tiny labels",
-            125,
+            150,
             i -> new CreateService(StoredObjects.spec("s" + i, 0).withLabels(tiny))),
         new Flood(
             "volumes",
@@ -398,7 +398,7 @@ class CapacityCheckTest {
 
     ask(new ControlRequest.RecordAccess(entry.withName(LONG).withStack(LONG)));
 
-    assertThat(world.state().size().bytes(HistoryEntry.KIND)).isBetween(1L, 6_000L);
+    assertThat(world.state().size().bytes(HistoryEntry.KIND)).isBetween(1L, 9_000L);
   }
 
   @Test

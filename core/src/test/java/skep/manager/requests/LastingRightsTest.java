@@ -20,6 +20,8 @@ import skep.manager.requests.ControlRequest.CreateVolume;
 import skep.manager.requests.ControlRequest.PushImage;
 import skep.manager.requests.ControlRequest.Remove;
 import skep.manager.requests.ControlRequest.RollBack;
+import skep.model.Certificate;
+import skep.model.Certificate.CertificateSource;
 import skep.model.ClusterObject.Version;
 import skep.model.Node;
 import skep.model.NodeDescription.EngineDescription;
@@ -246,6 +248,28 @@ class LastingRightsTest extends DeployerFixture {
     refused(
         DEPLOYER, deploy(spec("shop_a", network, "C.Hostname='{{print `proxy`}}'")), "Hostname");
     ask(DEPLOYER, deploy(spec("shop_a", network, "C.Hostname='a-{{.Task.Slot}}'")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "pr.shop.test, ACME, true",
+    "pr.shop.test, GIVEN, false",
+    "bank.test, ACME, false",
+    "blog.all.test, ACME, false"
+  })
+  void a_deployer_removes_only_the_unused_certificate_of_a_granted_host(
+      String host, CertificateSource source, boolean isAllowed) {
+    var stored =
+        read(Certificate.class, json("{'ID':'c9','Name':'%1$s','Hosts':['%1$s']}".formatted(host)));
+    world.put(stored.withSource(source));
+    var removal = new Remove(Certificate.KIND, "c9");
+
+    if (isAllowed) {
+      ask(DEPLOYER, removal);
+      assertThat(world.state().all(Certificate.KIND)).isEmpty();
+    } else {
+      refused(DEPLOYER, removal, "only an administrator");
+    }
   }
 
   private void engine(String version) {
