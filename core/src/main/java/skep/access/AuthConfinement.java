@@ -29,6 +29,16 @@ public final class AuthConfinement {
     return List.copyOf(keys);
   }
 
+  /// For a service that a deployer's request has left alone: the addresses whose server in the
+  /// stack it has removed or renamed.
+  public static List<String> ofNeighbour(ClusterState before, ClusterState after, Service service) {
+    var keys = new TreeSet<>(service.confinedAuthServers());
+    RouteLabels.authServers(service.labels()).stream()
+        .filter(it -> isInStack(before, service, it) && !isInStack(after, service, it))
+        .forEach(address -> keys.add(AuthServices.key(address)));
+    return List.copyOf(keys);
+  }
+
   /// After an administrator has deployed own files: an address that the stack does not serve any
   /// more is meant to lead elsewhere.
   public static List<String> ofAdministrator(ClusterState after, Service service) {

@@ -3,7 +3,6 @@ package skep.access;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import skep.data.volumes.SubpathBinds;
 import skep.data.volumes.TypedMount;
@@ -25,8 +24,14 @@ final class NestedMounts {
   /// Of all services, and of tasks that may still have a running container.
   private final List<NamedMount> all = new ArrayList<>();
 
-  /// @param names the volumes that the mount may mean
-  private record NamedMount(TypedMount typed, Pattern names) {}
+  /// @param source with its slot unexpanded
+  private record NamedMount(TypedMount typed, String source) {
+    boolean mayMean(String volume) {
+      return source.contains("{{")
+          ? Owners.pattern(source).matcher(volume).matches()
+          : source.equals(volume);
+    }
+  }
 
   NestedMounts(ClusterState before, ClusterState after) {
     oldNode = before.nodes().values().stream().filter(SubpathBinds::areUsedOn).findFirst();
@@ -52,7 +57,7 @@ final class NestedMounts {
   private static List<NamedMount> mounts(String service, TaskSpec template) {
     return TypedMount.of(template.containerSpec()).stream()
         .filter(typed -> DataMounts.isNamedVolume(typed.mount()))
-        .map(it -> new NamedMount(it, Owners.pattern(Owners.source(service, it.mount().source()))))
+        .map(it -> new NamedMount(it, Owners.source(service, it.mount().source())))
         .toList();
   }
 
@@ -73,7 +78,7 @@ final class NestedMounts {
         .flatMap(
             part ->
                 writers.stream()
-                    .filter(writer -> writer.names().matcher(part.mount().source()).matches())
+                    .filter(writer -> writer.mayMean(part.mount().source()))
                     .flatMap(writer -> SubpathBinds.replaceable(part, writer.typed()).stream())
                     .map(path -> need(part.mount().source(), path)));
   }

@@ -188,7 +188,9 @@ final class RouteNeeds {
       isOwn =
           !AuthServices.mayBeOutside(address)
               && AuthServices.of(held.after, Owners.stackOf(spec), address)
-                  .filter(server -> held.has(server.stack()) && held.mayChange(server))
+                  .filter(
+                      server ->
+                          server.stack().equals(Owners.stackOf(spec)) && held.mayChange(server))
                   .isPresent();
     } catch (IllegalArgumentException _) {
       // The route is closed until one service of its stack has the name, see AuthConfinement.

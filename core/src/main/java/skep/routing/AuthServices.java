@@ -5,7 +5,9 @@ import static java.util.stream.Collectors.joining;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import skep.model.IpRange;
 import skep.model.Middleware;
 import skep.model.PortConfig;
@@ -77,7 +79,9 @@ public final class AuthServices {
   }
 
   public static boolean isConfined(Service service, AuthAddress address) {
-    return !address.isTls() && service.confinedAuthServers().contains(key(address));
+    return !address.isTls()
+        && !service.confinedAuthServers().isEmpty()
+        && service.confinedAuthServers().contains(key(address));
   }
 
   /// The only stacks in which the address may be found; empty: it may lead anywhere. A route can
@@ -86,20 +90,40 @@ public final class AuthServices {
     if (isConfined(asking, address)) {
       return List.of(asking.stack());
     }
-    var definers =
+    var confined =
         state.services().values().stream().filter(it -> isConfined(it, address)).toList();
-    if (definers.isEmpty()) {
+    if (confined.isEmpty()) {
       return List.of();
     }
     var others = new TreeMap<>(IngressRouter.sharedLabels(state));
-    for (var definer : definers) {
-      RouteLabels.shared(definer.reachedSpec().labels()).forEach(others::remove);
+    confined.forEach(each -> middlewares(each).forEach(others::remove));
+    if (gets(asking, others, address)) {
+      return List.of();
     }
-    boolean isFromElsewhere =
-        RouteLabels.read(asking.reachedSpec().labels(), others).routes().stream()
-            .flatMap(route -> route.guards().forwardAuths().stream())
-            .anyMatch(auth -> auth.server().equals(address));
-    return isFromElsewhere ? List.of() : definers.stream().map(Service::stack).distinct().toList();
+    var stacks = new TreeSet<String>();
+    for (var each : confined) {
+      var shared = new TreeMap<>(others);
+      confined.stream()
+          .filter(it -> it.stack().equals(each.stack()))
+          .forEach(it -> shared.putAll(middlewares(it)));
+      if (gets(asking, shared, address)) {
+        stacks.add(each.stack());
+      }
+    }
+    // The middlewares of several stacks may form a chain.
+    return stacks.isEmpty() ? List.of(asking.stack()) : List.copyOf(stacks);
+  }
+
+  private static SortedMap<String, String> middlewares(Service service) {
+    return RouteLabels.shared(service.reachedSpec().labels());
+  }
+
+  /// Whether a route of `asking` has the address if only these middlewares are shared.
+  private static boolean gets(
+      Service asking, SortedMap<String, String> shared, AuthAddress address) {
+    return RouteLabels.read(asking.reachedSpec().labels(), shared).routes().stream()
+        .flatMap(route -> route.guards().forwardAuths().stream())
+        .anyMatch(auth -> auth.server().equals(address));
   }
 
   /// The ports of new tasks of `service`: its own, and those on which it is an auth server.

@@ -70,15 +70,20 @@ public final class DriverOptions {
   }
 
   /// The settings of the mounts that have a driver or options, by the volumes that they mean for
-  /// the service's tasks in this state.
+  /// the service's tasks in this state, or that a node has.
   private static SortedMap<String, VolumeSpec> configured(ClusterState state, Service service) {
     var specs = new TreeMap<String, VolumeSpec>();
     for (var typed : TypedMount.of(service.spec().taskTemplate().containerSpec())) {
       if (typed instanceof VolumeMount(var mount)
           && DataMounts.isNamedVolume(mount)
           && DataMounts.spec(mount).hasDriverConfig()) {
-        state.tasksOfService(service.id()).values().stream()
-            .map(task -> DataMounts.use(mount, task, Optional.of(service)).name())
+        var ofTasks =
+            state.tasksOfService(service.id()).values().stream()
+                .map(task -> DataMounts.use(mount, task, Optional.of(service)).name());
+        var existing =
+            Stream.of(mount.source())
+                .filter(name -> !new VolumeFacts(state).copies(name).isEmpty());
+        Stream.concat(ofTasks, existing)
             .filter(name -> !name.contains("{{"))
             .forEach(name -> specs.put(name, DataMounts.spec(mount)));
       }

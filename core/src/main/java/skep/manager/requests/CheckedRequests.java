@@ -8,7 +8,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import skep.access.AccessRules;
-import skep.access.AuthConfinement;
 import skep.access.Caller;
 import skep.access.DeployerInputs;
 import skep.access.Owners;
@@ -22,18 +21,17 @@ import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
 import skep.model.Feature;
 import skep.model.Limits;
-import skep.model.Node;
 import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
 import skep.model.PushedImage;
-import skep.model.RouteGuards.AuthAddress;
-import skep.model.RouteLabels;
 import skep.model.Service;
+import skep.model.ServiceSpec;
 import skep.model.StoredFile.Config;
 import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.Secret;
 import skep.model.User;
 import skep.model.Volume;
+import skep.revisions.Revisions;
 import skep.store.ClusterState;
 import skep.store.Draft;
 import skep.store.StoreAction;
@@ -88,8 +86,11 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
     for (var action : actions) {
       if (action.kind().equals(Service.KIND)) {
         DriverOptions.kept(before, own.state(), action.id(), now).forEach(own::put);
-        own.state().service(action.id()).ifPresent(service -> confine(own, request, service));
       }
+    }
+    if (actions.stream().anyMatch(action -> action.kind().equals(Service.KIND))) {
+      boolean vouches = request instanceof DeployStack deploy && author(deploy).isEmpty();
+      new AuthServerRules(before, own).confine(caller.isAdmin(), vouches);
     }
     if (request instanceof ControlRequest.PushImage push) {
       pushed(own, result, push.hasContent());
@@ -108,14 +109,16 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
     }
   }
 
-  /// A mount that is stored already passes, so that its service can still be scaled or repaired.
+  /// A mount that is stored already passes, so that its service can still be scaled or rolled back.
   private void checkMounts(List<StoreAction> actions) {
     for (var action : actions) {
       if (action instanceof StoreAction.Put(Service service)) {
-        var stored = before.service(service.id()).map(CheckedRequests::mounts).orElse(List.of());
-        for (var mount : mounts(service)) {
+        for (var mount : mounts(service.spec())) {
           var fault = TypedMount.fault(mount);
-          if (fault.isPresent() && !stored.contains(mount)) {
+          if (fault.isPresent()
+              && before.service(service.id()).stream()
+                  .flatMap(stored -> Revisions.specs(before, stored))
+                  .noneMatch(spec -> mounts(spec).contains(mount))) {
             throw ControlException.invalid(
                 "ContainerSpec: invalid mount at %s: %s"
                     .formatted(Limits.shortened(mount.target()), fault.get()));
@@ -125,44 +128,8 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
     }
   }
 
-  private static List<Mount> mounts(Service service) {
-    return service.spec().taskTemplate().containerSpec().mounts();
-  }
-
-  private void confine(Draft own, ControlRequest request, Service service) {
-    var state = own.state();
-    var addresses = service.confinedAuthServers();
-    if (!caller.isAdmin()) {
-      addresses = AuthConfinement.ofDeployer(before, state, service);
-    } else if (request instanceof DeployStack deploy && author(deploy).isEmpty()) {
-      addresses = AuthConfinement.ofAdministrator(state, service);
-    }
-    if (addresses.equals(service.confinedAuthServers())) {
-      return;
-    }
-    if (addresses.size() > AuthConfinement.ADDRESSES_MAX) {
-      throw ControlException.invalid(
-          "service %s has named more than %d auth servers; remove it and deploy it again"
-              .formatted(service.name(), AuthConfinement.ADDRESSES_MAX));
-    }
-    var older = state.managersWithout(Feature.CONFINED_AUTH);
-    if (older.isEmpty()) {
-      own.put(service.withConfinedAuthServers(addresses));
-    } else if (!authServers(before, service).containsAll(authServers(state, service))) {
-      throw new ControlException(
-          Kind.PRECONDITION,
-          "%s needs a newer version of skep on %s"
-              .formatted(
-                  Feature.CONFINED_AUTH.name(),
-                  String.join(", ", older.stream().map(Node::name).toList())),
-          "upgrade the managers, or have an administrator deploy the route");
-    }
-  }
-
-  private static List<AuthAddress> authServers(ClusterState state, Service service) {
-    return state.service(service.id()).stream()
-        .flatMap(stored -> RouteLabels.authServers(stored.labels()).stream())
-        .toList();
+  private static List<Mount> mounts(ServiceSpec spec) {
+    return spec.taskTemplate().containerSpec().mounts();
   }
 
   /// The objects that the request may find equal to its own, or absent, without writing them.

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.access.AccessRules;
+import skep.data.volumes.DriverOptions;
 import skep.data.volumes.VolumeReports;
 import skep.manager.requests.ControlRequest.CreateNetwork;
 import skep.manager.requests.ControlRequest.CreateService;
@@ -20,6 +21,7 @@ import skep.manager.requests.ControlRequest.CreateVolume;
 import skep.manager.requests.ControlRequest.PushImage;
 import skep.manager.requests.ControlRequest.Remove;
 import skep.manager.requests.ControlRequest.RollBack;
+import skep.manager.requests.ControlRequest.UpdateService;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.ClusterObject.Version;
@@ -105,7 +107,6 @@ class LastingRightsTest extends DeployerFixture {
     var guard = GUARDED.formatted("http://sso.shop.test:9900");
     var server = spec("shop_auth", alias("shop_net", "sso.shop.test"));
     ask(ADMIN, deploy(spec("shop_web", guard), server));
-    ask(DEPLOYER, deploy(spec("shop_web", guard, "C.Image='app:2'"), server));
     ask(DEPLOYER, new Remove(Service.KIND, "shop_auth"));
 
     assertThat(authServer("a.shop.test")).contains("is not a service of stack shop");
@@ -122,6 +123,44 @@ class LastingRightsTest extends DeployerFixture {
 
     assertThat(authServer("pr.shop.test")).contains("is not a service of stack shop");
     assertThat(authServer("bank.test")).isEqualTo("bank_auth");
+  }
+
+  @Test
+  void naming_the_same_address_does_not_make_a_stack_the_server_of_a_middleware() {
+    var address = "'traefik.http.middlewares.shop-sso.forwardauth.address':'http://auth:9900'";
+    ask(
+        DEPLOYER,
+        deploy(spec("shop_web", "Labels={%s}".formatted(address), alias("shop_net", "auth"))));
+    var uses = ",'traefik.http.routers.r.middlewares':'shop-sso'";
+    ask(ADMIN, deploy(spec("bank_web", traefik("Host(`bank.test`)", uses))));
+    ask(DEPLOYER, new CreateNetwork(network("shop-pr-1", "shop-pr-1_net", "")));
+    ask(
+        DEPLOYER,
+        deploy(
+            spec(
+                "shop-pr-1_web",
+                GUARDED.formatted("http://auth:9900"),
+                alias("shop-pr-1_net", "auth"))));
+
+    assertThat(authServer("bank.test")).isEqualTo("shop_web");
+  }
+
+  @Test
+  void the_auth_server_of_another_granted_stack_is_refused_and_not_left_closed() {
+    ask(DEPLOYER, deploy(spec("shop-pr-1_auth")));
+
+    refused(
+        DEPLOYER,
+        deploy(spec("shop_web", GUARDED.formatted("http://shop-pr-1_auth:1"))),
+        "forward-auth");
+  }
+
+  @Test
+  void a_stopped_service_leaves_the_options_of_its_volume_too() {
+    ask(ADMIN, deploy(spec("shop_web", HOST_DIRECTORY.replace("shop_up", "shop_old"))));
+    ask(ADMIN, down("shop"));
+
+    assertThat(DriverOptions.reachHost(world.state(), "shop_old")).isTrue();
   }
 
   @Test
@@ -359,5 +398,7 @@ class LastingRightsTest extends DeployerFixture {
 
     world.service(bad);
     ask(DEPLOYER, update(bad.withMode(ServiceMode.replicated(0))));
+    ask(ADMIN, update(spec("shop_web")));
+    ask(ADMIN, new UpdateService("shop_web", service("shop_web").version().index(), bad, true));
   }
 }

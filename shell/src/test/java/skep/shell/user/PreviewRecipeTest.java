@@ -190,7 +190,8 @@ final class PreviewRecipeTest {
         .contains("shop-pr-7_data:")
         .doesNotContain("a.conf:", "_old:", "variables");
     ci("compose -p shop-pr-7 down --purge").exits(9);
-    assertThat(job(3).exits(0).err()).contains("certificate pr-7.example.test stays");
+    job(3).exits(0);
+    assertThat(admin("certificate ls").out()).doesNotContain("pr-7");
     assertThat(state()).containsExactlyInAnyOrderElementsOf(before);
     admin("stack revisions shop-pr-7").exits(3);
     job(3).exits(0);
