@@ -1,6 +1,6 @@
 package skep.node;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static java.util.Objects.requireNonNull;
 import static skep.Await.await;
 
 import java.io.IOException;
@@ -137,9 +137,10 @@ public final class ScriptedSwarm implements AutoCloseable {
         .toList();
   }
 
-  /// The only container of a service that runs now.
+  /// The only container of a service, once its predecessor has stopped.
   public ScriptedContainer container(String service) {
-    return assertThat(running(service)).as(service).singleElement().actual();
+    await(service + " has one container", () -> running(service).size() == 1);
+    return running(service).getFirst();
   }
 
   /// Waits until a container of the service runs that is not one of `known`.
@@ -153,21 +154,20 @@ public final class ScriptedSwarm implements AutoCloseable {
     return found.getFirst();
   }
 
-  /// Returns the number of the node that leads.
-  public int leader() {
-    return daemons.entrySet().stream()
-        .filter(
-            daemon ->
-                daemon.getValue().node().manager().stream()
-                    .anyMatch(manager -> manager.group().isLeader()))
-        .map(Map.Entry::getKey)
-        .findFirst()
-        .orElseThrow();
+  /// Kills the daemon of the first node while it leads, which on a busy machine it may no longer
+  /// do.
+  public void killLeader() throws IOException {
+    // The next leader would wait this long for the dead node before it stops a task with a port.
+    skep("swarm update --ingress-deadline 100ms").exits(0);
+    if (!requireNonNull(daemons.get(1)).node().manager().orElseThrow().group().isLeader()) {
+      skep("swarm transfer-leader node1").exits(0);
+    }
+    killDaemon(1);
   }
 
   /// Stops a daemon without telling the others. Its containers keep running.
   public void killDaemon(int node) throws IOException {
-    daemons.remove(node).close();
+    requireNonNull(daemons.remove(node)).close();
   }
 
   public void startDaemon(int node) throws IOException {

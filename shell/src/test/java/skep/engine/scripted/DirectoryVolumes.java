@@ -127,6 +127,11 @@ final class DirectoryVolumes implements EngineData, EngineMounts, MemoryVolumes.
   }
 
   @Override
+  public boolean bindsSubpaths() {
+    return false;
+  }
+
+  @Override
   public int firstUserId() {
     return 0;
   }

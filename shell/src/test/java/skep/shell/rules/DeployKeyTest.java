@@ -29,16 +29,6 @@ import skep.shell.user.SampleKeys;
 
 /// A deployer's key from `user add` to `user rm`. It enters by the socket that the SSH relay uses.
 final class DeployKeyTest {
-  private static final String COMPOSE =
-      """
-      services:
-        web:
-          <<: *base
-          command: http 80 200 %s
-          ports: ["%d:80"]
-          deploy: {<<: *deploy, placement: {constraints: [node.hostname == node3]}}
-      """;
-
   private final int port = ScriptedSwarm.freePort();
 
   @TempDir Path directory;
@@ -66,9 +56,22 @@ final class DeployKeyTest {
   }
 
   private void deploy(int node, String version) throws IOException {
-    var shop = ComposeDirectory.create(directory, "shop").compose(COMPOSE.formatted(version, port));
+    var shop = ComposeDirectory.create(directory, "shop").compose(composeFile(version, port));
     ci(node, shop.line("up")).exits(0);
+    assertThat(swarm.container("shop_web").task().spec().containerSpec().args()).endsWith(version);
     awaitPage(port, version);
+  }
+
+  private static String composeFile(String version, int port) {
+    return """
+      services:
+        web:
+          <<: *base
+          command: http 80 200 %s
+          ports: ["%d:80"]
+          deploy: {<<: *deploy, placement: {constraints: [node.hostname == node3]}}
+      """
+        .formatted(version, port);
   }
 
   @Test
@@ -86,8 +89,7 @@ final class DeployKeyTest {
     swarm.skep("node promote node2").exits(0);
     await("the new manager serves the key", () -> ci(2, "service ls").out().contains("shop_web"));
 
-    assertThat(swarm.leader()).isEqualTo(1);
-    swarm.killDaemon(1);
+    swarm.killLeader();
     deploy(2, "second");
 
     worksInItsOwnTasks();

@@ -14,8 +14,12 @@ import skep.shell.Run;
 
 /// A release of `skep up` serves only after its migration has succeeded.
 final class MigrationsTest {
-  private static final String SHOP =
-      """
+  private final int port = ScriptedSwarm.freePort();
+
+  @TempDir Path directory;
+
+  private static String composeFile(int version, int port) {
+    return """
       x-placed: &placed {<<: *deploy, placement: {constraints: [node.hostname == node3]}}
       services:
         migrate: {<<: *base, environment: {VERSION: "%1$d"}, deploy: *placed}
@@ -25,11 +29,9 @@ final class MigrationsTest {
           ports: ["%2$d:80"]
           depends_on: {migrate: {condition: service_completed_successfully}}
           deploy: {<<: *placed, restart_policy: {delay: 1ms}}
-      """;
-
-  private final int port = ScriptedSwarm.freePort();
-
-  @TempDir Path directory;
+      """
+        .formatted(version, port);
+  }
 
   @Test
   void the_old_version_serves_until_a_migration_succeeds_even_under_a_new_leader()
@@ -51,15 +53,14 @@ final class MigrationsTest {
       swarm.skep(shop(3).line("up --no-wait")).exits(0);
       var migration = swarm.awaitContainer("shop_migrate", List.of());
       assertThat(swarm.running("shop_web")).containsExactly(replacement);
-      assertThat(swarm.leader()).isNotEqualTo(3);
-      swarm.killDaemon(swarm.leader());
+      swarm.killLeader();
       migration.run("exit 0");
       awaitPage(port, "v3");
     }
   }
 
   private ComposeDirectory shop(int version) throws IOException {
-    return ComposeDirectory.create(directory, "shop").compose(SHOP.formatted(version, port));
+    return ComposeDirectory.create(directory, "shop").compose(composeFile(version, port));
   }
 
   private Run release(ScriptedSwarm swarm, int version, int exitCode) throws IOException {

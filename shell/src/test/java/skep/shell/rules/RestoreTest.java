@@ -38,21 +38,23 @@ final class RestoreTest {
         restic: {environment: RESTIC}
       """;
 
-  private static final String SETTINGS =
-      """
+  @TempDir Path directory;
+
+  @BeforeAll
+  static void requirePrograms() {
+    InProcessCopier.requirePrograms();
+  }
+
+  private static String backupSettings(Path repository) {
+    return """
       x-skep-backup:
         repo: %s
         password-secret: restic
         schedule: "0 0 29 2 *"
         keep: last=1
         exclude: [cache]
-      """;
-
-  @TempDir Path directory;
-
-  @BeforeAll
-  static void requirePrograms() {
-    InProcessCopier.requirePrograms();
+      """
+        .formatted(repository);
   }
 
   @Test
@@ -95,7 +97,7 @@ final class RestoreTest {
     Files.writeString(web.file("/thumbs/photo"), "b");
     Files.writeString(web.file("/cache/x"), "c");
 
-    shop.compose(SERVICES + SETTINGS.formatted(directory.resolve("repository")));
+    shop.compose(SERVICES + backupSettings(directory.resolve("repository")));
     var scheduled = up(swarm, "").exits(0);
 
     assertThat(scheduled.out() + scheduled.err()).doesNotContain("warning");

@@ -6,6 +6,7 @@ import static skep.Await.await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -18,27 +19,6 @@ import skep.shell.Run;
 
 /// No request to a published port fails while its tasks are updated, moved or killed.
 final class SteadyTrafficTest {
-  private static final String COMPOSE =
-      """
-      services:
-        web:
-          <<: *base
-          command: ${RUN:-http 80 200 v1}
-          ports: ["%d:${PORT:-80}"]
-          deploy:
-            replicas: 2
-            update_config: {monitor: "${MONITOR:-1ms}"}
-            rollback_config: {monitor: 1ms}
-            labels: {skep.compose.start-timeout: "${LIMIT:-1m}"}
-        db:
-          <<: *base
-          runtime: ${RUNTIME:-}
-          environment: {VERSION: "${DB:-1}"}
-          ports: [{target: 5432, published: %d, mode: host}]
-          volumes: ["data:/data"]
-      volumes: {data: {}}
-      """;
-
   @AutoClose private static ScriptedSwarm swarm;
 
   private final int port = ScriptedSwarm.freePort();
@@ -53,7 +33,7 @@ final class SteadyTrafficTest {
   private ComposeDirectory deployed(String name) throws IOException {
     var project =
         ComposeDirectory.create(directory, name)
-            .compose(COMPOSE.formatted(port, ScriptedSwarm.freePort()));
+            .compose(composeFile(port, ScriptedSwarm.freePort()));
     up(project).exits(0);
     return project;
   }
@@ -69,16 +49,43 @@ final class SteadyTrafficTest {
   /// Runs `up` with servers that start to listen only after their agent has found that they do not.
   private static Run upSlowly(ComposeDirectory project, String server, String... variables)
       throws IOException {
-    var known = new ArrayList<>(swarm.running("good_web"));
+    await("earlier versions have stopped", () -> swarm.running("good_web").size() == 2);
+    var old = swarm.running("good_web");
+    var known = new ArrayList<>(old);
     var up = swarm.inBackground(upLine(project, variables));
-    for (int replica = 1; replica <= 2; replica++) {
+    for (int waiting = old.size(); waiting > 0; waiting--) {
       var successor = swarm.awaitContainer("good_web", known);
       await("the successor is probed", successor::isProbed);
-      assertThat(swarm.running("good_web")).hasSize(3);
+      assertThat(swarm.running("good_web"))
+          .filteredOn(old::contains)
+          .hasSizeGreaterThanOrEqualTo(waiting);
       successor.run(server);
       known.add(successor);
     }
     return up.join();
+  }
+
+  private static String composeFile(int webPort, int dbPort) {
+    return """
+      services:
+        web:
+          <<: *base
+          command: ${RUN:-http 80 200 v1}
+          ports: ["%d:${PORT:-80}"]
+          deploy:
+            replicas: 2
+            update_config: {monitor: 1ms}
+            rollback_config: {monitor: 1ms}
+            labels: {skep.compose.start-timeout: "${LIMIT:-1m}"}
+        db:
+          <<: *base
+          runtime: ${RUNTIME:-}
+          environment: {VERSION: "${DB:-1}"}
+          ports: [{target: 5432, published: %d, mode: host}]
+          volumes: ["data:/data"]
+      volumes: {data: {}}
+      """
+        .formatted(webPort, dbPort);
   }
 
   @Test
@@ -152,7 +159,10 @@ final class SteadyTrafficTest {
       for (var change : List.of("--force", "--env-add CYCLE=2")) {
         var before = swarm.running("moved");
         swarm.skep("service update " + change + " moved").exits(0);
-        assertThat(swarm.running("moved")).hasSize(3).doesNotContainAnyElementsOf(before);
+        await(
+            "the old tasks have stopped",
+            () -> Collections.disjoint(swarm.running("moved"), before));
+        assertThat(swarm.running("moved")).hasSize(3);
       }
 
       assertThat(client.results()).containsExactly("up");

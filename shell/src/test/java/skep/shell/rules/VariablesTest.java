@@ -16,23 +16,6 @@ import skep.shell.image.SampleImages;
 
 /// Stored variables reach builds and containers, and come back from a backup.
 final class VariablesTest {
-  private static final String COMPOSE =
-      """
-      services:
-        web:
-          build: {dockerfile_inline: FROM scratch, args: [BUILT]}
-          env_file: .env
-          deploy: *deploy
-        db:
-          <<: *base
-          secrets: [token]
-          volumes: ["data:/data", "./conf:/conf:ro"]
-          environment: {NEEDED: "${NEEDED:?}"}
-      volumes: {data: {}}
-      secrets: {token: {environment: TOKEN}, restic: {environment: RESTIC}}
-      x-skep-backup: {repo: %s, password-secret: restic, schedule: "0 0 29 2 *"}
-      """;
-
   /// Stands in for `docker`. A build chooses the archive that its argument names.
   private static final String DOCKER =
       """
@@ -66,11 +49,30 @@ final class VariablesTest {
     return swarm.container("shop_web").task().spec().containerSpec().image();
   }
 
+  private static String composeFile(Path repository) {
+    return """
+      services:
+        web:
+          build: {dockerfile_inline: FROM scratch, args: [BUILT]}
+          env_file: .env
+          deploy: *deploy
+        db:
+          <<: *base
+          secrets: [token]
+          volumes: ["data:/data", "./conf:/conf:ro"]
+          environment: {NEEDED: "${NEEDED:?}"}
+      volumes: {data: {}}
+      secrets: {token: {environment: TOKEN}, restic: {environment: RESTIC}}
+      x-skep-backup: {repo: %s, password-secret: restic, schedule: "0 0 29 2 *"}
+      """
+        .formatted(repository);
+  }
+
   @Test
   void variables_are_set_from_anywhere_and_restored_with_the_project() throws IOException {
     var shop =
         ComposeDirectory.create(directory, "shop")
-            .compose(COMPOSE.formatted(directory.resolve("repository")))
+            .compose(composeFile(directory.resolve("repository")))
             .write("conf/file", "one");
     var variables =
         Files.writeString(
