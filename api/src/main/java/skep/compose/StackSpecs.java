@@ -123,7 +123,7 @@ public record StackSpecs(
             file.fields("networks")
                 .getOrDefault(name, ComposeNode.text("", ComposeNode.Place.NOWHERE));
         boolean isOfNodes =
-            ServiceConverter.ENGINES.contains(name) && !file.fields("networks").containsKey(name);
+            ServiceNetworks.ENGINES.contains(name) && !file.fields("networks").containsKey(name);
         if (!isExternal(network) && !isOfNodes) {
           var scoped = scoped(stack, file, "networks", name);
           networks.put(scoped, network(scoped, name, network));
