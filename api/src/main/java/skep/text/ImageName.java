@@ -1,5 +1,6 @@
 package skep.text;
 
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// Names of images as Docker's client writes them.
@@ -42,6 +43,31 @@ public final class ImageName {
     var first = image.substring(0, Math.max(0, image.indexOf('/')));
     boolean isHost = first.contains(".") || first.contains(":") || first.equals("localhost");
     return isHost ? first : "docker.io";
+  }
+
+  /// `nginx:1` of `nginx:1@sha256:...`.
+  public static String withoutDigest(String image) {
+    int at = image.indexOf('@');
+    return at < 0 ? image : image.substring(0, at);
+  }
+
+  /// `sha256:...` of `nginx:1@sha256:...`.
+  public static Optional<String> digest(String image) {
+    int at = image.indexOf('@');
+    return at < 0 ? Optional.empty() : Optional.of(image.substring(at + 1));
+  }
+
+  /// `image` without its tag and digest. A registry's port stays.
+  public static String repository(String image) {
+    var tagged = withoutDigest(image);
+    int colon = tagged.indexOf(':', tagged.lastIndexOf('/') + 1);
+    return colon < 0 ? tagged : tagged.substring(0, colon);
+  }
+
+  /// `1` of `nginx:1@sha256:...`.
+  public static Optional<String> tag(String image) {
+    var rest = withoutDigest(image).substring(repository(image).length());
+    return rest.isEmpty() ? Optional.empty() : Optional.of(rest.substring(1));
   }
 
   /// Whether `image` is `tagged` with a digest: `nginx:1@sha256:...` and `nginx:1`.

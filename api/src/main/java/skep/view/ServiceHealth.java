@@ -18,6 +18,7 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
 import skep.spec.StartTimeout;
+import skep.text.ImageName;
 
 /// Health of a service, the same in every interface and in the API's counts.
 ///
@@ -515,8 +516,7 @@ public record ServiceHealth(
 
   /// The image without a digest, which is longer than it is useful.
   public static String image(String image) {
-    int digest = image.indexOf("@sha256:");
-    return digest < 0 ? image : image.substring(0, digest);
+    return ImageName.withoutDigest(image);
   }
 
   public String image() {

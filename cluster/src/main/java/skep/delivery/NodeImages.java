@@ -227,7 +227,7 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
       fetches.remove(reference);
       var message =
           "cannot get the pushed image %s: %s"
-              .formatted(reference.substring(0, reference.indexOf('@')), e.getMessage());
+              .formatted(ImageName.withoutDigest(reference), e.getMessage());
       fetch.done().completeExceptionally(new EngineException(kindOf(e), message));
     }
   }

@@ -36,6 +36,7 @@ import skep.stats.SwarmRecord.RecordedHealth;
 import skep.stats.SwarmRecord.RecordedObjects;
 import skep.stats.SwarmRecord.RecordedProblem;
 import skep.store.ClusterState;
+import skep.text.ImageName;
 import skep.view.Problem.Subject;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
@@ -295,7 +296,7 @@ final class DemoNight {
   }
 
   private String badImage() {
-    return image(leaking).replaceFirst(":[^:]*$", ":2.2");
+    return ImageName.repository(image(leaking)) + ":2.2";
   }
 
   private HistoryEntry change(int ago, String action, String images) {

@@ -14,6 +14,7 @@ import skep.model.UserGrants;
 import skep.model.Volume;
 import skep.revisions.Revisions;
 import skep.store.ClusterState;
+import skep.text.ImageName;
 
 /// Keeps what a deployer has stored from getting the rights of an administrator whose command picks
 /// it up.
@@ -134,7 +135,7 @@ public final class DeployerInputs {
     return Optional.of(
         "service %1$s would run %2$s, which %3$s has pushed, with rights that %3$s lacks; build and push it yourself, or remove it with `skep image rm %2$s`"
             .formatted(
-                service.name(), name.replaceFirst("@.*", ""), image.get().owners().getFirst()));
+                service.name(), ImageName.withoutDigest(name), image.get().owners().getFirst()));
   }
 
   private static Optional<String> keptChanges(

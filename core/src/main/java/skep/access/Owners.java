@@ -82,7 +82,7 @@ public final class Owners {
 
   /// An image's name without tag and digest.
   public static String repository(String image) {
-    return ImageName.complete(image).replaceFirst("@.*", "").replaceFirst(":[^/]*$", "");
+    return ImageName.repository(ImageName.complete(image));
   }
 
   static Stream<String> sources(ServiceSpec spec) {

@@ -47,7 +47,9 @@ public record NamedImages(SortedSet<String> keys, SortedSet<String> pushedIds) {
   }
 
   private static String key(String image) {
-    return image.contains("@") ? image.substring(image.indexOf('@')) : ImageName.complete(image);
+    return ImageName.digest(image)
+        .map(digest -> "@" + digest)
+        .orElseGet(() -> ImageName.complete(image));
   }
 
   /// @param image a tag or a digest reference, in any spelling

@@ -21,6 +21,7 @@ import skep.model.Service.UpdateStatus;
 import skep.model.Webhook;
 import skep.model.Webhook.Notice;
 import skep.store.ClusterState;
+import skep.text.ImageName;
 import skep.view.CauseText;
 import skep.view.Problem;
 import skep.view.ServiceHealth;
@@ -208,7 +209,7 @@ public final class NoticeReconciler {
               .object(Certificate.KIND, id)
               .ifPresent(each -> recover(each, true, "is " + each.status(now)));
       case "image" -> {
-        var name = id.replaceFirst("@.*", "");
+        var name = ImageName.withoutDigest(id);
         compare(
             new About(kind, id, name),
             NONE,

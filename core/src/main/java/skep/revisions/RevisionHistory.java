@@ -11,6 +11,7 @@ import skep.model.Service;
 import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;
 import skep.store.ClusterState;
+import skep.text.ImageName;
 
 /// The revisions of one service, or those of a stack, which are the changes of its services.
 ///
@@ -123,7 +124,7 @@ public record RevisionHistory(
           .ifPresent(
               after -> {
                 var image =
-                    after.spec().taskTemplate().containerSpec().image().replaceFirst("@.*", "");
+                    ImageName.withoutDigest(after.spec().taskTemplate().containerSpec().image());
                 before
                     .map(old -> difference.apply(old.spec(), after.spec()))
                     .orElse(List.of((isOldest ? "image " : "created with image ") + image))

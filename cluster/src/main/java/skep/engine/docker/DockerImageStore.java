@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import skep.engine.Engine.EngineException;
 import skep.engine.EngineImages;
 import skep.model.Fields;
+import skep.text.ImageName;
 import skep.text.JsonText;
 
 /// The images of a Docker Engine.
@@ -209,8 +210,8 @@ final class DockerImageStore implements EngineImages {
 
   @Override
   public void tag(String name, String newTag) throws IOException {
-    int colon = newTag.lastIndexOf(':');
-    var command = client.tagImageCmd(name, newTag.substring(0, colon), newTag.substring(colon + 1));
+    var command =
+        client.tagImageCmd(name, ImageName.repository(newTag), ImageName.tag(newTag).orElseThrow());
     var _ = call(() -> Optional.ofNullable(command.exec()));
   }
 

@@ -135,7 +135,7 @@ final class DockerImages {
         && builtHere.contains(Fields.text(cached.getId()))) {
       return List.of();
     }
-    var prefix = ImageName.complete(image).replaceFirst(":[^:/]*$", "") + "@";
+    var prefix = ImageName.repository(ImageName.complete(image)) + "@";
     return Fields.list(cached.getRepoDigests()).stream()
         .map(ImageName::complete)
         .filter(name -> name.startsWith(prefix))

@@ -18,6 +18,7 @@ import skep.model.CopyJob;
 import skep.model.CopyJob.CopyOutcome;
 import skep.model.CopyJob.ReplacedData;
 import skep.model.TaskSpec;
+import skep.text.ImageName;
 import skep.text.Value;
 
 /// Runs the agent's copy jobs with the node's copier, each on its own thread.
@@ -80,7 +81,7 @@ record ThreadedCopyWorker(VolumeCopier copier, MountCalls images) implements Cop
         throw new IOException(
             "%s cannot get the image %s: %s"
                 .formatted(
-                    job.copy().nodeName(), image.name().replaceFirst("@.*", ""), e.getMessage()),
+                    job.copy().nodeName(), ImageName.withoutDigest(image.name()), e.getMessage()),
             e);
       }
     }

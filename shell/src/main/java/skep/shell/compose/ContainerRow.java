@@ -22,6 +22,7 @@ import skep.shell.format.Listing;
 import skep.shell.kit.OutputFlags;
 import skep.shell.service.ServiceCommands;
 import skep.shell.service.TaskStart;
+import skep.text.ImageName;
 import skep.text.Value;
 import skep.view.NaturalOrder;
 
@@ -151,7 +152,7 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
         .column(
             "Image",
             row ->
-                cuts ? OutputFlags.withoutDigest(row.container().image()) : row.container().image())
+                cuts ? ImageName.withoutDigest(row.container().image()) : row.container().image())
         .column("Command", row -> row.command(cuts))
         .column("Service", ContainerRow::key)
         .column(

@@ -9,6 +9,7 @@ import skep.model.ProjectMount;
 import skep.model.Service;
 import skep.model.Volume.Storage;
 import skep.spec.DataMounts;
+import skep.text.ImageName;
 
 /// A local volume at a path of a service.
 ///
@@ -30,10 +31,7 @@ public record DataMount(
   }
 
   static String repository(String image) {
-    return image
-        .replaceFirst("@.*", "")
-        .replaceFirst(":[^/]*$", "")
-        .replaceFirst("^docker.io/(library/)?", "");
+    return ImageName.repository(image).replaceFirst("^docker.io/(library/)?", "");
   }
 
   /// Empty for other mounts, for scratch and shared volumes, and for a directory of the host.

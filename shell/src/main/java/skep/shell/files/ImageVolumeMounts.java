@@ -35,6 +35,7 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.spec.DataMounts;
+import skep.text.ImageName;
 import skep.text.JsonText;
 import skep.text.Value;
 import skep.tree.Utf8Paths;
@@ -118,7 +119,7 @@ record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan
     nodes.sort(
         Comparator.comparing(
             node -> !service.allows(node) || node.spec().availability() != Availability.ACTIVE));
-    context.warn("Reading the volumes of " + image(service).replaceFirst("@.*", ""));
+    context.warn("Reading the volumes of " + ImageName.withoutDigest(image(service)));
     return CompletableFuture.supplyAsync(
         () -> pullOnAny(service, nodes), Thread::startVirtualThread);
   }

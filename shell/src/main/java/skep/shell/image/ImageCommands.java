@@ -140,7 +140,7 @@ public final class ImageCommands {
     for (var use : swarm.images()) {
       use.image().tags().forEach(tag -> rows.add(new ImageRow(tag, use)));
       if (use.image().tags().isEmpty() && !arguments.isOn("--quiet")) {
-        rows.add(new ImageRow(use.image().name().replaceFirst(":[^:]*$", ":<none>"), use));
+        rows.add(new ImageRow(ImageName.repository(use.image().name()) + ":<none>", use));
       }
     }
     rows.sort(Comparator.comparing(ImageRow::name, NaturalOrder.ORDER));

@@ -68,7 +68,7 @@ final class LocalNames implements AutoCloseable {
     for (var name : borrowed.entrySet()) {
       var image = name.getKey();
       // The legacy builder's cache is its images, so the latest build keeps a name.
-      var repository = ImageName.complete(image).replaceFirst(":[^:]*$", "");
+      var repository = ImageName.repository(ImageName.complete(image));
       var _ =
           docker.run(
               "tag", image, REPOSITORY + Sha256.hex(repository.getBytes(UTF_8)).substring(0, 12));

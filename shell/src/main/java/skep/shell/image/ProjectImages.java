@@ -123,7 +123,7 @@ public final class ProjectImages {
         .forEach(build -> lost.add(ImageName.complete(build.image())));
     for (var service : deployed) {
       var image = service.spec().taskTemplate().containerSpec().image();
-      lost.remove(ImageName.complete(image.replaceFirst("@.*", "")));
+      lost.remove(ImageName.complete(ImageName.withoutDigest(image)));
     }
     if (!lost.isEmpty()) {
       SwarmImages.read(context).images().forEach(use -> lost.removeIf(use.image()::hasTag));

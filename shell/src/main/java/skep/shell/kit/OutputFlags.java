@@ -180,10 +180,4 @@ public final class OutputFlags {
         ? word
         : word.substring(0, 1).toUpperCase(Locale.ROOT) + word.substring(1);
   }
-
-  /// An image without the digest that pins it.
-  public static String withoutDigest(String image) {
-    int at = image.indexOf('@');
-    return at < 0 ? image : image.substring(0, at);
-  }
 }

@@ -24,6 +24,7 @@ import skep.model.Task.TaskState;
 import skep.shell.format.HumanTime;
 import skep.shell.format.Listing;
 import skep.shell.kit.Command.Option;
+import skep.text.ImageName;
 import skep.text.JsonText;
 import skep.text.Value;
 import skep.view.NaturalOrder;
@@ -174,7 +175,7 @@ public final class TaskRows {
 
   private static String image(Task task, boolean cuts) {
     var image = task.spec().containerSpec().image();
-    return cuts ? OutputFlags.withoutDigest(image) : image;
+    return cuts ? ImageName.withoutDigest(image) : image;
   }
 
   private static String currentState(Task task, Instant now) {

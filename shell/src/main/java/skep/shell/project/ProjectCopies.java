@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.compose.ComposeApp;
 import skep.model.Service;
+import skep.text.ImageName;
 
 /// The other stacks that were deployed from the same project. Pure.
 ///
@@ -79,7 +80,7 @@ record ProjectCopies(
   /// The service's key with its image's repository, which a build names after the stack.
   private static void put(
       SortedMap<String, String> images, String stack, String service, String image) {
-    var repository = image.replaceFirst("@.*", "").replaceFirst(":[^/]*$", "");
+    var repository = ImageName.repository(image);
     images.put(
         service.substring(stack.length() + 1),
         repository.startsWith(stack + "-") ? repository.substring(stack.length()) : repository);

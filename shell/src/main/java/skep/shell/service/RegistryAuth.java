@@ -17,6 +17,7 @@ import skep.base.Subprocess;
 import skep.model.Limits;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
+import skep.text.ImageName;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -58,10 +59,8 @@ public final class RegistryAuth {
 
   /// The key of the registry in the file: the first part of the name when it looks like a host.
   public static String registry(String image) {
-    int slash = image.indexOf('/');
-    var first = slash < 0 ? "" : image.substring(0, slash);
-    boolean isHost = first.contains(".") || first.contains(":") || first.equals("localhost");
-    return isHost && !List.of("docker.io", "index.docker.io").contains(first) ? first : DOCKER_HUB;
+    var host = ImageName.registry(image);
+    return List.of("docker.io", "index.docker.io").contains(host) ? DOCKER_HUB : host;
   }
 
   /// Docker's `config.json`.

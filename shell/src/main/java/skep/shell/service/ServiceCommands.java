@@ -37,6 +37,7 @@ import skep.shell.kit.TaskRows;
 import skep.shell.kit.TaskRows.TaskNames;
 import skep.shell.kit.UserError;
 import skep.shell.volume.VolumeClient;
+import skep.text.ImageName;
 import skep.text.JsonText;
 import skep.text.Value;
 import skep.view.NaturalOrder;
@@ -570,7 +571,7 @@ public final class ServiceCommands {
     }
 
     private static String image(Service service) {
-      return OutputFlags.withoutDigest(service.spec().taskTemplate().containerSpec().image());
+      return ImageName.withoutDigest(service.spec().taskTemplate().containerSpec().image());
     }
 
     private static String replicas(Service service) {

@@ -36,6 +36,7 @@ import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.shell.service.ImageResolver;
 import skep.shell.service.RegistryAuth;
+import skep.text.ImageName;
 import skep.text.JsonText;
 import skep.text.Value;
 import skep.view.ServiceHealth;
@@ -225,7 +226,7 @@ public final class StackDeploy {
     }
     if (resolve == Resolve.CHANGED) {
       currentImages(context, specs.stack())
-          .forEach(image -> images.remove(image.replaceFirst("@.*", "")));
+          .forEach(image -> images.remove(ImageName.withoutDigest(image)));
     }
     var unresolved =
         arguments.command().option(RESOLVE_IMAGE.name()).isPresent()

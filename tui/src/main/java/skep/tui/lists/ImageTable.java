@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import skep.client.PushedImages.ImageUse;
 import skep.model.Node.NodeState;
 import skep.model.PushedImage;
+import skep.text.ImageName;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
@@ -76,7 +77,7 @@ public final class ImageTable {
           .forEach(node -> nodes.add(node.name()));
       var name =
           image.tags().isEmpty()
-              ? image.name().replaceFirst(":[^:]*$", ":<none>")
+              ? ImageName.repository(image.name()) + ":<none>"
               : String.join(" ", image.tags());
       images.put(
           image.id(),
