@@ -18,7 +18,6 @@ final class ServiceNetworks {
   /// Networks that each Engine has, and no swarm.
   static final List<String> ENGINES = List.of("host", "bridge", "none");
 
-  private final ServiceReader reader;
   private final String stack;
   private final String name;
   private final ComposeNode service;
@@ -26,7 +25,6 @@ final class ServiceNetworks {
   private final ComposeNode file;
 
   ServiceNetworks(ServiceReader reader) {
-    this.reader = reader;
     this.stack = reader.stack();
     this.name = reader.name();
     this.service = reader.service();
