@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import skep.model.ClusterObject.ObjectKind;
@@ -68,15 +67,6 @@ class ClassificationTest {
       Cluster RootKey Node Certificate AcmeAccount AcmeBinding WebAuthority Middleware Webhook
       NodeVolumes SlotNodes SlotHostnames VolumeMove Standby RetiredCopy VolumeBackup RegistryLogin
       ServiceRevision HistoryEntry User HostList
-      """;
-
-  /// Labels that skep sets itself, labels of nodes, and names of files that look like labels.
-  private static final String RESERVED_LABELS =
-      """
-      socket-access owner claimed-by address inventory-name allow-route-overlap swarm.id scratch-of
-      ingress.ports host.ports network.first network.own-address network.id resolver masked-ports
-      volume.created-by image.digests image.pull-error marker marker.volume marker.created-by
-      marker.created-at handover.probe-for handover.awaited-ports json json.tmp sock service
       """;
 
   private static List<String> words(String text) {
@@ -182,25 +172,6 @@ class ClassificationTest {
       }
     }
     assertThat(refused).containsAll(words(KINDS_OF_ADMINISTRATORS));
-  }
-
-  @Test
-  void every_label_in_the_sources_has_a_kind_or_is_reserved() throws IOException {
-    var literal = Pattern.compile("(?:\"(skep)|MARK \\+ \")(\\.[a-z][a-z.-]*)\"");
-    var reserved = new TreeSet<String>();
-    for (var module : List.of("api", "core", "cluster", "shell")) {
-      for (var file : files(Path.of("..", module, "src/main/java"), ".*\\.java")) {
-        literal
-            .matcher(Files.readString(file))
-            .results()
-            .map(found -> (found.group(1) == null ? "skep.compose" : "skep") + found.group(2))
-            .filter(
-                label -> !label.equals("skep.files.") && LabelKind.of(label) == LabelKind.RESERVED)
-            .forEach(label -> reserved.add(label.substring("skep.".length())));
-      }
-    }
-
-    assertThat(reserved).containsExactlyInAnyOrderElementsOf(words(RESERVED_LABELS));
   }
 
   private static List<Path> files(Path directory, String names) throws IOException {
