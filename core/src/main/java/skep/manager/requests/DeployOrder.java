@@ -113,10 +113,14 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
           && service.schedule().isEmpty()
           && service.updateStatus().filter(UpdateStatus::isPaused).isEmpty()) {
         var template = service.spec().taskTemplate();
-        handler.changeService(
-            service,
-            service.spec().withTaskTemplate(template.withForceUpdate(template.forceUpdate() + 1)),
-            false);
+        handler
+            .services()
+            .changeService(
+                service,
+                service
+                    .spec()
+                    .withTaskTemplate(template.withForceUpdate(template.forceUpdate() + 1)),
+                false);
         restarts.add(
             new StackChange(
                 StackChange.UPDATE,

@@ -325,7 +325,8 @@ final class StackDeployment {
             template.withForceUpdate(Math.max(restarts, old.spec().taskTemplate().forceUpdate())));
     List<String> details;
     try {
-      details = SpecDifference.of(old.spec(), handler.replacing(old, next), this::networkName);
+      details =
+          SpecDifference.of(old.spec(), handler.services().replacing(old, next), this::networkName);
     } catch (ControlException _) {
       // The update is refused for the same reason.
       details = List.of("");
@@ -356,7 +357,7 @@ final class StackDeployment {
           new ControlRequest.UpdateService(old.id(), old.version().index(), next));
     }
     if (isRetry) {
-      handler.retryUpdate(old.id());
+      handler.services().retryUpdate(old.id());
     }
   }
 
