@@ -31,7 +31,7 @@ import skep.text.Value;
 /// Templates work on bytes, like Go's strings: each character in them is one byte. So a file that
 /// is not text comes out as it was.
 public final class TaskTemplate implements UnaryOperator<String> {
-  /// Steps and bytes for one text or file: some tens of milliseconds.
+  /// Steps and bytes for all texts of a task, or for one file: some tens of milliseconds.
   private static final long WORK = 16_000_000;
 
   /// Limit of an expanded file, as for a config.
@@ -39,6 +39,9 @@ public final class TaskTemplate implements UnaryOperator<String> {
 
   private final Task task;
   private final Value fields;
+
+  /// Shared by all texts of the task, because a node holds their results at once.
+  private final Budget ofTexts = new Budget(WORK);
 
   public TaskTemplate(Task task, NodeDescription node) {
     var nodeId = task.nodeId().orElse("");
@@ -66,7 +69,9 @@ public final class TaskTemplate implements UnaryOperator<String> {
   public String apply(String text) {
     return text.contains("{{")
         ? new String(
-            expand(bytes(text), new TaskFunctions(false, (_, _) -> "")).getBytes(ISO_8859_1), UTF_8)
+            expand(bytes(text), new TaskFunctions(false, (_, _) -> ""), ofTexts)
+                .getBytes(ISO_8859_1),
+            UTF_8)
         : text;
   }
 
@@ -156,7 +161,9 @@ public final class TaskTemplate implements UnaryOperator<String> {
 
   private FileSpec file(FileSpec spec, SortedMap<String, FileSpec> data) {
     var functions = new TaskFunctions(true, (name, argument) -> lookUp(name, argument, data));
-    var made = expand(new String(spec.bytes(), ISO_8859_1), functions).getBytes(ISO_8859_1);
+    var made =
+        expand(new String(spec.bytes(), ISO_8859_1), functions, new Budget(WORK))
+            .getBytes(ISO_8859_1);
     if (made.length >= FILE_BYTES_MAX) {
       throw new TemplateException(
           "template: it makes a file of %d bytes, at most %d are possible"
@@ -186,8 +193,8 @@ public final class TaskTemplate implements UnaryOperator<String> {
                     "template: the task has no %s of that target".formatted(function)));
   }
 
-  private String expand(String source, Functions functions) {
-    return Template.compile(source, functions).render(fields, Absent.REFUSED, new Budget(WORK));
+  private String expand(String source, Functions functions, Budget budget) {
+    return Template.compile(source, functions).render(fields, Absent.REFUSED, budget);
   }
 
   private static String bytes(String text) {

@@ -13,6 +13,7 @@ import skep.model.ClusterObject.ObjectKind;
 import skep.model.ProjectVariables;
 import skep.model.PushedImage;
 import skep.model.Service;
+import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec;
 import skep.model.StackOrigin;
 import skep.model.User;
@@ -73,13 +74,13 @@ final class Holdings {
         .findFirst();
   }
 
-  /// Those of its spec, and of earlier specs that still run.
+  /// Those of its spec, and of earlier specs that still run or may return.
   List<Need> privileges(Service service) {
     return privileges.computeIfAbsent(
         service.id(),
         id ->
             Stream.concat(
-                    current(service),
+                    Stream.concat(current(service), rollbackTarget(service).stream()),
                     before.tasksOfService(id).values().stream()
                         .filter(task -> !task.state().isTerminal())
                         .map(task -> service.spec().withTaskTemplate(task.spec())))
@@ -87,6 +88,13 @@ final class Holdings {
                 .flatMap(spec -> new ServiceNeeds(this, spec).privileges().stream())
                 .distinct()
                 .toList());
+  }
+
+  /// A running update can return to the previous spec without a request.
+  static Optional<ServiceSpec> rollbackTarget(Service service) {
+    return service.updateStatus().filter(it -> it.state().equals(UpdateStatus.UPDATING)).isPresent()
+        ? service.previousSpec()
+        : Optional.empty();
   }
 
   private static Stream<ServiceSpec> current(Service service) {

@@ -8,8 +8,6 @@ import skep.data.volumes.SubpathBinds;
 import skep.data.volumes.TypedMount;
 import skep.model.Limits;
 import skep.model.Node;
-import skep.model.Service;
-import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec;
 import skep.model.Task;
 import skep.model.TaskSpec;
@@ -37,8 +35,10 @@ final class NestedMounts {
     oldNode = before.nodes().values().stream().filter(SubpathBinds::areUsedOn).findFirst();
     if (oldNode.isPresent()) {
       for (var service : after.services().values()) {
-        // An automatic rollback returns to the previous spec without a request.
-        Stream.of(Optional.of(service.spec()), service.servingSpec(), rollbackTarget(service))
+        Stream.of(
+                Optional.of(service.spec()),
+                service.servingSpec(),
+                Holdings.rollbackTarget(service))
             .flatMap(Optional::stream)
             .forEach(spec -> all.addAll(mounts(spec.name(), spec.taskTemplate())));
       }
@@ -46,12 +46,6 @@ final class NestedMounts {
           .filter(task -> !task.state().isTerminal())
           .forEach(task -> all.addAll(mounts(task.serviceName(), task.spec())));
     }
-  }
-
-  private static Optional<ServiceSpec> rollbackTarget(Service service) {
-    return service.updateStatus().filter(it -> it.state().equals(UpdateStatus.UPDATING)).isPresent()
-        ? service.previousSpec()
-        : Optional.empty();
   }
 
   private static List<NamedMount> mounts(String service, TaskSpec template) {

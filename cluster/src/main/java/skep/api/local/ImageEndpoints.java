@@ -39,6 +39,10 @@ final class ImageEndpoints {
 
   private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
   private static final String DIGESTS_BY_CLIENTS = "1.30";
+
+  /// Each takes a thread.
+  private static final int IMAGES_OF_USERS_MAX = 200;
+
   private static final int FORBIDDEN = 403;
   private static final int NOT_FOUND = 404;
   private static final int TOO_MANY_REQUESTS = 429;
@@ -79,6 +83,11 @@ final class ImageEndpoints {
       images = new Call(request, "").body(ResolveImages.class).images();
     } catch (ControlException e) {
       return CompletableFuture.completedFuture(ApiResponse.refused(e));
+    }
+    if (request.key().isPresent() && images.size() > IMAGES_OF_USERS_MAX) {
+      return CompletableFuture.completedFuture(
+          ApiResponse.error(
+              400, "at most %d images can be resolved at once".formatted(IMAGES_OF_USERS_MAX)));
     }
     boolean isRegistryOnly = request.query("registry").isPresent();
     var results =

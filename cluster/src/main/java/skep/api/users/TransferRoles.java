@@ -148,6 +148,20 @@ public final class TransferRoles {
         || !configs.contains(request.param(PushedImages.CONFIG))) {
       throw Scopes.refused("the image's digest is not that of its content");
     }
+    // An id is short enough to be found by trial.
+    var stored =
+        PushedImage.idIn(request.param(PushedImages.IMAGE))
+            .flatMap(id -> asked.state().object(PushedImage.KIND, id));
+    if (stored
+        .filter(
+            it ->
+                !it.variants().stream()
+                    .map(PushedImage.ImageVariant::config)
+                    .toList()
+                    .equals(configs))
+        .isPresent()) {
+      throw Scopes.refused("another image has this id");
+    }
     requireLevel(asked, request, Feature.USERS, "a deployer's image");
   }
 

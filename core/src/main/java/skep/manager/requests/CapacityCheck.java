@@ -13,6 +13,8 @@ import skep.store.StoreAction;
 /// Refuses a request that makes the state grow beyond the managers' {@link Capacity}. A request
 /// that does not make it grow always passes, so that a full swarm can still be changed.
 final class CapacityCheck {
+  private static final int DEPLOYERS_PERCENT_MAX = 110;
+
   private CapacityCheck() {}
 
   /// @param own has the changes of the request and nothing else
@@ -30,6 +32,16 @@ final class CapacityCheck {
             .flatMap(action -> own.state().service(action.id()).stream())
             .toList();
     throw refusal(before, own.state(), services);
+  }
+
+  /// A rollback brings back a spec that no longer counted. A deployer could alternate it with
+  /// changes that do not grow the state, so a deployer's requests end at a fixed margin.
+  static void requireMargin(ClusterState before, Draft own) {
+    var after = Capacity.of(own.state());
+    if (after.percent() > DEPLOYERS_PERCENT_MAX
+        && after.requested() > Capacity.of(before).requested()) {
+      throw refusal(before, own.state(), List.of());
+    }
   }
 
   /// Refuses more tasks when the tasks alone do not fit, also in a rollback. This comes before the

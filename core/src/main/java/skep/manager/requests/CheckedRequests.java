@@ -99,6 +99,9 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
       sources(own, deploy.stack(), deploy.project().get(), author(deploy));
     }
     CapacityCheck.require(request, before, own);
+    if (!caller.isAdmin() && !(request instanceof ControlRequest.Remove)) {
+      CapacityCheck.requireMargin(before, own);
+    }
     own.batch().actions().forEach(draft::add);
     return new Handled(result, actions);
   }

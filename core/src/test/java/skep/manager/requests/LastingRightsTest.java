@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -309,6 +310,31 @@ class LastingRightsTest extends DeployerFixture {
     } else {
       refused(DEPLOYER, removal, "only an administrator");
     }
+  }
+
+  @Test
+  void the_templates_of_a_task_have_one_limit_together() {
+    var variable = "'V=" + "{{index .Service.Labels `l`}}".repeat(30) + "'";
+    var env = "C.Env=[%s]".formatted(String.join(",", Collections.nCopies(100, variable)));
+    var label = "Labels={'l':'%s'}".formatted("x".repeat(30_000));
+
+    ask(DEPLOYER, deploy(spec("shop_web", label, "C.Env=[%s]".formatted(variable))));
+    assertThatThrownBy(() -> ask(DEPLOYER, deploy(spec("shop_web", label, env))))
+        .hasMessageContaining("template");
+  }
+
+  @Test
+  void a_deployers_rollback_does_not_enlarge_a_state_that_is_far_over_its_capacity() {
+    ask(DEPLOYER, deploy(spec("shop_web", "Labels={'l':'%s'}".formatted("x".repeat(30_000)))));
+    ask(DEPLOYER, deploy(spec("shop_web")));
+    ask(DEPLOYER, deploy(spec("shop_web", "C.Image='app:2'")));
+    world.service("large", 10_000);
+
+    assertThatThrownBy(() -> ask(DEPLOYER, new RollBack("shop_web", false, 1)))
+        .hasMessageContaining("does not fit");
+    ask(DEPLOYER, new RollBack("shop_web", false, 2));
+    ask(ADMIN, new RollBack("shop_web", false, 1));
+    ask(DEPLOYER, down("shop"));
   }
 
   private void engine(String version) {
