@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class TeamTest {
   private static final Path PAGE = Path.of("../docs/hosts/team.md");
   private static final String KEYS = "/var/lib/skep-access/.ssh/authorized_keys";
-  private static final Duration SOON = Duration.ofSeconds(20);
+  private static final Duration SOON = Skep.SOON;
 
   @TempDir Path home;
 

@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -315,7 +316,10 @@ class LastingRightsTest extends DeployerFixture {
   @Test
   void the_templates_of_a_task_have_one_limit_together() {
     var variable = "'V=" + "{{index .Service.Labels `l`}}".repeat(30) + "'";
-    var env = "C.Env=[%s]".formatted(String.join(",", Collections.nCopies(100, variable)));
+    var env =
+        IntStream.range(0, 100)
+            .mapToObj(i -> variable.replace("V=", "V" + i + "="))
+            .collect(Collectors.joining(",", "C.Env=[", "]"));
     var label = "Labels={'l':'%s'}".formatted("x".repeat(30_000));
 
     ask(DEPLOYER, deploy(spec("shop_web", label, "C.Env=[%s]".formatted(variable))));
