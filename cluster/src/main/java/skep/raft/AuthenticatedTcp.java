@@ -33,7 +33,6 @@ import org.jgroups.util.Util;
 import skep.ca.NodeCertificate;
 import skep.ca.PeerIdentity;
 import skep.pem.CaException;
-import skep.raft.JGroupsTransport.RaftSecurity;
 
 /// JGroups' TCP over mutual TLS, with each message checked against the certificate of its
 /// connection ({@link RaftAccess}).
@@ -43,7 +42,7 @@ import skep.raft.JGroupsTransport.RaftSecurity;
 /// and holds whatever JGroups' tables of addresses say. Thread-safe.
 final class AuthenticatedTcp extends TCP {
   /// JGroups logs under the name of this class, so that logger is off.
-  private static final System.Logger LOG = System.getLogger(JGroupsTransport.class.getName());
+  private static final System.Logger LOG = System.getLogger(RaftAccess.class.getName());
 
   // JGroups offers no way from a connection or a message to its socket.
   private static final VarHandle SOCKET = connectionField("sock");
@@ -210,13 +209,13 @@ final class AuthenticatedTcp extends TCP {
   private boolean isFrom(Peer peer, Message message) {
     return isFrom(peer, message.getSrc())
         && (!message.hasArray()
-            || EpochFrame.senderOf(JGroupsTransport.bytesOf(message))
+            || EpochFrame.senderOf(JGroupsMessages.bytesOf(message))
                 .map(raftId -> mayUse(peer, raftId))
                 .orElse(true));
   }
 
   private boolean isFrom(Peer peer, Address sender) {
-    return JGroupsTransport.idOf(sender).filter(raftId -> mayUse(peer, raftId)).isPresent();
+    return JGroupsMessages.idOf(sender).filter(raftId -> mayUse(peer, raftId)).isPresent();
   }
 
   private boolean mayUse(Peer peer, String raftId) {

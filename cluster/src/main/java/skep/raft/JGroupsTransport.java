@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +23,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSession;
 import org.jgroups.Address;
 import org.jgroups.Event;
@@ -47,7 +45,6 @@ import org.jgroups.stack.Protocol;
 import org.jgroups.util.ExtendedUUID;
 import org.jgroups.util.LazyThreadFactory;
 import org.jgroups.util.MessageBatch;
-import skep.model.Epoch;
 import skep.raft.AuthenticatedTcp.AddressedMessage;
 import skep.raft.AuthenticatedTcp.AddressingBundler;
 import skep.raft.RaftCore.RaftLogging;
@@ -60,7 +57,6 @@ import skep.raft.RaftCore.RaftLogging;
 /// JGroups' diagnostics (an unauthenticated multicast port) are disabled. Thread-safe.
 public final class JGroupsTransport implements RaftTransport, AutoCloseable {
   private static final String CLUSTER = "skep-managers";
-  private static final byte[] MEMBER_ID = "raft-id".getBytes(UTF_8);
 
   /// Leaves room for JGroups' headers and for several messages in one bundle.
   private static final int MAX_FRAME_BYTES = 2 * MAX_MESSAGE_BYTES;
@@ -104,7 +100,7 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
   private JGroupsTransport(JGroupsConfig config) throws IOException {
     this.config = config;
     this.tcp = config.security().<TCP>map(AuthenticatedTcp::new).orElseGet(TCP::new);
-    this.contacts = new LastContactProtocol(config.self(), JGroupsTransport::idOf);
+    this.contacts = new LastContactProtocol(config.self(), JGroupsMessages::idOf);
     this.channel = called(() -> new JChannel(protocols()), "the protocols");
   }
 
@@ -217,7 +213,9 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
 
   private void connect() throws IOException {
     channel.addAddressGenerator(
-        () -> ExtendedUUID.randomUUID(config.self()).put(MEMBER_ID, config.self().getBytes(UTF_8)));
+        () ->
+            ExtendedUUID.randomUUID(config.self())
+                .put(JGroupsMessages.MEMBER_ID, config.self().getBytes(UTF_8)));
     channel.name(config.self());
     channel.setDiscardOwnMessages(true);
     channel.setReceiver(new Inbox());
@@ -294,20 +292,6 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
     return new IpAddress(address.getAddress(), address.getPort());
   }
 
-  static byte[] bytesOf(Message message) {
-    int offset = message.getOffset();
-    return message.getLength() == 0
-        ? new byte[0]
-        : Arrays.copyOfRange(message.getArray(), offset, offset + message.getLength());
-  }
-
-  static Optional<String> idOf(Address address) {
-    if (address instanceof ExtendedUUID uuid && uuid.keyExists(MEMBER_ID)) {
-      return Optional.of(new String(uuid.get(MEMBER_ID), UTF_8));
-    }
-    return Optional.empty();
-  }
-
   /// JGroups declares `Exception` for everything that may fail.
   private static <T> T called(Callable<T> call, String what) throws IOException {
     try {
@@ -324,9 +308,9 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
     /// new address before any view contains it.
     @Override
     public void receive(Message message) {
-      idOf(message.getSrc()).ifPresent(id -> addresses.put(id, message.getSrc()));
+      JGroupsMessages.idOf(message.getSrc()).ifPresent(id -> addresses.put(id, message.getSrc()));
       if (message.getLength() > 0) {
-        receiver.accept(bytesOf(message));
+        receiver.accept(JGroupsMessages.bytesOf(message));
       }
     }
 
@@ -335,7 +319,8 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
       SortedMap<String, Address> members = new TreeMap<>();
       // In the order of joining: of two members with the same id, the later one is the restarted
       // manager.
-      view.getMembers().forEach(member -> idOf(member).ifPresent(id -> members.put(id, member)));
+      view.getMembers()
+          .forEach(member -> JGroupsMessages.idOf(member).ifPresent(id -> members.put(id, member)));
       addresses.putAll(members);
       contacts.viewed(members.keySet());
     }
@@ -360,14 +345,6 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
       peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
     }
   }
-
-  /// How peers are authenticated, and what they may do.
-  ///
-  /// @param tls for both directions, TLS 1.3 only. Its trust manager must refuse certificates that
-  ///   are not a manager's. Its key and trust managers may be replaced at run time, see {@link
-  ///   JGroupsTransport#reconnect}
-  /// @param epoch of this manager's log
-  public record RaftSecurity(SSLContext tls, RaftAccess access, Epoch epoch) {}
 
   /// Records when each manager last sent anything; JGroups' heartbeats count too. Sits directly
   /// above TCP and changes nothing. Thread-safe.

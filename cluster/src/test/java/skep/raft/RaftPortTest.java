@@ -46,14 +46,13 @@ import skep.ca.SwarmTls;
 import skep.model.Epoch;
 import skep.model.Node.NodeRole;
 import skep.raft.JGroupsTransport.JGroupsConfig;
-import skep.raft.JGroupsTransport.RaftSecurity;
 import skep.store.ClusterState;
 import skep.view.GroupView;
 
 /// The Raft port of manager `a` on loopback with mutual TLS. Its peers are real transports, or bare
 /// sockets where a test must control each message. Node `x` has the raft id `rx`.
 class RaftPortTest {
-  private static final Logger LOG = Logger.getLogger(JGroupsTransport.class.getName());
+  private static final Logger LOG = Logger.getLogger(RaftAccess.class.getName());
   private static final Epoch SECOND = new Epoch(2, "later");
 
   private final Instant demotion = Instant.now().minusSeconds(600);

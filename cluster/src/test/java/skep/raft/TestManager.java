@@ -26,7 +26,6 @@ import javax.net.ssl.SSLContext;
 import skep.loop.ThreadLoop;
 import skep.model.Epoch;
 import skep.raft.JGroupsTransport.JGroupsConfig;
-import skep.raft.JGroupsTransport.RaftSecurity;
 import skep.raft.RaftGroup.AppliedCommand;
 import skep.raft.RaftGroupConfig.RaftListener;
 import skep.raft.RaftGroupConfig.RaftPorts;

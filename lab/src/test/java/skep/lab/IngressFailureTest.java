@@ -157,6 +157,7 @@ final class IngressFailureTest {
 
   /// GET and POST in turn, by host name, through a node whose tasks come and go.
   @Test
+  @Tag("long")
   void no_request_of_a_million_fails_in_updates_and_drains() {
     assumeTrue(skep().shell(1, "command -v wrk nginx").exit() == 0, "apt install wrk nginx-light");
     long memory = residentMegabytes(2);
