@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Level;
 import java.util.logging.Logger;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
@@ -66,12 +67,15 @@ class RaftPortTest {
 
   @BeforeEach
   void collect_warnings() {
+    // An earlier test in this JVM may have silenced the root logger.
+    LOG.setLevel(Level.WARNING);
     LOG.setFilter(record -> !warnings.add(record.getMessage()));
   }
 
   @AfterEach
   void close_all() throws Exception {
     LOG.setFilter(null);
+    LOG.setLevel(null);
     for (var each : opened) {
       each.close();
     }
