@@ -75,7 +75,7 @@ final class UpOmissions {
   private static boolean isOnlyWay(StackSpecs specs, String name, Network network) {
     var own =
         networksOf(specs.services().getOrDefault(name, Value.nothing())).stream()
-            .filter(specs.networks()::containsKey)
+            .filter(key -> specs.networks().containsKey(key))
             .toList();
     return specs.services().entrySet().stream()
         .filter(other -> !other.getKey().equals(name))
