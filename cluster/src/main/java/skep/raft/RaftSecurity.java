@@ -1,6 +1,5 @@
 package skep.raft;
 
-
 import javax.net.ssl.SSLContext;
 import skep.model.Epoch;
 
