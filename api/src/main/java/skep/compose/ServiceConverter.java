@@ -36,13 +36,13 @@ final class ServiceConverter {
   private final ComposeNode service;
   private final ComposeNode deploy;
   private final ComposeProject project;
-  private final ServiceMounts mounts;
+  private final MountConverter mounts;
   private final ServiceNetworks networks;
   private final ServiceDeployRules rules;
 
   ServiceConverter(String stack, String name, ComposeNode service, ComposeProject project) {
     this.reader = new ServiceReader(stack, name, service, project);
-    this.mounts = new ServiceMounts(reader);
+    this.mounts = new MountConverter(reader);
     this.networks = new ServiceNetworks(reader);
     this.rules = new ServiceDeployRules(reader);
     this.stack = stack;

@@ -14,13 +14,13 @@ import skep.spec.ServiceParts;
 import skep.text.Value;
 
 /// Converts the mounts, secrets and configs of one service.
-final class ServiceMounts {
+final class MountConverter {
   private final ServiceReader reader;
   private final String stack;
   private final ComposeNode service;
   private final ComposeNode file;
 
-  ServiceMounts(ServiceReader reader) {
+  MountConverter(ServiceReader reader) {
     this.reader = reader;
     this.stack = reader.stack();
     this.service = reader.service();
