@@ -118,6 +118,7 @@ class LayersTest {
     "skep.history",
     "skep.rehearse..",
     "skep.revisions",
+    "skep.deployments",
     "skep.data.volumes..",
     "skep.overlay.plan..",
     "skep.overlay.table..",

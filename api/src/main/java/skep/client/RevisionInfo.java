@@ -1,5 +1,7 @@
 package skep.client;
 
+import skep.model.Deployment;
+import java.util.Optional;
 import io.avaje.jsonb.Json;
 import java.time.Instant;
 import java.util.List;
@@ -11,6 +13,7 @@ import skep.model.RevisionSource;
 ///
 /// @param changes since the revision before, for people; without values of variables
 /// @param source of a rollback, that of the revision to which it returned
+/// @param deployment the latest of a stack's revision, if it was deployed and that is still kept
 /// @param rollbackTo that revision; 0 if it is no rollback, or equals no revision that is kept
 @Json
 public record RevisionInfo(
@@ -18,11 +21,24 @@ public record RevisionInfo(
     @Json.Property("CreatedAt") Instant createdAt,
     @Json.Property("Changes") List<String> changes,
     @Json.Property("Source") RevisionSource source,
-    @Json.Property("RollbackTo") long rollbackTo) {
+    @Json.Property("RollbackTo") long rollbackTo,
+    @Json.Property("Deployment") Optional<Deployment> deployment) {
   @Json.Creator
   public RevisionInfo {
     changes = Fields.list(changes);
     source = Fields.or(source, RevisionSource.NONE);
+    deployment = Fields.option(deployment);
+  }
+
+  /// Without a deployment.
+  public RevisionInfo(
+      long number, Instant createdAt, List<String> changes, RevisionSource source, long rollbackTo) {
+    this(number, createdAt, changes, source, rollbackTo, Optional.empty());
+  }
+
+  /// See [Deployment#outcome]; empty without a deployment.
+  public String outcome() {
+    return deployment.map(Deployment::outcome).orElse("");
   }
 
   /// Without a source.

@@ -1,5 +1,7 @@
 package skep.client;
 
+import java.util.Optional;
+import skep.model.ClusterObject.Version;
 import io.avaje.jsonb.Json;
 import java.util.List;
 import skep.model.Fields;
@@ -19,10 +21,21 @@ public record ServiceCreated(
   public record FileCreated(@Json.Property("ID") String id) {}
 
   /// Response to `POST /services/{id}/update`.
+  ///
+  /// @param specVersion of the service with this update (skep's field)
   @Json
-  public record ServiceUpdated(@Json.Property("Warnings") List<String> warnings) {
+  public record ServiceUpdated(
+      @Json.Property("Warnings") List<String> warnings,
+      @Json.Property("SkepSpecVersion") Optional<Version> specVersion) {
 
+    /// As Docker responds.
+    public ServiceUpdated(List<String> warnings) {
+      this(warnings, Optional.empty());
+    }
+
+    @Json.Creator
     public ServiceUpdated {
+      specVersion = Fields.option(specVersion);
       warnings = Fields.list(warnings);
     }
   }

@@ -56,15 +56,39 @@ public record StackDocument(
   /// @param changes in the order in which they were made
   /// @param unchanged number of objects that stay as they are
   /// @param warnings for people: what the document asks for and the stack does not have
+  /// @param deployment id of the [skep.model.Deployment] whose verdict is the outcome
+  /// @param isSettled whether the leader has found nothing to wait for. A leader that keeps no
+  ///   deployments gives neither this nor `deployment`
   @Json
   public record StackChanges(
       @Json.Property("Changes") List<StackChange> changes,
       @Json.Property("Unchanged") int unchanged,
-      @Json.Property("Warnings") List<String> warnings) {
+      @Json.Property("Warnings") List<String> warnings,
+      @Json.Property("Deployment") Optional<String> deployment,
+      @Json.Property("Settled") boolean isSettled) {
 
+    @Json.Creator
     public StackChanges {
       changes = Fields.list(changes);
       warnings = Fields.list(warnings);
+      deployment = Fields.option(deployment);
+    }
+
+    /// Without a deployment.
+    public StackChanges(List<StackChange> changes, int unchanged, List<String> warnings) {
+      this(changes, unchanged, warnings, Optional.empty(), false);
+    }
+
+    public StackChanges withChanges(List<StackChange> others) {
+      return new StackChanges(others, unchanged, warnings, deployment, isSettled);
+    }
+
+    public StackChanges withDeployment(String id) {
+      return new StackChanges(changes, unchanged, warnings, Optional.of(id), false);
+    }
+
+    public StackChanges settled() {
+      return new StackChanges(changes, unchanged, warnings, Optional.empty(), true);
     }
   }
 

@@ -9,7 +9,7 @@ import skep.model.ClusterObject.Version;
 ///
 /// @param serving the spec that runs meanwhile; empty if none does
 /// @param released the last `SpecVersion` that may run
-/// @param since revision of the last deployment of the service
+/// @param since the hold waits for the versions that its dependencies had at this revision
 /// @param stackRevision the stack's revision before the hold, to which a rollback returns; 0: none
 /// @param awaited empty until the leader has checked the dependencies
 @Json
@@ -47,6 +47,11 @@ public record DeployHold(
   /// Whether `task` belongs to the version that keeps serving.
   public boolean allows(Task task) {
     return serving.isPresent() && task.specVersion().index() <= released.index();
+  }
+
+  /// Whether a dependency with this `SpecVersion` still has the version that the hold waits for.
+  public boolean awaits(Version dependency) {
+    return dependency.index() <= since.index();
   }
 
   public boolean hasFailed() {

@@ -99,6 +99,15 @@ public final class EventLog implements Store.Listener {
     return newest;
   }
 
+  /// Returns when a state after `revision` is known, or after `atMost`.
+  public synchronized void awaitNewer(long revision, Duration atMost) throws InterruptedException {
+    long deadline = System.nanoTime() + atMost.toNanos();
+    for (long left = atMost.toMillis(); newest <= revision && left > 0; ) {
+      wait(left);
+      left = (deadline - System.nanoTime()) / 1_000_000;
+    }
+  }
+
   /// The time before which changes are missing; empty if there are all since the swarm began.
   public synchronized Optional<Instant> start() {
     var first = changes.isEmpty() ? oldestTime : changes.getFirst().time();

@@ -1,5 +1,7 @@
 package skep.manager;
 
+import skep.deployments.DeploymentKeeper;
+import skep.deployments.Deployments;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -426,7 +428,7 @@ public final class LeaderLoop implements Store.Listener {
     var taken = observe(draft, now, seen);
     addVolumeLists(draft, volumeLists, now);
     var dirty = agenda.due(now).plus(Dirty.of(before, draft.state(), draft.batch()));
-    var plan = Pass.run(draft, dirty, now, ids);
+    var pass = Pass.run(draft, dirty, now, ids);
     RevisionKeeper.record(
         before,
         draft,
@@ -436,6 +438,7 @@ public final class LeaderLoop implements Store.Listener {
                 .anyMatch(
                     input ->
                         input instanceof Asked it && Rollbacks.concerns(it.request(), service)));
+    var plan = DeploymentKeeper.run(before, draft, dirty, now, pass);
     FailureRecorder.record(requested, draft, now);
     var batch = draft.batch();
     if (batch.isEmpty()) {
@@ -528,6 +531,7 @@ public final class LeaderLoop implements Store.Listener {
               .handle(
                   asked.request(), draft, own -> new ControlHandler(own, now, ids, store.group()));
       var result = handled.result();
+      asked.author().ifPresent(author -> Deployments.sign(draft, handled.actions(), author));
       asked
           .author()
           .map(author -> new ChangeRecorder(before, asked.request().operation(), author, now))

@@ -1,5 +1,6 @@
 package skep.access;
 
+import skep.model.Deployment;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -217,7 +218,7 @@ public final class AccessRules {
       case Certificate certificate when now.isEmpty() && isLeftOver(certificate) -> {}
       case ProjectVariables _ -> isGranted(subject, object.get().stack());
       // Any deployment removes those that nothing needs.
-      case ProjectSource _, StackOrigin _ ->
+      case ProjectSource _, StackOrigin _, Deployment _ ->
           now.ifPresent(it -> isGranted("stack " + it.name(), it.name()));
       default -> forAdmins(subject);
     }

@@ -1,5 +1,6 @@
 package skep.history;
 
+import skep.model.Deployment;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,7 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
     if (entries.isEmpty()) {
       var internal =
           actions.stream()
-              .filter(each -> isInternal(each) && !each.kind().equals(ProjectSource.KIND))
+              .filter(each -> isInternal(each) && !List.of(ProjectSource.KIND, Deployment.KIND).contains(each.kind()))
               .limit(INTERNAL_MAX);
       entries = entries(after, internal.toList());
     }

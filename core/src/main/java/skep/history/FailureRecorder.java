@@ -1,5 +1,6 @@
 package skep.history;
 
+import skep.model.Deployment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,6 +75,7 @@ public final class FailureRecorder {
         case StoreAction.Put(Service service) ->
             before.service(service.id()).ifPresent(old -> service(old, service));
         case StoreAction.Put(VolumeMove move) when move.phase().isOver() -> ended(move);
+        case StoreAction.Put(Deployment deployment) when !deployment.isRunning() -> ended(deployment);
         default -> {}
       }
     }
@@ -145,6 +147,22 @@ public final class FailureRecorder {
       MoveEntries.of(after, move, isDone ? EntryType.INFO : EntryType.FAILURE, action, now)
           .forEach(this::event);
     }
+  }
+
+  /// Viewers of other stacks read the history too, so it has no output of a health check.
+  private void ended(Deployment deployment) {
+    var details = new ArrayList<String>();
+    details.add("revision %d %s".formatted(deployment.revision(), deployment.outcome()));
+    if (!deployment.reason().isEmpty()) {
+      details.add(FailureCause.withoutCheckOutput(deployment.reason()));
+    }
+    var type =
+        switch (deployment.verdict()) {
+          case FAILED, ROLLED_BACK -> EntryType.FAILURE;
+          case RUNNING, SUCCEEDED, REPLACED -> EntryType.INFO;
+        };
+    var action = deployment.verdict().wire().replace('-', ' ');
+    HistorySeries.DEPLOYMENTS.append(draft, HistoryEntry.of(now, type, deployment, action, details));
   }
 
   private Stream<Task> tasks(Service service) {

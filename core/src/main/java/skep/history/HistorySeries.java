@@ -18,6 +18,8 @@ enum HistorySeries {
   CHANGES(2_000),
   /// Nodes that went and came, updates that failed, and the ends of moves.
   EVENTS(500),
+  /// Verdicts of deployments.
+  DEPLOYMENTS(500),
   /// Failed tasks and runs.
   TASKS(500),
   /// Commands, copies and connections of users in tasks.

@@ -20,6 +20,7 @@ public record Timeline(ClusterState state) {
             HistorySeries.CHANGES,
             HistorySeries.TASKS,
             HistorySeries.EVENTS,
+            HistorySeries.DEPLOYMENTS,
             HistorySeries.VISITS,
             HistorySeries.REFUSALS)
         .flatMap(series -> series.entries(state).values().stream())

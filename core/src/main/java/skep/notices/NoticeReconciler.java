@@ -1,5 +1,6 @@
 package skep.notices;
 
+import skep.model.Deployment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -121,6 +122,17 @@ public final class NoticeReconciler {
               .filter(update -> update(health, update))
               .isPresent();
       notifiedRevision = isNotified ? state.revision() : notifiedRevision;
+    }
+    for (var deployment : state.all(Deployment.KIND).values()) {
+      if (!deployment.isRunning() && deployment.version().index() > webhook.revision()) {
+        var why = deployment.reason().isEmpty() ? "" : ": " + deployment.reason();
+        add(
+            About.of(deployment),
+            "deployment-" + deployment.verdict().wire(),
+            "deployment of %s, revision %d: %s%s"
+                .formatted(deployment.stack(), deployment.revision(), deployment.outcome(), why));
+        notifiedRevision = state.revision();
+      }
     }
     return new NoticePlan(
         webhook.withMore(notices).withTroubles(troubles).withRevision(notifiedRevision), changes);

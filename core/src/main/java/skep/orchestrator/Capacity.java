@@ -1,5 +1,6 @@
 package skep.orchestrator;
 
+import skep.model.Deployment;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -44,7 +45,7 @@ public record Capacity(
   private static final long RESERVED_PAST_BYTES = 40 << 20;
 
   private static final List<ObjectKind<?>> PAST =
-      List.of(ServiceRevision.KIND, HistoryEntry.KIND, Task.KIND);
+      List.of(ServiceRevision.KIND, Deployment.KIND, HistoryEntry.KIND, Task.KIND);
 
   /// What versions without {@link Feature#LARGE_SWARMS} hold, counting a spec for each task.
   private static final long UNSHARED_BYTES_MAX = 8_000_000;

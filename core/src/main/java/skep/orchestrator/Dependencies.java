@@ -1,5 +1,8 @@
 package skep.orchestrator;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
 import java.util.Optional;
 import java.util.function.Function;
 import skep.model.ComposeLabels;
@@ -64,6 +67,20 @@ public final class Dependencies implements Reconciler {
     return Optional.ofNullable(state.serviceIds().get(name))
         .flatMap(state::service)
         .filter(other -> other.schedule().isEmpty());
+  }
+
+  /// The services that `service` depends on, directly or through others.
+  public static List<Service> allOf(ClusterState state, Service service) {
+    var found = new ArrayList<>(List.of(service));
+    var names = new TreeSet<>(List.of(service.name()));
+    for (int next = 0; next < found.size(); next++) {
+      for (var name : ComposeOrder.of(found.get(next).spec()).dependencies().keySet()) {
+        if (names.add(name)) {
+          find(state, name).ifPresent(found::add);
+        }
+      }
+    }
+    return found.subList(1, found.size());
   }
 
   /// Whether any of the service's tasks was let go.

@@ -1,5 +1,6 @@
 package skep.orchestrator;
 
+import skep.orchestrator.Reconciler.Inputs;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -130,12 +131,15 @@ public final class DeployHolds implements Reconciler {
 
     /// How the version of `other` that was deployed with the held one was taken away, if it was.
     private Optional<String> withdrawal(Service other) {
-      return held.hold()
-          .flatMap(
-              hold ->
-                  isRollback(other) && other.specVersion().index() > hold.since().index()
-                      ? Optional.of("was rolled back")
-                      : Optional.of("is stopped").filter(_ -> isStopped(other, hold)));
+      if (held.hold().isEmpty()) {
+        return Optional.empty();
+      }
+      var hold = held.hold().get();
+      if (!hold.awaits(other.specVersion())) {
+        return Optional.of(
+            isRollback(other) ? "was rolled back" : "no longer has the version that was deployed");
+      }
+      return isStopped(other, hold) ? Optional.of("is stopped") : Optional.empty();
     }
   }
 

@@ -1,5 +1,6 @@
 package skep.orchestrator;
 
+import skep.model.Deployment;
 import java.util.Collections;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -103,6 +104,8 @@ public record Dirty(
         }
         case Network network when before.object(Network.KIND, network.id()).isEmpty() ->
             nodes.addAll(after.nodes().keySet());
+        case Deployment deployment when before.object(Deployment.KIND, deployment.id()).isEmpty() ->
+            deployment.services().forEach(each -> services.add(each.id()));
         case null, default -> {}
       }
     }

@@ -15,8 +15,8 @@ import skep.store.ClusterState;
 
 /// Runs the tasks of each dirty job until they have completed: a number of them, or one on every
 /// eligible node. A task that fails is replaced by the restart policy. A change of the template
-/// removes all tasks, and the job runs again. A scheduled job has tasks to keep only during a run,
-/// see [ScheduleReconciler].
+/// removes all tasks, and the job runs again; [EarlierRuns] has the exception. A scheduled job has
+/// tasks to keep only during a run, see [ScheduleReconciler].
 public final class JobReconciler implements Reconciler {
   private static final String AGAIN = "the job runs again";
 
@@ -34,6 +34,10 @@ public final class JobReconciler implements Reconciler {
   static void reconcile(Inputs inputs, Service stored, PlanBuilder plan) {
     boolean isScheduled = stored.schedule().isPresent();
     if (isScheduled && stored.scheduleStatus().filter(ScheduleStatus::isRunning).isEmpty()) {
+      return;
+    }
+    if (inputs.state().tasksOfService(stored.id()).values().stream()
+        .anyMatch(task -> EarlierRuns.isKept(inputs.state(), stored, task))) {
       return;
     }
     var service = stored.withSpecVersion(stored.runVersion());

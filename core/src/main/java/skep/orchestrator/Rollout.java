@@ -108,7 +108,7 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
   /// its node moves anyway, and the node of a global service's task must accept new tasks.
   private boolean isUpdatable(Slot slot, Task task) {
     var state = inputs.state();
-    if (!service.isOutdated(task, state::node)) {
+    if (!service.isOutdated(task, state::node) || EarlierRuns.isKept(state, service, task)) {
       return false;
     }
     if (task.isLive() && NodeFitness.evictionReason(state, task).isPresent()) {

@@ -1,5 +1,7 @@
 package skep.orchestrator;
 
+import skep.model.ComposeOrder;
+import skep.model.PortConfig;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -132,13 +134,11 @@ final class SlotKeeper {
           .filter(old -> old.id().equals(task.id()))
           .isPresent();
     }
-    return service.updateRules().isStartFirst()
-        && task.isLive()
+    return task.isLive()
         && task.state() == TaskState.RUNNING
         && task.desiredState() == TaskState.RUNNING
-        && NodeFitness.evictionReason(inputs.state(), task).isEmpty()
-        && !new VolumeFacts(inputs.state()).isSingleWriter(service)
-        && !UpdateRoom.isLacking(new VolumeFacts(inputs.state()), service, task);
+        && startsFirst(task)
+        && NodeFitness.evictionReason(inputs.state(), task).isEmpty();
   }
 
   private Task restart(Slot slot, Task ended) {
@@ -307,7 +307,7 @@ final class SlotKeeper {
     }
     for (var other : slot.tasks()) {
       boolean isWaitedFor =
-          NodeFitness.mayBeRunning(inputs.state(), other) && !mayOutlast(slot, other);
+          NodeFitness.mayBeRunning(inputs.state(), other) && !mayOutlast(slot, other) && !mayStartBeside(slot, task, other);
       if (!other.id().equals(task.id()) && isWaitedFor) {
         var timeout = STOP_MARGIN.plus(other.spec().containerSpec().stopGrace());
         // Tasks created with a clock that was days ahead move the creation times of later ones into
@@ -321,6 +321,28 @@ final class SlotKeeper {
       }
     }
     return time;
+  }
+
+  /// Whether `task` of a start-first service starts while `leaving` finishes its work. Not if that
+  /// was stopped to make room for it, or has a port of the host.
+  private boolean mayStartBeside(Slot slot, Task task, Task leaving) {
+    if (leaving.desiredState() != TaskState.SHUTDOWN
+        || leaving.endpoint().ports().stream().anyMatch(PortConfig::isHostMode)
+        || !startsFirst(leaving)) {
+      return false;
+    }
+    return !leaving.updatedAt().isAfter(task.createdAt())
+        || slot.tasks().stream().anyMatch(other -> mayOutlast(slot, other));
+  }
+
+  private boolean startsFirst(Task old) {
+    if (Handover.appliesTo(service)) {
+      return !ComposeOrder.of(service.spec()).isOneShot()
+          && UpdateOrder.planned(inputs.state(), service, old).isStartFirst();
+    }
+    return service.updateRules().isStartFirst()
+        && !new VolumeFacts(inputs.state()).isSingleWriter(service)
+        && !UpdateRoom.isLacking(new VolumeFacts(inputs.state()), service, old);
   }
 
   private void put(Task task, String what, String cause) {

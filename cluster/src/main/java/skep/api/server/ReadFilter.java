@@ -48,6 +48,7 @@ record ReadFilter(Caller caller, Audience audience) {
               case "skep/networks", "skep/volumes", "skep/volume-homes", "skep/volume-backups" ->
                   object -> ShownFields.ALL.of(object, audience);
               case "skep/events" -> this::event;
+              case "skep/progress" -> this::progress;
               case "swarm" -> swarm -> swarm.with("JoinTokens", Value.nothing());
               default -> null;
             });
@@ -138,6 +139,17 @@ record ReadFilter(Caller caller, Audience audience) {
               container.get("Args").texts());
     }
     return document.with(path, text);
+  }
+
+  private Value progress(Value update) {
+    var deployments =
+        update.get("Deployments").items().stream()
+            .filter(each -> audience == Audience.USER && caller.has(UserRole.VIEW, each.get("Stack").text()))
+            .toList();
+    return update
+        .with("Deployments", new Value.Items(deployments))
+        .with("Services", Value.list(update.get("Services").items(), each -> object("service", each)))
+        .with("Tasks", Value.list(update.get("Tasks").items(), each -> object("task", each)));
   }
 
   private Value event(Value event) {

@@ -1,5 +1,7 @@
 package skep.api.server;
 
+import skep.api.services.ProgressEndpoint;
+import skep.api.services.StackStateEndpoint;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,6 +80,8 @@ final class RouteList {
     routes.addAll(SecretEndpoints.routes());
     routes.addAll(ServiceEndpoints.routes());
     routes.addAll(StackEndpoints.routes());
+    routes.add(StackStateEndpoint.route());
+    routes.add(new ProgressEndpoint(clock).route());
     routes.addAll(new StatsEndpoints(clock).routes());
     routes.addAll(new PastEndpoints(clock).routes());
     routes.addAll(status.routes());

@@ -1,5 +1,7 @@
 package skep.api.services;
 
+import skep.model.Deployment;
+import skep.deployments.Deployments;
 import java.util.List;
 import java.util.stream.Stream;
 import skep.access.Owners;
@@ -65,6 +67,7 @@ public final class RevisionEndpoints {
   private static ApiResponse list(ClusterReads reads, Call call, boolean isStack) {
     var history = Rollbacks.history(reads.state(), call.id(), isStack);
     var stack = Owners.stackOf(history.members().getFirst().getLast().spec());
+    var deployments = isStack ? Deployments.of(reads.state(), call.id()) : List.<Deployment>of();
     boolean showsTexts = call.caller().has(UserRole.DEPLOY, stack);
     return ApiResponse.json(
         200,
@@ -80,7 +83,10 @@ public final class RevisionEndpoints {
                                 number,
                                 (old, now) -> ChangeRecorder.difference(reads.state(), old, now)),
                         history.source(number),
-                        history.rollbackTarget(number)))
+                        history.rollbackTarget(number),
+                        deployments.reversed().stream()
+                            .filter(deployment -> deployment.revision() == number)
+                            .findFirst()))
             .toList());
   }
 

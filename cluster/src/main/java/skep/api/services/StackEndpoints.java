@@ -102,7 +102,8 @@ public final class StackEndpoints {
             call.flag("prune"),
             List.of(call.request().query().getOrDefault("spare", "").split(",", -1)),
             given.project(),
-            given.origin());
+            given.origin(),
+            new ControlRequest.DeployTerms(call.request().query("basis"), call.flag("interrupt")));
     var before = writes.manager().state();
     var changes =
         call.flag("dryRun")

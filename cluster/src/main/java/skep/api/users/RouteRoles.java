@@ -62,11 +62,13 @@ public final class RouteRoles {
         GET /skep/manager
         GET /skep/networks
         GET /skep/networks/problems
+        GET /skep/progress
         GET /skep/routes
         GET /skep/saved-logs
         GET /skep/services/{id}/data-warnings
         GET /skep/services/{id}/last-nodes
         GET /skep/stack-origins
+        GET /skep/stacks/{id}/data-warnings
         GET /skep/stats
         GET /skep/stats/history
         GET /skep/stats/incidents
@@ -85,7 +87,7 @@ public final class RouteRoles {
     add(VIEW, Scopes.object(Task.KIND), "GET /tasks/{id}/logs");
     add(VIEW, Scopes::logs, "GET /skep/logs");
     add(VIEW, Scopes.object(Service.KIND), "GET /skep/services/{id}/revisions");
-    add(VIEW, Scopes::stack, "GET /skep/stacks/{id}/revisions");
+    add(VIEW, Scopes::stack, "GET /skep/stacks/{id}\nGET /skep/stacks/{id}/revisions");
     add(
         DEPLOY,
         Scopes.ANY,

@@ -189,9 +189,6 @@ public final class AffectedVolumes {
   }
 
   private static StackChanges plus(StackChanges result, Stream<StackChange> more) {
-    return new StackChanges(
-        Stream.concat(result.changes().stream(), more).toList(),
-        result.unchanged(),
-        result.warnings());
+    return result.withChanges(Stream.concat(result.changes().stream(), more).toList());
   }
 }

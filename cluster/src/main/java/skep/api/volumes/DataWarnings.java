@@ -1,5 +1,6 @@
 package skep.api.volumes;
 
+import skep.revisions.Revisions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -68,6 +69,16 @@ public final class DataWarnings {
   static CompletableFuture<ApiResponse> ofService(ManagerAccess manager, Call call) {
     var service = Lookup.service(manager.state(), call.id());
     return texts(manager, service).thenApply(texts -> ApiResponse.json(200, named(service, texts)));
+  }
+
+  static CompletableFuture<ApiResponse> ofStack(ManagerAccess manager, Call call) {
+    var asked =
+        Revisions.servicesOf(manager.state(), call.id()).stream()
+            .map(service -> texts(manager, service).thenApply(texts -> named(service, texts)))
+            .toList();
+    return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            _ -> ApiResponse.json(200, asked.stream().flatMap(each -> each.join().stream()).toList()));
   }
 
   /// @param service may have a spec that is not stored yet

@@ -61,6 +61,7 @@ public final class VolumeEndpoints {
             "/skep/services/{id}/data-warnings",
             WorkerAccess.READ,
             new Answerer.Leader(DataWarnings::ofService)),
+        Route.leader("/skep/stacks/{id}/data-warnings", DataWarnings::ofStack),
         MountSourceEndpoint.route(),
         Route.read("/skep/services/{id}/last-nodes", VolumeEndpoints::lastNodes),
         Route.write("POST", "/skep/volumes/create", VolumeEndpoints::create),

@@ -1,5 +1,13 @@
 package skep.manager.requests;
 
+import skep.model.Deployment.DeploymentCause;
+import skep.deployments.Deployments.DeploymentRequest;
+import skep.deployments.Deployments;
+import skep.orchestrator.EarlierRuns;
+import skep.revisions.RevisionHistory;
+import skep.model.RevisionSource;
+import skep.revisions.Revisions;
+import skep.model.StackOrigin;
 import static java.util.stream.Collectors.joining;
 
 import java.time.Instant;
@@ -151,7 +159,9 @@ public final class ControlHandler {
                 service.spec(),
                 (use, file) -> file.id().equals(before.id()) ? FileReference.NEWEST : use.dataId());
         if (!spec.equals(service.spec())) {
+          var unchanged = draft.state();
           services().changeService(service, spec, false);
+          new DeployOrder(unchanged, draft, this).followChanges(service.stack(), true);
         }
       }
     }
@@ -205,6 +215,13 @@ public final class ControlHandler {
   private String deploy(ControlRequest.DeployStack stack) {
     cluster();
     allManagersKnow(StackDocument.FEATURE);
+    var basis = stack.terms().basis();
+    if (basis.isPresent() && !basis.get().equals(Deployments.basis(draft.state(), stack.stack()))) {
+      throw new ControlException(
+          Kind.OUT_OF_SEQUENCE,
+          "stack %s has changed while this command ran".formatted(stack.stack()),
+          "run it again; nothing was changed");
+    }
     var own = new Draft(draft.state());
     if (stack.project().filter(ProjectChange::changesVariables).isPresent()) {
       allManagersKnow(Feature.PROJECT_VARIABLES);
@@ -215,14 +232,34 @@ public final class ControlHandler {
         new StackDeployment(stack, project, own, new ControlHandler(own, now, ids, group, true))
             .run();
     StackOrigins.deployed(draft.state(), own, stack.stack(), stack.origin(), now);
+    var names = stack.services().stream().map(ServiceSpec::name).toList();
+    if (stack.terms().interrupts()) {
+      Revisions.servicesOf(own.state(), stack.stack()).stream()
+          .filter(service -> names.contains(service.name()))
+          .forEach(service -> EarlierRuns.interrupt(own, service, now));
+    }
+    var request =
+        new DeploymentRequest(
+            stack.stack(),
+            stack.project().filter(ProjectChange::changesVariables).isPresent()
+                ? DeploymentCause.VARIABLES
+                : DeploymentCause.FILES,
+            stack.origin().flatMap(StackOrigin::source).orElse(RevisionSource.NONE));
+    var result = Deployments.begin(draft.state(), own, request, names, changes, now);
     own.batch().actions().forEach(draft::add);
-    return ModelJson.write(changes);
+    return ModelJson.write(result);
   }
 
   private String rollBack(ControlRequest.RollBack request) {
     allManagersKnow(Feature.REVISIONS);
     var own = new Draft(draft.state());
     var changes = Rollbacks.run(request, own, new ControlHandler(own, now, ids, group, true));
+    if (request.isStack()) {
+      var source = RevisionHistory.ofStack(draft.state(), request.name()).source(request.number());
+      var rollback =
+          new DeploymentRequest(request.name(), DeploymentCause.ROLLBACK, source.withRollback(true));
+      changes = Deployments.begin(draft.state(), own, rollback, List.of(), changes, now);
+    }
     own.batch().actions().forEach(draft::add);
     return ModelJson.write(changes);
   }

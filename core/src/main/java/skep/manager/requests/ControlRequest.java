@@ -141,8 +141,22 @@ public sealed interface ControlRequest {
       boolean prunes,
       List<String> spared,
       Optional<ProjectChange> project,
-      Optional<StackOrigin> origin)
+      Optional<StackOrigin> origin,
+      DeployTerms terms)
       implements ControlRequest {
+    public DeployStack(
+        String stack,
+        List<NetworkSpec> networks,
+        List<FileSpec> secrets,
+        List<FileSpec> configs,
+        List<ServiceSpec> services,
+        boolean prunes,
+        List<String> spared,
+        Optional<ProjectChange> project,
+        Optional<StackOrigin> origin) {
+      this(stack, networks, secrets, configs, services, prunes, spared, project, origin, DeployTerms.NONE);
+    }
+
     public DeployStack(
         String stack,
         List<NetworkSpec> networks,
@@ -164,6 +178,14 @@ public sealed interface ControlRequest {
         boolean prunes) {
       this(stack, networks, secrets, configs, services, prunes, List.of(), Optional.empty());
     }
+  }
+
+  /// How a deployment treats those that came before it.
+  ///
+  /// @param basis the [skep.deployments.StackState#basis] on which it was planned; empty: any
+  /// @param interrupts whether it stops one-shots of earlier versions that still run
+  record DeployTerms(Optional<String> basis, boolean interrupts) {
+    public static final DeployTerms NONE = new DeployTerms(Optional.empty(), false);
   }
 
   /// Stores a volume's settings. An Engine creates the volume with its first task.

@@ -1,5 +1,8 @@
 package skep.manager.requests;
 
+import skep.deployments.Deployments;
+import java.time.Instant;
+import skep.deployments.Rollouts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -32,8 +35,9 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
   /// After a deployment, which touches only the services that it names. One that comes without its
   /// dependencies (`--no-deps`) does not wait for them.
   ///
+  /// @param changesVariables whether it only gives the deployed versions other variables
   /// @return the restarts
-  List<StackChange> deployed(String stack, Collection<String> names) {
+  List<StackChange> deployed(String stack, Collection<String> names, boolean changesVariables) {
     members(stack).forEach(this::keepPause);
     var restarts = restart(stack, service -> names.contains(service.name()), this::isUpdated);
     for (var service : members(stack)) {
@@ -42,11 +46,12 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
       }
       var dependencies = ComposeOrder.of(service.spec()).dependencies().keySet();
       if (dependencies.stream().anyMatch(names::contains)) {
-        hold(service);
+        hold(service, !changesVariables);
       } else if (service.hold().isPresent() || (!dependencies.isEmpty() && isChanged(service))) {
         release(service);
       }
     }
+    followChanges(stack, changesVariables);
     return restarts;
   }
 
@@ -64,7 +69,7 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
     members(stack).stream()
         .filter(service -> isOneShot(service) || isIn(restarts, service))
         .filter(service -> ComposeOrder.hasDependencies(service.spec()))
-        .forEach(this::hold);
+        .forEach(service -> hold(service, isOneShot(service)));
     return restarts;
   }
 
@@ -72,8 +77,44 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
   void updated(String stack) {
     var restarts = new ArrayList<StackChange>();
     while (restarts.addAll(restart(stack, _ -> true, this::isChanged))) {
-      members(stack).stream().filter(service -> isIn(restarts, service)).forEach(this::hold);
+      members(stack).stream().filter(service -> isIn(restarts, service)).forEach(service -> hold(service, false));
     }
+    followChanges(stack, false);
+  }
+
+  /// A hold waits for the versions that its dependencies had at [DeployHold#since]. This moves that
+  /// mark past changes that keep these versions, or that come after their success. After any other
+  /// change, only a deployment that names the held service releases it.
+  ///
+  /// @param keepsVersions whether the change is one of variables or of the data of secrets
+  void followChanges(String stack, boolean keepsVersions) {
+    for (var service : members(stack)) {
+      if (service.hold().isEmpty()) {
+        continue;
+      }
+      var hold = service.hold().get();
+      var changed =
+          Dependencies.allOf(draft.state(), service).stream()
+              .filter(other -> !hold.awaits(other.specVersion()))
+              .toList();
+      if (!changed.isEmpty()
+          && changed.stream().allMatch(other -> mayFollow(hold, other, keepsVersions))) {
+        draft.put(service.withHold(Optional.of(hold.renewed(draft.nextVersion()))));
+      }
+    }
+  }
+
+  private boolean mayFollow(DeployHold hold, Service dependency, boolean keepsVersions) {
+    var old = before.service(dependency.id()).filter(known -> hold.awaits(known.specVersion()));
+    return old.isPresent()
+        && dependency.updateStatus().filter(UpdateStatus::isRollback).isEmpty()
+        && (keepsVersions
+            || Rollouts.isRestart(old.get(), dependency)
+            || hasSucceeded(old.get(), dependency.updatedAt()));
+  }
+
+  private boolean hasSucceeded(Service service, Instant now) {
+    return !Rollouts.isStopped(service) && Deployments.isSettled(before, service, now);
   }
 
   /// The labels that the first `up` after an upgrade adds do not resume a paused update.
@@ -137,12 +178,13 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
     draft.put(service.withHold(Optional.empty()).withIsReleased(true));
   }
 
-  private void hold(Service service) {
+  /// @param renews whether a hold that it has waits for its dependencies' current versions from now
+  private void hold(Service service, boolean renews) {
     var now = draft.nextVersion();
     var hold =
         service
             .hold()
-            .map(known -> known.renewed(now))
+            .map(known -> renews ? known.renewed(now) : known)
             .or(() -> isChanged(service) ? Optional.of(first(service, now)) : Optional.empty());
     hold.ifPresent(_ -> draft.put(service.withHold(hold)));
   }

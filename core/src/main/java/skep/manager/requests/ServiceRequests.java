@@ -1,5 +1,6 @@
 package skep.manager.requests;
 
+import skep.orchestrator.EarlierRuns;
 import static skep.manager.requests.ControlHandler.inSequence;
 
 import java.time.Instant;
@@ -100,6 +101,11 @@ final class ServiceRequests {
         update.isRollback());
     if (!isInDeployment && ComposeLabels.isMarked(service.labels())) {
       new DeployOrder(before, draft, handler).updated(service.stack());
+      boolean isRestart =
+          given.taskTemplate().forceUpdate() > service.spec().taskTemplate().forceUpdate();
+      if (isRestart && !update.isRollback()) {
+        EarlierRuns.interrupt(draft, Lookup.service(draft.state(), service.id()), now);
+      }
     }
     return service.id();
   }

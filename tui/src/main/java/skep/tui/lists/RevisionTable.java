@@ -1,5 +1,8 @@
 package skep.tui.lists;
 
+import skep.model.Deployment;
+import skep.model.Deployment.DeploymentVerdict;
+import skep.view.Tone;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -19,6 +22,7 @@ public final class RevisionTable {
             Column.text("WHEN", 7, 0, row -> Cell.dim(rows.relative(row.createdAt()))),
             Column.text("COMMIT", 6, 0, row -> Cell.of(row.source().shortCommit())),
             Column.text("AUTHOR", 6, 1, row -> Cell.of(row.source().author())),
+            Column.text("VERDICT", 7, 0, RevisionTable::verdict),
             Column.wide("CHANGES", 12, 0, row -> Cell.of(String.join("; ", changes(row)))));
     var refusal = rows.rights().toRead(stack);
     var table =
@@ -26,6 +30,17 @@ public final class RevisionTable {
                 columns, fetched.revisions().reversed(), row -> new Ref(Ref.Kind.REVISION, id(row)))
             .whenEmpty(refusal.isEmpty() ? fetched.gap() : refusal);
     return table.size() == 0 ? table : table.withFootnote(fetched.gap());
+  }
+
+  private static Cell verdict(RevisionInfo row) {
+    var tone =
+        switch (row.deployment().map(Deployment::verdict).orElse(DeploymentVerdict.REPLACED)) {
+          case SUCCEEDED -> Tone.GOOD;
+          case RUNNING -> Tone.WARNING;
+          case FAILED, ROLLED_BACK -> Tone.BAD;
+          case REPLACED -> Tone.FAINT;
+        };
+    return Cell.of(row.outcome(), tone);
   }
 
   static Optional<RevisionInfo> find(DashRows rows, String id) {

@@ -1,5 +1,6 @@
-package skep.shell.service;
+package skep.deployments;
 
+import java.util.function.Function;
 import java.util.List;
 import java.util.Optional;
 import skep.model.ComposeOrder;
@@ -14,19 +15,15 @@ import skep.view.TaskHealth;
 ///
 /// @param failed its latest task that has failed
 /// @param hasGivenUp whether it will not complete
-record OneShotProgress(boolean isComplete, Optional<TaskHealth> failed, boolean hasGivenUp) {
+public record OneShotProgress(boolean isComplete, Optional<TaskHealth> failed, boolean hasGivenUp) {
 
   /// @param health with all tasks of the service
-  static OneShotProgress of(ServiceHealth health, List<Node> nodes) {
+  static OneShotProgress of(ServiceHealth health, Function<String, Optional<Node>> nodes) {
     var service = health.service();
     var slots =
         health.slots().stream()
             .filter(slot -> slot.getFirst().task().desiredState() != TaskState.REMOVE)
-            .filter(
-                slot ->
-                    !service.isOutdated(
-                        slot.getFirst().task(),
-                        id -> nodes.stream().filter(node -> node.id().equals(id)).findFirst()))
+            .filter(slot -> !service.isOutdated(slot.getFirst().task(), nodes))
             .map(OneShotProgress::newestVersion)
             .toList();
     var open =

@@ -1,0 +1,203 @@
+package skep.model;
+
+import skep.model.ClusterObject.Access;
+import java.time.Duration;
+import skep.text.GoDuration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import skep.model.ClusterObject.ObjectKind;
+import java.util.Optional;
+import skep.model.ClusterObject.Version;
+import io.avaje.jsonb.Json;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import skep.model.HistoryEntry.Author;
+
+/// The rollout of a stack's revision, which the leader judges. A revision has several if it was
+/// deployed again, for example to retry it.
+///
+/// @param revision of the stack with this deployment; 0 only within the pass that begins it
+/// @param plannedOn the stack's revision before; 0 if it had no services
+/// @param endedAt when the verdict became final
+/// @param changesServices false if it only waits for services that were not settled
+/// @param source of the files, or of the revision to which a rollback returned
+/// @param services those that it changed or waits for, by name
+/// @param reason for a verdict other than success, for people; without values of variables
+/// @param replacedBy the revision that took its place; 0 if none did, or the stack was removed
+@Json
+@RecordBuilder
+public record Deployment(
+    @Json.Property("ID") String id,
+    @Json.Property("Version") Version version,
+    @Json.Property("Stack") String stack,
+    @Json.Property("Revision") long revision,
+    @Json.Property("PlannedOn") long plannedOn,
+    @Json.Property("StartedAt") Instant startedAt,
+    @Json.Property("EndedAt") Optional<Instant> endedAt,
+    @Json.Property("Cause") DeploymentCause cause,
+    @Json.Property("ChangesServices") boolean changesServices,
+    @Json.Property("Source") RevisionSource source,
+    @Json.Property("Author") Optional<Author> author,
+    @Json.Property("Services") List<ServiceRollout> services,
+    @Json.Property("Verdict") DeploymentVerdict verdict,
+    @Json.Property("Reason") String reason,
+    @Json.Property("ReplacedBy") long replacedBy)
+    implements ClusterObject, DeploymentBuilder.With {
+  public static final ObjectKind<Deployment> KIND =
+      new ObjectKind<>("Deployment", "DEPLOYMENT", Deployment.class, Access.HIDDEN);
+
+  public Deployment {
+    id = Fields.need(id, "ID");
+    version = Fields.or(version, Version.NONE);
+    stack = Fields.need(stack, "Stack");
+    startedAt = Fields.need(startedAt, "StartedAt");
+    endedAt = Fields.option(endedAt);
+    cause = Fields.need(cause, "Cause");
+    source = Fields.or(source, RevisionSource.NONE);
+    author = Fields.option(author);
+    services = Fields.list(services);
+    verdict = Fields.need(verdict, "Verdict");
+    reason = Fields.text(reason);
+  }
+
+  /// What was deployed.
+  public enum DeploymentCause {
+    FILES,
+    VARIABLES,
+    ROLLBACK;
+
+    @Json.Value
+    public String wire() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// The outcome. Only `RUNNING` changes.
+  public enum DeploymentVerdict {
+    RUNNING,
+    SUCCEEDED,
+    FAILED,
+    /// Each service that failed has its previous version again.
+    ROLLED_BACK,
+    /// Somebody changed, stopped or removed one of its services before the end.
+    REPLACED;
+
+    @Json.Value
+    public String wire() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /// How far one version of a service has come.
+  public enum RolloutPhase {
+    /// For a dependency, or for the end of an earlier run.
+    WAITING,
+    STARTING,
+    /// All tasks run, and have to last for the monitor time.
+    VERIFYING,
+    /// It has failed, and the previous version is coming back.
+    ROLLING_BACK,
+    SUCCEEDED,
+    FAILED,
+    /// It does not start, because a dependency has failed.
+    BLOCKED,
+    ROLLED_BACK,
+    REPLACED;
+
+    public boolean isOver() {
+      return compareTo(SUCCEEDED) >= 0;
+    }
+
+    /// Whether it is over without a success.
+    public boolean isFailure() {
+      return compareTo(SUCCEEDED) > 0;
+    }
+
+    @Json.Value
+    public String wire() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /// The progress of one version of a service.
+  ///
+  /// @param specVersion of the service with that version; it follows restarts
+  /// @param since the revision of the state before the rollout; earlier failures do not count
+  /// @param isOptional whether its failure is only a warning
+  /// @param wantsTasks false if the service was to have no replicas from the start
+  /// @param isUpdate whether tasks of an earlier version were seen being replaced
+  /// @param stableSince since when all its tasks run
+  /// @param reason why it waits or has failed, for people
+  /// @param hint the next step after a failure
+  @Json
+  @RecordBuilder
+  public record ServiceRollout(
+      @Json.Property("ID") String id,
+      @Json.Property("Name") String name,
+      @Json.Property("SpecVersion") Version specVersion,
+      @Json.Property("Since") Version since,
+      @Json.Property("Optional") boolean isOptional,
+      @Json.Property("WantsTasks") boolean wantsTasks,
+      @Json.Property("Update") boolean isUpdate,
+      @Json.Property("Phase") RolloutPhase phase,
+      @Json.Property("StableSince") Optional<Instant> stableSince,
+      @Json.Property("Reason") String reason,
+      @Json.Property("Hint") String hint)
+      implements ServiceRolloutBuilder.With {
+
+    public ServiceRollout {
+      id = Fields.need(id, "ID");
+      name = Fields.text(name);
+      specVersion = Fields.or(specVersion, Version.NONE);
+      since = Fields.or(since, Version.NONE);
+      phase = Fields.need(phase, "Phase");
+      stableSince = Fields.option(stableSince);
+      reason = Fields.text(reason);
+      hint = Fields.text(hint);
+    }
+  }
+
+  public boolean isRunning() {
+    return verdict == DeploymentVerdict.RUNNING;
+  }
+
+  /// The verdict and the duration, as every interface shows them: `succeeded in 12s`, `replaced by
+  /// revision 4 after 1m3s`.
+  public String outcome() {
+    if (endedAt.isEmpty()) {
+      return verdict.wire();
+    }
+    long seconds = Math.max(0, Duration.between(startedAt, endedAt.get()).toSeconds());
+    return "%s%s %s %s"
+        .formatted(
+            verdict.wire().replace('-', ' '),
+            replacedBy == 0 ? "" : " by revision " + replacedBy,
+            verdict == DeploymentVerdict.SUCCEEDED ? "in" : "after",
+            GoDuration.format(Duration.ofSeconds(seconds)));
+  }
+
+  @Override
+  public Instant updatedAt() {
+    return endedAt.orElse(startedAt);
+  }
+
+  @Override
+  public ObjectKind<Deployment> kind() {
+    return KIND;
+  }
+
+  @Override
+  public String name() {
+    return stack;
+  }
+
+  @Override
+  public Feature feature() {
+    return Feature.DEPLOYMENTS;
+  }
+
+  @Override
+  public Deployment withVersion(Version version) {
+    return DeploymentBuilder.With.super.withVersion(version);
+  }
+}

@@ -1,0 +1,31 @@
+package skep.deployments;
+
+import skep.model.Deployment;
+import java.util.List;
+import skep.model.Node;
+import java.util.Objects;
+import skep.model.Service;
+import skep.model.Task;
+import io.avaje.jsonb.Json;
+
+/// One line of `GET /skep/progress`: what has changed since the line before. The first line has
+/// everything, and the objects after each line are those of one state of the swarm.
+///
+/// @param nodes those that have any of the tasks
+/// @param removed ids of services, tasks and nodes
+@Json
+public record ProgressUpdate(
+    @Json.Property("Deployments") List<Deployment> deployments,
+    @Json.Property("Services") List<Service> services,
+    @Json.Property("Tasks") List<Task> tasks,
+    @Json.Property("Nodes") List<Node> nodes,
+    @Json.Property("Removed") List<String> removed) {
+
+  public ProgressUpdate {
+    deployments = Objects.requireNonNullElse(deployments, List.of());
+    services = Objects.requireNonNullElse(services, List.of());
+    tasks = Objects.requireNonNullElse(tasks, List.of());
+    nodes = Objects.requireNonNullElse(nodes, List.of());
+    removed = Objects.requireNonNullElse(removed, List.of());
+  }
+}
