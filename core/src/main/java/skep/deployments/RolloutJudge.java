@@ -1,29 +1,30 @@
 package skep.deployments;
 
-import skep.view.CauseText;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.DeployHold;
-import java.time.Duration;
-import skep.orchestrator.EarlierRuns;
-import java.util.function.Function;
-import java.time.Instant;
-import java.util.List;
-import skep.model.Node;
-import java.util.Optional;
-import skep.model.TaskSpec.RestartCondition;
 import skep.model.Deployment.RolloutPhase;
+import skep.model.Deployment.ServiceRollout;
+import skep.model.Node;
 import skep.model.ScheduleStatus.RunState;
 import skep.model.Service;
-import skep.view.ServiceHealth;
-import skep.model.Deployment.ServiceRollout;
-import skep.view.ServiceHealth.ServiceState;
-import skep.spec.StartTimeout;
-import skep.model.Task;
-import skep.view.TaskHealth;
-import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.Service.UpdateStatus;
+import skep.model.ServiceSpec.UpdateConfig;
+import skep.model.Task;
+import skep.model.TaskSpec.RestartCondition;
+import skep.orchestrator.EarlierRuns;
+import skep.spec.StartTimeout;
+import skep.view.CauseText;
+import skep.view.ServiceHealth;
+import skep.view.ServiceHealth.ServiceState;
+import skep.view.TaskHealth;
+
 /// Decides how far the current version of one service has come. Only the tasks count, because the
 /// status of an update may be left over from an earlier one.
 public final class RolloutJudge {
@@ -72,13 +73,22 @@ public final class RolloutJudge {
     return health;
   }
 
+  /// Of all versions.
+  public Collection<Task> tasks() {
+    return tasks;
+  }
+
   public static boolean isOneShot(Service service) {
     return ComposeOrder.of(service.spec()).isOneShot() && service.schedule().isEmpty();
   }
 
   /// How long all tasks of the service have to run.
   public static Duration monitor(Service service) {
-    return service.spec().updateConfig().map(UpdateConfig::monitorOrDefault).orElse(DEFAULT_MONITOR);
+    return service
+        .spec()
+        .updateConfig()
+        .map(UpdateConfig::monitorOrDefault)
+        .orElse(DEFAULT_MONITOR);
   }
 
   /// The next state of a rollout. One that is over stays as it is.
@@ -133,14 +143,17 @@ public final class RolloutJudge {
 
   /// A command that left the held template as it was, such as `scale`, does not wait for it.
   private ServiceRollout held(ServiceRollout rollout, DeployHold hold, RolloutGoal goal) {
-    if (goal == RolloutGoal.REPLICAS && (hold.serving().isPresent() || Rollouts.isStopped(service))) {
+    if (goal == RolloutGoal.REPLICAS
+        && (hold.serving().isPresent() || Rollouts.isStopped(service))) {
       return converging(rollout, goal);
     }
     if (!hold.hasFailed()) {
       return at(rollout, RolloutPhase.WAITING).withReason(hold.message());
     }
     var what =
-        health.running() > 0 ? "the previous version keeps running; the update " : "not started: it ";
+        health.running() > 0
+            ? "the previous version keeps running; the update "
+            : "not started: it ";
     return ended(rollout, RolloutPhase.BLOCKED, what + hold.message(), waysOutOfHold(service));
   }
 
@@ -296,8 +309,7 @@ public final class RolloutJudge {
             "the job failed: " + health.reason(),
             "see `skep service ps %s`".formatted(service.id()));
       }
-      boolean isComplete =
-          health.state() == ServiceState.COMPLETE || Rollouts.isStopped(service);
+      boolean isComplete = health.state() == ServiceState.COMPLETE || Rollouts.isStopped(service);
       return at(rollout, isComplete ? RolloutPhase.SUCCEEDED : RolloutPhase.STARTING);
     }
     var status = schedule.get();

@@ -1,14 +1,15 @@
 package skep.deployments;
 
-import skep.model.Deployment.DeploymentVerdict;
 import java.util.List;
 import java.util.Optional;
-import skep.model.Deployment.RolloutPhase;
-import skep.model.Service;
-import skep.model.Deployment.ServiceRollout;
-import skep.model.StatusTexts;
-import skep.model.Service.UpdateStatus;
 import skep.model.ClusterObject.Version;
+import skep.model.Deployment.DeploymentVerdict;
+import skep.model.Deployment.RolloutPhase;
+import skep.model.Deployment.ServiceRollout;
+import skep.model.Service;
+import skep.model.Service.UpdateStatus;
+import skep.model.StatusTexts;
+
 /// Ties a [ServiceRollout] to its version of a service while others change that service.
 public final class Rollouts {
   private Rollouts() {}

@@ -240,7 +240,7 @@ final class OrderedDeploysTest {
     up(web(2), migrate(2));
     later();
     up(web(3), migrate(3));
-    later();
+    end("migrate", TaskState.COMPLETE);
 
     assertThat(images("web")).isEmpty();
     end("migrate", TaskState.COMPLETE);

@@ -11,10 +11,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import skep.SampleGroup;
+import skep.deployments.DeploymentKeeper;
+import skep.manager.requests.ControlHandler;
+import skep.manager.requests.ControlRequest;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
 import skep.model.ContainerSpec;
+import skep.model.Deployment;
 import skep.model.Feature;
 import skep.model.Network;
 import skep.model.Network.IpamConfig;
@@ -34,6 +39,7 @@ import skep.model.NodeDescription.Resources;
 import skep.model.Service;
 import skep.model.ServiceMode;
 import skep.model.ServiceMode.GlobalMode;
+import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task;
@@ -44,7 +50,9 @@ import skep.model.TaskSpec;
 import skep.model.TaskSpec.NetworkTarget;
 import skep.orchestrator.Dirty;
 import skep.orchestrator.Handover;
+import skep.orchestrator.Plan;
 import skep.orchestrator.TaskTransitions;
+import skep.revisions.RevisionKeeper;
 import skep.store.Batch;
 import skep.store.ClusterState;
 import skep.store.Draft;
@@ -61,6 +69,7 @@ public final class World {
   private TaskProbe measured = TaskProbe.NONE;
   private int tasksMade;
   private int largestBatch;
+  private boolean isLeader;
   private CommitListener listener = (_, _, _) -> {};
 
   /// Called for each commit.
@@ -133,11 +142,38 @@ public final class World {
     return settle();
   }
 
+  /// Carries out a request in a pass, as the leader does. From now on, passes also keep revisions
+  /// and judge deployments.
+  public String ask(ControlRequest request) {
+    isLeader = true;
+    var draft = new Draft(state);
+    var result =
+        new ControlHandler(draft, now, () -> "s" + ++tasksMade, SampleGroup.alone())
+            .handle(request);
+    var inputs = dirty.plus(Dirty.of(state, draft.state(), draft.batch()));
+    dirty = Dirty.nothing();
+    var plan = pass(draft, inputs);
+    wakeAt.keySet().removeAll(inputs.services());
+    wakeAt.putAll(plan.wakeAt());
+    commit(draft);
+    settle();
+    return result;
+  }
+
+  private Plan pass(Draft draft, Dirty inputs) {
+    var plan = Pass.run(draft, inputs, now, () -> "t" + ++tasksMade);
+    if (!isLeader) {
+      return plan;
+    }
+    RevisionKeeper.record(state, draft, now);
+    return DeploymentKeeper.run(state, draft, inputs, now, plan);
+  }
+
   private List<String> once() {
     var inputs = dirty;
     dirty = Dirty.nothing();
     var draft = new Draft(state);
-    var plan = Pass.run(draft, inputs, now, () -> "t" + ++tasksMade);
+    var plan = pass(draft, inputs);
     CauseChecks.checkProduced(state, plan);
     CauseChecks.checkRewording(state, inputs, now);
     wakeAt.keySet().removeAll(inputs.services());
@@ -147,6 +183,7 @@ public final class World {
       // Events have this time.
       state
           .object(action.kind(), action.id())
+          .filter(object -> !(object instanceof Deployment || object instanceof ServiceRevision))
           .filter(object -> !object.updatedAt().equals(now))
           .ifPresent(
               object -> {

@@ -31,6 +31,7 @@ import skep.manager.requests.ControlRequest.UpdateService;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
+import skep.model.Deployment;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.Author;
 import skep.model.HistoryEntry.EntryType;
@@ -63,7 +64,7 @@ class CapacityCheckTest {
   private static final String REFUSED = "not fit into the memory of the managers";
   private static final String LONG = "x".repeat(30_000);
   private static final List<ObjectKind<?>> TRIMMED =
-      List.of(Task.KIND, ServiceRevision.KIND, HistoryEntry.KIND);
+      List.of(Task.KIND, ServiceRevision.KIND, Deployment.KIND, HistoryEntry.KIND);
 
   private final World world = new World().nodes("n1", "n2");
   private int ids;

@@ -6,16 +6,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import skep.client.ApiPath;
+import skep.deployments.RolloutJudge.RolloutGoal;
 import skep.model.ComposeOrder;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec.DependencyCondition;
 import skep.model.Task;
-import skep.model.Task.TaskState;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
@@ -23,11 +21,11 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.shell.kit.Wait;
+import skep.shell.rollout.AwaitedService;
+import skep.shell.rollout.RolloutWatch;
 import skep.shell.service.ServiceCommands;
 import skep.shell.service.TaskStart;
 import skep.shell.stack.StackWait;
-import skep.view.ServiceHealth;
-import skep.view.TaskHealth;
 
 /// `skep compose start`, `stop` and `restart`, in the order of `depends_on`.
 ///
@@ -89,28 +87,6 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
     return stack;
   }
 
-  /// Compose's condition for a finished start: each replica has got its current container, which
-  /// need not be healthy or still run.
-  static boolean hasStarted(CommandContext context, ServiceHealth health) {
-    var service = health.service();
-    var current = health.tasks().stream().map(TaskHealth::task).toList();
-    long started =
-        current.stream()
-            .filter(task -> task.desiredState() != TaskState.REMOVE && TaskStart.hasStarted(task))
-            .map(Task::name)
-            .distinct()
-            .count();
-    if (service.hold().isPresent()
-        || ComposeOrder.of(service.spec()).isOneShot()
-        || service.updateStatus().filter(UpdateStatus::isRollback).isPresent()
-        || started < Math.max(1, health.desired())) {
-      return false;
-    }
-    var ids = current.stream().map(Task::id).toList();
-    return context.list(Task.class, ApiPath.of("tasks").filter("service", service.id())).stream()
-        .noneMatch(task -> TaskStart.isUp(task) && !ids.contains(task.id()));
-  }
-
   /// @return whether it is to be done, and not only said
   private boolean announce(String verb, String doing, Service service) {
     boolean isDry = ComposeArguments.isDry(stack.arguments());
@@ -131,6 +107,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
 
   Exit start(List<Service> services) {
     for (var group : stack.inOrder(services)) {
+      var changed = new ArrayList<AwaitedService>();
       for (var service : group) {
         if (isStopped(service)) {
           if (ServiceCommands.wasStopped(service) && announce("start", "Starting", service)) {
@@ -139,11 +116,14 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
         } else if (mayRestart(service)
             && stack.tasks(service).stream().noneMatch(Task::isLive)
             && announce("start", "Starting", service)) {
-          ServiceCommands.restart(progress, service.id());
+          changed.add(ServiceCommands.restart(progress, service.id()));
         }
       }
       var exit =
-          await(group, service -> stack.arguments().isOn("--wait") || isAwaited(service, services));
+          await(
+              group,
+              changed,
+              service -> stack.arguments().isOn("--wait") || isAwaited(service, services));
       if (exit != Exit.OK) {
         return exit;
       }
@@ -158,21 +138,29 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
         .anyMatch(need -> need != null && need != DependencyCondition.SERVICE_STARTED);
   }
 
+  /// @param changed those of `services` that this command has restarted
   /// @param mustConverge whether the start of a service is not enough
-  private Exit await(List<Service> services, Predicate<Service> mustConverge) {
-    var ids = new TreeMap<String, String>();
-    services.stream().filter(this::mayRestart).forEach(each -> ids.put(each.name(), each.id()));
+  private Exit await(
+      List<Service> services, List<AwaitedService> changed, Predicate<Service> mustConverge) {
+    var awaited = new TreeMap<String, AwaitedService>();
+    services.stream()
+        .filter(this::mayRestart)
+        .forEach(each -> awaited.put(each.id(), AwaitedService.anyVersion(each.id(), each.name())));
+    changed.forEach(each -> awaited.put(each.id(), each));
     var arguments = ComposeArguments.forSkep(stack.arguments(), List.of());
-    return ids.isEmpty() || ComposeArguments.isDry(arguments)
-        ? Exit.OK
-        : StackWait.run(
-            progress,
-            arguments,
-            stack.name(),
-            ids,
-            Set.of(),
-            !arguments.has("--timeout"),
-            health -> !mustConverge.test(health.service()) && hasStarted(progress, health));
+    if (awaited.isEmpty() || ComposeArguments.isDry(arguments)) {
+      return Exit.OK;
+    }
+    var watch =
+        RolloutWatch.ofServices(
+            progress.api(), progress.pacer(), List.copyOf(awaited.values()), RolloutGoal.VERSION);
+    return StackWait.run(
+        progress,
+        arguments,
+        stack.name(),
+        watch,
+        !arguments.has("--timeout"),
+        mustConverge.negate());
   }
 
   /// Also called from a shutdown hook, so it must not add one.
@@ -231,18 +219,19 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
               .formatted(stack.keyOf(unnamed.getFirst().name())),
           "use `skep compose stop` and `start`; nothing was changed");
     }
+    var changed = new ArrayList<AwaitedService>();
     for (var service : named) {
       if (isStopped(service)) {
         if (ServiceCommands.wasStopped(service) && announce("start", "Starting", service)) {
           ServiceCommands.start(progress, service.id());
         }
       } else if (announce("restart", "Restarting", service) && !followers.contains(service)) {
-        ServiceCommands.restart(progress, service.id());
+        changed.add(ServiceCommands.restart(progress, service.id()));
       }
     }
     var all = new ArrayList<>(named);
     all.addAll(unnamed);
-    return await(all, _ -> false);
+    return await(all, changed, _ -> false);
   }
 
   /// The services that have `restart: true` for this one.

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import skep.model.Node;
+import skep.model.Service;
 import skep.model.ServiceSpec.DependencyCondition;
 import skep.shell.data.DataChoice;
 import skep.shell.env.SpecBackups;
@@ -22,7 +23,6 @@ import skep.shell.kit.UserError;
 import skep.shell.service.ServiceRun;
 import skep.shell.stack.StackDeploy;
 import skep.text.Value;
-import skep.view.ServiceHealth;
 
 /// `skep compose run`: deploys the dependencies of a service as `up` does, prepares the service
 /// itself without deploying it, and runs it once as a job.
@@ -138,16 +138,15 @@ final class ComposeRun extends ComposeVariant {
 
   /// The leader holds back the other dependents, but knows nothing of the job's conditions.
   @Override
-  public boolean isFarEnough(ServiceHealth health) {
+  public boolean isFarEnough(Service service) {
     var condition =
         specs()
             .orElseThrow()
             .services()
             .getOrDefault(name(), Value.nothing())
             .get("SkepDependsOn")
-            .get(health.service().name());
-    return (!condition.isPresent()
-            || condition.text().equals(DependencyCondition.SERVICE_STARTED.wire()))
-        && ComposeLifecycle.hasStarted(stack.context(), health);
+            .get(service.name());
+    return !condition.isPresent()
+        || condition.text().equals(DependencyCondition.SERVICE_STARTED.wire());
   }
 }

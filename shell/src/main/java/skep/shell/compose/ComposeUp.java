@@ -7,6 +7,7 @@ import static skep.shell.kit.Command.Option.value;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import skep.model.Service;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
@@ -14,7 +15,6 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.text.Value;
-import skep.view.ServiceHealth;
 
 /// `skep compose up`.
 final class ComposeUp extends ComposeVariant {
@@ -165,8 +165,7 @@ final class ComposeUp extends ComposeVariant {
   }
 
   @Override
-  public boolean isFarEnough(ServiceHealth health) {
-    return !stack.arguments().isOn("--wait")
-        && ComposeLifecycle.hasStarted(stack.context(), health);
+  public boolean isFarEnough(Service service) {
+    return !stack.arguments().isOn("--wait");
   }
 }

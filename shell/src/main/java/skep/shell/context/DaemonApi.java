@@ -2,6 +2,7 @@ package skep.shell.context;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -12,10 +13,12 @@ import java.util.function.Function;
 import skep.client.ApiClient;
 import skep.client.ApiClient.LineHandler;
 import skep.client.ApiClient.LineStream;
+import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.SwarmStatus.Freshness;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
+import skep.client.UnreachableException;
 import skep.shell.kit.Api;
 import skep.shell.kit.Api.LineFeed;
 
@@ -25,6 +28,13 @@ public final class DaemonApi implements Api {
   /// A daemon takes up to 20 s to join a swarm before it says that it continues in the background,
   /// and may have to stop its manager before that. A registry gets 30 s.
   private static final Duration MEMBERSHIP_TIMEOUT = Duration.ofSeconds(45);
+
+  private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration RECONNECT_PAUSE = Duration.ofMillis(500);
+
+  /// Refusals that say nothing about an earlier attempt of the same request.
+  private static final List<String> NO_ANSWER_KINDS =
+      List.of("NO_LEADER", "NO_QUORUM", "NO_MANAGER", "OUTCOME_UNKNOWN");
 
   private final ApiClient client;
   private final boolean isLocal;
@@ -119,7 +129,40 @@ public final class DaemonApi implements Api {
             || text.startsWith("/skep/re")
             || text.startsWith("/skep/images/");
     var timed = isLong ? client.withTimeout(MEMBERSHIP_TIMEOUT) : client;
-    return timed.post(text, json, UUID.randomUUID().toString()).body();
+    var id = UUID.randomUUID().toString();
+    try {
+      return timed.post(text, json, id).body();
+    } catch (UnreachableException e) {
+      if (!e.isOutcomeUnknown() || !text.startsWith("/skep/stacks/")) {
+        throw e;
+      }
+      warnings.accept("warning: the connection was lost; connecting again");
+      return postAgain(text, json, id).orElseThrow(() -> e);
+    }
+  }
+
+  /// The leader recognizes a deployment by the id of its request, and repeats its response.
+  ///
+  /// @return empty if the daemon stays unreachable
+  private Optional<String> postAgain(String path, String json, String id) {
+    long deadline = System.nanoTime() + RECONNECT_TIMEOUT.toNanos();
+    try {
+      while (System.nanoTime() - deadline < 0) {
+        try {
+          return Optional.of(client.post(path, json, id).body());
+        } catch (UnreachableException _) {
+          Thread.sleep(RECONNECT_PAUSE);
+        } catch (ApiException e) {
+          if (e.kind().filter(NO_ANSWER_KINDS::contains).isEmpty()) {
+            throw e;
+          }
+          Thread.sleep(RECONNECT_PAUSE);
+        }
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    return Optional.empty();
   }
 
   @Override

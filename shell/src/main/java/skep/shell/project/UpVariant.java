@@ -3,7 +3,7 @@ package skep.shell.project;
 import java.util.Optional;
 import skep.compose.ComposeApp;
 import skep.compose.StackSpecs;
-import skep.view.ServiceHealth;
+import skep.model.Service;
 
 /// The points at which `skep compose up` and `run` differ from `skep up`. Services are given by
 /// their names in the swarm.
@@ -38,8 +38,8 @@ public interface UpVariant {
   /// Receives the final specs, with the withheld services.
   default void prepared(StackSpecs specs) {}
 
-  /// Whether the wait for a service ends before it has converged.
-  default boolean isFarEnough(ServiceHealth health) {
+  /// Whether the wait for a service ends when its containers have started.
+  default boolean isFarEnough(Service service) {
     return false;
   }
 

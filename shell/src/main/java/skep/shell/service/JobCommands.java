@@ -3,6 +3,7 @@ package skep.shell.service;
 import java.util.Comparator;
 import java.util.List;
 import skep.client.ApiPath;
+import skep.deployments.RolloutJudge.RolloutGoal;
 import skep.model.JobSchedule;
 import skep.model.Service;
 import skep.model.Service.ServiceStatus;
@@ -87,10 +88,10 @@ public final class JobCommands {
           name + " is not a job",
           "`skep run %s COMMAND` runs a command in a container like its own".formatted(name));
     }
-    ServiceCommands.restart(context, job.id());
+    var run = ServiceCommands.restart(context, job.id()).withName(name);
     context.line(name);
     return arguments.isOn("--detach")
         ? Exit.OK
-        : ConvergenceWait.run(context, arguments, job.id(), name, true);
+        : ConvergenceWait.run(context, arguments, run, RolloutGoal.ALL_TASKS);
   }
 }

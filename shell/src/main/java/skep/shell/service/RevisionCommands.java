@@ -5,14 +5,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import skep.client.ApiPath;
 import skep.client.RevisionInfo;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.SpecDifference;
 import skep.model.ClusterObject;
 import skep.model.DeployHold;
+import skep.model.Deployment;
 import skep.model.ModelJson;
 import skep.model.Service;
 import skep.shell.format.HumanTime;
@@ -50,16 +49,25 @@ public record RevisionCommands(String noun) {
   private Exit runList(CommandContext context, Arguments arguments) {
     var revisions = list(context, arguments.positional(0));
     var now = Instant.now();
-    OutputFlags.list(
-        context,
-        arguments,
+    var listing =
         Listing.of(revisions)
             .column("Revision", each -> Long.toString(each.number()))
             .column("Current", each -> each.equals(revisions.getLast()) ? "yes" : "")
             .column(
                 "Created", each -> HumanTime.of(Duration.between(each.createdAt(), now)) + " ago")
             .column("Commit", each -> each.source().shortCommit())
-            .column("Author", each -> each.source().author())
+            .column("Author", each -> each.source().author());
+    if (noun.equals("stack")) {
+      listing =
+          listing
+              .column("Outcome", RevisionInfo::outcome)
+              .wide("Verdict", each -> each.deployment().map(it -> it.verdict().wire()).orElse(""))
+              .wide("Reason", each -> each.deployment().map(Deployment::reason).orElse(""));
+    }
+    OutputFlags.list(
+        context,
+        arguments,
+        listing
             .column("Summary", RevisionCommands::summary)
             .wide("CommitID", each -> each.source().commit())
             .wide("Uncommitted", each -> each.source().isUncommitted() ? "yes" : "")
@@ -98,26 +106,22 @@ public record RevisionCommands(String noun) {
   /// Shows the difference to the revision of `--to`, or to the one before the current, and returns
   /// to it.
   ///
-  /// @return ids by name of the services that changed
-  public SortedMap<String, String> rollBack(CommandContext context, Arguments arguments) {
+  /// @return the leader's response
+  public StackChanges rollBack(CommandContext context, Arguments arguments) {
     var name = arguments.positional(0);
     long number = arguments.count(TO.name()).orElseGet(() -> previous(context, name));
     var path = path(name, "rollback").with("to", Long.toString(number));
     var preview = NewerManagers.require("revisions", () -> context.get(StackChanges.class, path));
     preview.warnings().forEach(warning -> context.warn("warning: " + warning));
-    var changed = new TreeMap<String, String>();
     if (preview.changes().isEmpty()) {
       context.line("nothing to change for revision %d of %s".formatted(number, name));
-      return changed;
+      return preview.settled();
     }
     context.line("Returning %s to revision %d:".formatted(name, number));
     for (var change : preview.changes()) {
       change.details().forEach(detail -> context.line("  " + change.name() + "  " + detail));
     }
-    ModelJson.read(StackChanges.class, context.api().post(path, ""))
-        .changes()
-        .forEach(change -> changed.put(change.name(), change.id()));
-    return changed;
+    return ModelJson.read(StackChanges.class, context.api().post(path, ""));
   }
 
   private long previous(CommandContext context, String name) {

@@ -9,14 +9,19 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.RandomName;
+import skep.client.ServiceCreated.ServiceUpdated;
+import skep.deployments.RolloutJudge.RolloutGoal;
+import skep.model.ClusterObject.Version;
+import skep.model.ModelJson;
 import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.ServiceMode;
@@ -36,6 +41,7 @@ import skep.shell.kit.OutputFlags;
 import skep.shell.kit.TaskRows;
 import skep.shell.kit.TaskRows.TaskNames;
 import skep.shell.kit.UserError;
+import skep.shell.rollout.AwaitedService;
 import skep.shell.volume.VolumeClient;
 import skep.text.ImageName;
 import skep.text.JsonText;
@@ -191,7 +197,7 @@ public final class ServiceCommands {
     created.get("Warnings").texts().forEach(context::warn);
     var id = created.get("ID").text();
     context.line(id);
-    return await(context, arguments, id, name);
+    return await(context, arguments, AwaitedService.changed(id, name));
   }
 
   /// Warns of a flag that stands behind the image: it goes to the container, as with Docker.
@@ -218,9 +224,9 @@ public final class ServiceCommands {
           ImageResolver.updated(
               context, service.get("Spec"), spec, !arguments.isOn(ServiceOptions.NO_RESOLVE));
     }
-    post(context, service, spec, "registryAuthFrom", "spec");
+    var awaited = post(context, service, spec, "registryAuthFrom", "spec");
     context.line(name);
-    return await(context, arguments, service.get("ID").text(), name);
+    return await(context, arguments, awaited.withName(name));
   }
 
   /// Networks of a service by their names, as people add and remove them; the spec has their ids.
@@ -250,22 +256,22 @@ public final class ServiceCommands {
   private static Exit runRollback(CommandContext context, Arguments arguments) {
     var name = arguments.positional(0);
     if (arguments.has(RevisionCommands.TO.name())) {
-      var changed = new RevisionCommands("service").rollBack(context, arguments);
-      return changed.isEmpty()
+      var changes = new RevisionCommands("service").rollBack(context, arguments).changes();
+      return changes.isEmpty()
           ? Exit.OK
-          : await(context, arguments, changed.firstEntry().getValue(), name);
+          : await(context, arguments, AwaitedService.changed(changes.getFirst().id(), name));
     }
     var service = context.get("services", name);
-    post(context, service, service.get("Spec"), "rollback", "previous");
+    var awaited = post(context, service, service.get("Spec"), "rollback", "previous");
     RevisionCommands.reportPrevious(context, service);
     context.line(name);
-    return await(context, arguments, service.get("ID").text(), name);
+    return await(context, arguments, awaited.withName(name));
   }
 
   private static Exit runWait(CommandContext context, Arguments arguments) {
     for (var name : arguments.positionals()) {
-      var service = context.get("services", name);
-      var exit = ConvergenceWait.run(context, arguments, service.get("ID").text(), name, true);
+      var service = AwaitedService.anyVersion(context.get("services", name).get("ID").text(), name);
+      var exit = ConvergenceWait.run(context, arguments, service, RolloutGoal.ALL_TASKS);
       if (exit != Exit.OK) {
         return exit;
       }
@@ -273,11 +279,11 @@ public final class ServiceCommands {
     return Exit.OK;
   }
 
-  static Exit await(CommandContext context, Arguments arguments, String id, String name) {
+  static Exit await(CommandContext context, Arguments arguments, AwaitedService service) {
     var exit =
-        arguments.isOn("--detach") ? Exit.OK : ConvergenceWait.run(context, arguments, id, name);
+        arguments.isOn("--detach") ? Exit.OK : ConvergenceWait.run(context, arguments, service);
     if (exit == Exit.OK) {
-      FirewallWarnings.print(context, List.of(id));
+      FirewallWarnings.print(context, List.of(service.id()));
     }
     return exit;
   }
@@ -321,6 +327,7 @@ public final class ServiceCommands {
           long replicas = wanted.getOrDefault(name, 0L);
           scale(context, name, service, replicas);
           context.line(name + " scaled to " + replicas);
+          return anyVersion(service);
         });
   }
 
@@ -338,19 +345,25 @@ public final class ServiceCommands {
                     .formatted(serviceOfTask(name)),
                 "`skep start %s` starts it".formatted(serviceOfTask(name)));
           }
+          var awaited = anyVersion(service);
           if (serviceOfTask(name).equals(name)) {
-            restart(context, service);
+            awaited = restart(context, service);
           } else {
             var task = TaskNames.find(context, name).get("ID").text();
             context.api().post(ApiPath.of("skep", "tasks", task, "restart"), "");
           }
           context.line(name);
+          return awaited;
         });
   }
 
+  private static AwaitedService anyVersion(Value service) {
+    return AwaitedService.anyVersion(service.get("ID").text(), service.at("Spec.Name").text());
+  }
+
   /// Has the tasks of a service replaced, and does not wait for that.
-  public static void restart(CommandContext context, String id) {
-    restart(context, find(context, id));
+  public static AwaitedService restart(CommandContext context, String id) {
+    return restart(context, find(context, id));
   }
 
   /// Takes the replicas of a service away, and does not wait for that.
@@ -372,9 +385,9 @@ public final class ServiceCommands {
     scale(context, id, service, StoppedReplicas.earlier(service));
   }
 
-  private static void restart(CommandContext context, Value service) {
+  private static AwaitedService restart(CommandContext context, Value service) {
     var spec = ServiceSpecEdit.restarted(service.get("Spec"));
-    post(context, service, spec, "registryAuthFrom", "spec");
+    return post(context, service, spec, "registryAuthFrom", "spec");
   }
 
   /// `web` for the task `web.2`. Names of services have no dot.
@@ -396,6 +409,7 @@ public final class ServiceCommands {
           if (service.at("Spec.Mode.Replicated.Replicas").number() > 0) {
             context.warn("`skep start %s` starts it again".formatted(name));
           }
+          return anyVersion(service);
         });
   }
 
@@ -412,6 +426,7 @@ public final class ServiceCommands {
           } else {
             context.line(name + " is not stopped; nothing was changed");
           }
+          return anyVersion(service);
         });
   }
 
@@ -422,7 +437,7 @@ public final class ServiceCommands {
       CommandContext context,
       Arguments arguments,
       List<String> names,
-      BiConsumer<String, Value> change) {
+      BiFunction<String, Value, AwaitedService> change) {
     return changeEach(context, arguments, names, name -> name, change);
   }
 
@@ -432,22 +447,21 @@ public final class ServiceCommands {
       Arguments arguments,
       List<String> names,
       UnaryOperator<String> serviceOf,
-      BiConsumer<String, Value> change) {
-    var changed = new LinkedHashMap<String, String>();
+      BiFunction<String, Value, AwaitedService> change) {
+    var changed = new LinkedHashMap<String, AwaitedService>();
     var exit =
         ForEachName.run(
             context.console(),
             names,
             name -> {
               var service = context.get("services", serviceOf.apply(name));
-              change.accept(name, service);
-              changed.put(name, service.get("ID").text());
+              changed.put(name, change.apply(name, service).withName(name));
             });
     if (arguments.isOn("--detach")) {
       return exit;
     }
-    for (var service : changed.entrySet()) {
-      var waited = ConvergenceWait.run(context, arguments, service.getValue(), service.getKey());
+    for (var service : changed.values()) {
+      var waited = ConvergenceWait.run(context, arguments, service);
       if (waited != Exit.OK) {
         return waited;
       }
@@ -504,11 +518,23 @@ public final class ServiceCommands {
   /// Sends a spec that is to replace what `service` was when it was read.
   ///
   /// @param how a parameter of the request: what else it is to do
-  static void post(CommandContext context, Value service, Value spec, String how, String value) {
+  static AwaitedService post(
+      CommandContext context, Value service, Value spec, String how, String value) {
     var response = context.api().post(updatePath(service).with(how, value), JsonText.write(spec));
-    if (!response.isBlank()) {
-      JsonText.read(response).get("Warnings").texts().forEach(context::warn);
-    }
+    var updated = ModelJson.read(ServiceUpdated.class, response.isBlank() ? "{}" : response);
+    updated.warnings().forEach(context::warn);
+    var before = new Version(service.at("SpecVersion.Index").number());
+    boolean isNewVersion =
+        updated
+            .specVersion()
+            .map(written -> !written.equals(before))
+            .orElse(!spec.get("TaskTemplate").equals(service.at("Spec.TaskTemplate")));
+    return new AwaitedService(
+        service.get("ID").text(),
+        service.at("Spec.Name").text(),
+        isNewVersion,
+        isNewVersion ? updated.specVersion() : Optional.empty(),
+        false);
   }
 
   /// An update is refused when the service has changed since it was read.

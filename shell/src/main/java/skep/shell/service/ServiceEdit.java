@@ -18,6 +18,7 @@ import skep.shell.kit.DryRunFlag;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.shell.kit.UserError.FileTrouble;
+import skep.shell.rollout.AwaitedService;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -47,6 +48,7 @@ final class ServiceEdit {
     }
     var service = context.get("services", name);
     var before = JsonText.writeIndented(service.get("Spec")) + "\n";
+    AwaitedService awaited;
     try {
       var file = Files.createTempFile("skep-service-", ".json");
       Files.writeString(file, before);
@@ -57,13 +59,13 @@ final class ServiceEdit {
         context.line("nothing was changed");
         return Exit.OK;
       }
-      update(context, service, spec(after, file), name, file);
+      awaited = update(context, service, spec(after, file), name, file);
       Files.delete(file);
     } catch (IOException e) {
       throw new UserError(
           Exit.FAILED, "the editor's file: " + FileTrouble.reason(e), "nothing was changed");
     }
-    return ServiceCommands.await(context, arguments, service.get("ID").text(), name);
+    return ServiceCommands.await(context, arguments, awaited.withName(name));
   }
 
   private static void edit(Path file, Map<String, String> environment) throws IOException {
@@ -103,7 +105,7 @@ final class ServiceEdit {
     }
   }
 
-  private static void update(
+  private static AwaitedService update(
       CommandContext context, Value service, Value spec, String name, Path file) {
     var before = ModelJson.read(ServiceSpec.class, JsonText.write(service.get("Spec")));
     var after = ModelJson.read(ServiceSpec.class, JsonText.write(spec));
@@ -118,7 +120,8 @@ final class ServiceEdit {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION, "nothing was changed", "your text is in " + file);
     }
-    ServiceCommands.post(context, service, spec, "registryAuthFrom", "spec");
+    var awaited = ServiceCommands.post(context, service, spec, "registryAuthFrom", "spec");
     context.line(name);
+    return awaited;
   }
 }

@@ -12,6 +12,7 @@ import skep.client.ApiPath;
 import skep.client.LogLine;
 import skep.client.NetworkProblem;
 import skep.client.UnreachableException;
+import skep.deployments.RolloutJudge;
 import skep.model.ComposeOrder;
 import skep.model.Constraint;
 import skep.model.DeployHold;
@@ -167,7 +168,7 @@ public final class ServiceWhy {
             + (health.running() > 0 ? "; the previous version keeps running" : ""));
     hold.awaited().ifPresent(awaited -> line("    see: skep service why " + awaited.service()));
     if (hold.hasFailed()) {
-      line("    " + ConvergenceWait.waysOutOfHold(health.service()));
+      line("    " + RolloutJudge.waysOutOfHold(health.service()));
     }
   }
 

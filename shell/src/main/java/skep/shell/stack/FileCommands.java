@@ -29,6 +29,7 @@ import skep.shell.kit.ForEachName;
 import skep.shell.kit.OutputFlags;
 import skep.shell.kit.UserError;
 import skep.shell.kit.UserError.FileTrouble;
+import skep.shell.rollout.AwaitedService;
 import skep.shell.service.ConvergenceWait;
 import skep.text.Value;
 import skep.view.NaturalOrder;
@@ -191,7 +192,9 @@ public record FileCommands(String noun) {
     }
     if (isRolled && !arguments.isOn("--detach")) {
       for (var service : users.entrySet()) {
-        var waited = ConvergenceWait.run(context, arguments, service.getValue(), service.getKey());
+        var waited =
+            ConvergenceWait.run(
+                context, arguments, AwaitedService.changed(service.getValue(), service.getKey()));
         if (waited != Exit.OK) {
           return waited;
         }

@@ -4,22 +4,28 @@ import static skep.shell.kit.Command.Option.flag;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.TreeMap;
 import skep.client.ApiPath;
+import skep.deployments.StackState;
 import skep.model.ClusterObject;
+import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Service;
 import skep.model.Task;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
+import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.ForEachName;
+import skep.shell.kit.NewerManagers;
 import skep.shell.kit.OutputFlags;
 import skep.shell.kit.TaskRows;
 import skep.shell.kit.UserError;
+import skep.shell.rollout.AwaitedService;
+import skep.shell.rollout.RolloutWatch;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.service.RevisionCommands;
 import skep.shell.service.ServiceCommands.ServiceRows;
@@ -30,6 +36,9 @@ import skep.view.NaturalOrder;
 /// `skep stack ...`.
 public final class StackCommands {
   private static final List<String> SERVICE_FILTERS = List.of("id", "label", "mode", "name");
+
+  private static final Option REVISION =
+      Option.value("--revision", "uint", "Wait for the deployment of this revision");
 
   private StackCommands() {}
 
@@ -104,7 +113,13 @@ public final class StackCommands {
             .flags(OutputFlags.LIST)
             .examples("skep stack services shop")
             .reads()
-            .runs(StackCommands::runServices));
+            .runs(StackCommands::runServices),
+        Command.of("stack wait", "Wait for the verdict of a stack's latest deployment")
+            .takes(Positionals.one("STACK"))
+            .flags(ConvergenceWait.QUIET, REVISION, ConvergenceWait.TIMEOUT)
+            .examples("skep stack wait shop", "skep stack wait --revision 7 --timeout 20m shop")
+            .reads()
+            .runs(StackCommands::runWait));
   }
 
   /// @throws UserError when no object of a swarm can have a name that begins so
@@ -170,10 +185,74 @@ public final class StackCommands {
 
   private static Exit runRollback(CommandContext context, Arguments arguments) {
     var stack = checked(arguments.positional(0));
-    var changed = new RevisionCommands("stack").rollBack(context, arguments);
-    return changed.isEmpty() || arguments.isOn("--detach")
-        ? Exit.OK
-        : StackWait.run(context, arguments, stack, changed, Set.of(), false, _ -> false);
+    var changes = new RevisionCommands("stack").rollBack(context, arguments);
+    if (arguments.isOn("--detach")) {
+      return Exit.OK;
+    }
+    var changed =
+        changes.changes().stream()
+            .map(each -> AwaitedService.changed(each.id(), each.name()))
+            .toList();
+    return StackWait.watch(context, changes, () -> changed)
+        .map(watch -> StackWait.run(context, arguments, stack, watch, false, _ -> false))
+        .orElse(Exit.OK);
+  }
+
+  private static Exit runWait(CommandContext context, Arguments arguments) {
+    var stack = checked(arguments.positional(0));
+    var kept =
+        NewerManagers.require(
+                "deployments",
+                () -> context.get(StackState.class, ApiPath.of("skep", "stacks", stack)))
+            .deployments();
+    var revision = arguments.count(REVISION.name());
+    var deployment =
+        kept.reversed().stream()
+            .filter(each -> revision.isEmpty() || revision.get() == each.revision())
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new UserError(
+                        Exit.NOT_FOUND,
+                        "no deployment of %s%s is kept"
+                            .formatted(
+                                revision.map(n -> "revision %d of ".formatted(n)).orElse(""),
+                                stack),
+                        "see `skep stack revisions %s`".formatted(stack)));
+    if (deployment.isRunning()) {
+      var services =
+          deployment.services().stream()
+              .map(
+                  each ->
+                      new AwaitedService(
+                          each.id(),
+                          each.name(),
+                          true,
+                          Optional.of(each.specVersion()),
+                          each.isOptional()))
+              .toList();
+      var watch =
+          RolloutWatch.ofDeployment(
+              context.api(), context.pacer(), deployment.id(), () -> services);
+      var exit =
+          StackWait.run(context, arguments, stack, watch, !arguments.has("--timeout"), _ -> false);
+      if (exit != Exit.OK || watch.deployment().isEmpty()) {
+        return exit;
+      }
+      deployment = watch.deployment().get();
+    }
+    var outcome =
+        "revision %d of %s: %s".formatted(deployment.revision(), stack, deployment.outcome());
+    if (deployment.verdict() != DeploymentVerdict.SUCCEEDED) {
+      throw new UserError(
+          Exit.FAILED,
+          outcome + ": " + deployment.reason(),
+          "see `skep stack revisions %s`".formatted(stack));
+    }
+    if (!arguments.isOn("--quiet")) {
+      context.line(outcome);
+    }
+    return Exit.OK;
   }
 
   /// No error, as with Docker: scripts remove stacks that may not be there.

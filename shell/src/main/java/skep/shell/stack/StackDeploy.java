@@ -6,12 +6,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -19,6 +17,7 @@ import skep.client.ProjectChange;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.StackSpecs;
+import skep.deployments.Deployments;
 import skep.model.ClusterObject;
 import skep.model.ComposeOrder;
 import skep.model.Limits;
@@ -34,12 +33,12 @@ import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
+import skep.shell.rollout.AwaitedService;
 import skep.shell.service.ImageResolver;
 import skep.shell.service.RegistryAuth;
 import skep.text.ImageName;
 import skep.text.JsonText;
 import skep.text.Value;
-import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 
 /// Brings a stack in line with its compose files: `stack deploy` and `stack diff`. The leader
@@ -97,7 +96,7 @@ public final class StackDeploy {
   ///
   /// @param more ids by name of further services to wait for
   /// @param awaitsStarts whether slow starts extend the timeout, see [StartDeadline]
-  /// @param isFarEnough whether the wait for a service ends before it has converged
+  /// @param isStartEnough whether the wait for a service ends when its containers have started
   public static Exit await(
       CommandContext context,
       Arguments arguments,
@@ -105,12 +104,26 @@ public final class StackDeploy {
       StackChanges changes,
       SortedMap<String, String> more,
       boolean awaitsStarts,
-      Predicate<ServiceHealth> isFarEnough) {
+      Predicate<Service> isStartEnough) {
+    return StackWait.watch(context, changes, () -> awaited(context, specs, changes, more))
+        .map(
+            watch ->
+                StackWait.run(
+                    context, arguments, specs.stack(), watch, awaitsStarts, isStartEnough))
+        .orElse(Exit.OK);
+  }
+
+  /// What a leader that keeps deployments would wait for.
+  private static List<AwaitedService> awaited(
+      CommandContext context,
+      StackSpecs specs,
+      StackChanges changes,
+      SortedMap<String, String> more) {
     var names = specs.services().keySet();
-    var awaited = changedServices(changes);
-    awaited.putAll(more);
+    var ids = changedServices(changes);
+    ids.putAll(more);
     boolean isKnown =
-        awaited.size() >= names.size()
+        ids.size() >= names.size()
             && specs.services().values().stream().noneMatch(StackDeploy::isOneShot);
     var services =
         isKnown
@@ -120,39 +133,23 @@ public final class StackDeploy {
                 .toList();
     services.stream()
         .filter(service -> !isSettled(service))
-        .forEach(service -> awaited.put(service.name(), service.id()));
-    return awaited.isEmpty()
-        ? Exit.OK
-        : StackWait.run(
-            context,
-            arguments,
-            specs.stack(),
-            awaited,
-            optional(services),
-            awaitsStarts,
-            isFarEnough);
+        .forEach(service -> ids.put(service.name(), service.id()));
+    var optional =
+        services.stream()
+            .filter(service -> Deployments.isOptional(service, services))
+            .map(Service::name)
+            .toList();
+    return ids.entrySet().stream()
+        .map(
+            each ->
+                AwaitedService.changed(each.getValue(), each.getKey())
+                    .withOptional(optional.contains(each.getKey())))
+        .toList();
   }
 
   /// Whether other services await the completion of the service with this spec.
   public static boolean isOneShot(Value spec) {
     return spec.get("Labels").fields().containsKey(ComposeOrder.ONE_SHOT);
-  }
-
-  /// The one-shots that are awaited only with `required: false`.
-  private static Set<String> optional(List<Service> services) {
-    var isRequired = new TreeMap<String, Boolean>();
-    for (var service : services) {
-      ComposeOrder.of(service.spec())
-          .dependencies()
-          .forEach(
-              (name, dependency) ->
-                  isRequired.merge(name, dependency.isRequired(), Boolean::logicalOr));
-    }
-    return services.stream()
-        .filter(service -> ComposeOrder.of(service.spec()).isOneShot())
-        .map(Service::name)
-        .filter(name -> !isRequired.getOrDefault(name, true))
-        .collect(Collectors.toSet());
   }
 
   /// Ids by name of the services that were created or updated.
@@ -167,14 +164,11 @@ public final class StackDeploy {
     return changed;
   }
 
-  /// Whether a service runs, has completed or is to have no tasks. A job or one-shot that runs is
-  /// not settled.
   private static boolean isSettled(Service service) {
-    boolean isToEnd = service.spec().mode().isJob() || ComposeOrder.of(service.spec()).isOneShot();
     var word = service.serviceStatus().map(ServiceStatus::state).orElse("");
     return Stream.of(ServiceState.values())
-        .filter(state -> state != ServiceState.RUNNING || !isToEnd)
-        .anyMatch(state -> state.isSettled() && state.name().equalsIgnoreCase(word));
+        .anyMatch(
+            state -> state.name().equalsIgnoreCase(word) && Deployments.isSettled(service, state));
   }
 
   public static ApiPath servicesOf(String stack) {

@@ -1,194 +1,289 @@
 package skep.shell.stack;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import skep.client.StackDocument.StackChanges;
+import skep.deployments.RolloutJudge.RolloutGoal;
+import skep.deployments.Rollouts;
+import skep.model.ComposeOrder;
+import skep.model.Deployment.DeploymentVerdict;
+import skep.model.Deployment.RolloutPhase;
+import skep.model.Deployment.ServiceRollout;
+import skep.model.Service;
 import skep.model.Service.UpdateStatus;
+import skep.model.Task;
+import skep.model.Task.TaskState;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
+import skep.shell.rollout.AwaitedService;
+import skep.shell.rollout.RolloutWatch;
+import skep.shell.rollout.RolloutWatch.RolloutRow;
 import skep.shell.service.ConvergenceWait;
-import skep.shell.service.ConvergenceWait.ProgressDisplay;
-import skep.shell.service.ConvergenceWait.ProgressScreen;
+import skep.shell.service.ProgressScreen;
+import skep.shell.service.RolloutText;
+import skep.shell.service.TaskStart;
+import skep.shell.volume.VolumeClient;
 import skep.text.GoDuration;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
+import skep.view.TaskHealth;
 
-/// Waits for all services of a stack at once, with one line for each: redrawn in place on a
+/// Waits for several services of a stack at once, with one line for each: redrawn in place on a
 /// terminal, else printed when it changes. Not thread-safe.
 public final class StackWait {
-  /// Progress of one service.
-  private static final class Row implements ProgressDisplay {
-    private final ConvergenceWait wait;
-    private String state = "waiting";
-    private String printed = "";
-    private boolean isDone;
-    private boolean hasFailed;
-    private boolean isUpdate;
-
-    /// Whether its failure is only a warning.
-    private boolean isOptional;
-
-    /// The next step after its failure.
-    private String hint = "";
-
-    Row(CommandContext context, String id) {
-      this.wait = new ConvergenceWait(context, id, this);
-    }
-
-    @Override
-    public void show(ServiceHealth health, String overall, String verify) {
-      // While a task restarts, the error is that of the one before it.
-      var error = ConvergenceWait.errors(health).stream().findFirst().orElse(health.reason());
-      // Tasks of the old version are not counted, although they still serve.
-      isUpdate |= health.service().updateStatus().filter(UpdateStatus::isActive).isPresent();
-      var count =
-          health.service().spec().mode().isJob()
-              ? "%d/%d complete".formatted(health.completed(), health.desired())
-              : health.count() + (isUpdate ? " updated" : " running");
-      state =
-          health.state() == ServiceState.COMPLETE
-              ? "complete"
-              : count + (error.isEmpty() ? "" : "  " + error);
-    }
-
-    @Override
-    public void say(String line) {
-      state = line;
-    }
-
-    void poll(Predicate<ServiceHealth> isFarEnough) {
-      try {
-        isDone = wait.poll() || wait.health().filter(isFarEnough).isPresent();
-      } catch (UserError e) {
-        if (wait.health().filter(isFarEnough).isPresent()) {
-          state = "started, then failed: " + e.getMessage();
-          isDone = true;
-          return;
-        }
-        state = (isOptional ? "failed, but is not required: " : "failed: ") + e.getMessage();
-        isDone = true;
-        hasFailed = !isOptional;
-        hint = isOptional ? "" : e.hint();
-      }
-    }
-  }
+  /// What is shown of one service. It stays as it is once the wait for the service has ended.
+  private record ShownRow(RolloutRow row, String state, boolean isDone, boolean hasFailed) {}
 
   private final CommandContext context;
+  private final Arguments arguments;
+  private final String stack;
+  private final RolloutWatch watch;
+  private final Predicate<Service> isStartEnough;
   private final boolean isQuiet;
   private final ProgressScreen screen;
+  private final RolloutText text;
   private final StartDeadline starts;
-  private final Predicate<ServiceHealth> isFarEnough;
-  private final SortedMap<String, Row> rows = new TreeMap<>();
+  private final SortedMap<String, ShownRow> rows = new TreeMap<>();
+  private final Map<String, String> printed = new HashMap<>();
 
   private StackWait(
-      CommandContext context, Arguments arguments, Predicate<ServiceHealth> isFarEnough) {
+      CommandContext context,
+      Arguments arguments,
+      String stack,
+      RolloutWatch watch,
+      Predicate<Service> isStartEnough) {
     this.context = context;
-    this.isFarEnough = isFarEnough;
+    this.arguments = arguments;
+    this.stack = stack;
+    this.watch = watch;
+    this.isStartEnough = isStartEnough;
     this.isQuiet = arguments.isOn("--quiet");
     this.starts = new StartDeadline(context.pacer().now(), ConvergenceWait.timeout(arguments));
     this.screen = new ProgressScreen(context.console(), isQuiet);
+    this.text = new RolloutText(context, new ProgressScreen(context.console(), true));
   }
 
-  /// @param services ids by name
-  /// @param optional names of those that may fail
+  /// The watch for a response of the leader; empty if there is nothing to wait for.
+  ///
+  /// @param services what to wait for where the leader keeps no deployments
+  static Optional<RolloutWatch> watch(
+      CommandContext context, StackChanges changes, Supplier<List<AwaitedService>> services) {
+    if (changes.deployment().isPresent()) {
+      return changes
+          .deployment()
+          .map(id -> RolloutWatch.ofDeployment(context.api(), context.pacer(), id, services));
+    }
+    var awaited = changes.isSettled() ? List.<AwaitedService>of() : services.get();
+    return awaited.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            RolloutWatch.ofServices(context.api(), context.pacer(), awaited, RolloutGoal.VERSION));
+  }
+
+  /// Waits for the verdict, and closes `watch`.
+  ///
   /// @param awaitsStarts whether slow starts extend the timeout, see [StartDeadline]
-  /// @param isFarEnough whether the wait for a service ends before it has converged
-  /// @throws UserError when one of them fails or the time is up
+  /// @param isStartEnough whether the wait for a service ends when its containers have started
+  /// @throws UserError when a service fails or is replaced, or the time is up
   public static Exit run(
       CommandContext context,
       Arguments arguments,
       String stack,
-      SortedMap<String, String> services,
-      Set<String> optional,
+      RolloutWatch watch,
       boolean awaitsStarts,
-      Predicate<ServiceHealth> isFarEnough) {
-    var wait = new StackWait(context, arguments, isFarEnough);
-    services.forEach((name, id) -> wait.rows.put(name, new Row(context, id)));
-    wait.rows.forEach((name, row) -> row.isOptional = optional.contains(name));
-    var psCommand = "`skep stack ps " + stack + "`";
+      Predicate<Service> isStartEnough) {
+    try (watch) {
+      return new StackWait(context, arguments, stack, watch, isStartEnough).run(awaitsStarts);
+    }
+  }
+
+  private Exit run(boolean awaitsStarts) {
     var exit =
         ConvergenceWait.asLongAs(context, arguments)
-            .extendedWhile(() -> awaitsStarts && wait.starts.isAhead(context.pacer().now()))
+            .extendedWhile(() -> awaitsStarts && starts.isAhead(context.pacer().now()))
             .until(
                 context,
-                "Operation continuing in background.\nUse " + psCommand + " to check progress.",
-                wait::poll,
-                () -> {
-                  wait.rows.values().forEach(row -> row.wait.showFailedRun());
-                  throw new UserError(
-                      Exit.TIMED_OUT,
-                      "not converged within %s: %s"
-                          .formatted(
-                              GoDuration.format(ConvergenceWait.timeout(arguments)),
-                              String.join(", ", wait.names(false))),
-                      "they continue in background; see why: " + psCommand);
-                });
-    wait.rows.values().forEach(row -> row.wait.showFailedRun());
-    if (exit == Exit.OK) {
-      wait.rows.values().stream()
-          .filter(row -> !row.hasFailed)
-          .forEach(row -> row.wait.warnOfData());
+                "Operation continuing in background.\nUse " + psCommand() + " to check progress.",
+                this::poll,
+                this::late);
+    rows.values().forEach(shown -> text.showFailedRun(shown.row()));
+    if (exit == Exit.OK && watch.verdict() == DeploymentVerdict.REPLACED && !isFarEnough()) {
+      throw replaced();
     }
-    var failed = wait.names(true);
+    if (exit == Exit.OK) {
+      warnOfResults();
+    }
+    var failed = names(ShownRow::hasFailed);
+    if (failed.isEmpty() && exit == Exit.OK) {
+      // Another service has started and failed, which has ended the deployment.
+      failed = names(shown -> !shown.isDone());
+    }
     if (!failed.isEmpty()) {
       var hints =
-          wait.rows.values().stream()
-              .map(row -> row.hint)
+          rows.values().stream()
+              .filter(ShownRow::hasFailed)
+              .map(shown -> shown.row().rollout().hint())
               .filter(hint -> !hint.isEmpty())
               .distinct()
               .toList();
       throw new UserError(
           Exit.FAILED,
           "failed: " + String.join(", ", failed),
-          hints.isEmpty() ? "see " + psCommand : String.join("; ", hints));
+          hints.isEmpty() ? "see " + psCommand() : String.join("; ", hints));
     }
     return exit;
   }
 
-  /// The services that failed, or those that are not done.
-  private List<String> names(boolean areFailed) {
-    return rows.entrySet().stream()
-        .filter(row -> areFailed ? row.getValue().hasFailed : !row.getValue().isDone)
-        .map(row -> row.getKey())
-        .toList();
+  private String psCommand() {
+    return "`skep stack ps " + stack + "`";
+  }
+
+  private Exit late() {
+    rows.values().forEach(shown -> text.showFailedRun(shown.row()));
+    var open = names(shown -> !shown.isDone());
+    throw new UserError(
+        Exit.TIMED_OUT,
+        "not converged within %s: %s"
+            .formatted(
+                GoDuration.format(ConvergenceWait.timeout(arguments)),
+                open.isEmpty() ? stack : String.join(", ", open)),
+        "they continue in background; see why: " + psCommand());
+  }
+
+  private UserError replaced() {
+    return new UserError(
+        Exit.FAILED,
+        watch
+            .deployment()
+            .map(
+                ended ->
+                    "revision %d of %s was %s: %s"
+                        .formatted(ended.revision(), stack, ended.outcome(), ended.reason()))
+            .orElse("this change of %s was replaced before it had succeeded".formatted(stack)),
+        "`skep changes %s` shows by whom".formatted(stack));
+  }
+
+  private void warnOfResults() {
+    var good =
+        rows.values().stream().filter(shown -> shown.isDone() && !shown.hasFailed()).toList();
+    good.forEach(shown -> text.warnOfResult(shown.row()));
+    var volumes = new VolumeClient(context);
+    volumes.warn(
+        volumes.warnings(stack, good.stream().map(shown -> shown.row().rollout().id()).toList()));
+  }
+
+  private List<String> names(Predicate<ShownRow> test) {
+    return rows.keySet().stream().filter(name -> test.test(rows.get(name))).toList();
   }
 
   private boolean poll() {
-    rows.values().stream().filter(row -> !row.isDone).forEach(this::poll);
+    if (!watch.refresh()) {
+      return false;
+    }
+    for (var row : watch.rows()) {
+      var known = rows.get(row.rollout().name());
+      boolean hasTurned =
+          known != null
+              && known.row().rollout().phase() == RolloutPhase.SUCCEEDED
+              && Rollouts.hasFailed(row.rollout());
+      if (known == null || !known.isDone() || hasTurned) {
+        rows.put(row.rollout().name(), shown(row));
+      }
+    }
     if (!isQuiet) {
       draw();
     }
-    // An older leader does not say that a dependency has failed.
-    boolean isLost = rows.values().stream().anyMatch(row -> row.hasFailed);
-    return rows.values().stream()
-        .allMatch(row -> row.isDone || (isLost && row.wait.awaitsDependency()));
+    return watch.verdict() != DeploymentVerdict.RUNNING || isFarEnough();
   }
 
-  private void poll(Row row) {
-    row.poll(isFarEnough);
-    var health = row.wait.health();
-    if (row.hasFailed) {
-      health.ifPresent(failed -> starts.forget(failed.service().id()));
-    } else {
-      health.ifPresent(seen -> starts.observe(seen, context.pacer().now()));
+  /// Whether the command's goal is reached before the verdict.
+  private boolean isFarEnough() {
+    return rows.values().stream().anyMatch(shown -> hasStarted(shown.row()))
+        && rows.values().stream().allMatch(shown -> shown.isDone() && !shown.hasFailed());
+  }
+
+  private ShownRow shown(RolloutRow row) {
+    var rollout = row.rollout();
+    row.health().ifPresent(text::warnOfOrder);
+    if (!rollout.phase().isFailure()) {
+      row.health().ifPresent(health -> starts.observe(health, context.pacer().now()));
+      var state = RolloutText.line(row).orElseGet(() -> count(rollout, row.health().orElseThrow()));
+      return new ShownRow(row, state, rollout.phase().isOver() || hasStarted(row), false);
     }
+    starts.forget(rollout.id());
+    text.explainFailure(row);
+    if (rollout.phase() == RolloutPhase.REPLACED) {
+      return new ShownRow(row, "replaced: " + rollout.reason(), true, true);
+    } else if (hasStarted(row)) {
+      return new ShownRow(row, "started, then failed: " + rollout.reason(), true, false);
+    }
+    var what = rollout.isOptional() ? "failed, but is not required: " : "failed: ";
+    return new ShownRow(row, what + rollout.reason(), true, !rollout.isOptional());
+  }
+
+  /// Tasks of the old version are not counted, although they still serve.
+  private static String count(ServiceRollout rollout, ServiceHealth health) {
+    if (health.state() == ServiceState.COMPLETE) {
+      return "complete";
+    }
+    // While a task restarts, the error is that of the one before it.
+    var error = RolloutText.errors(health).stream().findFirst().orElse(health.reason());
+    var count =
+        health.service().spec().mode().isJob()
+            ? "%d/%d complete".formatted(health.completed(), health.desired())
+            : health.count() + (rollout.isUpdate() ? " updated" : " running");
+    return count + (error.isEmpty() ? "" : "  " + error);
+  }
+
+  /// Compose's condition for a finished start: each replica has got its current container, which
+  /// need not be healthy or still run.
+  private boolean hasStarted(RolloutRow row) {
+    var rollout = row.rollout();
+    var health = row.health().filter(found -> isStartEnough.test(found.service()));
+    if (health.isEmpty()) {
+      return false;
+    }
+    var service = health.get().service();
+    if (!service.specVersion().equals(rollout.specVersion())
+        || List.of(RolloutPhase.ROLLING_BACK, RolloutPhase.ROLLED_BACK, RolloutPhase.REPLACED)
+            .contains(rollout.phase())
+        || service.hold().isPresent()
+        || ComposeOrder.of(service.spec()).isOneShot()
+        || service.updateStatus().filter(UpdateStatus::isRollback).isPresent()) {
+      return false;
+    }
+    var current = health.get().tasks().stream().map(TaskHealth::task).toList();
+    long started =
+        current.stream()
+            .filter(task -> task.desiredState() != TaskState.REMOVE && TaskStart.hasStarted(task))
+            .map(Task::name)
+            .distinct()
+            .count();
+    var ids = current.stream().map(Task::id).collect(Collectors.toSet());
+    return started >= Math.max(1, health.get().desired())
+        && row.judge().orElseThrow().tasks().stream()
+            .noneMatch(task -> TaskStart.isUp(task) && !ids.contains(task.id()));
   }
 
   private void draw() {
     int width = rows.keySet().stream().mapToInt(String::length).max().orElse(0);
     var lines = new ArrayList<String>();
     rows.forEach(
-        (name, row) -> {
-          var line = name + " ".repeat(width - name.length() + 2) + row.state;
+        (name, shown) -> {
+          var line = name + " ".repeat(width - name.length() + 2) + shown.state();
           lines.add(line);
-          if (!context.console().isTerminal() && !line.equals(row.printed)) {
+          if (!context.console().isTerminal() && !line.equals(printed.put(name, line))) {
             context.line(line);
-            row.printed = line;
           }
         });
     if (context.console().isTerminal()) {

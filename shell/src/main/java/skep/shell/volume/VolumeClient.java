@@ -142,6 +142,20 @@ public record VolumeClient(CommandContext context) {
     }
   }
 
+  /// The same for several services of a stack, in one request where the leader knows that.
+  public List<String> warnings(String stack, List<String> serviceIds) {
+    try {
+      return context
+          .list(DataWarning.class, ApiPath.of("skep", "stacks", stack, "data-warnings"))
+          .stream()
+          .filter(warning -> serviceIds.contains(warning.serviceId()))
+          .map(DataWarning::text)
+          .toList();
+    } catch (ApiException | UnreachableException _) {
+      return serviceIds.stream().flatMap(id -> warnings(id).stream()).toList();
+    }
+  }
+
   /// Prints each line as a warning.
   public void warn(List<String> lines) {
     lines.forEach(line -> context.warn("warning: " + SafeText.line(line)));

@@ -67,8 +67,7 @@ class ConvergenceWaitTest {
             verify: Waiting 1 seconds to verify that tasks are stable...
             verify: Service s1 converged
             """);
-    assertThat(api.calls)
-        .contains("GET /tasks?filters={\"_up-to-date\":[\"true\"],\"service\":[\"s1\"]}");
+    assertThat(api.calls).contains("GET /tasks?filters={\"service\":[\"s1\"]}");
   }
 
   @Test
@@ -97,7 +96,7 @@ class ConvergenceWaitTest {
     var bytes = new ByteArrayOutputStream();
     var out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
     var screen =
-        new ConvergenceWait.ProgressScreen(
+        new ProgressScreen(
             new Console(out, out, true, Map.of("COLUMNS", "10"), Console.Keyboard.NOBODY), false);
 
     screen.redraw(List.of("x".repeat(10), "x".repeat(21)));

@@ -1,14 +1,15 @@
 package skep.tui.lists;
 
-import skep.model.Deployment;
-import skep.model.Deployment.DeploymentVerdict;
-import skep.view.Tone;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import skep.client.RevisionInfo;
+import skep.model.Deployment;
+import skep.model.Deployment.DeploymentVerdict;
+import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
+import skep.view.Tone;
 
 /// The revisions of a stack, newest first, as `skep stack revisions` has them.
 public final class RevisionTable {
@@ -40,7 +41,7 @@ public final class RevisionTable {
           case FAILED, ROLLED_BACK -> Tone.BAD;
           case REPLACED -> Tone.FAINT;
         };
-    return Cell.of(row.outcome(), tone);
+    return new Cell(row.outcome(), Style.of(tone));
   }
 
   static Optional<RevisionInfo> find(DashRows rows, String id) {

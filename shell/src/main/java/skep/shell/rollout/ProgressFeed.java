@@ -1,0 +1,143 @@
+package skep.shell.rollout;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.deployments.ProgressUpdate;
+import skep.deployments.RolloutJudge;
+import skep.model.Deployment;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.Service;
+import skep.model.Task;
+import skep.shell.kit.Api;
+import skep.shell.kit.Api.LineFeed;
+import skep.shell.kit.Pacer;
+
+/// A copy of some services with their tasks and nodes, kept up to date by one stream from the
+/// leader. It reconnects by itself, and polls a daemon that has no such stream. Not thread-safe.
+final class ProgressFeed implements AutoCloseable {
+  private static final int NOT_FOUND = 404;
+
+  /// The leader sends a line every five seconds.
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(15);
+
+  private static final Duration FIRST_LINE = Duration.ofSeconds(5);
+
+  /// What a refresh has found.
+  enum FeedState {
+    /// The copy is not known to be current.
+    LOST,
+    /// Nothing has arrived, which a dead connection would explain too.
+    QUIET,
+    FRESH,
+    /// The daemon has no stream, so [#poll] has to be used.
+    UNSUPPORTED
+  }
+
+  private final Api api;
+  private final Pacer pacer;
+  private final ApiPath path;
+  private final Map<String, Deployment> deployments = new TreeMap<>();
+  private final Map<String, Service> services = new TreeMap<>();
+  private final Map<String, Task> tasks = new TreeMap<>();
+  private final Map<String, Node> nodes = new TreeMap<>();
+  private final Map<String, List<Task>> tasksOfService = new TreeMap<>();
+  private Optional<LineFeed> stream = Optional.empty();
+  private boolean isSupported = true;
+  private Instant lastLine = Instant.EPOCH;
+
+  ProgressFeed(Api api, Pacer pacer, ApiPath path) {
+    this.api = api;
+    this.pacer = pacer;
+    this.path = path;
+  }
+
+  /// Takes what has arrived, and sends a request only to connect.
+  FeedState refresh() throws InterruptedException {
+    if (!isSupported) {
+      return FeedState.UNSUPPORTED;
+    }
+    boolean isNew = stream.isEmpty();
+    try {
+      stream = Optional.of(stream.orElseGet(() -> api.stream(path)));
+    } catch (ApiException e) {
+      if (e.status() != NOT_FOUND) {
+        throw e;
+      }
+      isSupported = false;
+      return FeedState.UNSUPPORTED;
+    }
+    var lines = stream.get();
+    var line = lines.next(isNew ? FIRST_LINE : Duration.ZERO);
+    if (line.isEmpty()) {
+      if (isNew || lines.ended().isPresent() || pacer.now().isAfter(lastLine.plus(SILENCE_MAX))) {
+        close();
+        return FeedState.LOST;
+      }
+      return FeedState.QUIET;
+    }
+    if (isNew) {
+      List.of(deployments, services, tasks, nodes).forEach(Map::clear);
+    }
+    for (; line.isPresent(); line = lines.next(Duration.ZERO)) {
+      apply(ModelJson.read(ProgressUpdate.class, line.get()));
+    }
+    lastLine = pacer.now();
+    tasksOfService.clear();
+    tasksOfService.putAll(tasks.values().stream().collect(Collectors.groupingBy(Task::serviceId)));
+    return FeedState.FRESH;
+  }
+
+  private void apply(ProgressUpdate update) {
+    for (var id : update.removed()) {
+      List.of(deployments, services, tasks, nodes).forEach(objects -> objects.remove(id));
+    }
+    update.deployments().forEach(deployment -> deployments.put(deployment.id(), deployment));
+    update.services().forEach(service -> services.put(service.id(), service));
+    update.tasks().forEach(task -> tasks.put(task.id(), task));
+    update.nodes().forEach(node -> nodes.put(node.id(), node));
+  }
+
+  /// Reads these services again.
+  void poll(List<String> ids) {
+    for (var id : ids) {
+      services.put(id, ModelJson.read(Service.class, api.get(ApiPath.of("services", id))));
+      var own = api.get(ApiPath.of("tasks").filter("service", id));
+      tasksOfService.put(id, ModelJson.readList(Task.class, own));
+    }
+    var all = ModelJson.readList(Node.class, api.get(ApiPath.of("nodes")));
+    nodes.clear();
+    all.forEach(node -> nodes.put(node.id(), node));
+  }
+
+  Optional<Deployment> deployment() {
+    return deployments.values().stream().findFirst();
+  }
+
+  /// Empty if the service is gone.
+  Optional<RolloutJudge> judge(String id) {
+    var known = Map.copyOf(nodes);
+    return Optional.ofNullable(services.get(id))
+        .map(
+            service ->
+                new RolloutJudge(
+                    service,
+                    tasksOfService.getOrDefault(id, List.of()),
+                    node -> Optional.ofNullable(known.get(node)),
+                    pacer.now()));
+  }
+
+  /// The next refresh connects again.
+  @Override
+  public void close() {
+    stream.ifPresent(LineFeed::close);
+    stream = Optional.empty();
+  }
+}

@@ -1,0 +1,208 @@
+package skep.shell.rollout;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import skep.client.ApiPath;
+import skep.deployments.RolloutJudge;
+import skep.deployments.RolloutJudge.RolloutGoal;
+import skep.deployments.Rollouts;
+import skep.model.ClusterObject.Version;
+import skep.model.ComposeLabels;
+import skep.model.Deployment;
+import skep.model.Deployment.DeploymentVerdict;
+import skep.model.Deployment.ServiceRollout;
+import skep.model.Service;
+import skep.model.StatusTexts;
+import skep.model.TaskCause.CauseKind;
+import skep.shell.kit.Api;
+import skep.shell.kit.Exit;
+import skep.shell.kit.Pacer;
+import skep.shell.kit.UserError;
+import skep.shell.rollout.ProgressFeed.FeedState;
+import skep.view.ServiceHealth;
+
+/// Follows what a command has written. A deployment is judged by the leader; other changes are
+/// judged here, by the same [RolloutJudge]. Not thread-safe.
+public final class RolloutWatch implements AutoCloseable {
+
+  /// One service as it was last seen.
+  ///
+  /// @param judge empty if the service is gone
+  public record RolloutRow(ServiceRollout rollout, Optional<RolloutJudge> judge) {
+    public Optional<ServiceHealth> health() {
+      return judge.map(RolloutJudge::health);
+    }
+  }
+
+  private final ProgressFeed feed;
+  private final boolean isDeployment;
+  private final RolloutGoal goal;
+  private final Supplier<List<AwaitedService>> source;
+  private Optional<List<AwaitedService>> awaited = Optional.empty();
+
+  /// By the id of the service.
+  private final Map<String, RolloutRow> rows = new LinkedHashMap<>();
+
+  private RolloutWatch(
+      ProgressFeed feed,
+      boolean isDeployment,
+      RolloutGoal goal,
+      Supplier<List<AwaitedService>> source) {
+    this.feed = feed;
+    this.isDeployment = isDeployment;
+    this.goal = goal;
+    this.source = source;
+  }
+
+  /// @param fallback what to wait for if the daemon that was asked is older than the leader
+  public static RolloutWatch ofDeployment(
+      Api api, Pacer pacer, String id, Supplier<List<AwaitedService>> fallback) {
+    var feed = new ProgressFeed(api, pacer, ApiPath.of("skep", "progress").with("deployment", id));
+    return new RolloutWatch(feed, true, RolloutGoal.VERSION, fallback);
+  }
+
+  public static RolloutWatch ofServices(
+      Api api, Pacer pacer, List<AwaitedService> services, RolloutGoal goal) {
+    var ids = services.stream().map(AwaitedService::id).collect(Collectors.joining(","));
+    var feed = new ProgressFeed(api, pacer, ApiPath.of("skep", "progress").with("services", ids));
+    return new RolloutWatch(feed, false, goal, () -> services);
+  }
+
+  /// Brings the rows up to date.
+  ///
+  /// @return false while there is no connection
+  public boolean refresh() {
+    FeedState state;
+    try {
+      state = feed.refresh();
+    } catch (InterruptedException _) {
+      // The caller's next pause ends the wait.
+      Thread.currentThread().interrupt();
+      return false;
+    }
+    if (state == FeedState.LOST) {
+      return false;
+    }
+    if (isDeployment && state != FeedState.UNSUPPORTED) {
+      var deployment = feed.deployment().orElseThrow(RolloutWatch::forgotten);
+      for (var rollout : deployment.services()) {
+        rows.put(rollout.id(), new RolloutRow(rollout, feed.judge(rollout.id())));
+      }
+      return true;
+    }
+    awaited = Optional.of(awaited.orElseGet(source));
+    var open = awaited.get().stream().filter(service -> !isOver(service)).toList();
+    if (state == FeedState.UNSUPPORTED) {
+      feed.poll(open.stream().map(AwaitedService::id).toList());
+    }
+    for (var service : open) {
+      var row = judged(service);
+      if (state == FeedState.QUIET && row.rollout().phase().isOver()) {
+        // Only time has passed, so a fresh state has to confirm that nothing else has happened.
+        feed.close();
+      } else {
+        rows.put(service.id(), row);
+      }
+    }
+    return true;
+  }
+
+  private static UserError forgotten() {
+    return new UserError(
+        Exit.FAILED,
+        "the verdict of this deployment is no longer kept, because others have followed it",
+        "see `skep changes`");
+  }
+
+  private boolean isOver(AwaitedService service) {
+    var row = rows.get(service.id());
+    return row != null && row.rollout().phase().isOver();
+  }
+
+  private RolloutRow judged(AwaitedService awaited) {
+    var judge =
+        feed.judge(awaited.id())
+            .orElseThrow(
+                () ->
+                    new UserError(
+                        Exit.NOT_FOUND, "service %s was removed".formatted(awaited.name()), ""));
+    var service = judge.health().service();
+    var last = Optional.ofNullable(rows.get(awaited.id()));
+    var rollout = last.map(RolloutRow::rollout).orElseGet(() -> first(awaited, judge));
+    if (awaited.isTied()) {
+      var before = last.flatMap(RolloutRow::health).map(ServiceHealth::service);
+      rollout = Rollouts.followed(rollout, before, Optional.of(service));
+    } else {
+      rollout = rollout.withSpecVersion(service.specVersion());
+    }
+    if (awaited.written().isEmpty() && isBeingTakenBack(service)) {
+      rollout = Rollouts.takenBack(rollout, service);
+    }
+    boolean awaitsHold = awaited.isTied() && goal == RolloutGoal.REPLICAS;
+    return new RolloutRow(
+        judge.judge(rollout, awaitsHold ? RolloutGoal.VERSION : goal), Optional.of(judge));
+  }
+
+  private static ServiceRollout first(AwaitedService awaited, RolloutJudge judge) {
+    var service = judge.health().service();
+    long seen = judge.tasks().stream().mapToLong(task -> task.version().index()).max().orElse(0);
+    return Rollouts.begun(service, new Version(seen))
+        .withName(awaited.name())
+        .withSpecVersion(awaited.written().orElse(service.specVersion()))
+        .withIsOptional(awaited.isOptional());
+  }
+
+  private static boolean isBeingTakenBack(Service service) {
+    return service
+        .updateStatus()
+        .filter(update -> update.isActive() && StatusTexts.isAutomaticRollback(update.message()))
+        .isPresent();
+  }
+
+  /// None before the first refresh that succeeded.
+  public List<RolloutRow> rows() {
+    return List.copyOf(rows.values());
+  }
+
+  /// Present if the leader judges.
+  public Optional<Deployment> deployment() {
+    return feed.deployment();
+  }
+
+  /// Call it only after a refresh has succeeded.
+  public DeploymentVerdict verdict() {
+    if (deployment().isPresent()) {
+      return deployment().get().verdict();
+    }
+    if (awaited.filter(services -> services.size() == rows.size()).isEmpty()) {
+      return DeploymentVerdict.RUNNING;
+    }
+    // A leader without holds does not say that a dependency has failed.
+    boolean hasFailure =
+        rows.values().stream()
+            .anyMatch(row -> row.rollout().phase().isFailure() && !row.rollout().isOptional());
+    return Rollouts.verdict(
+        rows.values().stream()
+            .filter(row -> !hasFailure || row.rollout().phase().isOver() || !awaitsDependency(row))
+            .map(RolloutRow::rollout)
+            .toList());
+  }
+
+  private static boolean awaitsDependency(RolloutRow row) {
+    return row.health()
+        .filter(health -> ComposeLabels.isMarked(health.service().labels()))
+        .filter(health -> health.service().hold().isEmpty())
+        .flatMap(ServiceHealth::trouble)
+        .filter(task -> task.task().status().cause().kind() == CauseKind.DEPENDENCY)
+        .isPresent();
+  }
+
+  @Override
+  public void close() {
+    feed.close();
+  }
+}

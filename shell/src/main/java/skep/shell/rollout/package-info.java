@@ -1,0 +1,5 @@
+/// Follows the rollout of what a command has written, without printing anything.
+@NullMarked
+package skep.shell.rollout;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,138 @@
+package skep.shell.service;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import skep.deployments.RolloutJudge;
+import skep.model.Deployment.RolloutPhase;
+import skep.model.Service.UpdateStatus;
+import skep.model.StatusTexts;
+import skep.shell.kit.CommandContext;
+import skep.shell.rollout.RolloutWatch.RolloutRow;
+import skep.view.RunningImages;
+import skep.view.SafeText;
+import skep.view.ScheduleText;
+import skep.view.ServiceHealth;
+import skep.view.ServiceHealth.ServiceState;
+import skep.view.TaskHealth;
+
+/// What the waits for one service and for a stack both print. Used for one wait.
+public final class RolloutText {
+  private static final int LOG_LINES = 20;
+
+  private final CommandContext context;
+  private final ProgressScreen screen;
+
+  /// The reasons that were shown why a task stops first.
+  private final Set<String> ordersShown = new HashSet<>();
+
+  public RolloutText(CommandContext context, ProgressScreen screen) {
+    this.context = context;
+    this.screen = screen;
+  }
+
+  /// The progress of a service whose running tasks say nothing about it: one that waits, a one-shot
+  /// or a job between its runs.
+  public static Optional<String> line(RolloutRow row) {
+    var rollout = row.rollout();
+    if (rollout.phase() == RolloutPhase.WAITING || row.judge().isEmpty()) {
+      return Optional.of(rollout.reason());
+    }
+    var judge = row.judge().get();
+    var service = judge.health().service();
+    if (!RolloutJudge.isOneShot(service)) {
+      return rollout.phase().isOver()
+          ? service.scheduleStatus().map(status -> "scheduled: " + ScheduleText.summary(status))
+          : Optional.empty();
+    }
+    if (rollout.phase().isOver()) {
+      return Optional.of("complete");
+    }
+    var error =
+        errors(judge.health()).stream()
+            .findFirst()
+            .or(() -> judge.oneShotProgress().failed().map(TaskHealth::error));
+    return Optional.of("waiting for it to complete" + error.map(text -> "  " + text).orElse(""));
+  }
+
+  /// What is wrong with tasks, one line each.
+  public static List<String> errors(ServiceHealth health) {
+    var rows = RolloutJudge.currentTasks(health);
+    return IntStream.range(0, rows.size())
+        .filter(i -> !rows.get(i).error().isEmpty())
+        .mapToObj(i -> "%d/%d: %s".formatted(i + 1, health.desired(), rows.get(i).error()))
+        .toList();
+  }
+
+  /// Says once that a task stops first, although start-first was planned.
+  public void warnOfOrder(ServiceHealth health) {
+    var message = health.service().updateStatus().map(UpdateStatus::message).orElse("");
+    if (StatusTexts.isStopsFirst(message) && ordersShown.add(message)) {
+      context.warn("warning: " + SafeText.line(message));
+    }
+  }
+
+  /// A one-shot gets more lines, from [#showFailedRun].
+  public void explainFailure(RolloutRow row) {
+    if (row.rollout().phase() == RolloutPhase.FAILED) {
+      row.health()
+          .filter(health -> !RolloutJudge.isOneShot(health.service()))
+          .ifPresent(this::sayLastWords);
+    }
+  }
+
+  /// Prints what a failed task printed last, which is often the whole reason.
+  void sayLastWords(ServiceHealth health) {
+    health.tasks().stream()
+        .filter(TaskHealth::isFailed)
+        .findFirst()
+        .ifPresent(
+            failed ->
+                ServiceWhy.lastLines(context, failed.task().id(), 1)
+                    .forEach(line -> context.warn(failed.name() + " printed last: " + line)));
+  }
+
+  /// Prints the end of the log of a one-shot that has failed. Call it when the wait has ended,
+  /// because the progress is redrawn in place.
+  public void showFailedRun(RolloutRow row) {
+    var failed =
+        row.judge()
+            .filter(judge -> RolloutJudge.isOneShot(judge.health().service()))
+            .flatMap(judge -> judge.oneShotProgress().failed());
+    if (failed.isEmpty() || row.rollout().phase() == RolloutPhase.REPLACED) {
+      return;
+    }
+    var lines = ServiceWhy.lastLines(context, failed.get().task().id(), LOG_LINES);
+    if (!lines.isEmpty()) {
+      context.warn(failed.get().name() + " printed last:");
+      lines.forEach(line -> context.warn("  | " + line));
+    }
+  }
+
+  /// Prints what a success does not say: that an earlier version or too few tasks run, and which
+  /// image a tag without a digest means.
+  public void warnOfResult(RolloutRow row) {
+    if (row.health().isEmpty()) {
+      return;
+    }
+    var health = row.health().get();
+    if (health.service().hold().isPresent()) {
+      context.warn(
+          "warning: %s runs its previous version: %s"
+              .formatted(health.name(), health.updateMessage()));
+    }
+    var images = RunningImages.of(health);
+    images.lines().stream()
+        .map(SafeText::line)
+        .forEach(images.isDoubtful() ? context::warn : screen::say);
+    if (row.rollout().phase() == RolloutPhase.SUCCEEDED
+        && health.state() == ServiceState.PENDING
+        && row.rollout().isUpdate()) {
+      context.warn(
+          "warning: %s is updated, but as before only %d of its %d tasks run: %s"
+              .formatted(health.name(), health.running(), health.desired(), health.reason()));
+    }
+  }
+}
