@@ -6,9 +6,11 @@ import skep.client.ApiClient;
 import skep.client.ApiPath;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
+import skep.shell.context.DaemonApi;
 import skep.shell.kit.Api;
 
-/// A real daemon for commands under test. A stream is read whole, so it has to end.
+/// A real daemon for commands under test. Any stream but that of a wait is read whole, so it has to
+/// end.
 ///
 /// @param beforeWrite hears of each request that may change something: `POST /path?query`
 record ClientApi(ApiClient client, Consumer<String> beforeWrite) implements Api {
@@ -41,6 +43,9 @@ record ClientApi(ApiClient client, Consumer<String> beforeWrite) implements Api 
 
   @Override
   public Api.LineFeed stream(ApiPath path) {
+    if (path.toString().startsWith("/skep/progress")) {
+      return new DaemonApi(client, _ -> {}).stream(path);
+    }
     return new FakeApi()
         .on("GET /lines", get(path).replaceAll("(?m)^\n", "")).stream(ApiPath.of("lines"));
   }
