@@ -127,7 +127,7 @@ _skep() {
     choices='create edit exec inspect logs ls ps purge-logs restart revisions rm rollback scale start stop update wait why'
     ;;
   stack)
-    choices='config deploy diff ls ps revisions rm rollback services'
+    choices='config deploy diff ls ps revisions rm rollback services wait'
     ;;
   swarm)
     choices='init join join-token leave readdress status ca unlock unlock-key update recover transfer-leader backup restore'
@@ -589,6 +589,10 @@ _skep() {
   'stack services')
     flags='--filter -f --format --quiet -q --help'
     takes=' --filter -f --format '
+    ;;
+  'stack wait')
+    flags='--quiet -q --revision --timeout --help'
+    takes=' --revision --timeout '
     ;;
   'swarm init')
     flags='--advertise-addr --autolock --availability --cert-expiry --data-path-addr --data-path-port --default-addr-pool --default-addr-pool-mask-length --dispatcher-heartbeat --dry-run --force-new-cluster --ingress-deadline --ingress-grace --listen-addr --no-service --task-history-limit --help'

@@ -13,6 +13,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
+import skep.model.Deployment.DeploymentCause;
+import skep.model.Deployment.DeploymentVerdict;
+import skep.model.DeploymentBuilder;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Service;
@@ -85,6 +88,31 @@ class NoticeReconcilerTest {
 
     world.put(node);
     assertThat(during(Duration.ofMinutes(1))).isEqualTo("node n1 has free disk space again");
+  }
+
+  @Test
+  void the_verdict_of_a_deployment_is_reported_once_with_its_duration() {
+    var running =
+        DeploymentBuilder.builder()
+            .id("shop.1")
+            .stack("shop")
+            .revision(3)
+            .startedAt(world.now())
+            .cause(DeploymentCause.FILES)
+            .verdict(DeploymentVerdict.RUNNING)
+            .build();
+    world.put(running);
+    assertThat(during(MOMENT)).isEmpty();
+
+    world.put(
+        running
+            .withVerdict(DeploymentVerdict.FAILED)
+            .withEndedAt(Optional.of(world.now()))
+            .withReason("shop_web: exit 1"));
+
+    assertThat(during(MOMENT))
+        .isEqualTo("deployment of shop, revision 3: failed after 5s: shop_web: exit 1");
+    assertThat(webhook().waiting().getLast().event()).isEqualTo("deployment-failed");
   }
 
   private Webhook webhook() {

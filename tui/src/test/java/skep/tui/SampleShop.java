@@ -1,6 +1,7 @@
 package skep.tui;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -10,6 +11,10 @@ import skep.client.RevisionInfo;
 import skep.client.RouteInfo;
 import skep.model.ClusterObject;
 import skep.model.ContainerSpec;
+import skep.model.Deployment;
+import skep.model.Deployment.DeploymentCause;
+import skep.model.Deployment.DeploymentVerdict;
+import skep.model.DeploymentBuilder;
 import skep.model.ModelJson;
 import skep.model.NodeDescription.Platform;
 import skep.model.PushedImage;
@@ -65,9 +70,20 @@ public final class SampleShop {
             wanted,
             List.of(
                 new RevisionInfo(1, time, List.of("api: image api:1"), source, 0),
-                new RevisionInfo(2, time, List.of("api: Image: api:1 -> api:2"), dirty, 0),
                 new RevisionInfo(
-                    3, time, List.of("api: Image: api:2 -> api:1"), source.withRollback(true), 1)));
+                    2,
+                    time,
+                    List.of("api: Image: api:1 -> api:2"),
+                    dirty,
+                    0,
+                    ended(time, DeploymentVerdict.FAILED)),
+                new RevisionInfo(
+                    3,
+                    time,
+                    List.of("api: Image: api:2 -> api:1"),
+                    source.withRollback(true),
+                    1,
+                    ended(time, DeploymentVerdict.SUCCEEDED))));
       }
       case Fetched.Request.Rehearse _ -> Fetched.NOTHING;
       case Fetched.Request.Changes changes -> Fetched.of(changes, history());
@@ -170,5 +186,17 @@ public final class SampleShop {
 
   private static StoredFile.FileSpec file(String name, String data) {
     return new StoredFile.FileSpec(name, new TreeMap<>(), data, Optional.empty(), Optional.empty());
+  }
+
+  private static Optional<Deployment> ended(Instant time, DeploymentVerdict verdict) {
+    return Optional.of(
+        DeploymentBuilder.builder()
+            .id("shop.1")
+            .stack("shop")
+            .startedAt(time)
+            .endedAt(Optional.of(time.plusSeconds(12)))
+            .cause(DeploymentCause.FILES)
+            .verdict(verdict)
+            .build());
   }
 }

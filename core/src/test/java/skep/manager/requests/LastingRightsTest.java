@@ -182,11 +182,12 @@ class LastingRightsTest extends DeployerFixture {
   @Test
   void a_new_auth_server_waits_for_older_managers_and_a_known_one_does_not() {
     var known = GUARDED.formatted("http://shop_web:1");
+    ask(ADMIN, deploy(spec("shop_web", known)));
     var old = World.node("m1");
     world.put(
         old.withSpec(old.spec().withRole(Node.NodeRole.MANAGER))
             .withDescription(old.description().withLevel(43)));
-    ask(ADMIN, deploy(spec("shop_web", known)));
+    world.lowerLevel(43);
 
     ask(DEPLOYER, deploy(spec("shop_web", known, "C.Image='app:2'")));
     assertThat(service("shop_web").feature().level()).isLessThan(44);

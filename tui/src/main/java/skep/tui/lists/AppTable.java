@@ -15,6 +15,8 @@ import skep.client.PastMinute.PastService;
 import skep.client.RevisionInfo;
 import skep.client.RouteInfo;
 import skep.client.StatsPoint;
+import skep.model.Deployment;
+import skep.model.Deployment.DeploymentVerdict;
 import skep.model.SeriesKind;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.VolumeType;
@@ -251,14 +253,26 @@ public final class AppTable {
     return sight.time().data().revisions().getOrDefault(row.name(), List.of()).reversed().stream()
         .filter(revision -> time.filter(revision.createdAt()::isAfter).isEmpty())
         .findFirst()
-        .map(revision -> Cell.of(release(revision)))
+        .map(this::release)
         .orElse(NONE);
   }
 
-  private String release(RevisionInfo revision) {
+  /// A release that has not succeeded may not be what runs, so its verdict takes the place of its
+  /// age.
+  private Cell release(RevisionInfo revision) {
     var commit = revision.source().shortCommit();
     var name = commit.isEmpty() ? "rev " + revision.number() : commit;
-    return sight.time().isPast() ? name : name + ", " + sight.age(revision.createdAt()) + " ago";
+    if (sight.time().isPast()) {
+      return Cell.of(name);
+    }
+    var verdict =
+        revision.deployment().map(Deployment::verdict).orElse(DeploymentVerdict.SUCCEEDED);
+    return switch (verdict) {
+      case SUCCEEDED -> Cell.of(name + ", " + sight.age(revision.createdAt()) + " ago");
+      case RUNNING -> new Cell(name + ", deploying", RevisionTable.style(verdict));
+      case FAILED, ROLLED_BACK, REPLACED ->
+          new Cell(name + ", " + verdict.wire().replace('-', ' '), RevisionTable.style(verdict));
+    };
   }
 
   private Optional<StatsPoint> recorded(AppRow row) {

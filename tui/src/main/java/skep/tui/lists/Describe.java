@@ -250,7 +250,7 @@ public final class Describe {
     var source = revision.source();
     add("Commit", source.commit() + (source.isUncommitted() ? " and uncommitted changes" : ""));
     add("Author", source.author());
-    add("Verdict", revision.outcome());
+    add("Outcome", revision.outcome());
     revision.deployment().ifPresent(deployment -> add("Reason", deployment.reason()));
     RevisionTable.changes(revision).forEach(change -> add("Change", change));
   }

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import skep.client.RevisionInfo;
-import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
@@ -23,7 +22,7 @@ public final class RevisionTable {
             Column.text("WHEN", 7, 0, row -> Cell.dim(rows.relative(row.createdAt()))),
             Column.text("COMMIT", 6, 0, row -> Cell.of(row.source().shortCommit())),
             Column.text("AUTHOR", 6, 1, row -> Cell.of(row.source().author())),
-            Column.text("VERDICT", 7, 0, RevisionTable::verdict),
+            Column.text("OUTCOME", 7, 0, RevisionTable::outcome),
             Column.wide("CHANGES", 12, 0, row -> Cell.of(String.join("; ", changes(row)))));
     var refusal = rows.rights().toRead(stack);
     var table =
@@ -33,15 +32,20 @@ public final class RevisionTable {
     return table.size() == 0 ? table : table.withFootnote(fetched.gap());
   }
 
-  private static Cell verdict(RevisionInfo row) {
-    var tone =
-        switch (row.deployment().map(Deployment::verdict).orElse(DeploymentVerdict.REPLACED)) {
+  private static Cell outcome(RevisionInfo row) {
+    return row.deployment()
+        .map(deployment -> new Cell(deployment.outcome(), style(deployment.verdict())))
+        .orElse(Cell.of(""));
+  }
+
+  static Style style(DeploymentVerdict verdict) {
+    return Style.of(
+        switch (verdict) {
           case SUCCEEDED -> Tone.GOOD;
           case RUNNING -> Tone.WARNING;
           case FAILED, ROLLED_BACK -> Tone.BAD;
           case REPLACED -> Tone.FAINT;
-        };
-    return new Cell(row.outcome(), Style.of(tone));
+        });
   }
 
   static Optional<RevisionInfo> find(DashRows rows, String id) {
