@@ -1,6 +1,5 @@
 package skep.access;
 
-import skep.model.Deployment;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -17,6 +16,7 @@ import skep.model.Certificate.CertificateSource;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
+import skep.model.Deployment;
 import skep.model.Network;
 import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
@@ -295,7 +295,7 @@ public final class AccessRules {
 
   private void service(Optional<Service> old, Optional<Service> now, List<String> built) {
     if (!isOwn(old.map(it -> it), now.map(it -> it))
-        || (old.isPresent() && now.isPresent() && isUnchanged(old.get().spec(), now.get().spec()))
+        || (old.isPresent() && now.isPresent() && isUnchanged(old.get(), now.get()))
         || (old.isPresent() && !mayTouch(old.get(), now.isPresent() ? "change" : "remove"))
         || now.isEmpty()) {
       return;
@@ -308,14 +308,21 @@ public final class AccessRules {
         .forEach(need -> forAdmins("the %s of service %s".formatted(need.what(), spec.name())));
   }
 
-  /// Every deployment renews the notes, and `depends_on` may ask for a restart.
-  private static boolean isUnchanged(ServiceSpec old, ServiceSpec now) {
+  /// Every deployment renews the notes, and `depends_on` may ask for a restart. An update with the
+  /// same spec is a change too: it ends a pause, and replaces the previous spec.
+  private static boolean isUnchanged(Service before, Service after) {
+    var old = before.spec();
+    var now = after.spec();
     boolean mayRestart =
         ComposeOrder.of(old).isOneShot() || old.labels().containsKey(ComposeOrder.RESTART_WITH);
     var template = now.taskTemplate();
     var next = mayRestart ? template.withForceUpdate(old.taskTemplate().forceUpdate()) : template;
+    boolean isRestart = template.forceUpdate() != old.taskTemplate().forceUpdate();
     return next.isEquivalent(old.taskTemplate())
-        && withoutNotes(now.withTaskTemplate(old.taskTemplate())).equals(withoutNotes(old));
+        && withoutNotes(now.withTaskTemplate(old.taskTemplate())).equals(withoutNotes(old))
+        && (isRestart
+            || (after.previousSpec().equals(before.previousSpec())
+                && after.updateStatus().equals(before.updateStatus())));
   }
 
   private static ServiceSpec withoutNotes(ServiceSpec spec) {

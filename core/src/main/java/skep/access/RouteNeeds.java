@@ -6,7 +6,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.model.Limits;
 import skep.model.Middleware;
@@ -37,6 +39,9 @@ final class RouteNeeds {
   private static final Pattern FIELD =
       Pattern.compile(
           "\\{\\{ *\\.(task\\.(slot|id|name)|node\\.(id|hostname)|service\\.(id|name)) *}}");
+
+  /// A host name with more fields counts as any name, because matching it could take very long.
+  private static final int FIELDS_MAX = 4;
 
   private final Holdings held;
   private final ServiceSpec spec;
@@ -225,7 +230,7 @@ final class RouteNeeds {
     var hostname = lower(spec.taskTemplate().containerSpec().hostname());
     boolean isShared = network.filter(it -> !held.has(it.stack())).isPresent();
     if (!hostname.isEmpty()
-        && (isInUse(hostname, id)
+        && (isInUse(possibleNames(hostname).asMatchPredicate(), id)
             || (isShared && !hostname.matches("[\\w-]+"))
             || (FIELD.matcher(hostname).replaceAll("").contains("{{") && hasOthers(id)))) {
       needs.add(Need.inherited("Hostname " + Limits.shortened(hostname) + where));
@@ -258,12 +263,42 @@ final class RouteNeeds {
 
   /// Whether the name means another's service to those in the network.
   private boolean isInUse(String name, String networkId) {
+    return isInUse(name::equals, networkId);
+  }
+
+  private boolean isInUse(Predicate<String> isName, String networkId) {
     return held.others()
         .filter(other -> other.spec().taskTemplate().networkIds().contains(networkId))
         .anyMatch(
             other ->
-                names(other).anyMatch(name::equals)
-                    || name.equalsIgnoreCase(
-                        other.spec().taskTemplate().containerSpec().hostname()));
+                names(other).anyMatch(isName)
+                    || isName.test(lower(other.spec().taskTemplate().containerSpec().hostname())));
+  }
+
+  /// What a host name can become when its fields are filled in. Ids are random, so they spell
+  /// nothing.
+  private Pattern possibleNames(String hostname) {
+    var nodes =
+        held.before.nodes().values().stream()
+            .map(node -> Pattern.quote(lower(node.hostname())))
+            .collect(Collectors.joining("|", "(?:", ")"));
+    var fields = FIELD.matcher(hostname).results().toList();
+    if (fields.size() > FIELDS_MAX) {
+      return Pattern.compile(".*");
+    }
+    var pattern = new StringBuilder();
+    int end = 0;
+    for (var field : fields) {
+      pattern.append(Pattern.quote(hostname.substring(end, field.start())));
+      pattern.append(
+          switch (field.group(1)) {
+            case "task.slot" -> "\\d{0,9}";
+            case "node.hostname" -> nodes;
+            case "service.name" -> Pattern.quote(lower(spec.name()));
+            default -> "(?!)";
+          });
+      end = field.end();
+    }
+    return Pattern.compile(pattern + Pattern.quote(hostname.substring(end)));
   }
 }

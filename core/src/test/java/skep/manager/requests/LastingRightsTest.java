@@ -32,6 +32,7 @@ import skep.model.NodeDescription.EngineDescription;
 import skep.model.NodeVolumes;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Service;
+import skep.model.Service.UpdateStatus;
 import skep.model.ServiceMode;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
@@ -280,6 +281,36 @@ class LastingRightsTest extends DeployerFixture {
     var vpn = spec(owner, "T.Networks=[{'Target':'%s'}]".formatted(network));
 
     refused(ADMIN, new CreateService(vpn), text, "skep service rm shop_spy");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "db1, db{{.Task.Slot}}",
+    "db-n1, db-{{.Node.Hostname}}",
+    "x-shop_a, x-{{.Service.Name}}"
+  })
+  void a_field_of_a_template_cannot_complete_such_a_name(String alias, String template) {
+    ask(ADMIN, deploy(spec("edge_db", alias("shop_net", alias))));
+    var network = "T.Networks=[{'Target':'shop_net'}]";
+
+    refused(DEPLOYER, deploy(spec("shop_a", network, "C.Hostname='" + template + "'")), "Hostname");
+    ask(DEPLOYER, deploy(spec("shop_a", network, "C.Hostname='own" + template + "'")));
+  }
+
+  @Test
+  void an_unchanged_spec_neither_ends_the_pause_of_a_privileged_service_nor_takes_its_way_back() {
+    ask(ADMIN, deploy(spec("shop_a", PRIVILEGED)));
+    var failed = spec("shop_a", PRIVILEGED, "C.Image='app:2'");
+    ask(ADMIN, deploy(failed));
+    refused(DEPLOYER, update(failed), "only an administrator may change it");
+
+    var paused = Optional.of(UpdateStatus.updating(world.now(), 1).paused("failed"));
+    var stored = service("shop_a");
+    world.put(stored.withPreviousSpec(Optional.of(stored.spec())).withUpdateStatus(paused));
+    refused(DEPLOYER, update(failed), "only an administrator may change it");
+
+    ask(DEPLOYER, deploy(failed));
+    assertThat(service("shop_a").updateStatus()).isEqualTo(paused);
   }
 
   @Test
