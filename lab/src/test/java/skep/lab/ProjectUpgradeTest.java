@@ -66,6 +66,7 @@ final class ProjectUpgradeTest {
 
     assertThat(outcome.migrations()).as("a one-shot runs once for each `up`").isOne();
     assertThat(outcome.workers()).as("they share a volume").containsExactlyInAnyOrder(2, 0);
+    deployWithOldClient(Release.last());
   }
 
   /// That release lacks Compose's rules. `up` and `doctor` point that out.
@@ -136,6 +137,17 @@ final class ProjectUpgradeTest {
     // `up` returns when the new task serves, and the old one stops after that.
     Await.within(Skep.SOON, "the old task has ended", () -> skep.running("early_web", 1, 2) == 1);
     return deployed.stderr();
+  }
+
+  /// The upgraded leader judges the deployment of a client that knows nothing of verdicts.
+  private void deployWithOldClient(Release release) {
+    skep.host(1).install(release.jar(), "/srv/old/skep.jar");
+    skep.host(1).install(Skep.launcherOf(release.jar()), "/srv/old/skep");
+
+    project("RELEASE=3 SKEP_AOT=0 SKEP_JAR=/srv/old/skep.jar /srv/old/skep up").ok();
+
+    assertThat(inside("web", "echo $RELEASE")).isEqualTo("3\n");
+    assertThat(skep.ok(1, "stack", "wait", "shop")).contains("succeeded in ");
   }
 
   private void install(int number, Path jar) {
