@@ -165,6 +165,12 @@
       </dependency>
       <dependency>
         <groupId>skep</groupId>
+        <artifactId>skep-cluster</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>skep</groupId>
         <artifactId>skep-ssh-bootstrap</artifactId>
         <version>${project.version}</version>
       </dependency>

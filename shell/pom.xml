@@ -81,6 +81,18 @@
       <artifactId>pcollections</artifactId>
     </dependency>
     <dependency>
+      <groupId>skep</groupId>
+      <artifactId>skep-core</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
+      <artifactId>skep-cluster</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
       <scope>test</scope>

@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import skep.agent.Agent;
@@ -21,6 +22,7 @@ import skep.agent.LogKeeper;
 import skep.agent.MountPreparer;
 import skep.dispatcher.Dispatcher;
 import skep.manager.LeaderLoop;
+import skep.manager.Store;
 import skep.manager.requests.ControlRequest;
 import skep.model.Cluster;
 import skep.model.ClusterObject.Version;
@@ -47,6 +49,12 @@ final class SimCluster {
   private final SimNetwork network;
   private final SimGroup group;
   private final Map<String, Host> hosts = new TreeMap<>();
+
+  private Consumer<Manager> onManagerStart = _ -> {};
+
+  /// The parts of one manager, from its start until its loop crashes.
+  record Manager(
+      String host, SimLoop loop, Store store, LeaderLoop leader, Dispatcher dispatcher) {}
 
   SimCluster(SimScheduler world, int hostCount) {
     this.world = world;
@@ -90,13 +98,19 @@ final class SimCluster {
     hosts.values().forEach(host -> host.engine.onStart(id -> listener.accept(host.name, id)));
   }
 
+  /// @param listener receives each manager that runs now, and each that starts later
+  void onManagerStart(Consumer<Manager> listener) {
+    onManagerStart = listener;
+    hosts.values().forEach(host -> host.manager().ifPresent(listener));
+  }
+
   /// Asks the manager that leads now, if any answers.
   Optional<CompletableFuture<String>> submit(String requestId, ControlRequest request) {
     return group
         .leader()
         .map(hosts::get)
-        .flatMap(host -> Optional.ofNullable(host.leaderLoop))
-        .map(loop -> loop.submit(requestId, request));
+        .flatMap(Host::manager)
+        .map(manager -> manager.leader().submit(requestId, request));
   }
 
   private SimNetwork.@Nullable Listener listener(String address) {
@@ -104,7 +118,7 @@ final class SimCluster {
     return host == null || !host.isManager || !host.isRunning()
         ? null
         : new SimNetwork.Listener(
-            host.name, host.managerLoop(), Objects.requireNonNull(host.dispatcher));
+            host.name, host.managerLoop(), host.manager().orElseThrow().dispatcher());
   }
 
   /// The swarm is formed, one node row per host, as init and join would have.
@@ -182,8 +196,7 @@ final class SimCluster {
     private Duration clockSkew = Duration.ZERO;
     private @Nullable SimLoop managerLoop;
     private @Nullable SimLoop agentLoop;
-    private @Nullable LeaderLoop leaderLoop;
-    private @Nullable Dispatcher dispatcher;
+    private @Nullable Manager manager;
     private SimIngress ingress;
     private SessionState session;
     private Instant sessionSince;
@@ -215,6 +228,10 @@ final class SimCluster {
       return ingress;
     }
 
+    Optional<Manager> manager() {
+      return Optional.ofNullable(manager);
+    }
+
     SimLoop managerLoop() {
       return Objects.requireNonNull(managerLoop);
     }
@@ -231,8 +248,10 @@ final class SimCluster {
         managerLoop = world.process(name + " manager");
         managerLoop.skewWallClock(clockSkew);
         var store = group.start(name, managerLoop);
-        leaderLoop = new LeaderLoop(managerLoop, store, ids(name));
-        dispatcher = new Dispatcher(managerLoop, store, leaderLoop);
+        var leader = new LeaderLoop(managerLoop, store, ids(name));
+        var dispatcher = new Dispatcher(managerLoop, store, leader);
+        manager = new Manager(name, managerLoop, store, leader, dispatcher);
+        onManagerStart.accept(manager);
       }
     }
 
@@ -291,8 +310,7 @@ final class SimCluster {
       engine.forgetWatchers();
       agentLoop = null;
       managerLoop = null;
-      leaderLoop = null;
-      dispatcher = null;
+      manager = null;
     }
 
     /// Sets its wall clock, off from the true one by so much, also after restarts.

@@ -2,6 +2,7 @@ package skep.sim;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import skep.engine.Engine.EngineException;
 import skep.engine.EngineVolumes;
 import skep.engine.MemoryVolumes;
 import skep.engine.TaskContainer;
+import skep.engine.TaskContainer.Health;
 import skep.engine.TaskContainer.Phase;
 import skep.engine.TaskMounts;
 import skep.engine.TaskNetworks;
@@ -54,6 +56,24 @@ final class SimEngine implements Engine {
   private boolean isDiskFull;
   private Consumer<String> onStop = _ -> {};
 
+  private Programs programs = new Programs() {};
+
+  /// What runs in the containers, for a simulation that needs more than the names of images say.
+  interface Programs {
+    default void created(String containerId, Task task) {}
+
+    default void started(String containerId) {}
+
+    /// A running container got the stop signal.
+    ///
+    /// @return how long it takes to end; empty for the usual time
+    default Optional<Duration> signalled(String containerId) {
+      return Optional.empty();
+    }
+
+    default void ended(String containerId, int exitCode) {}
+  }
+
   SimEngine(SimScheduler world, String host) {
     this.world = world;
     this.host = host;
@@ -63,6 +83,19 @@ final class SimEngine implements Engine {
   /// @param listener receives the task of each container that starts
   void onStart(Consumer<String> listener) {
     onStart = listener;
+  }
+
+  void run(Programs programs) {
+    this.programs = programs;
+  }
+
+  /// A running container's health check has a new result.
+  void setHealth(String containerId, Health health) {
+    var container = containers.get(containerId);
+    if (container != null && container.phase() == Phase.RUNNING) {
+      containers.put(containerId, container.withHealth(health));
+      changed(container);
+    }
   }
 
   Map<String, TaskContainer> all() {
@@ -93,7 +126,7 @@ final class SimEngine implements Engine {
   /// The power fails: what ran, ran.
   void hostDied() {
     forgetWatchers();
-    containers.replaceAll((id, c) -> c.phase() == Phase.RUNNING ? ended(c, 137) : c);
+    List.copyOf(containers.keySet()).forEach(id -> end(id, 137));
   }
 
   @Override
@@ -153,6 +186,7 @@ final class SimEngine implements Engine {
                   .withPorts(ports(task))
                   .withWritten(mounts.written());
           containers.put(id, container);
+          programs.created(id, task);
           return container;
         });
   }
@@ -226,6 +260,7 @@ final class SimEngine implements Engine {
           var container = get(containerId);
           if (container.phase() == Phase.CREATED) {
             containers.put(containerId, running(container));
+            programs.started(containerId);
             onStart.accept(container.taskId());
             changed(container);
             if (containerId.endsWith("server")) {
@@ -248,6 +283,17 @@ final class SimEngine implements Engine {
     var stopped = containers.get(containerId);
     if (stopped != null && stopped.phase() == Phase.RUNNING) {
       onStop.accept(stopped.taskId());
+      var needed = programs.signalled(containerId);
+      if (needed.isPresent()) {
+        var done = new CompletableFuture<Void>();
+        world.schedule(
+            Collections.min(List.of(needed.get(), grace)),
+            () -> {
+              end(containerId, 143);
+              done.complete(null);
+            });
+        return done;
+      }
     }
     return done(
         100 + random.nextInt(random.nextInt(10) == 0 ? (int) grace.toMillis() : 500),
@@ -263,6 +309,10 @@ final class SimEngine implements Engine {
         () -> {
           var gone = containers.remove(containerId);
           if (gone != null) {
+            if (gone.phase() == Phase.RUNNING) {
+              programs.signalled(containerId);
+              programs.ended(containerId, 137);
+            }
             changed(gone);
           }
         });
@@ -314,10 +364,11 @@ final class SimEngine implements Engine {
         });
   }
 
-  private void end(String containerId, int exitCode) {
+  void end(String containerId, int exitCode) {
     var container = containers.get(containerId);
     if (container != null && container.phase() == Phase.RUNNING) {
       containers.put(containerId, ended(container, exitCode));
+      programs.ended(containerId, exitCode);
       changed(container);
     }
   }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import skep.loop.EventLoop;
 
 /// The event loop of one simulated process, from its start until it crashes or the run ends.
@@ -21,6 +22,7 @@ public final class SimLoop implements EventLoop {
   private final List<Throwable> contained = new ArrayList<>();
 
   private boolean isBugExpected;
+  private boolean isInline;
 
   SimLoop(SimScheduler scheduler, String name) {
     this.scheduler = scheduler;
@@ -65,7 +67,22 @@ public final class SimLoop implements EventLoop {
 
   @Override
   public void execute(Runnable task) {
-    schedule(Duration.ZERO, task);
+    if (isInline) {
+      task.run();
+    } else {
+      schedule(Duration.ZERO, task);
+    }
+  }
+
+  /// Runs a query with the tasks that it gives to this loop, so that it takes no event. Only for
+  /// tasks that change nothing.
+  <T> T inline(Supplier<T> query) {
+    isInline = true;
+    try {
+      return query.get();
+    } finally {
+      isInline = false;
+    }
   }
 
   @Override

@@ -1,11 +1,14 @@
 package skep.api.server;
 
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import skep.api.FakeNode;
+import skep.api.NodeControl;
 import skep.api.PeerCalls;
 import skep.api.Route;
+import skep.api.users.UserEndpoints.LoginAccount;
 import skep.manager.requests.ControlException;
 
 /// The API's endpoints, for tests of other packages.
@@ -17,13 +20,18 @@ public final class Endpoints {
     return routes().stream().map(Endpoints::name).toList();
   }
 
+  /// An API that starts no thread and tries each request once. It reaches no other manager.
+  public static SwarmApi alone(NodeControl node, InstantSource clock) {
+    PeerCalls nobody = (_, _, _) -> CompletableFuture.failedFuture(ControlException.noLeader());
+    return new SwarmApi(
+        node, nobody, clock, Runnable::run, "test", LoginAccount.NONE, Duration.ZERO);
+  }
+
   static String name(Route route) {
     return route.method() + " /" + String.join("/", route.pattern());
   }
 
   static List<Route> routes() {
-    PeerCalls nobody = (_, _, _) -> CompletableFuture.failedFuture(ControlException.noLeader());
-    return new SwarmApi(new FakeNode(), nobody, InstantSource.system(), Runnable::run, "test")
-        .routes();
+    return alone(new FakeNode(), InstantSource.system()).routes();
   }
 }
