@@ -110,9 +110,19 @@ final class SimConnection implements Api, Pacer {
     return ZoneOffset.UTC;
   }
 
+  /// A pause lasts longer while nothing happens, because polling would take most of the test's
+  /// time.
   @Override
   public void pause(Duration length) {
-    elapse(() -> length);
+    if (thread.isCurrent()) {
+      long revision = daemons.revision();
+      thread.sleep(length.plusMillis(random.nextInt(2_000)));
+      thread.await(() -> daemons.revision() != revision, idleTime());
+    }
+  }
+
+  private Duration idleTime() {
+    return Duration.between(command.startedAt, world.now()).dividedBy(10);
   }
 
   @Override
@@ -267,7 +277,7 @@ final class SimConnection implements Api, Pacer {
     @Override
     public Optional<String> next(Duration atMost) {
       if (received.isEmpty() && end.isEmpty()) {
-        thread.await(this::receive, atMost);
+        thread.await(this::receive, atMost.toMillis() < 100 ? atMost : atMost.plus(idleTime()));
         if (!received.isEmpty()) {
           thread.sleep(latency());
         }

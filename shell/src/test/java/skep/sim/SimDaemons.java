@@ -58,6 +58,10 @@ final class SimDaemons {
         .orElse(entry);
   }
 
+  long revision() {
+    return cluster.committed().revision();
+  }
+
   /// Writes take turns, so that each entry of the log belongs to at most one command.
   boolean isWriting() {
     return world.now().isBefore(writingUntil);

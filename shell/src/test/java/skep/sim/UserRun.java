@@ -19,7 +19,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import skep.loop.EventLoop.Timer;
 import skep.shell.Commands;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.CommandContext.NodeEntry;
@@ -39,7 +41,8 @@ import skep.text.ShellWords;
 /// everything heals, and a good release has to deploy.
 final class UserRun {
   private static final CommandTable TABLE = Commands.table();
-  private static final int COMMANDS = 16;
+  private static final int COMMANDS = 14;
+  private static final int UP_PERCENT = 44;
   private static final String UP = "up --pull never --timeout 4m";
   private static final String COMPOSE_UP = "compose up -d --pull never";
 
@@ -157,11 +160,14 @@ final class UserRun {
 
   private Typed nextCommand() {
     int draw = random.nextInt(100);
-    if (draw < 44) {
-      return nextUp();
-    }
+    return draw < UP_PERCENT
+        ? nextUp()
+        : commandFor(draw, oneOf(List.of(DB, MIGRATE, API, API, WEB)));
+  }
+
+  /// @param draw from [#UP_PERCENT] to 99
+  private Typed commandFor(int draw, String service) {
     var last = project.releases().getLast();
-    var service = oneOf(List.of(DB, MIGRATE, API, API, API, WEB));
     var named = List.of(service);
     var fullName = SimProject.fullName(service);
     if (draw < 52) {
@@ -282,6 +288,7 @@ final class UserRun {
     private final String name;
     private final List<UserCommand> commands = new ArrayList<>();
     private @Nullable SimThread thread;
+    private Optional<Timer> next = Optional.empty();
     private Instant cutOffUntil = Instant.EPOCH;
     private boolean isIdle = true;
     private int lastExit;
@@ -293,8 +300,36 @@ final class UserRun {
     void think() {
       isIdle = issued > COMMANDS;
       if (!isIdle) {
-        world.schedule(upTo(oneOf(List.of(3, 30, 90))), () -> start(nextCommand(), this::think));
+        plan(upTo(oneOf(List.of(3, 30, 90))), this::choose);
       }
+    }
+
+    private void plan(Duration delay, Supplier<Typed> choice) {
+      next.ifPresent(Timer::cancel);
+      next =
+          Optional.of(
+              world.schedule(
+                  delay,
+                  () -> {
+                    next = Optional.empty();
+                    start(choice.get(), this::think);
+                  }));
+    }
+
+    /// Chance alone would rarely try to repair a failed release, or start two `up`s at once.
+    private Typed choose() {
+      if (!commands.isEmpty()
+          && commands.getLast().kind == Kind.UP
+          && lastExit == 1
+          && random.nextBoolean()) {
+        return commandFor(random.nextInt(UP_PERCENT, 80), API);
+      }
+      var typed = nextCommand();
+      var other = equals(ann) ? bob : ann;
+      if (typed.kind() == Kind.UP && other.next.isPresent() && random.nextInt(4) == 0) {
+        other.plan(upTo(oneOf(List.of(1, 15))), UserRun.this::nextUp);
+      }
+      return typed;
     }
 
     void start(Typed typed, Runnable then) {
