@@ -49,10 +49,11 @@ final class SimConnection implements Api, Pacer {
   private final BooleanSupplier isCutOff;
   private final Random random;
 
-  /// One request in so many stalls for seconds, like a command that builds or uploads.
-  private final int stallEvery;
-
   private final int preferredManager;
+
+  /// Passes between the first read of the services and the next request, like a build.
+  private Duration stall;
+
   private int writes;
 
   SimConnection(
@@ -67,7 +68,7 @@ final class SimConnection implements Api, Pacer {
     this.command = command;
     this.isCutOff = isCutOff;
     this.random = new Random(world.random("connection " + command.id).nextLong());
-    this.stallEvery = random.nextInt(3) == 0 ? 4 : 200;
+    this.stall = Duration.ofMillis(random.nextInt(3) == 0 ? random.nextInt(20_000) : 0);
     this.preferredManager = random.nextInt(6);
   }
 
@@ -213,10 +214,13 @@ final class SimConnection implements Api, Pacer {
     }
   }
 
-  /// Once a command has written, a stall would only delay its verdict.
   private Duration latency() {
-    boolean stalls = random.nextInt(command.hasWritten() ? 200 : stallEvery) == 0;
-    return Duration.ofMillis(1 + random.nextInt(stalls ? 5_000 : 80));
+    var latency = Duration.ofMillis(1 + random.nextInt(random.nextInt(30) == 0 ? 3_000 : 80));
+    if (command.readAt.isPresent()) {
+      latency = latency.plus(stall);
+      stall = Duration.ZERO;
+    }
+    return latency;
   }
 
   private ApiRequest request(String method, ApiPath path, String body) {
