@@ -187,6 +187,7 @@ class LastingRightsTest extends DeployerFixture {
     world.put(
         old.withSpec(old.spec().withRole(Node.NodeRole.MANAGER))
             .withDescription(old.description().withLevel(43)));
+    world.lowerLevel(43);
 
     ask(DEPLOYER, deploy(spec("shop_web", known, "C.Image='app:2'")));
     assertThat(service("shop_web").feature().level()).isLessThan(44);

@@ -4,8 +4,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import skep.client.RevisionInfo;
+import skep.model.Deployment.DeploymentVerdict;
+import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
+import skep.view.Tone;
 
 /// The revisions of a stack, newest first, as `skep stack revisions` has them.
 public final class RevisionTable {
@@ -19,6 +22,7 @@ public final class RevisionTable {
             Column.text("WHEN", 7, 0, row -> Cell.dim(rows.relative(row.createdAt()))),
             Column.text("COMMIT", 6, 0, row -> Cell.of(row.source().shortCommit())),
             Column.text("AUTHOR", 6, 1, row -> Cell.of(row.source().author())),
+            Column.text("OUTCOME", 7, 0, RevisionTable::outcome),
             Column.wide("CHANGES", 12, 0, row -> Cell.of(String.join("; ", changes(row)))));
     var refusal = rows.rights().toRead(stack);
     var table =
@@ -26,6 +30,22 @@ public final class RevisionTable {
                 columns, fetched.revisions().reversed(), row -> new Ref(Ref.Kind.REVISION, id(row)))
             .whenEmpty(refusal.isEmpty() ? fetched.gap() : refusal);
     return table.size() == 0 ? table : table.withFootnote(fetched.gap());
+  }
+
+  private static Cell outcome(RevisionInfo row) {
+    return row.deployment()
+        .map(deployment -> new Cell(deployment.outcome(), style(deployment.verdict())))
+        .orElse(Cell.of(""));
+  }
+
+  static Style style(DeploymentVerdict verdict) {
+    return Style.of(
+        switch (verdict) {
+          case SUCCEEDED -> Tone.GOOD;
+          case RUNNING -> Tone.WARNING;
+          case FAILED, ROLLED_BACK -> Tone.BAD;
+          case REPLACED -> Tone.FAINT;
+        });
   }
 
   static Optional<RevisionInfo> find(DashRows rows, String id) {
