@@ -237,7 +237,7 @@ final class SimConnection implements Api, Pacer {
                 method, uri.getPath(), query, new TreeMap<>(), body, new ApiRequest.Origin.Local())
             .withHeader(ApiClient.SCOPE, "swarm");
     return isWrite(request)
-        ? request.withHeader(ApiClient.REQUEST_ID, command.requestId(++writes))
+        ? request.withHeader(ApiClient.REQUEST_ID, command.requestId(++writes, request.path()))
         : request;
   }
 

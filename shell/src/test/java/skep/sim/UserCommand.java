@@ -67,8 +67,13 @@ final class UserCommand {
     this.startedAt = now;
   }
 
-  String requestId(int number) {
-    return id + "/" + number;
+  String requestId(int number, String path) {
+    return id + "/" + number + path;
+  }
+
+  /// False for the writes with which an `up` only prepares its deployment.
+  boolean isDecisive(String requestId) {
+    return kind != Kind.UP || requestId.endsWith("/skep/stacks/shop");
   }
 
   static String idIn(String requestId) {
@@ -102,7 +107,7 @@ final class UserCommand {
 
   /// Notes a successful request.
   synchronized void answered(ApiRequest request, Instant now) {
-    if (readAt.isEmpty() && request.path().equals("/services")) {
+    if (readAt.isEmpty() && List.of("/services", "/skep/stacks/shop").contains(request.path())) {
       readAt = Optional.of(now);
     }
   }

@@ -139,7 +139,10 @@ final class UserInvariants implements SimContainers.Listener {
       for (var outcome : batch.outcomes()) {
         var command = commands.get(UserCommand.idIn(outcome.requestId()));
         if (command != null) {
-          wrote(command, before, after, batch);
+          command.hasChangedSomething |= changesSomething(command, before, after, batch);
+          if (command.isDecisive(outcome.requestId())) {
+            wrote(command, before, after);
+          }
         }
       }
       committed(before, after, batch);
@@ -195,20 +198,23 @@ final class UserInvariants implements SimContainers.Listener {
                 .orElse(""));
   }
 
-  private void wrote(UserCommand command, ClusterState before, ClusterState after, Batch batch) {
+  private static boolean changesSomething(
+      UserCommand command, ClusterState before, ClusterState after, Batch batch) {
+    return SERVICES.stream()
+            .anyMatch(
+                name ->
+                    !service(before, name)
+                        .map(Service::spec)
+                        .equals(service(after, name).map(Service::spec)))
+        || batch.actions().stream()
+            .map(StoreAction::kind)
+            .anyMatch(
+                command.kind == Kind.NODE ? Node.KIND::equals : ProjectVariables.KIND::equals);
+  }
+
+  private void wrote(UserCommand command, ClusterState before, ClusterState after) {
     script.detail(command.id + " writes");
     var changed = SERVICES.stream().filter(name -> isTakenAway(name, before, after)).toList();
-    command.hasChangedSomething |=
-        SERVICES.stream()
-                .anyMatch(
-                    name ->
-                        !service(before, name)
-                            .map(Service::spec)
-                            .equals(service(after, name).map(Service::spec)))
-            || batch.actions().stream()
-                .map(StoreAction::kind)
-                .anyMatch(
-                    command.kind == Kind.NODE ? Node.KIND::equals : ProjectVariables.KIND::equals);
     if (command.kind == Kind.UP && !command.hasWritten()) {
       checkOlderUpDoesNotWin(command, before, after);
     }
@@ -373,6 +379,7 @@ final class UserInvariants implements SimContainers.Listener {
 
   private void upEnded(UserCommand up, int exit) {
     if (!overtakers(up).isEmpty()) {
+
       script.saw(Situation.UP_OVERTAKEN_BEFORE_ITS_WRITE);
     }
     if (exit == 0 || exit == 1) {

@@ -93,6 +93,11 @@ final class UserRun {
         });
     checkRegularly();
     try {
+      world.runUntil(
+          () ->
+              cluster.committed().nodes().values().stream()
+                  .noneMatch(node -> node.hostname().isEmpty()),
+          Duration.ofMinutes(1));
       world.runFor(Duration.ofSeconds(5));
       alone(new Typed(Kind.UP, project.goodRelease(), UP));
       if (random.nextInt(3) == 0) {
