@@ -1,7 +1,5 @@
 package skep.orchestrator;
 
-import skep.model.ComposeOrder;
-import skep.model.PortConfig;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -10,6 +8,8 @@ import skep.data.volumes.CopyFacts;
 import skep.data.volumes.UpdateRoom;
 import skep.data.volumes.VolumeFacts;
 import skep.model.ClusterObject.Version;
+import skep.model.ComposeOrder;
+import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -307,7 +307,9 @@ final class SlotKeeper {
     }
     for (var other : slot.tasks()) {
       boolean isWaitedFor =
-          NodeFitness.mayBeRunning(inputs.state(), other) && !mayOutlast(slot, other) && !mayStartBeside(slot, task, other);
+          NodeFitness.mayBeRunning(inputs.state(), other)
+              && !mayOutlast(slot, other)
+              && !mayStartBeside(slot, task, other);
       if (!other.id().equals(task.id()) && isWaitedFor) {
         var timeout = STOP_MARGIN.plus(other.spec().containerSpec().stopGrace());
         // Tasks created with a clock that was days ahead move the creation times of later ones into
@@ -326,7 +328,7 @@ final class SlotKeeper {
   /// Whether `task` of a start-first service starts while `leaving` finishes its work. Not if that
   /// was stopped to make room for it, or has a port of the host.
   private boolean mayStartBeside(Slot slot, Task task, Task leaving) {
-    if (leaving.desiredState() != TaskState.SHUTDOWN
+    if (leaving.desiredState().compareTo(TaskState.SHUTDOWN) < 0
         || leaving.endpoint().ports().stream().anyMatch(PortConfig::isHostMode)
         || !startsFirst(leaving)) {
       return false;
