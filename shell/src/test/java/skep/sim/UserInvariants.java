@@ -106,6 +106,7 @@ final class UserInvariants implements SimContainers.Listener {
     this.checks = checks;
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are not a dependency.
   void fail(Check check, String format, Object... arguments) {
     if (checks.contains(check)) {
       throw new AssertionError(check + ": " + String.format(format, arguments));

@@ -27,7 +27,7 @@ import skep.sim.UserScript.Situation;
 /// from `-Dskep.first=N` on, or as many as fit into `-Dskep.minutes=N`.
 class UserSimulationTest {
   /// Together they reach every [Situation].
-  private static final List<Long> SEEDS = List.of(6L, 5L, 7L, 8L, 9L, 15L);
+  private static final List<Long> SEEDS = List.of(6L, 7L, 8L, 9L, 15L);
 
   private static final Optional<Long> ONLY = Optional.ofNullable(Long.getLong("skep.seed"));
 
@@ -38,17 +38,13 @@ class UserSimulationTest {
 
   @Test
   void overlapping_commands_keep_the_invariants() {
-    ONLY.map(List::of).orElse(SEEDS).forEach(this::run);
+    var scripts = ONLY.map(List::of).orElse(SEEDS).stream().map(this::run).toList();
 
     assertNoFailures();
     if (ONLY.isEmpty()) {
       assertThat(seen).containsExactly(Situation.values());
+      assertThat(run(SEEDS.getFirst())).as("a replay").isEqualTo(scripts.getFirst());
     }
-  }
-
-  @Test
-  void a_seed_always_gives_the_same_run() {
-    assertThat(run(SEEDS.getFirst())).isEqualTo(run(SEEDS.getFirst()));
   }
 
   @Test
