@@ -28,11 +28,11 @@ import skep.model.Node.NodeRole;
 import skep.shell.bootstrap.HostRoster.HostSource;
 import skep.shell.bootstrap.HostRoster.MatchedHost;
 import skep.shell.context.AskedSecrets;
-import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.OutputFlags;
+import skep.shell.kit.UserDirectories;
 import skep.shell.kit.UserError;
 import skep.text.Value;
 

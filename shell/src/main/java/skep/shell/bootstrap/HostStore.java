@@ -13,7 +13,6 @@ import skep.model.ModelJson;
 import skep.model.Node;
 import skep.shell.context.ConnectionNotes;
 import skep.shell.context.Contexts;
-import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.context.DaemonApi;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.context.RemoteDaemon;
@@ -21,6 +20,7 @@ import skep.shell.context.RemoteDaemon.ApiOverSsh;
 import skep.shell.kit.Api;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.UserDirectories;
 import skep.shell.kit.UserError;
 import skep.text.JsonText;
 

@@ -22,10 +22,10 @@ import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.model.HostList;
 import skep.shell.context.Contexts;
-import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.UserDirectories;
 import skep.shell.kit.UserError;
 
 /// The swarms that this operator has made with bootstrap: each has a context and an inventory. They

@@ -11,10 +11,10 @@ import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.run.UndoRunner;
 import skep.shell.context.Contexts;
-import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.UserDirectories;
 import skep.shell.kit.UserError;
 import skep.view.NodeData;
 

@@ -18,9 +18,9 @@ import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.inventory.InventoryText;
 import skep.model.User;
 import skep.shell.context.Contexts;
-import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.UserDirectories;
 import skep.shell.kit.UserError;
 import skep.shell.kit.UserError.FileTrouble;
 

@@ -7,9 +7,9 @@ import skep.base.AtomicFile;
 import skep.bootstrap.inventory.Inventory;
 import skep.shell.context.ContextCommands;
 import skep.shell.context.Contexts;
-import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
+import skep.shell.kit.UserDirectories;
 import skep.shell.kit.UserError;
 
 /// The `--ssh-config` of a swarm. The context has it; a file beside the saved inventory has it too,

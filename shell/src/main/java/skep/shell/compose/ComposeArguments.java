@@ -5,12 +5,15 @@ import static skep.shell.kit.Command.Option.value;
 
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Console;
+import skep.text.GoDuration;
 
 /// Flags that several commands of Compose have, and their translation into skep's.
 final class ComposeArguments {
@@ -50,14 +53,19 @@ final class ComposeArguments {
     return arguments.with(flag, List.of(value));
   }
 
+  static Optional<Duration> waitTimeout(Arguments arguments) {
+    return arguments
+        .count(WAIT_TIMEOUT.name())
+        .filter(seconds -> seconds > 0)
+        .map(Duration::ofSeconds);
+  }
+
   /// The arguments for one of skep's commands, whose `--timeout` limits the wait.
   static Arguments forSkep(Arguments arguments, List<String> positionals) {
     var values = new TreeMap<>(arguments.values());
     values.remove(STOP_TIMEOUT.name());
-    arguments
-        .count(WAIT_TIMEOUT.name())
-        .filter(seconds -> seconds > 0)
-        .ifPresent(seconds -> values.put("--timeout", List.of(seconds + "s")));
+    waitTimeout(arguments)
+        .ifPresent(limit -> values.put("--timeout", List.of(GoDuration.format(limit))));
     return new Arguments(arguments.command(), values, positionals);
   }
 

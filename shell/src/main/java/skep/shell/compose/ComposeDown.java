@@ -26,7 +26,7 @@ import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.shell.project.DownCommand;
 import skep.shell.project.OneOffs;
-import skep.shell.stack.ComposeFlags;
+import skep.shell.stack.FileFaults;
 import skep.shell.volume.VolumeClient;
 import skep.shell.volume.VolumeDeletion;
 import skep.view.VolumeText;
@@ -205,7 +205,7 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
     try {
       return ComposeConfig.readVolumes(stack.options());
     } catch (ComposeException e) {
-      throw ComposeFlags.refused(stack.context(), e);
+      throw FileFaults.refused(stack.context(), e);
     }
   }
 

@@ -13,7 +13,6 @@ import skep.client.ImageRequests.ResolvedImage;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeBuild;
 import skep.compose.ComposeFaults.ComposeException;
-import skep.model.Service;
 import skep.shell.env.DeployRights;
 import skep.shell.env.SwarmVariables;
 import skep.shell.flags.Environment;
@@ -26,7 +25,8 @@ import skep.shell.kit.Console;
 import skep.shell.kit.Exit;
 import skep.shell.project.PendingPulls;
 import skep.shell.service.ImageResolver;
-import skep.shell.stack.ComposeFlags;
+import skep.shell.stack.FileFaults;
+import skep.shell.stack.Stacks;
 import skep.text.ImageName;
 
 /// `skep compose pull` and `build`. Both prepare images for the next `up`, and replace no task.
@@ -87,7 +87,7 @@ final class ComposeImages {
       }
       var image = ImageName.complete(files.image(key));
       var own = policy.isEmpty() ? entry.getValue().get("pull_policy").text() : policy;
-      var deployed = stack.service(key).filter(service -> runs(service, image));
+      var deployed = stack.service(key).filter(service -> Stacks.runs(service, image));
       boolean isBuilt = entry.getValue().get("build").isPresent();
       if ((isBuilt
               && (arguments.isOn("--ignore-buildable") || !entry.getValue().get("image").isTrue()))
@@ -129,18 +129,13 @@ final class ComposeImages {
     return hasFailed && !arguments.isOn("--ignore-pull-failures") ? Exit.FAILED : Exit.OK;
   }
 
-  static boolean runs(Service service, String image) {
-    var current = service.spec().taskTemplate().containerSpec().image();
-    return current.equals(image) || ImageName.isPinned(current, image);
-  }
-
   private static Exit runBuild(CommandContext context, Arguments arguments) {
     var stack = ComposeStack.open(context, arguments, arguments.positionals());
     ComposeApp app;
     try {
       app = ComposeApp.read(stack.options(), arguments.isOn("--with-dependencies"));
     } catch (ComposeException e) {
-      throw ComposeFlags.refused(context, e);
+      throw FileFaults.refused(context, e);
     }
     var progress = withBuilder(ComposeArguments.progress(context, arguments), arguments);
     if (app.builds().isEmpty()) {

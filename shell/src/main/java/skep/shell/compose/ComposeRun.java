@@ -7,18 +7,19 @@ import static skep.shell.kit.Command.Option.value;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import skep.model.Node;
 import skep.model.ServiceSpec.DependencyCondition;
-import skep.shell.data.DataChoice;
-import skep.shell.env.SpecBackups;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
+import skep.shell.project.UpFlags;
+import skep.shell.project.UpOptions.OneOffRun;
+import skep.shell.project.UpOptions.ServiceOverrides;
 import skep.shell.service.ServiceRun;
 import skep.shell.stack.StackDeploy;
 import skep.text.Value;
@@ -26,21 +27,11 @@ import skep.view.ServiceHealth;
 
 /// `skep compose run`: deploys the dependencies of a service as `up` does, prepares the service
 /// itself without deploying it, and runs it once as a job.
-final class ComposeRun extends ComposeVariant {
+final class ComposeRun {
   /// A node may have to pull a large image first.
   private static final Duration START_LIMIT = Duration.ofMinutes(15);
 
-  private final String key;
-  private Optional<OneOffSpec> oneOff = Optional.empty();
-
-  private ComposeRun(ComposeStack stack, String key) {
-    super(stack);
-    this.key = key;
-  }
-
-  private String name() {
-    return stack.serviceName(key);
-  }
+  private ComposeRun() {}
 
   static Command command() {
     var flags = new ArrayList<>(ComposeExec.PROCESS);
@@ -49,13 +40,13 @@ final class ComposeRun extends ComposeVariant {
             flag("--build", "", "Build all images, and not only the missing ones"),
             many("--cap-add", "Add Linux capabilities"),
             many("--cap-drop", "Drop Linux capabilities"),
-            DataChoice.KEEP,
-            DataChoice.EMPTY,
+            UpFlags.KEEP_DATA,
+            UpFlags.START_EMPTY,
             ServiceRun.ENTRYPOINT,
             many("--env-from-file", "Set environment variables from a file"),
             many("--label", "-l", "Set a label of the container"),
             value("--name", "string", "Name of the job"),
-            SpecBackups.NONE,
+            UpFlags.NO_BACKUPS,
             flag("--no-deps", "", "Do not start the dependencies"),
             many("--publish", "-p", "Publish a port while the command runs"),
             value("--pull", "string", "Ask registries for newer images (always, missing, never)"),
@@ -83,17 +74,28 @@ final class ComposeRun extends ComposeVariant {
     boolean isDetached = arguments.isOn("--detach");
     boolean hasInput = ComposeExec.hasInput(arguments);
     boolean isTty = ComposeExec.isTty(context, arguments);
-    var run = new ComposeRun(ComposeStack.open(context, arguments, List.of(key)), key);
+    var deploy = ComposeDeploy.open(context, arguments, List.of(key));
     boolean isSimulated = (hasInput || isTty) && !takesInput(context);
-    var exit = run.deploy(List.of(key));
+    var oneOff = new OneOffSpec(deploy.stack(), key);
+    var overrides =
+        new ServiceOverrides(
+            new TreeMap<>(), false, Optional.of(new OneOffRun(key, oneOff.mounts())));
+    var result = deploy.run().deploy(deploy.target(), deploy.options(List.of(key), overrides));
+    if (result.isEmpty()) {
+      context.warn(
+          "would run the command in a new container of " + deploy.stack().serviceName(key));
+      return Exit.OK;
+    }
+    var specs = result.get().plan().prepared();
+    var stack = deploy.stack().renamed(specs.stack());
+    var spec = specs.services().getOrDefault(stack.serviceName(key), Value.nothing());
+    var exit = deploy.run().await(result.get(), health -> isFarEnough(context, spec, health));
     if (exit != Exit.OK) {
       return exit;
     }
-    if (ComposeArguments.isDry(arguments)) {
-      context.warn("would run the command in a new container of " + run.name());
-      return Exit.OK;
-    }
-    var job = run.oneOff.orElseThrow().job(run.specs().orElseThrow());
+    var job =
+        (stack.name().equals(deploy.stack().name()) ? oneOff : new OneOffSpec(stack, key))
+            .job(specs);
     if (isDetached && arguments.isOn("--rm")) {
       context.warn("note: with -d the job stays until `skep compose down`, also with --rm");
     }
@@ -120,34 +122,11 @@ final class ComposeRun extends ComposeVariant {
     return others.isEmpty();
   }
 
-  @Override
-  void applyFlags(Map<String, Value> services) {
-    oneOff = Optional.of(new OneOffSpec(stack, key));
-    services.computeIfPresent(name(), (_, spec) -> oneOff.orElseThrow().withMounts(spec));
-  }
-
-  @Override
-  public boolean withholds(String service) {
-    return service.equals(name());
-  }
-
-  @Override
-  public boolean isOneOff() {
-    return true;
-  }
-
   /// The leader holds back the other dependents, but knows nothing of the job's conditions.
-  @Override
-  public boolean isFarEnough(ServiceHealth health) {
-    var condition =
-        specs()
-            .orElseThrow()
-            .services()
-            .getOrDefault(name(), Value.nothing())
-            .get("SkepDependsOn")
-            .get(health.service().name());
+  private static boolean isFarEnough(CommandContext context, Value job, ServiceHealth health) {
+    var condition = job.get("SkepDependsOn").get(health.service().name());
     return (!condition.isPresent()
             || condition.text().equals(DependencyCondition.SERVICE_STARTED.wire()))
-        && ComposeLifecycle.hasStarted(stack.context(), health);
+        && ComposeLifecycle.hasStarted(context, health);
   }
 }

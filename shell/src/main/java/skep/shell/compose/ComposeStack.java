@@ -22,8 +22,8 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.shell.project.CommandProject;
-import skep.shell.stack.ComposeFlags;
-import skep.shell.stack.StackDeploy;
+import skep.shell.stack.FileFaults;
+import skep.shell.stack.Stacks;
 import skep.text.GoDuration;
 
 /// A project as its files and the swarm have it at the start of a command. A *key* is the name of a
@@ -45,13 +45,17 @@ record ComposeStack(
   /// @throws UserError if one of them is neither in the files nor deployed
   static ComposeStack open(CommandContext context, Arguments arguments, List<String> keys) {
     try {
-      var project = CommandProject.open(context, arguments, keys);
-      var stack = of(context, arguments, project, project.name().options(), project.stack());
-      keys.forEach(stack::require);
-      return stack;
+      return of(context, arguments, CommandProject.open(context, arguments, keys));
     } catch (ComposeException e) {
-      throw ComposeFlags.refused(context, e);
+      throw FileFaults.refused(context, e);
     }
+  }
+
+  /// @throws UserError if a service that the command names is neither in the files nor deployed
+  static ComposeStack of(CommandContext context, Arguments arguments, CommandProject project) {
+    var stack = of(context, arguments, project, project.name().options(), project.stack());
+    project.given().services().forEach(stack::require);
+    return stack;
   }
 
   private static ComposeStack of(
@@ -67,7 +71,9 @@ record ComposeStack(
 
   /// The project as the earlier stack that its deployment has chosen.
   ComposeStack renamed(String stack) {
-    return of(context, arguments, project, options.withName(stack), stack);
+    return stack.equals(name)
+        ? this
+        : of(context, arguments, project, options.withName(stack), stack);
   }
 
   /// The options from the flags.
@@ -76,7 +82,7 @@ record ComposeStack(
   }
 
   private static List<Service> deployed(CommandContext context, String name) {
-    return context.list(Service.class, StackDeploy.servicesOf(name)).stream()
+    return context.list(Service.class, Stacks.servicesOf(name)).stream()
         .sorted(Comparator.comparing(Service::name))
         .toList();
   }
@@ -106,7 +112,7 @@ record ComposeStack(
     try {
       return ComposeConfig.read(options);
     } catch (ComposeException e) {
-      throw ComposeFlags.refused(context, e);
+      throw FileFaults.refused(context, e);
     }
   }
 

@@ -4,21 +4,24 @@ import static skep.shell.kit.Command.Option.flag;
 import static skep.shell.kit.Command.Option.many;
 import static skep.shell.kit.Command.Option.value;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
+import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
-import skep.text.Value;
-import skep.view.ServiceHealth;
+import skep.shell.project.UpCommand;
+import skep.shell.project.UpOptions.ServiceOverrides;
+import skep.shell.project.UpResult;
 
 /// `skep compose up`.
-final class ComposeUp extends ComposeVariant {
-  private static final String REPLICAS = "Mode.Replicated.Replicas";
+final class ComposeUp {
 
   /// Flags that exclude each other: the first of each list, and any of the rest.
   private static final List<List<String>> CONFLICTS =
@@ -41,8 +44,17 @@ final class ComposeUp extends ComposeVariant {
               "--attach",
               "--attach-dependencies"));
 
-  private ComposeUp(ComposeStack stack) {
-    super(stack);
+  private ComposeUp() {}
+
+  /// The flags of `skep up` that `own` does not replace, and `own`.
+  private static List<Option> withFlagsOfUp(List<Option> own, List<String> without) {
+    var all = new ArrayList<>(UpCommand.command().options());
+    all.removeIf(
+        flag ->
+            without.contains(flag.name())
+                || own.stream().anyMatch(other -> other.name().equals(flag.name())));
+    all.addAll(own);
+    return all;
   }
 
   static Command command() {
@@ -110,10 +122,11 @@ final class ComposeUp extends ComposeVariant {
       throw UserError.usage(
           "--always-recreate-deps needs --force-recreate", "add it, or name only the dependencies");
     }
-    return new ComposeUp(ComposeStack.open(context, arguments, arguments.positionals())).run();
+    return run(ComposeDeploy.open(context, arguments, arguments.positionals()));
   }
 
-  private Exit run() {
+  private static Exit run(ComposeDeploy deploy) {
+    var stack = deploy.stack();
     var arguments = stack.arguments();
     boolean isDetached =
         arguments.isOn("--detach") || arguments.isOn("--wait") || ComposeArguments.isDry(arguments);
@@ -125,48 +138,42 @@ final class ComposeUp extends ComposeVariant {
             : chosen;
     var existing = named.stream().flatMap(key -> stack.service(key).stream()).toList();
     stack.warnOfStopTimeout(existing);
-    var exit =
-        arguments.isOn("--no-recreate") ? new ComposeLifecycle(stack).start(existing) : Exit.OK;
-    if (exit == Exit.OK) {
-      boolean isWider =
-          arguments.isOn("--always-recreate-deps") && !arguments.positionals().isEmpty();
-      exit = deploy(isWider ? named : arguments.positionals());
+    boolean isWider =
+        arguments.isOn("--always-recreate-deps") && !arguments.positionals().isEmpty();
+    var overrides =
+        new ServiceOverrides(scale(stack), arguments.isOn("--no-recreate"), Optional.empty());
+    var options = deploy.options(isWider ? named : arguments.positionals(), overrides);
+    var exit = overrides.keepsDeployed() ? new ComposeLifecycle(stack).start(existing) : Exit.OK;
+    var result =
+        exit == Exit.OK
+            ? deploy.run().deploy(deploy.target(), options)
+            : Optional.<UpResult>empty();
+    if (result.isEmpty()) {
+      return exit;
     }
+    exit =
+        deploy
+            .run()
+            .await(
+                result.get(),
+                health ->
+                    !arguments.isOn("--wait")
+                        && ComposeLifecycle.hasStarted(stack.context(), health));
     return exit == Exit.OK && attachment.isPresent()
-        ? attachment.get().follow(specs().orElseThrow())
+        ? attachment.get().follow(result.get().plan().prepared())
         : exit;
   }
 
-  @Override
-  void applyFlags(Map<String, Value> services) {
+  private static SortedMap<String, Long> scale(ComposeStack stack) {
+    var replicas = new TreeMap<String, Long>();
     for (var scale : stack.arguments().texts("--scale")) {
       var parts = scale.split("=", 2);
       if (parts.length < 2 || !parts[1].matches("\\d{1,9}")) {
         throw UserError.usage("invalid --scale \"%s\"".formatted(scale), "write SERVICE=NUMBER");
       }
       stack.require(parts[0]);
-      var name = stack.serviceName(parts[0]);
-      var spec = services.get(name);
-      if (spec == null || !spec.at("Mode.Replicated").isPresent() || withholds(name)) {
-        throw new UserError(
-            Exit.FAILED,
-            "cannot scale %s: it is global, a job, or not deployed by this command"
-                .formatted(parts[0]),
-            "for a deployed service, use `skep scale %s=%s`".formatted(name, parts[1]));
-      }
-      services.put(name, spec.with(REPLICAS, Long.parseLong(parts[1])));
+      replicas.put(parts[0], Long.parseLong(parts[1]));
     }
-  }
-
-  @Override
-  public boolean withholds(String service) {
-    return stack.arguments().isOn("--no-recreate")
-        && stack.deployed().stream().anyMatch(each -> each.name().equals(service));
-  }
-
-  @Override
-  public boolean isFarEnough(ServiceHealth health) {
-    return !stack.arguments().isOn("--wait")
-        && ComposeLifecycle.hasStarted(stack.context(), health);
+    return replicas;
   }
 }

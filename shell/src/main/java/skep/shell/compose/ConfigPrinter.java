@@ -27,7 +27,7 @@ import skep.shell.kit.UserError;
 import skep.shell.kit.UserError.FileTrouble;
 import skep.shell.kit.WorkingDirectory;
 import skep.shell.project.CommandProject;
-import skep.shell.stack.ComposeFlags;
+import skep.shell.stack.FileFaults;
 import skep.spec.ProjectBackup;
 import skep.text.JsonText;
 import skep.text.Value;
@@ -69,9 +69,9 @@ record ConfigPrinter(ComposeConfig config, Arguments arguments) {
       var options = CommandProject.withoutSwarm(context, arguments).options();
       config = ComposeConfig.read(options.withStored(project -> stored(context, options, project)));
     } catch (ComposeException e) {
-      throw ComposeFlags.refused(context, e);
+      throw FileFaults.refused(context, e);
     }
-    ComposeFlags.warn(context, config.warnings());
+    FileFaults.warn(context, config.warnings());
     var text = new ConfigPrinter(config, arguments).text();
     var file = arguments.text("--output");
     if (arguments.isOn("--quiet")) {

@@ -28,7 +28,7 @@ import skep.shell.kit.WorkingDirectory;
 import skep.shell.project.OneOffs;
 import skep.shell.service.ServiceExec;
 import skep.shell.service.ServiceRun;
-import skep.shell.stack.ComposeFlags;
+import skep.shell.stack.FileFaults;
 import skep.shell.volume.VolumeClient;
 import skep.spec.PortSpec;
 import skep.spec.ServiceParts;
@@ -83,7 +83,7 @@ final class OneOffSpec {
       } catch (IOException e) {
         throw UserError.unreadable(file, e, "");
       } catch (ComposeException e) {
-        throw ComposeFlags.refused(stack.context(), e);
+        throw FileFaults.refused(stack.context(), e);
       }
     }
     entries.addAll(ComposeExec.environment(stack));
@@ -104,15 +104,10 @@ final class OneOffSpec {
     boolean isReadOnly = mode.equals("ro");
     if (!source.startsWith(".") && !source.startsWith("/")) {
       var declared = stack.files().complete().get("volumes").get(source);
-      boolean isDeclared = stack.files().complete().get("volumes").fields().containsKey(source);
       if (declared.get("driver").isPresent() || declared.get("driver_opts").isPresent()) {
         throw new IllegalArgumentException("mount a volume with driver options in the file");
       }
-      return ServiceParts.mount(
-          "volume",
-          isDeclared ? stack.files().objectName("volumes", source) : source,
-          target,
-          isReadOnly);
+      return ServiceParts.mount("volume", source, target, isReadOnly);
     }
     var path =
         source.startsWith("/")
@@ -124,14 +119,9 @@ final class OneOffSpec {
         .with("BindOptions.CreateMountpoint", true);
   }
 
-  /// The service's spec with the mounts of `--volume`, before its files are sent.
-  Value withMounts(Value service) {
-    var all = new ArrayList<>(service.at(MOUNTS).items());
-    for (var mount : mounts) {
-      all.removeIf(other -> other.get("Target").equals(mount.get("Target")));
-      all.add(mount);
-    }
-    return service.withFilled(MOUNTS, new Value.Items(all));
+  /// Those of `--volume`.
+  List<Value> mounts() {
+    return mounts;
   }
 
   Value job(StackSpecs specs) {

@@ -14,6 +14,7 @@ import skep.shell.env.SwarmVariables;
 import skep.shell.env.VariablePlan;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
+import skep.shell.stack.StackWrite;
 
 /// What outlasts the services and volumes of a project, until `compose down --purge`.
 ///
@@ -60,7 +61,7 @@ record ProjectRemains(List<String> variables, List<String> hosts) {
       context.line("Removing variables " + String.join(", ", variables));
       var project = DeployedProject.read(context, stack);
       var plan = new VariablePlan(project, new TreeMap<>(), variables);
-      var _ = project.send(context, plan.specs(), plan.change(), false);
+      var _ = new StackWrite(plan.specs()).with(plan.change()).send(context);
     }
     if (hosts.isEmpty()) {
       return;

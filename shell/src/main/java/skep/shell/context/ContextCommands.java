@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import skep.base.ProcessDirectory;
-import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -25,6 +24,7 @@ import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.UserDirectories;
 import skep.shell.kit.UserError;
 import skep.text.JsonText;
 

@@ -87,7 +87,7 @@ public final class DaemonApi implements Api {
     return place;
   }
 
-  /// The swarm's name in the prompt; empty for a local socket without a context.
+  @Override
   public String title() {
     return title;
   }

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
-import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.kit.Exit;
+import skep.shell.kit.UserDirectories;
 import skep.shell.kit.UserError;
 import skep.text.ClosestWord;
 

@@ -19,8 +19,8 @@ import skep.client.ApiException;
 import skep.client.DaemonDialer;
 import skep.client.UnreachableException;
 import skep.shell.context.Contexts.Context;
-import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.kit.Exit;
+import skep.shell.kit.UserDirectories;
 import skep.shell.kit.UserError;
 import skep.text.JsonText;
 

@@ -1,43 +1,44 @@
 package skep.shell.data;
 
-import static skep.shell.kit.Command.Option.flag;
-
+import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandContext;
+import java.util.Map;
 import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
+import skep.shell.kit.UserInterface.DataDecision;
 import skep.view.SafeText;
 
-/// Decides between keeping data and starting empty: by a flag, or by a question.
-public record DataChoice(CommandContext context, Arguments arguments) {
-  public static final Option KEEP =
-      flag("--keep-data", "", "After a rename, go on with the data that a path had");
-  public static final Option EMPTY =
-      flag("--start-empty", "", "After a rename, start with new volumes; the old ones stay");
+/// Decides between keeping data and starting empty: by an option, or by a question. Used for one
+/// run, in which it asks nothing twice.
+public final class DataChoice {
+  private final ProjectContext context;
+  private final DataOptions options;
+  private final Map<DataQuestion, Boolean> answers = new HashMap<>();
 
-  public DataChoice {
-    if (arguments.isOn(KEEP.name()) && arguments.isOn(EMPTY.name())) {
-      throw UserError.usage("--keep-data and --start-empty exclude each other", "use one of them");
-    }
+  /// @param isRestore whether a restore fills the new volumes, so that nothing starts empty
+  /// @param prunes whether services that are no longer in the files are removed anyway
+  public record DataOptions(
+      DataDecision decision, boolean isDry, boolean isRestore, boolean prunes) {}
+
+  public DataChoice(ProjectContext context, DataOptions options) {
+    this.context = context;
+    this.options = options;
   }
 
-  boolean isDry() {
-    return arguments.isOn("--dry-run");
-  }
-
-  /// A restore fills the new volumes, so nothing starts empty.
   boolean isRestore() {
-    return arguments.isOn("--restore");
+    return options.isRestore();
   }
 
-  /// Whether a flag has decided, or somebody can be asked.
+  /// Whether an earlier writer of kept data may be removed without a question.
+  boolean mayRemoveWriters() {
+    return options.prunes() || options.decision() == DataDecision.KEEP;
+  }
+
+  /// Whether an option has decided, or somebody can be asked.
   private boolean canDecide() {
-    return arguments.isOn(KEEP.name())
-        || arguments.isOn(EMPTY.name())
-        || (context.console().keyboard().isAttended() && !isDry());
+    return options.decision() != DataDecision.UNDECIDED
+        || (context.ui().canAsk() && !options.isDry());
   }
 
   /// One thing to decide.
@@ -50,14 +51,14 @@ public record DataChoice(CommandContext context, Arguments arguments) {
   /// @throws UserError with exit code 9 unless all are decided
   List<DataQuestion> kept(List<DataQuestion> questions) {
     if (questions.isEmpty() || canDecide()) {
-      return questions.stream().filter(this::keeps).toList();
+      return questions.stream().filter(each -> answers.computeIfAbsent(each, this::keeps)).toList();
     }
     questions.forEach(this::show);
     boolean canKeep = questions.stream().allMatch(each -> each.obstacle().isEmpty());
     var hint =
         (canKeep ? "--keep-data goes on with the data; " : "")
             + "--start-empty starts without it, and deletes nothing";
-    if (!isDry()) {
+    if (!options.isDry()) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION, "data would be left behind; nothing was changed", hint);
     }
@@ -76,31 +77,23 @@ public record DataChoice(CommandContext context, Arguments arguments) {
   }
 
   private boolean keeps(DataQuestion question) {
-    if (arguments.isOn(EMPTY.name())) {
+    if (options.decision() == DataDecision.START_EMPTY) {
       context.warn("note: " + SafeText.line(question.finding()));
       return false;
     }
     show(question);
     boolean canKeep = question.obstacle().isEmpty();
     var answer =
-        arguments.isOn(KEEP.name())
-            ? "keep"
-            : context
-                .console()
-                .keyboard()
-                .line(
-                    canKeep
-                        ? "Type \"keep\" to keep the data, or \"empty\" to start empty: "
-                        : "Type \"empty\" to start empty: ")
-                .strip()
-                .toLowerCase(Locale.ROOT);
-    if (answer.equals("empty") || (answer.equals("keep") && canKeep)) {
-      return answer.equals("keep");
+        options.decision() == DataDecision.KEEP
+            ? DataDecision.KEEP
+            : context.ui().decideOnData(canKeep);
+    boolean keeps = answer == DataDecision.KEEP;
+    if (answer == DataDecision.START_EMPTY || (keeps && canKeep)) {
+      return keeps;
     }
     throw new UserError(
         Exit.NEEDS_CONFIRMATION,
-        (answer.equals("keep") ? "the data cannot be kept" : "not confirmed")
-            + "; nothing was changed",
+        (keeps ? "the data cannot be kept" : "not confirmed") + "; nothing was changed",
         "");
   }
 }

@@ -2,6 +2,7 @@ package skep.shell.data;
 
 import static java.util.stream.Collectors.joining;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,23 +15,24 @@ import skep.client.ApiPath;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectOptions;
-import skep.model.ClusterObject;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.VolumeInfo;
 import skep.shell.data.DataChoice.DataQuestion;
 import skep.shell.data.FreshStarts.FreshStart;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
-import skep.shell.service.ConvergenceWait;
+import skep.shell.kit.Wait;
+import skep.shell.stack.Stacks;
 import skep.view.VolumeText;
 
 /// Stops `up` before a path that had data gets a new volume, and hands kept data over to its new
 /// services. Used for one run.
 public final class DataGuard {
-  private final CommandContext context;
+  private static final Duration POLL = Duration.ofMillis(200);
+
+  private final ProjectContext context;
   private final DataChoice choice;
   private final ProjectName name;
   private final ComposeApp app;
@@ -50,9 +52,14 @@ public final class DataGuard {
 
   private final SortedSet<String> replaced = new TreeSet<>();
 
-  private DataGuard(DataChoice choice, ProjectName name, VolumeCensus swarm, ComposeApp app) {
+  private DataGuard(
+      ProjectContext context,
+      DataChoice choice,
+      ProjectName name,
+      VolumeCensus swarm,
+      ComposeApp app) {
     this.app = app;
-    this.context = choice.context();
+    this.context = context;
     this.choice = choice;
     this.name = name;
     this.project = app.name();
@@ -66,10 +73,9 @@ public final class DataGuard {
   /// Reads the project as the stack that has its data, and asks if that is not clear.
   ///
   /// @throws UserError with exit code 9 if a renamed project would start empty
-  public static DataGuard open(CommandContext context, Arguments arguments, ProjectOptions options)
+  public static DataGuard open(
+      ProjectContext context, DataChoice choice, ProjectOptions options, boolean withDependencies)
       throws ComposeException {
-    var choice = new DataChoice(context, arguments);
-    boolean withDependencies = !arguments.isOn("--no-deps");
     var name = new ProjectName(context, options);
     // Faults of the files are reported also without a swarm.
     ComposeApp app;
@@ -90,7 +96,7 @@ public final class DataGuard {
     if (!name.stack().equals(app.name())) {
       app = ComposeApp.read(name.options(), withDependencies);
     }
-    return new DataGuard(choice, name, swarm, app);
+    return new DataGuard(context, choice, name, swarm, app);
   }
 
   public ComposeApp app() {
@@ -245,12 +251,10 @@ public final class DataGuard {
             .filter(mount -> aliases.sources().values().stream().anyMatch(mount::overlaps))
             .filter(mount -> !swarm.usersOf(mount).contains(mount.service()))
             .toList();
-    var arguments = choice.arguments();
+
     for (var mount : takeovers) {
       var rivals = orphansOn(mount);
-      if (!replaced.containsAll(rivals)
-          && !arguments.isOn("--remove-orphans")
-          && !arguments.isOn(DataChoice.KEEP.name())) {
+      if (!replaced.containsAll(rivals) && !choice.mayRemoveWriters()) {
         throw new UserError(
             Exit.NEEDS_CONFIRMATION,
             "%s would use volume %s together with %s, which is no longer in the files"
@@ -267,7 +271,9 @@ public final class DataGuard {
   }
 
   /// Stores the decisions, and ends the earlier writers of kept data. Comes before the deployment.
-  public void handOver() {
+  ///
+  /// @param timeout for the end of those writers
+  public void handOver(Duration timeout) {
     name.store();
     // The services that are about to change may be all that knows their mounts.
     new MountRecorder(context, swarm, project).record(name.origin(), List.of());
@@ -292,7 +298,7 @@ public final class DataGuard {
       }
     }
     if (!takeovers.isEmpty()) {
-      awaitEarlierWriters();
+      awaitEarlierWriters(timeout);
     }
   }
 
@@ -302,9 +308,9 @@ public final class DataGuard {
         .toList();
   }
 
-  private void awaitEarlierWriters() {
+  private void awaitEarlierWriters(Duration timeout) {
     var exit =
-        ConvergenceWait.asLongAs(context, choice.arguments())
+        new Wait(context.pacer(), timeout, POLL)
             .until(context, "", this::haveEarlierWritersEnded, () -> Exit.TIMED_OUT);
     if (exit != Exit.OK) {
       throw new UserError(
@@ -315,13 +321,13 @@ public final class DataGuard {
   }
 
   private boolean haveEarlierWritersEnded() {
-    var label = ClusterObject.STACK_LABEL + "=" + project;
+
     var staying =
         swarm.servicesOf(project).stream()
             .filter(service -> !replaced.contains(service.name()))
             .map(Service::id)
             .toList();
-    return context.list(Task.class, ApiPath.of("tasks").filter("label", label)).stream()
+    return context.list(Task.class, Stacks.tasksOf(project)).stream()
         .filter(task -> !task.state().isTerminal() && !staying.contains(task.serviceId()))
         .flatMap(task -> task.spec().containerSpec().mounts().stream())
         .noneMatch(mount -> takeovers.stream().anyMatch(each -> each.overlaps(mount.source())));

@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
-import skep.shell.kit.CommandContext;
+import skep.shell.kit.ProjectContext;
 
 /// Writes into each volume's {@link VolumeHistory} where a project mounts it.
-public record MountRecorder(CommandContext context, VolumeCensus swarm, String project) {
+public record MountRecorder(ProjectContext context, VolumeCensus swarm, String project) {
 
   /// For a project that is about to be removed. An origin that `up` has recorded stays.
   public void beforeRemoval(ProjectName name) {
@@ -61,7 +61,7 @@ public record MountRecorder(CommandContext context, VolumeCensus swarm, String p
   }
 
   /// A failure to record must not hide what the command has done.
-  static void orWarn(CommandContext context, Runnable recording) {
+  static void orWarn(ProjectContext context, Runnable recording) {
     try {
       recording.run();
     } catch (ApiException | UnreachableException e) {

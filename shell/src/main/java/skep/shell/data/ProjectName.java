@@ -18,9 +18,10 @@ import skep.compose.ComposeProject.Source;
 import skep.compose.ProjectOptions;
 import skep.model.VolumeInfo;
 import skep.shell.data.DataChoice.DataQuestion;
-import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
+import skep.shell.stack.Stacks;
 
 /// Chooses the stack of a project. That is Compose's name for it, unless the project has its data
 /// under an earlier name. Used for one run.
@@ -28,7 +29,7 @@ public final class ProjectName {
   /// Starts the origin of a project that its files name.
   private static final String IN_FILE = "name-";
 
-  private final CommandContext context;
+  private final ProjectContext context;
   private final ProjectOptions options;
 
   /// The name by the real path of the directory, which earlier versions used.
@@ -45,7 +46,7 @@ public final class ProjectName {
   private List<VolumeInfo> claimed = List.of();
 
   /// @throws ComposeException when there is no project
-  public ProjectName(CommandContext context, ProjectOptions options) throws ComposeException {
+  public ProjectName(ProjectContext context, ProjectOptions options) throws ComposeException {
     this.context = context;
     this.options = options;
     this.physical = ComposeApp.name(options);
@@ -58,6 +59,19 @@ public final class ProjectName {
     this.origin =
         isExplicit ? VolumeHistory.EXPLICIT : directory.map(ProjectName::identity).orElse(IN_FILE);
     this.stack = logical;
+  }
+
+  /// The name of the project's stack, without a note if that is an earlier one.
+  ///
+  /// @throws ComposeException when there is no project
+  public static ProjectName find(ProjectContext context, ProjectOptions options)
+      throws ComposeException {
+    var name = new ProjectName(context, options);
+    Stacks.checked(name.stack());
+    if (options.name().isEmpty()) {
+      name.followQuietly(VolumeCensus.read(context));
+    }
+    return name;
   }
 
   /// Compose's name for a project that neither a flag nor a variable names.

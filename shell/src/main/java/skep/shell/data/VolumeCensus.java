@@ -11,7 +11,7 @@ import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.VolumeState;
 import skep.model.VolumeInfo.VolumeType;
-import skep.shell.kit.CommandContext;
+import skep.shell.kit.ProjectContext;
 
 /// The swarm's volumes, and where projects mount them or did. Pure, except for {@link #read}.
 ///
@@ -28,7 +28,7 @@ public record VolumeCensus(List<VolumeInfo> volumes, List<Service> services, Lis
     }
   }
 
-  public static VolumeCensus read(CommandContext context) {
+  public static VolumeCensus read(ProjectContext context) {
     var volumes = volumes(context);
     var ofStacks = ApiPath.of("services").filter("label", ClusterObject.STACK_LABEL);
     return new VolumeCensus(
@@ -40,7 +40,7 @@ public record VolumeCensus(List<VolumeInfo> volumes, List<Service> services, Lis
   }
 
   /// None if the swarm's version has no volumes.
-  static List<VolumeInfo> volumes(CommandContext context) {
+  static List<VolumeInfo> volumes(ProjectContext context) {
     try {
       return context.list(VolumeInfo.class, ApiPath.of("skep", "volumes"));
     } catch (ApiException e) {

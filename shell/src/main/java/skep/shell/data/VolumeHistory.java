@@ -11,7 +11,7 @@ import skep.client.VolumeChanges.VolumeUpdate;
 import skep.model.ComposeLabels;
 import skep.model.ModelJson;
 import skep.model.VolumeInfo;
-import skep.shell.kit.CommandContext;
+import skep.shell.kit.ProjectContext;
 
 /// What `up` remembers about a volume. It is stored in the volume's labels, which outlive the
 /// services, reach every client, go with the data, and need no new version on the managers.
@@ -73,7 +73,7 @@ record VolumeHistory(
   /// Writes the labels that differ. An empty value removes one.
   ///
   /// @param pairs a label, its value, and so on
-  static void store(CommandContext context, VolumeInfo volume, String... pairs) {
+  static void store(ProjectContext context, VolumeInfo volume, String... pairs) {
     SortedMap<String, String> added = new TreeMap<>();
     for (int i = 0; i < pairs.length; i += 2) {
       if (!volume.labels().getOrDefault(pairs[i], "").equals(pairs[i + 1])) {

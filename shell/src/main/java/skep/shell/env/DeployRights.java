@@ -17,8 +17,8 @@ import skep.compose.VariableUse;
 import skep.compose.VariableUse.VariableEffect;
 import skep.model.User;
 import skep.model.User.UserRole;
-import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
 import skep.spec.BackupOptions;
 import skep.spec.ProjectBackup;
@@ -29,7 +29,7 @@ import skep.text.Value;
 /// The checks of rights before a project is built. A deployer learns early what the leader will
 /// refuse. An administrator's command gives the variables that deployers have stored no more than
 /// their rights, on this machine and in the swarm.
-public record DeployRights(CommandContext context, SwarmVariables variables, ComposeApp app) {
+public record DeployRights(ProjectContext context, SwarmVariables variables, ComposeApp app) {
   private static final String MOUNTS = "TaskTemplate.ContainerSpec.Mounts";
 
   /// Fields whose values stay inside the containers.
@@ -86,7 +86,7 @@ public record DeployRights(CommandContext context, SwarmVariables variables, Com
   }
 
   /// The caller, unless that is an administrator.
-  public static Optional<User> deployer(CommandContext context) {
+  public static Optional<User> deployer(ProjectContext context) {
     try {
       var user = context.get(User.class, ApiPath.of("skep", "whoami"));
       return user.role() == UserRole.ADMIN ? Optional.empty() : Optional.of(user);
@@ -102,7 +102,7 @@ public record DeployRights(CommandContext context, SwarmVariables variables, Com
   /// the stack, and a grant for that name would create a second stack.
   ///
   /// @throws UserError if the caller is a deployer of other stacks only
-  public static void requireStack(CommandContext context, String stack) {
+  public static void requireStack(ProjectContext context, String stack) {
     var user = deployer(context);
     if (user.isEmpty()
         || user.get().role() != UserRole.DEPLOY
@@ -137,11 +137,8 @@ public record DeployRights(CommandContext context, SwarmVariables variables, Com
         403,
         String.valueOf(refusal.getMessage()),
         refusal.kind().orElse(""),
-        "these settings come from %s. For backups, an administrator runs `skep up -p %s` once; a preview does without them with %s"
-            .formatted(
-                isOfProject ? ProjectBackup.KEY : "labels under volumes:",
-                app.name(),
-                SpecBackups.NONE.name()));
+        "these settings come from %s. For backups, an administrator runs `skep up -p %s` once; a preview does without them with --no-backups"
+            .formatted(isOfProject ? ProjectBackup.KEY : "labels under volumes:", app.name()));
   }
 
   private List<VariableUse> ofDeployers() {

@@ -8,21 +8,18 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.client.ApiPath;
-import skep.client.ProjectChange;
-import skep.client.StackDocument.StackChanges;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectInputs;
-import skep.compose.StackSpecs;
 import skep.compose.VariableUse;
 import skep.compose.VariableUse.VariableEffect;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
-import skep.shell.kit.CommandContext;
 import skep.shell.kit.NewerManagers;
-import skep.shell.stack.StackDeploy;
+import skep.shell.kit.ProjectContext;
+import skep.shell.stack.Stacks;
 import skep.text.Value;
 
 /// A project as the swarm has it.
@@ -49,7 +46,7 @@ public record DeployedProject(
   }
 
   /// @throws skep.shell.kit.UserError if the swarm is too old
-  public static DeployedProject read(CommandContext context, String stack) {
+  public static DeployedProject read(ProjectContext context, String stack) {
     var variables =
         NewerManagers.requireRoute(
             "this swarm's version of skep cannot store a project's variables",
@@ -57,7 +54,7 @@ public record DeployedProject(
     var networks = new TreeMap<String, String>();
     var specs = new TreeMap<String, Value>();
     var versions = new TreeMap<String, Version>();
-    var services = context.get(StackDeploy.servicesOf(stack)).items();
+    var services = context.get(Stacks.servicesOf(stack)).items();
     for (var network : context.get("networks").items()) {
       networks.put(network.get("Id").text(), network.get("Name").text());
     }
@@ -134,11 +131,5 @@ public record DeployedProject(
       }
     }
     return users;
-  }
-
-  /// Has the leader change the variables and these services at once.
-  public StackChanges send(
-      CommandContext context, StackSpecs changed, ProjectChange change, boolean isDry) {
-    return StackDeploy.send(context, changed, change, Optional.empty(), false, List.of(), isDry);
   }
 }

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.TreeMap;
 import skep.compose.StackSpecs;
 import skep.model.Service;
-import skep.shell.kit.Command.Option;
 import skep.spec.BackupOptions;
 import skep.spec.ProjectBackup;
 import skep.text.Value;
@@ -13,12 +12,6 @@ import skep.text.Value;
 /// The backup settings in a service's spec: the labels that `x-skep-backup` gives to the service,
 /// and those of its volumes. Pure.
 public final class SpecBackups {
-  public static final Option NONE =
-      Option.flag(
-          "--no-backups",
-          "",
-          "Deploy a copy, such as a preview, without the files' backup settings");
-
   private static final String MOUNTS = "TaskTemplate.ContainerSpec.Mounts";
   private static final String OF_VOLUME = "VolumeOptions.Labels";
 

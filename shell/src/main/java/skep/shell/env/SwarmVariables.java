@@ -12,15 +12,16 @@ import skep.client.ProjectChange.ServicesSource;
 import skep.compose.ComposeApp;
 import skep.compose.ProjectOptions.StoredVariables;
 import skep.model.ProjectVariables;
-import skep.shell.kit.CommandContext;
+import skep.shell.kit.ProjectContext;
+import skep.shell.stack.StackWrite;
 
 /// The stored variables as one command sees them. Those of a project are read once, so all its
 /// readings agree. They go only to the Compose loader, never into the command's environment.
 public final class SwarmVariables implements StoredVariables {
-  private final CommandContext context;
+  private final ProjectContext context;
   private final SortedMap<String, ProjectVariables> known = new TreeMap<>();
 
-  public SwarmVariables(CommandContext context) {
+  public SwarmVariables(ProjectContext context) {
     this.context = context;
   }
 
@@ -31,6 +32,11 @@ public final class SwarmVariables implements StoredVariables {
   @Override
   public SortedMap<String, String> of(String project) {
     return known.computeIfAbsent(project, this::read).values();
+  }
+
+  /// The next reading asks the swarm again.
+  public void forget() {
+    known.clear();
   }
 
   /// The deployer who has set a variable that this command has read.
@@ -68,7 +74,7 @@ public final class SwarmVariables implements StoredVariables {
     } else {
       var deployed = DeployedProject.read(context, project);
       var plan = new VariablePlan(deployed, lacking, List.of());
-      var _ = deployed.send(context, plan.specs(), plan.change(), false);
+      var _ = new StackWrite(plan.specs()).with(plan.change()).send(context);
       known.remove(project);
     }
     context.line(

@@ -8,7 +8,7 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.model.Node;
 import skep.shell.files.ServiceMounts.BindMount;
-import skep.shell.kit.CommandContext;
+import skep.shell.kit.ProjectContext;
 import skep.text.Value;
 
 /// Warns of bind mounts whose source is missing on nodes where their service may run.
@@ -16,7 +16,7 @@ public final class BindWarnings {
   private BindWarnings() {}
 
   /// For `stack deploy`. Says nothing if the swarm is too old to be asked.
-  public static void print(CommandContext context, SortedMap<String, Value> services) {
+  public static void print(ProjectContext context, SortedMap<String, Value> services) {
     var binds =
         ServiceMounts.of(services).stream()
             .flatMap(service -> service.binds().stream())

@@ -13,7 +13,7 @@ import skep.client.MountSources;
 import skep.client.MountSources.NodeSources;
 import skep.client.TransferRequest;
 import skep.shell.files.FileAccess.Owner;
-import skep.shell.kit.CommandContext;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
 
 /// Decides who gets a project's files. Docker Desktop shows a Mac's files to every container as its
@@ -24,20 +24,19 @@ final class ContainerUsers {
   private static final Pattern IDS = Pattern.compile("(\\d{1,9})(?::(?:(\\d{1,9})|.*))?");
   private static final int NODES_TRIED = 3;
 
-  private final CommandContext context;
+  private final ProjectContext context;
   private final SwarmFacts facts;
   private final boolean keepsOwners;
 
   /// Responses by question.
   private final Map<String, String> resolved = new TreeMap<>();
 
-  ContainerUsers(CommandContext context, SwarmFacts facts) {
+  ContainerUsers(ProjectContext context, SwarmFacts facts) {
     this.context = context;
     this.facts = facts;
     this.keepsOwners =
         keepsOwners(
-            context.console().environment().getOrDefault(VARIABLE, ""),
-            System.getProperty("os.name", ""));
+            context.environment().getOrDefault(VARIABLE, ""), System.getProperty("os.name", ""));
   }
 
   static boolean keepsOwners(String setting, String system) {

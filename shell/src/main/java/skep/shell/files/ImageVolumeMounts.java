@@ -31,8 +31,8 @@ import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Volume.Storage;
 import skep.model.VolumeInfo.CopyRole;
-import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
 import skep.spec.DataMounts;
 import skep.text.ImageName;
@@ -45,7 +45,7 @@ import skep.tree.Utf8Paths;
 ///
 /// The volume of a one-shot or job is scratch, unless another service inherits it. A migration in a
 /// database's image never writes there, and a home would stop all deployments when its host dies.
-record ImageVolumeMounts(CommandContext context, SwarmFacts facts, FilePlan plan) {
+record ImageVolumeMounts(ProjectContext context, SwarmFacts facts, FilePlan plan) {
   private static final int NODES_TRIED = 3;
 
   /// @param mayPull false for a dry run

@@ -22,7 +22,6 @@ import skep.client.ApiPath;
 import skep.client.VolumeChanges.VolumeCreation;
 import skep.compose.ComposeMounts;
 import skep.compose.StackSpecs;
-import skep.model.ClusterObject;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -33,10 +32,10 @@ import skep.shell.data.DataGuard;
 import skep.shell.data.DataMount;
 import skep.shell.files.MountLayout.VolumePart;
 import skep.shell.files.ServiceMounts.BindMount;
-import skep.shell.format.TextTable;
-import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
+import skep.shell.stack.Stacks;
 import skep.spec.DataMounts;
 import skep.spec.ProjectVolume;
 import skep.text.Value;
@@ -51,7 +50,7 @@ public final class ProjectFiles {
   /// The group of a Mac's users, whose ids start at 501.
   private static final int MAC_STAFF = 20;
 
-  private final CommandContext context;
+  private final ProjectContext context;
   private final DataGuard data;
   private final StackSpecs given;
   private final Path directory;
@@ -70,14 +69,14 @@ public final class ProjectFiles {
   private final List<WritableVolume> volumes = new ArrayList<>();
   private final List<VolumeCreation> homes = new ArrayList<>();
 
-  /// The flags of `skep up` that matter here.
+  /// The options of `skep up` that matter here.
   ///
   /// @param allowsLarge whether much may be sent without a question
   /// @param sent paths whose untracked files are sent too
   public record FileOptions(boolean isDry, boolean allowsLarge, List<String> sent) {}
 
   private ProjectFiles(
-      CommandContext context,
+      ProjectContext context,
       DataGuard data,
       StackSpecs specs,
       List<Service> deployed,
@@ -100,13 +99,28 @@ public final class ProjectFiles {
   /// @param deployed the services that the stack has now
   /// @throws UserError if a file cannot be sent, or would replace what a service wrote
   public static ProjectFiles plan(
-      CommandContext context,
+      ProjectContext context,
       DataGuard data,
       StackSpecs specs,
       List<Service> deployed,
       FileOptions options) {
     var files = new ProjectFiles(context, data, specs, deployed, options);
     files.rewrite(options.isDry());
+    files.report();
+    return files;
+  }
+
+  /// Only finds out which volumes the project's mounts mean, so it asks and warns of nothing.
+  public static ProjectFiles locate(
+      ProjectContext context,
+      DataGuard data,
+      StackSpecs specs,
+      List<Service> deployed,
+      boolean isDry) {
+    var files =
+        new ProjectFiles(context, data, specs, deployed, new FileOptions(isDry, true, List.of()));
+    files.rewrite(isDry);
+    refuse(files.plan.conflicts, "nothing was changed");
     return files;
   }
 
@@ -141,14 +155,12 @@ public final class ProjectFiles {
         new TreeSet<>(
             services.stream().map(service -> SwarmFacts.imageOf(service, deployed)).toList());
     var sources = SwarmFacts.askUntilComplete(context, paths, images);
-    var label = ClusterObject.STACK_LABEL + "=" + given.stack();
+
     return new SwarmFacts(
         given.stack(),
         nodes,
         deployed,
-        binds.isEmpty()
-            ? List.of()
-            : context.list(Task.class, ApiPath.of("tasks").filter("label", label)),
+        binds.isEmpty() ? List.of() : context.list(Task.class, Stacks.tasksOf(given.stack())),
         data.readVolumes(),
         sources);
   }
@@ -183,6 +195,9 @@ public final class ProjectFiles {
         new ImageVolumeMounts(context, facts, plan).add(services, mounts.volumesFrom(), !isDry);
     new RoutePorts(mounts.openPorts(), facts.deployed(), plan).set(services, images);
     rewrite(ofProject, ofHost, secrets);
+  }
+
+  private void report() {
     warnOfMacOwners();
     if (!local.outwardLinks().isEmpty()) {
       plan.warnings.add(
@@ -442,13 +457,9 @@ public final class ProjectFiles {
             .formatted(given.stack(), FilePlan.sendCommand(plan.unsent));
   }
 
-  /// Prints what is new or changes.
-  public void showPlan() {
-    if (!plan.rows.isEmpty()) {
-      var table = new TextTable("FILES  BECOME  DETAIL");
-      plan.rows.forEach(table::row);
-      context.console().out().print(table.toString());
-    }
+  /// What is new or changes: the files, what they become, and a detail.
+  public List<List<String>> rows() {
+    return List.copyOf(plan.rows);
   }
 
   /// The host directories that a node has, and that have no home yet.

@@ -5,13 +5,12 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import skep.shell.files.LocalFiles.LocalFile;
-import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
 import skep.text.ByteSize;
 
@@ -24,14 +23,14 @@ final class SizeQuestion {
 
   private static final int FILES_SHOWN = 5;
 
-  private final CommandContext context;
+  private final ProjectContext context;
   private final LocalFiles local;
   private final boolean isDry;
   private final Map<Path, Long> sizes = new HashMap<>();
   private final boolean isAllowed;
   private long confirmedBytes = LIMIT_BYTES;
 
-  SizeQuestion(CommandContext context, LocalFiles local, boolean isAllowed, boolean isDry) {
+  SizeQuestion(ProjectContext context, LocalFiles local, boolean isAllowed, boolean isDry) {
     this.context = context;
     this.local = local;
     this.isAllowed = isAllowed;
@@ -42,7 +41,7 @@ final class SizeQuestion {
   /// @param deployedSizes of the files that the stack has; one of another size is new for certain
   /// @return the files that a dry run need not read
   List<LocalFile> beforeReading(Collection<LocalFile> files, Supplier<Set<Long>> deployedSizes) {
-    long limit = context.console().keyboard().isAttended() ? LIMIT_BYTES : READ_BYTES;
+    long limit = context.ui().canAsk() ? LIMIT_BYTES : READ_BYTES;
     if ((isAllowed && !isDry) || bytes(files) <= limit) {
       return List.of();
     }
@@ -87,11 +86,7 @@ final class SizeQuestion {
                     "  %10s  %s"
                         .formatted(
                             ByteSize.format(file.getValue()), local.display(file.getKey()))));
-    var keyboard = context.console().keyboard();
-    if (!isDry
-        && !(keyboard.isAttended()
-            && List.of("y", "yes")
-                .contains(keyboard.line("Send them? [y/N] ").strip().toLowerCase(Locale.ROOT)))) {
+    if (!isDry && !(context.ui().canAsk() && context.ui().confirmsUpload())) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION,
           "not confirmed; nothing was changed",

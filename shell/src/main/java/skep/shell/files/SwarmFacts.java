@@ -20,7 +20,7 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.VolumeInfo;
 import skep.shell.data.VolumeAliases;
-import skep.shell.kit.CommandContext;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
 import skep.spec.ProjectVolume;
 
@@ -43,7 +43,7 @@ record SwarmFacts(
 
   /// Asks again while a busy node has not responded in time.
   static SortedMap<String, NodeSources> askUntilComplete(
-      CommandContext context, Collection<String> paths, Collection<String> images) {
+      ProjectContext context, Collection<String> paths, Collection<String> images) {
     var responses = ask(context, paths, images);
     for (int attempt = 1;
         attempt < ATTEMPTS && responses.values().stream().anyMatch(NodeSources::mayRecover);
@@ -57,7 +57,7 @@ record SwarmFacts(
   }
 
   /// Gives nodes the time to find a new leader.
-  static void pause(CommandContext context, int attempt) {
+  static void pause(ProjectContext context, int attempt) {
     try {
       context.pacer().pause(PAUSE.multipliedBy(attempt));
     } catch (InterruptedException _) {
@@ -66,7 +66,7 @@ record SwarmFacts(
   }
 
   private static SortedMap<String, NodeSources> ask(
-      CommandContext context, Collection<String> paths, Collection<String> images) {
+      ProjectContext context, Collection<String> paths, Collection<String> images) {
     var responses = new TreeMap<String, NodeSources>();
     var somePaths = batches(paths);
     var someImages = batches(images);

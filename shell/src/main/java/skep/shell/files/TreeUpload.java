@@ -11,8 +11,8 @@ import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.model.Node;
 import skep.model.Node.NodeState;
-import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
 import skep.text.ByteSize;
 import skep.tree.FileTree;
@@ -22,7 +22,7 @@ import skep.tree.TreeExchange;
 ///
 /// @param trees by id
 record TreeUpload(
-    CommandContext context, LocalFiles local, List<Node> nodes, SortedMap<String, FileTree> trees) {
+    ProjectContext context, LocalFiles local, List<Node> nodes, SortedMap<String, FileTree> trees) {
 
   /// The sizes of the blobs that the leader lacks, by hash.
   SortedMap<String, Long> missing() {

@@ -13,24 +13,24 @@ import java.util.stream.Stream;
 import skep.base.Directories;
 import skep.base.ProcessResult;
 import skep.base.Subprocess;
-import skep.shell.kit.Console;
 import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
 
 /// The user's own `docker` program, with its context, builder and logins, and a private directory
 /// for its files.
 final class DockerCli implements AutoCloseable {
-  private final Console console;
+  private final ProjectContext context;
   private final Path directory;
   private final Thread cleanUp = Thread.ofPlatform().unstarted(this::deleteFiles);
 
   /// @param output both streams
   record DockerResult(boolean isOk, String output) {}
 
-  DockerCli(Console console) throws IOException {
-    this.console = console;
+  DockerCli(ProjectContext context) throws IOException {
+    this.context = context;
     // /tmp is often in memory, and images are large.
-    var parent = Path.of(console.environment().getOrDefault("TMPDIR", "/var/tmp"));
+    var parent = Path.of(context.environment().getOrDefault("TMPDIR", "/var/tmp"));
     this.directory =
         Files.isWritable(parent)
             ? Files.createTempDirectory(parent, "skep-image-")
@@ -52,7 +52,7 @@ final class DockerCli implements AutoCloseable {
       throws IOException {
     var docker = docker(arguments).environment(variables);
     if (isShown) {
-      console.out().flush();
+      context.ui().flush();
     }
     var result = await(isShown ? docker.inheritStreams() : docker.mergeStderr());
     return new DockerResult(result.isOk(), result.stdout().strip());
@@ -71,7 +71,7 @@ final class DockerCli implements AutoCloseable {
   private Subprocess docker(List<String> arguments) {
     var command = new ArrayList<>(List.of(program()));
     command.addAll(arguments);
-    return Subprocess.of(command).environment(console.environment()).noTimeout();
+    return Subprocess.of(command).environment(context.environment()).noTimeout();
   }
 
   boolean isInstalled() {
@@ -79,7 +79,7 @@ final class DockerCli implements AutoCloseable {
   }
 
   private Optional<String> find() {
-    return Stream.of(console.environment().getOrDefault("PATH", "").split(File.pathSeparator))
+    return Stream.of(context.environment().getOrDefault("PATH", "").split(File.pathSeparator))
         .map(path -> new File(path.isEmpty() ? "." : path, "docker"))
         .filter(file -> file.isFile() && file.canExecute())
         .map(File::getAbsolutePath)

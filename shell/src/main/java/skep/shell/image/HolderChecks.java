@@ -15,10 +15,10 @@ import skep.model.Node;
 import skep.model.PushedImage;
 import skep.model.Task;
 import skep.model.Task.TaskState;
-import skep.shell.kit.CommandContext;
+import skep.shell.kit.ProjectContext;
 
 /// Before an image is pushed again, has its holders check their copies and remove damaged ones.
-record HolderChecks(CommandContext context, SwarmImages swarm) {
+record HolderChecks(ProjectContext context, SwarmImages swarm) {
   /// The first level whose nodes know the transfer.
   private static final Feature CHECKS = Feature.BUILT_TAGS;
 

@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import skep.compose.ComposeBuild;
 import skep.shell.image.BuildGraph.BuildInputs;
-import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
 import skep.shell.service.RegistryAuth;
 
 /// Runs the builds of a project, each on the bases that this run has built. Used for one run.
 final class ImageBuilder {
-  private final CommandContext context;
+  private final ProjectContext context;
   private final DockerCli docker;
   private final LocalNames names;
   private final BuildGraph graph;
@@ -32,7 +32,7 @@ final class ImageBuilder {
 
   /// @param isShown whether the builder gets the terminal
   ImageBuilder(
-      CommandContext context, DockerCli docker, LocalNames names, BuildGraph graph, boolean isShown)
+      ProjectContext context, DockerCli docker, LocalNames names, BuildGraph graph, boolean isShown)
       throws IOException {
     this.context = context;
     this.docker = docker;
@@ -97,12 +97,7 @@ final class ImageBuilder {
     }
     var line =
         BuildLine.of(
-            build,
-            platform,
-            dockerfile(build),
-            contexts,
-            context.console().environment(),
-            secretFiles);
+            build, platform, dockerfile(build), contexts, context.environment(), secretFiles);
     var arguments = new ArrayList<>(line.arguments());
     // --pull would also replace the bases that were just built.
     if (inputs.hasBuilt() && !isOutside && arguments.remove("--pull")) {
@@ -134,7 +129,7 @@ final class ImageBuilder {
   /// Such a builder cannot see the Engine's images. `docker build` uses the Engine's own unless the
   /// variable names another, or `docker buildx install` has made it follow `docker buildx use`.
   private boolean isBuilderOutsideEngine() throws IOException {
-    var environment = context.console().environment();
+    var environment = context.environment();
     boolean isChosen =
         !environment.getOrDefault("BUILDX_BUILDER", "").isEmpty()
             || RegistryAuth.config(environment).at("aliases.builder").isTrue();

@@ -93,7 +93,7 @@ public final class ImageCommands {
   }
 
   private static void push(CommandContext context, Arguments arguments, String name) {
-    try (var docker = new DockerCli(context.console())) {
+    try (var docker = new DockerCli(context)) {
       var pusher = new ImagePusher(context, docker);
       var variants =
           pusher.usable(

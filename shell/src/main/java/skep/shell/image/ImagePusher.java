@@ -19,8 +19,8 @@ import skep.oci.ImageArchive;
 import skep.oci.ImageArchive.ArchivedImage;
 import skep.oci.ImageConfig;
 import skep.oci.LayerExchange;
-import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
 import skep.text.ByteSize;
 import skep.text.ImageName;
@@ -29,7 +29,7 @@ import skep.text.ImageName;
 final class ImagePusher {
   private static final long PROGRESS_PERIOD_NANOS = 2_000_000_000L;
 
-  private final CommandContext context;
+  private final ProjectContext context;
   private final DockerCli docker;
   private SwarmImages swarm;
   private int sentLayers;
@@ -43,7 +43,7 @@ final class ImagePusher {
 
   record Content(Path archive, ImageConfig config) {}
 
-  ImagePusher(CommandContext context, DockerCli docker) {
+  ImagePusher(ProjectContext context, DockerCli docker) {
     this.context = context;
     this.docker = docker;
     this.swarm = SwarmImages.read(context);
@@ -212,8 +212,7 @@ final class ImagePusher {
 
   private void sent(long bytes) {
     sentBytes += bytes;
-    if (context.console().isTerminal()
-        && System.nanoTime() - progressNanos > PROGRESS_PERIOD_NANOS) {
+    if (context.ui().isTerminal() && System.nanoTime() - progressNanos > PROGRESS_PERIOD_NANOS) {
       progressNanos = System.nanoTime();
       context.line("  %s sent".formatted(ByteSize.format(sentBytes)));
     }

@@ -18,10 +18,10 @@ import skep.compose.ComposeApp;
 import skep.compose.ComposeBuild;
 import skep.compose.StackSpecs;
 import skep.model.Service;
-import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.image.ImagePusher.LocalVariant;
-import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectContext;
+import skep.shell.kit.UserDirectories;
 import skep.shell.kit.UserError;
 import skep.text.ImageName;
 import skep.text.Value;
@@ -30,7 +30,7 @@ import skep.text.Value;
 public final class ProjectImages {
   private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
 
-  private final CommandContext context;
+  private final ProjectContext context;
   private final ComposeApp app;
   private final BuildGraph graph;
   private final boolean isQuiet;
@@ -38,8 +38,11 @@ public final class ProjectImages {
   /// Names of the images that are built only if neither the swarm nor this machine has them.
   private final Set<String> reusable = new TreeSet<>();
 
+  /// The pinned references of the built images, by name.
+  private Map<String, String> references = new TreeMap<>();
+
   /// @param isQuiet whether the builder's output is shown only when it fails, even on a terminal
-  public ProjectImages(CommandContext context, ComposeApp app, boolean isQuiet) {
+  public ProjectImages(ProjectContext context, ComposeApp app, boolean isQuiet) {
     this.context = context;
     this.app = app;
     this.graph = BuildGraph.of(app);
@@ -54,46 +57,50 @@ public final class ProjectImages {
     return this;
   }
 
+  /// @param known references by image name, which are not built again; it gets the new ones
+  public ProjectImages keeping(Map<String, String> known) {
+    references = known;
+    return this;
+  }
+
   /// The specs with their images pinned. Nothing is pushed until all builds have succeeded.
   ///
   /// @param isDry whether to describe the builds instead; their services keep the pushed images
   /// @param others pins the images that are not built
   public StackSpecs pinned(StackSpecs specs, boolean isDry, UnaryOperator<StackSpecs> others) {
     var services = pinnedExcept(graph.builds().keySet(), specs, others);
-    var open = new TreeSet<>(graph.builds().keySet());
-    if (!reusable.isEmpty()) {
+    if (!references.keySet().containsAll(reusable)) {
       var pushed = SwarmImages.read(context).images().stream().map(ImageUse::image).toList();
       for (var name : reusable) {
         pushed.stream()
             .filter(image -> image.hasTag(name))
-            .forEach(
-                image -> {
-                  pin(services, name, name + "@" + image.digest());
-                  open.remove(name);
-                });
+            .forEach(image -> references.putIfAbsent(name, name + "@" + image.digest()));
       }
     }
+    var open = new TreeSet<>(graph.builds().keySet());
+    open.removeAll(references.keySet());
     if (isDry) {
       describe(open);
     } else if (!open.isEmpty()) {
-      buildAndPush(open).forEach((name, reference) -> pin(services, name, reference));
+      references.putAll(buildAndPush(open));
     }
+    references.forEach((name, reference) -> pin(services, name, reference));
     return specs.withServices(services);
   }
 
   /// Whether the name means an image that was sent to the nodes, and not a registry's.
-  public static boolean isPushed(CommandContext context, String image) {
+  public static boolean isPushed(ProjectContext context, String image) {
     var name = ImageName.complete(image);
     return SwarmImages.read(context).images().stream().anyMatch(use -> use.image().hasTag(name));
   }
 
   /// Removes the name of a built image in the swarm and on this machine.
-  public static void remove(CommandContext context, String image) {
+  public static void remove(ProjectContext context, String image) {
     var name = ImageName.complete(image);
     if (isPushed(context, name)) {
       context.api().delete(SwarmImages.path().with("name", name));
     }
-    try (var docker = new DockerCli(context.console())) {
+    try (var docker = new DockerCli(context)) {
       if (isLocal(docker, name)) {
         var removal = docker.run("image", "rm", name);
         context.warn(
@@ -112,7 +119,7 @@ public final class ProjectImages {
   ///
   /// @param deployed the services that the stack has now; they keep their images
   public static StackSpecs withoutBuilding(
-      CommandContext context,
+      ProjectContext context,
       ComposeApp app,
       List<Service> deployed,
       boolean isDry,
@@ -131,7 +138,7 @@ public final class ProjectImages {
     if (lost.isEmpty()) {
       return others.apply(app.specs());
     }
-    try (var docker = new DockerCli(context.console())) {
+    try (var docker = new DockerCli(context)) {
       lost.removeIf(name -> !isLocal(docker, name));
       var services = pinnedExcept(lost, app.specs(), others);
       var pusher = new ImagePusher(context, docker);
@@ -205,12 +212,11 @@ public final class ProjectImages {
 
   private Map<String, String> buildAndPush(Set<String> images) {
     var name = "the images";
-    try (var docker = new DockerCli(context.console());
+    try (var docker = new DockerCli(context);
         var names = new LocalNames(docker)) {
       var pusher = new ImagePusher(context, docker);
       var builder =
-          new ImageBuilder(
-              context, docker, names, graph, context.console().isTerminal() && !isQuiet);
+          new ImageBuilder(context, docker, names, graph, context.ui().isTerminal() && !isQuiet);
       var built = new LinkedHashMap<String, List<LocalVariant>>();
       var order = new ArrayList<ComposeBuild>();
       for (var build : graph.byDependsOn()) {
@@ -255,8 +261,7 @@ public final class ProjectImages {
   private LocalVariant variant(
       DockerCli docker, ImagePusher pusher, String name, String platform, boolean isLast)
       throws IOException {
-    var configs =
-        new KnownConfigs(docker, UserDirectories.of(context.console().environment()).cache());
+    var configs = new KnownConfigs(docker, UserDirectories.of(context.environment()).cache());
     var fingerprint = isLast ? configs.fingerprint(name) : Optional.<String>empty();
     var known = fingerprint.flatMap(configs::config).flatMap(pusher::known);
     var variant =

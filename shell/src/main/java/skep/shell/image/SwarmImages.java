@@ -11,8 +11,8 @@ import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
-import skep.shell.kit.CommandContext;
 import skep.shell.kit.NewerManagers;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
 
 /// The swarm's pushed images and nodes, as read at one moment.
@@ -22,7 +22,7 @@ record SwarmImages(List<ImageUse> images, List<Node> nodes) {
     return ApiPath.of("skep", "images");
   }
 
-  static SwarmImages read(CommandContext context) {
+  static SwarmImages read(ProjectContext context) {
     try {
       return new SwarmImages(
           context.list(ImageUse.class, path()), context.list(Node.class, ApiPath.of("nodes")));

@@ -36,6 +36,11 @@ public interface Api {
     return "its socket";
   }
 
+  /// The swarm's name in the prompt; empty for a local socket without a context.
+  default String title() {
+    return "";
+  }
+
   /// An open stream of lines, read by one thread.
   interface LineFeed extends AutoCloseable {
 

@@ -1,11 +1,8 @@
 package skep.shell.kit;
 
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
-import skep.client.ApiPath;
-import skep.model.ModelJson;
-import skep.text.JsonText;
-import skep.text.Value;
 
 /// Context of a running command: daemon, output, time.
 ///
@@ -16,47 +13,28 @@ public record CommandContext(
     Pacer pacer,
     DaemonStarter daemonStarter,
     NodeEntry nodeEntry,
-    Supplier<String> release) {
+    Supplier<String> release)
+    implements ProjectContext {
 
   /// The same command with another place for its output.
   public CommandContext with(Console other) {
     return new CommandContext(other, api, pacer, daemonStarter, nodeEntry, release);
   }
 
-  /// Prints a line for people.
-  public void line(String text) {
-    console.line(text);
+  /// The same command with the requests and pauses of `other`.
+  public CommandContext through(ProjectContext other) {
+    return new CommandContext(
+        console, other.api(), other.pacer(), daemonStarter, nodeEntry, release);
   }
 
-  /// Says something on stderr at once.
-  public void warn(String text) {
-    console.warn(text);
+  @Override
+  public Map<String, String> environment() {
+    return console.environment();
   }
 
-  /// A document of the API with all of its fields, to be shown or edited.
-  ///
-  /// @param path its segments
-  public Value get(String... path) {
-    return get(ApiPath.of(path));
-  }
-
-  public Value get(ApiPath path) {
-    return JsonText.read(api.get(path));
-  }
-
-  /// The same as a record, for decisions in code.
-  public <T> T get(Class<T> type, ApiPath path) {
-    return ModelJson.read(type, api.get(path));
-  }
-
-  public <T> List<T> list(Class<T> type, ApiPath path) {
-    return ModelJson.readList(type, api.get(path));
-  }
-
-  /// @return the response; nothing when it is empty
-  public Value post(ApiPath path, Value body) {
-    var response = api.post(path, JsonText.write(body));
-    return response.isBlank() ? Value.nothing() : JsonText.read(response);
+  @Override
+  public UserInterface ui() {
+    return new ConsoleInterface(console);
   }
 
   /// The version of this program.

@@ -3,10 +3,8 @@ package skep.shell.kit;
 import static skep.shell.kit.Command.Option.flag;
 import static skep.shell.kit.Command.Option.value;
 
-import java.util.List;
-import java.util.Locale;
 import skep.shell.kit.Command.Option;
-import skep.view.SafeText;
+import skep.shell.origin.OriginOptions;
 
 /// Asking before something severe: the name of what it happens to must be typed, never just a key.
 public final class Confirmation {
@@ -62,14 +60,22 @@ public final class Confirmation {
   ///
   /// @throws UserError with exit code 9 and this hint unless the answer is yes
   public static void ask(CommandContext context, String question, String hint) {
-    context.console().out().flush();
-    var answer = context.console().keyboard().line(SafeText.line(question) + " [y/N] ");
-    if (!List.of("y", "yes").contains(answer.strip().toLowerCase(Locale.ROOT))) {
+    if (!new ConsoleInterface(context.console()).confirms(question)) {
       throw new UserError(Exit.NEEDS_CONFIRMATION, "not confirmed; nothing was changed", hint);
     }
   }
 
   private static UserError refused(String why) {
     return new UserError(Exit.NEEDS_CONFIRMATION, why + "; nothing was changed", "");
+  }
+
+  public static OriginOptions ofOrigin(Arguments arguments) {
+    return new OriginOptions(
+        arguments.command().fullName(),
+        arguments.parsed(ORIGIN.name(), name -> name),
+        arguments.isOn(DryRunFlag.NAME),
+        arguments.isOn("--yes"),
+        arguments.isOn("--volumes"),
+        arguments.command().option("--project-name").isPresent());
   }
 }

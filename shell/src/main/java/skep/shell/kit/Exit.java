@@ -1,5 +1,8 @@
 package skep.shell.kit;
 
+import java.util.Locale;
+import skep.client.ApiException;
+
 /// Exit codes of commands.
 public enum Exit {
   OK(0, "ok"),
@@ -51,5 +54,32 @@ public enum Exit {
       case CHANGES_PENDING -> "Something would be changed (--exit-code)";
       case INTERRUPTED -> "Interrupted";
     };
+  }
+
+  /// By skep's kind when the daemon gives one, else by Docker's status and words.
+  public static Exit of(ApiException error) {
+    return switch (error.kind().orElse("").toUpperCase(Locale.ROOT)) {
+      case "NOT_FOUND" -> Exit.NOT_FOUND;
+      case "EXISTS", "PRECONDITION", "OUT_OF_SEQUENCE" -> Exit.CONFLICT;
+      case "NO_LEADER", "NO_QUORUM" -> Exit.NO_LEADER;
+      case "NO_MANAGER" -> Exit.UNREACHABLE;
+      case "OUTCOME_UNKNOWN" -> Exit.TIMED_OUT;
+      default -> byStatus(error.status(), String.valueOf(error.getMessage()));
+    };
+  }
+
+  private static Exit byStatus(int status, String message) {
+    if (message.contains("does not have a leader")) {
+      return Exit.NO_LEADER;
+    }
+    if (message.contains("Timeout was reached before node joined")) {
+      return Exit.TIMED_OUT;
+    }
+    if (status == 409
+        || message.contains("update out of sequence")
+        || message.contains("code = FailedPrecondition")) {
+      return Exit.CONFLICT;
+    }
+    return status == 404 ? Exit.NOT_FOUND : Exit.FAILED;
   }
 }

@@ -1,6 +1,5 @@
 package skep.shell.kit;
 
-import java.util.Locale;
 import java.util.function.Supplier;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
@@ -36,7 +35,7 @@ public record Failure(Exit exit, String text, String hint, boolean fromDaemon) {
   }
 
   public static Failure of(ApiException error) {
-    return new Failure(exit(error), message(error), error.hint().orElse(""), true);
+    return new Failure(Exit.of(error), message(error), error.hint().orElse(""), true);
   }
 
   /// A dry run has changed nothing, even if its response was lost.
@@ -48,7 +47,7 @@ public record Failure(Exit exit, String text, String hint, boolean fromDaemon) {
 
   static Failure ofDryRun(ApiException error) {
     return error.kind().filter("OUTCOME_UNKNOWN"::equals).isPresent()
-        ? new Failure(exit(error), message(error), DRY_RUN_LOST, true)
+        ? new Failure(Exit.of(error), message(error), DRY_RUN_LOST, true)
         : of(error);
   }
 
@@ -82,33 +81,6 @@ public record Failure(Exit exit, String text, String hint, boolean fromDaemon) {
             .with("message", fullMessage());
     var complete = hint.isEmpty() ? error : error.with("hint", hint);
     return JsonText.write(Value.noFields().with("error", complete)) + "\n";
-  }
-
-  /// By skep's kind when the daemon gives one, else by Docker's status and words.
-  private static Exit exit(ApiException error) {
-    return switch (error.kind().orElse("").toUpperCase(Locale.ROOT)) {
-      case "NOT_FOUND" -> Exit.NOT_FOUND;
-      case "EXISTS", "PRECONDITION", "OUT_OF_SEQUENCE" -> Exit.CONFLICT;
-      case "NO_LEADER", "NO_QUORUM" -> Exit.NO_LEADER;
-      case "NO_MANAGER" -> Exit.UNREACHABLE;
-      case "OUTCOME_UNKNOWN" -> Exit.TIMED_OUT;
-      default -> byStatus(error.status(), message(error));
-    };
-  }
-
-  private static Exit byStatus(int status, String message) {
-    if (message.contains("does not have a leader")) {
-      return Exit.NO_LEADER;
-    }
-    if (message.contains("Timeout was reached before node joined")) {
-      return Exit.TIMED_OUT;
-    }
-    if (status == 409
-        || message.contains("update out of sequence")
-        || message.contains("code = FailedPrecondition")) {
-      return Exit.CONFLICT;
-    }
-    return status == 404 ? Exit.NOT_FOUND : Exit.FAILED;
   }
 
   private static String message(RuntimeException error) {

@@ -27,7 +27,7 @@ public record Wait(Pacer pacer, Duration limit, Duration pause, BooleanSupplier 
   /// @param farewell message for a user who interrupts; empty: none
   /// @param late called when the time is up; returns the exit code or throws
   public Exit until(
-      CommandContext context, String farewell, BooleanSupplier check, Supplier<Exit> late) {
+      ProjectContext context, String farewell, BooleanSupplier check, Supplier<Exit> late) {
     Runnable leave = farewell.isEmpty() ? () -> {} : () -> context.warn(farewell);
     try (var _ = pacer.onInterrupt(leave)) {
       return found(() -> check.getAsBoolean() ? Optional.of(Exit.OK) : Optional.empty(), late);
@@ -64,7 +64,7 @@ public record Wait(Pacer pacer, Duration limit, Duration pause, BooleanSupplier 
     } catch (UnreachableException _) {
       return Optional.empty();
     } catch (ApiException e) {
-      var exit = Failure.of(e).exit();
+      var exit = Exit.of(e);
       if (exit == Exit.NO_LEADER || exit == Exit.UNREACHABLE) {
         return Optional.empty();
       }

@@ -69,7 +69,7 @@ public final class ShortNames {
             directory ->
                 OriginGuard.check(
                     context,
-                    resolved.with(flag, given.getOrDefault(true, List.of())),
+                    Confirmation.ofOrigin(resolved.with(flag, given.getOrDefault(true, List.of()))),
                     stack,
                     directory));
     return resolved.with(flag, given.getOrDefault(false, List.of()));

@@ -11,9 +11,8 @@ import skep.base.Directories;
 import skep.base.Hashes;
 import skep.client.ApiPath;
 import skep.client.SwarmStatus;
-import skep.shell.context.Contexts.UserDirectories;
-import skep.shell.context.DaemonApi;
-import skep.shell.kit.CommandContext;
+import skep.shell.kit.ProjectContext;
+import skep.shell.kit.UserDirectories;
 
 /// Remembers on this machine to which swarm a directory last deployed a stack.
 ///
@@ -21,9 +20,9 @@ import skep.shell.kit.CommandContext;
 record LastSwarm(Optional<Path> file) {
   /// @param name for people
   record NamedSwarm(String id, String name) {
-    static NamedSwarm of(CommandContext context) {
+    static NamedSwarm of(ProjectContext context) {
       var status = context.get(SwarmStatus.class, ApiPath.of("skep", "status"));
-      var title = context.api() instanceof DaemonApi daemon ? daemon.title() : "";
+      var title = context.api().title();
       var id = status.clusterId();
       return new NamedSwarm(
           id,

@@ -12,31 +12,27 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.RevisionInfo;
 import skep.compose.ComposeApp;
+import skep.compose.ProjectOptions;
 import skep.model.ClusterObject.Version;
 import skep.model.RevisionSource;
 import skep.model.StackOrigin;
 import skep.model.StackOrigin.FileSelection;
 import skep.model.StackOrigin.OriginLocation;
 import skep.model.User;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Confirmation;
 import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
 import skep.shell.kit.UserError.FileTrouble;
 import skep.shell.kit.WorkingDirectory;
 import skep.shell.origin.Checkout.OriginMatch;
 import skep.shell.origin.LastSwarm.NamedSwarm;
-import skep.shell.stack.ComposeFlags;
 import skep.view.SafeText;
 
 /// Stops a command before it changes a stack that came from elsewhere, or one in another swarm than
 /// last time. Used for one run.
 public final class OriginGuard {
-  private static final String CONFIRM = Confirmation.ORIGIN.name();
-
-  private final CommandContext context;
-  private final Arguments arguments;
+  private final ProjectContext context;
+  private final OriginOptions options;
   private final Map<String, String> environment;
   private final String stack;
 
@@ -48,10 +44,10 @@ public final class OriginGuard {
   private final OriginMatch match;
   private boolean isConfirmed;
 
-  private OriginGuard(CommandContext context, Arguments arguments, String stack, Path directory) {
+  private OriginGuard(ProjectContext context, OriginOptions options, String stack, Path directory) {
     this.context = context;
-    this.arguments = arguments;
-    this.environment = context.console().environment();
+    this.options = options;
+    this.environment = context.environment();
     this.stack = stack;
     this.origins = OriginList.read(context);
     this.here = Checkout.read(directory, environment);
@@ -63,11 +59,18 @@ public final class OriginGuard {
   ///
   /// @throws UserError with exit code 9 if the user has to agree, and has not
   public static OriginGuard check(
-      CommandContext context, Arguments arguments, String stack, Path directory) {
-    var guard = new OriginGuard(context, arguments, stack, directory);
+      ProjectContext context, OriginOptions options, String stack, Path directory) {
+    var guard = new OriginGuard(context, options, stack, directory);
     guard.findDoubts();
     guard.decide();
     return guard;
+  }
+
+  /// The same for the project that `given` selects; empty if it has no Compose file.
+  public static Optional<OriginGuard> check(
+      ProjectContext context, OriginOptions options, String stack, ProjectOptions given) {
+    return ComposeApp.directory(given)
+        .map(directory -> check(context, options, stack, Path.of(directory)));
   }
 
   /// Whether the user has agreed already, by a flag or an answer.
@@ -76,7 +79,7 @@ public final class OriginGuard {
   }
 
   /// The swarm that commands go to, for people.
-  public static String swarmName(CommandContext context) {
+  public static String swarmName(ProjectContext context) {
     return NamedSwarm.of(context).name();
   }
 
@@ -101,16 +104,17 @@ public final class OriginGuard {
   }
 
   /// @param isOneOff whether it only prepares a job, whose files and profiles are not the stack's
-  /// @param imagesFrom the stack whose images, and so whose commit, it releases; empty: none
+  /// @param imagesFrom the stack whose images, and so whose commit, it releases
   /// @return what the deployment is to store; empty if the swarm cannot
-  public Optional<StackOrigin> originOf(ComposeApp app, boolean isOneOff, String imagesFrom) {
+  public Optional<StackOrigin> originOf(
+      ComposeApp app, ProjectOptions given, boolean isOneOff, Optional<String> imagesFrom) {
     var directory = Path.of(app.directory());
     if (origins.isEmpty()) {
       context.warn(
           "note: until its managers are upgraded, this swarm does not keep the origin and commit of a stack");
       return Optional.empty();
     }
-    var selection = selection(app, directory);
+    var selection = selection(app, given, directory);
     stored()
         .map(old -> old.selection().files())
         .filter(old -> doubts.isEmpty() && !old.equals(selection.files()))
@@ -121,7 +125,7 @@ public final class OriginGuard {
                         .formatted(stack, listed(old), listed(selection.files()))));
     var location = stored().map(StackOrigin::location).filter(this::staysAt);
     var source =
-        imagesFrom.isEmpty() ? here.source(environment, this::user) : lastCommitOf(imagesFrom);
+        imagesFrom.map(this::lastCommitOf).orElseGet(() -> here.source(environment, this::user));
     return Optional.of(
         new StackOrigin(
             stack,
@@ -186,32 +190,37 @@ public final class OriginGuard {
 
   private void decide() {
     boolean isOther = match == OriginMatch.OTHER;
-    boolean isDry = arguments.isOn("--dry-run");
-    if (arguments.has(CONFIRM)) {
-      Confirmation.severe(context, arguments, "stack", stack);
+    boolean isDry = options.isDry();
+    if (options.confirmed().isPresent()) {
+      if (!options.confirmed().get().equals(stack)) {
+        throw new UserError(
+            Exit.NEEDS_CONFIRMATION,
+            "\"%s\" is not the name of this stack; nothing was changed"
+                .formatted(options.confirmed().get()),
+            "");
+      }
       // With --volumes, --confirm is the usual consent to the deletion, and says nothing about the
       // origin.
-      if (isOther && arguments.isOn("--volumes") && !arguments.isOn("--yes") && !isDry) {
+      if (isOther && options.deletesData() && !options.assumesYes() && !isDry) {
         throw refused("to delete its data, add --yes too");
       }
       isConfirmed = true;
       return;
     }
-    var wayOut = "to go on, add %s %s".formatted(CONFIRM, stack);
+    var wayOut = "to go on, add --confirm " + stack;
     boolean asks =
-        !doubts.isEmpty()
-            && !isDry
-            && (isOther || !arguments.isOn("--yes"))
-            && context.console().keyboard().isAttended();
+        !doubts.isEmpty() && !isDry && (isOther || !options.assumesYes()) && context.ui().canAsk();
     if (isOther && !isDry && !asks) {
       throw refused(wayOut);
     }
     doubts.forEach(doubt -> context.warn("warning: " + doubt));
     if (asks) {
-      var question =
-          "Run `%s` from here on %s in %s?"
-              .formatted(arguments.command().fullName(), stack, swarmName(context));
-      Confirmation.ask(context, question, isOther ? hint(wayOut) : "");
+      if (!context.ui().confirmsOrigin(options.command(), stack, swarmName(context))) {
+        throw new UserError(
+            Exit.NEEDS_CONFIRMATION,
+            "not confirmed; nothing was changed",
+            isOther ? hint(wayOut) : "");
+      }
       isConfirmed = true;
     }
   }
@@ -222,19 +231,16 @@ public final class OriginGuard {
   }
 
   private String hint(String wayOut) {
-    var naming =
-        arguments.command().option("--project-name").isPresent()
-            ? "-p or name:"
-            : "name: in its file";
+    var naming = options.takesName() ? "-p or name:" : "name: in its file";
     return "if it is another project, name it with %s; %s".formatted(naming, wayOut);
   }
 
-  private FileSelection selection(ComposeApp app, Path directory) {
-    var profiles = arguments.texts(ComposeFlags.PROFILE.name());
+  private FileSelection selection(ComposeApp app, ProjectOptions given, Path directory) {
+    var profiles = given.source().profiles();
     var ofVariable = environment.getOrDefault("COMPOSE_PROFILES", "").split(",", -1);
     return new FileSelection(
         relative(app.files(), directory),
-        relative(arguments.texts(ComposeFlags.ENV_FILE.name()), directory),
+        relative(given.envFiles(), directory),
         (profiles.isEmpty() ? Stream.of(ofVariable) : profiles.stream())
             .filter(name -> !name.isEmpty())
             .sorted()

@@ -12,7 +12,7 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.model.StackOrigin;
 import skep.model.StackOrigin.OriginLocation;
-import skep.shell.kit.CommandContext;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.WorkingDirectory;
 import skep.view.SafeText;
 
@@ -23,7 +23,7 @@ public final class OriginList {
   private OriginList() {}
 
   /// Empty if the swarm's version keeps none.
-  public static Optional<List<StackOrigin>> read(CommandContext context) {
+  public static Optional<List<StackOrigin>> read(ProjectContext context) {
     try {
       return Optional.of(context.list(StackOrigin.class, ApiPath.of("skep", "stack-origins")));
     } catch (ApiException e) {
@@ -52,12 +52,12 @@ public final class OriginList {
   /// @param current the stack of that directory, which needs no flags if it has no origin
   /// @return by stack; only those whose files are in this repository, or else on this machine
   public static SortedMap<String, List<String>> upFlags(
-      CommandContext context, Optional<String> current) {
+      ProjectContext context, Optional<String> current) {
     var flags = new TreeMap<String, List<String>>();
     current.ifPresent(stack -> flags.put(stack, List.of()));
     var origins = read(context).orElse(List.of());
     if (!origins.isEmpty()) {
-      var environment = context.console().environment();
+      var environment = context.environment();
       var working = WorkingDirectory.of(environment);
       var here = Checkout.read(working, environment);
       for (var origin : origins) {

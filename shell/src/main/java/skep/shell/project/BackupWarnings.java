@@ -11,17 +11,17 @@ import skep.model.BackupInfo;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.VolumeInfo;
-import skep.shell.kit.CommandContext;
+import skep.shell.kit.ProjectContext;
 import skep.shell.volume.VolumeClient;
 import skep.spec.ProjectBackup;
 
 /// Warns when a project's backups will not be what its files suggest.
-final class BackupWarnings {
+public final class BackupWarnings {
   private BackupWarnings() {}
 
   /// @param specs with their final mounts
   /// @param isWhole whether they have all services of the files
-  static void print(CommandContext context, StackSpecs specs, boolean isWhole) {
+  public static void print(ProjectContext context, StackSpecs specs, boolean isWhole) {
     boolean hasSettings = ProjectData.hasSettings(specs);
     if (!hasSettings && ProjectData.of(specs, List.of()).uses().isEmpty()) {
       return;
@@ -72,7 +72,7 @@ final class BackupWarnings {
   }
 
   private static List<String> obstacles(
-      CommandContext context, StackSpecs specs, ProjectBackup settings) {
+      ProjectContext context, StackSpecs specs, ProjectBackup settings) {
     var lines = new ArrayList<String>();
     var older =
         context.list(Node.class, ApiPath.of("nodes")).stream()

@@ -1,24 +1,18 @@
 package skep.shell.project;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import skep.client.ApiException;
-import skep.client.UnreachableException;
-import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectOptions;
-import skep.shell.data.DataChoice;
 import skep.shell.data.ProjectName;
-import skep.shell.data.VolumeCensus;
 import skep.shell.env.DeployRights;
 import skep.shell.env.SwarmVariables;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
+import skep.shell.kit.Confirmation;
 import skep.shell.kit.ProjectUse;
 import skep.shell.origin.OriginGuard;
 import skep.shell.stack.ComposeFlags;
-import skep.shell.stack.StackCommands;
 
 /// The project that [ProjectFlags] and the working directory select. Commands get it only here, so
 /// each that writes has passed the origin check first.
@@ -31,19 +25,31 @@ public record CommandProject(ProjectOptions given, ProjectName name, Optional<Or
   /// @throws skep.shell.kit.UserError with exit code 9 if the user has to agree, and has not
   public static CommandProject open(
       CommandContext context, Arguments arguments, List<String> services) throws ComposeException {
-    return open(context, arguments, options(context, arguments, services));
+    var given = options(context, arguments, services);
+    var use = arguments.command().projectUse();
+    var name = ProjectName.find(context, given);
+    boolean isNamed = !given.name().isEmpty();
+    if (!use.writes() || (use == ProjectUse.CHANGES && isNamed)) {
+      return new CommandProject(given, name, Optional.empty());
+    }
+    if (!isNamed && use == ProjectUse.DEPLOYS) {
+      DeployRights.requireStack(context, name.stack());
+    }
+    return new CommandProject(
+        given,
+        name,
+        OriginGuard.check(context, Confirmation.ofOrigin(arguments), name.stack(), given));
   }
 
-  /// The same for `up`, which reports faults of the files also without a swarm.
-  static CommandProject openForUp(CommandContext context, Arguments arguments)
+  /// The same for a command that goes on with [UpRun].
+  public static UpTarget target(CommandContext context, Arguments arguments, ProjectOptions given)
       throws ComposeException {
-    var given = options(context, arguments, arguments.positionals());
-    try {
-      return open(context, arguments, given);
-    } catch (ApiException | UnreachableException e) {
-      var _ = ComposeApp.read(given, !arguments.isOn("--no-deps"));
-      throw e;
-    }
+    return new UpTarget(
+        context, given, Confirmation.ofOrigin(arguments), arguments.isOn(UpFlags.KEEP_DATA.name()));
+  }
+
+  public static CommandProject of(UpTarget target) {
+    return new CommandProject(target.given(), target.name(), target.guard());
   }
 
   /// For a command that only reads, and works without a swarm too.
@@ -57,31 +63,8 @@ public record CommandProject(ProjectOptions given, ProjectName name, Optional<Or
     return name;
   }
 
-  private static CommandProject open(
-      CommandContext context, Arguments arguments, ProjectOptions given) throws ComposeException {
-    var use = arguments.command().projectUse();
-    var name = new ProjectName(context, given);
-    StackCommands.checked(name.stack());
-    boolean isNamed = !given.name().isEmpty();
-    if (!isNamed) {
-      name.followQuietly(VolumeCensus.read(context));
-    }
-    if (!use.writes() || (use == ProjectUse.CHANGES && isNamed)) {
-      return new CommandProject(given, name, Optional.empty());
-    }
-    // With --keep-data, a renamed project may still turn out to be a granted stack.
-    if (!isNamed && use == ProjectUse.DEPLOYS && !arguments.isOn(DataChoice.KEEP.name())) {
-      DeployRights.requireStack(context, name.stack());
-    }
-    var guard =
-        ComposeApp.directory(given)
-            .map(
-                directory ->
-                    OriginGuard.check(context, arguments, name.stack(), Path.of(directory)));
-    return new CommandProject(given, name, guard);
-  }
-
-  private static ProjectOptions options(
+  /// @param services the only ones wanted; none: all
+  public static ProjectOptions options(
       CommandContext context, Arguments arguments, List<String> services) {
     if (arguments.command().projectUse() == ProjectUse.NONE) {
       throw new IllegalStateException(
@@ -98,13 +81,5 @@ public record CommandProject(ProjectOptions given, ProjectName name, Optional<Or
 
   public String stack() {
     return name.stack();
-  }
-
-  /// The passed check of a deployment, which may have chosen an earlier stack for a renamed
-  /// project.
-  OriginGuard guardOf(CommandContext context, Arguments arguments, ComposeApp app) {
-    return guard.isPresent() && app.name().equals(stack())
-        ? guard.get()
-        : OriginGuard.check(context, arguments, app.name(), Path.of(app.directory()));
   }
 }

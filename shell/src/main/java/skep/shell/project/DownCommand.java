@@ -16,8 +16,10 @@ import skep.shell.kit.UserError;
 import skep.shell.origin.OriginGuard;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.stack.ComposeFlags;
+import skep.shell.stack.FileFaults;
 import skep.shell.stack.StackDeploy;
 import skep.shell.stack.StackRemoval;
+import skep.shell.stack.Stacks;
 import skep.shell.volume.VolumeClient;
 
 /// `skep down`: removes the stack of a Compose project, and keeps its data.
@@ -53,7 +55,7 @@ public final class DownCommand {
       return remove(
           context, arguments, CommandProject.open(context, arguments, List.of()), List.of());
     } catch (ComposeException e) {
-      throw ComposeFlags.refused(context, e);
+      throw FileFaults.refused(context, e);
     }
   }
 
@@ -64,7 +66,7 @@ public final class DownCommand {
     project.name().noteEarlierName();
     var name = project.stack();
     var services =
-        context.list(Service.class, StackDeploy.servicesOf(name)).stream()
+        context.list(Service.class, Stacks.servicesOf(name)).stream()
             .filter(service -> !staying.contains(service.name()))
             .toList();
     var leaving = services.stream().map(Service::name).toList();

@@ -24,6 +24,7 @@ import skep.shell.kit.OutputFlags;
 import skep.shell.kit.UserError;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.stack.ComposeFlags;
+import skep.shell.stack.FileFaults;
 
 /// `skep env ...`: the variables that the swarm keeps for a project. No message repeats an argument
 /// that may be a value.
@@ -38,7 +39,7 @@ public final class EnvCommands {
           ProjectFlags.DIRECTORY,
           ProjectFlags.NAME,
           ConvergenceWait.QUIET,
-          UpCommand.TIMEOUT);
+          UpFlags.TIMEOUT);
 
   private EnvCommands() {}
 
@@ -161,9 +162,9 @@ public final class EnvCommands {
               new SwarmVariables(context).of(stack),
               warnings);
     } catch (ComposeException e) {
-      throw ComposeFlags.refused(context, e);
+      throw FileFaults.refused(context, e);
     }
-    ComposeFlags.warn(context, warnings);
+    FileFaults.warn(context, warnings);
     var settings = values.keySet().stream().filter(ProjectVariables::isSetting).toList();
     if (!settings.isEmpty()) {
       context.warn(

@@ -8,19 +8,17 @@ import java.util.TreeMap;
 import skep.client.ApiPath;
 import skep.compose.ComposeApp;
 import skep.compose.StackSpecs;
-import skep.model.ClusterObject;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.PushedImage;
 import skep.model.Service;
 import skep.model.Task;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandContext;
+import skep.shell.image.ImagePins;
+import skep.shell.image.ImagePins.Resolve;
 import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
-import skep.shell.stack.StackDeploy;
-import skep.shell.stack.StackDeploy.Resolve;
+import skep.shell.stack.Stacks;
 import skep.text.ImageName;
 import skep.text.JsonText;
 import skep.text.Value;
@@ -28,10 +26,6 @@ import skep.view.ServiceHealth;
 
 /// `up --images-from`: gives a project the images that another stack runs.
 final class ImagesFrom {
-  static final Option FLAG =
-      Option.value(
-          "--images-from", "stack", "Release the images that this stack runs; build nothing");
-
   private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
 
   private ImagesFrom() {}
@@ -40,8 +34,12 @@ final class ImagesFrom {
   ///
   /// @param deployed the services that the project has now
   static StackSpecs pinned(
-      CommandContext context, Arguments arguments, ComposeApp app, List<Service> deployed) {
-    var source = source(arguments, app);
+      ImagePins pins, String source, ComposeApp app, List<Service> deployed, boolean isDry) {
+    var context = pins.context();
+    if (source.isEmpty() || source.equals(app.name())) {
+      throw UserError.usage(
+          "--images-from needs another stack than " + app.name(), "`skep stack ls` lists them");
+    }
     var tested = tested(context, source, app);
     var pushed = RegistryImages.pushedImages(context);
     var services = new TreeMap<>(app.specs().services());
@@ -57,7 +55,7 @@ final class ImagesFrom {
                   .findFirst();
           if (built.isPresent()) {
             reference = spec.at(IMAGE).text() + "@" + built.get().digest();
-            if (!arguments.isOn("--dry-run")) {
+            if (!isDry) {
               tag(context, built.get(), spec.at(IMAGE).text());
             }
           }
@@ -69,38 +67,20 @@ final class ImagesFrom {
               "%s gets the image of %s: %s"
                   .formatted(name, image.health().name(), image.reference()));
         });
-    return StackDeploy.pinned(
-        context, arguments, app.specs().withServices(services), Resolve.NEVER);
-  }
-
-  private static String source(Arguments arguments, ComposeApp app) {
-    var source = arguments.text(FLAG.name());
-    if (arguments.isOn("--build") || arguments.text("--pull").equals("always")) {
-      throw UserError.usage(
-          "--images-from builds nothing and asks no registry",
-          "leave out --build and --pull always");
-    }
-    if (source.isEmpty() || source.equals(app.name())) {
-      throw UserError.usage(
-          "--images-from needs another stack than " + app.name(), "`skep stack ls` lists them");
-    }
-    return source;
+    return pins.pinned(app.specs().withServices(services), Resolve.NEVER);
   }
 
   /// By the name of the project's service.
   private static Map<String, TestedImage> tested(
-      CommandContext context, String source, ComposeApp app) {
-    var services = context.list(Service.class, StackDeploy.servicesOf(source));
+      ProjectContext context, String source, ComposeApp app) {
+    var services = context.list(Service.class, Stacks.servicesOf(source));
     if (services.isEmpty()) {
       throw new UserError(
           Exit.NOT_FOUND,
           source + " is not deployed, so it has no images",
           "deploy it with `skep up -p %s`, or see `skep stack ls`".formatted(source));
     }
-    var tasks =
-        context.list(
-            Task.class,
-            ApiPath.of("tasks").filter("label", ClusterObject.STACK_LABEL + "=" + source));
+    var tasks = context.list(Task.class, Stacks.tasksOf(source));
     var nodes = context.list(Node.class, ApiPath.of("nodes"));
     var tested = new TreeMap<String, TestedImage>();
     var faults = new ArrayList<String>();
@@ -134,7 +114,7 @@ final class ImagesFrom {
   }
 
   /// Moves the name of the project's own build, or `--no-build` would return to the last of those.
-  private static void tag(CommandContext context, PushedImage image, String name) {
+  private static void tag(ProjectContext context, PushedImage image, String name) {
     if (!image.hasTag(name)) {
       var variants = image.variants().stream().map(each -> each.withNodes(List.of())).toList();
       var named = PushedImage.of(name, variants).withBuiltTags(List.of(name));
@@ -155,7 +135,7 @@ final class ImagesFrom {
   /// An image that was loaded on the nodes has no digest, and its id differs between Docker's two
   /// image stores. Tasks that run another image under the tag are replaced.
   private static Value withTag(
-      CommandContext context, Value spec, TestedImage image, List<Service> deployed) {
+      ProjectContext context, Value spec, TestedImage image, List<Service> deployed) {
     context.warn(
         "warning: %1$s has no digest, so each node uses its own image of that name; `skep image push %1$s` pins it"
             .formatted(image.reference()));
@@ -163,7 +143,9 @@ final class ImagesFrom {
       if (old.name().equals(spec.get("Name").text())
           && old.schedule().isEmpty()
           && image.differsFrom(
-              context.list(Task.class, ApiPath.of("tasks").filter("service", old.id())))) {
+              context.list(Task.class, Stacks.tasksOf(old.stack())).stream()
+                  .filter(task -> task.serviceId().equals(old.id()))
+                  .toList())) {
         return spec.with("TaskTemplate.ForceUpdate", old.spec().taskTemplate().forceUpdate() + 1);
       }
     }

@@ -11,9 +11,8 @@ import skep.client.ApiPath;
 import skep.compose.StackSpecs;
 import skep.model.Network;
 import skep.model.Service;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandContext;
-import skep.shell.stack.StackDeploy;
+import skep.shell.kit.ProjectContext;
+import skep.shell.stack.Stacks;
 import skep.spec.CommandChanges;
 import skep.spec.CommandChanges.Overruled;
 import skep.spec.ServiceSetting;
@@ -23,14 +22,12 @@ import skep.spec.ServiceSetting.SettingKind;
 ///
 /// @param files the specs as the files have them
 /// @param merges by the name of each service that commands have changed
-record KeptChanges(StackSpecs files, SortedMap<String, CommandChanges> merges, boolean resets) {
-  static final Option RESET =
-      Option.flag("--reset", "", "Drop what was set by command and is not in the files");
+public record KeptChanges(
+    StackSpecs files, SortedMap<String, CommandChanges> merges, boolean resets) {
 
-  /// Reads the services again, because a command may have come during a build or an upload.
-  static KeptChanges read(CommandContext context, StackSpecs files, boolean resets) {
+  static KeptChanges read(ProjectContext context, StackSpecs files, boolean resets) {
     var changed =
-        context.list(Service.class, StackDeploy.servicesOf(files.stack())).stream()
+        context.list(Service.class, Stacks.servicesOf(files.stack())).stream()
             .filter(service -> !service.spec().setByCommand().isEmpty())
             .toList();
     var merges = new TreeMap<String, CommandChanges>();
@@ -48,7 +45,7 @@ record KeptChanges(StackSpecs files, SortedMap<String, CommandChanges> merges, b
     return new KeptChanges(files, merges, resets);
   }
 
-  private static UnaryOperator<String> networkNames(CommandContext context) {
+  private static UnaryOperator<String> networkNames(ProjectContext context) {
     var names = new TreeMap<String, String>();
     context
         .list(Network.class, ApiPath.of("skep", "networks"))
@@ -57,7 +54,7 @@ record KeptChanges(StackSpecs files, SortedMap<String, CommandChanges> merges, b
   }
 
   /// Names what `up` would keep in these services, and cannot bring back after their removal.
-  static void warnOfLoss(CommandContext context, List<Service> leaving) {
+  static void warnOfLoss(ProjectContext context, List<Service> leaving) {
     for (var service : leaving) {
       var names = service.spec().setByCommand();
       if (names.isEmpty()) {
@@ -88,7 +85,7 @@ record KeptChanges(StackSpecs files, SortedMap<String, CommandChanges> merges, b
     return files.withServices(services);
   }
 
-  void show(CommandContext context) {
+  public void show(ProjectContext context) {
     merges.forEach(
         (name, merge) -> {
           var overruled = merge.overruled().stream().filter(each -> !isStart(each)).toList();

@@ -6,7 +6,7 @@ import skep.client.ApiPath;
 import skep.compose.StackSpecs;
 import skep.model.ComposeLabels;
 import skep.model.Service;
-import skep.shell.kit.CommandContext;
+import skep.shell.kit.ProjectContext;
 import skep.text.ImageName;
 import skep.text.Value;
 
@@ -20,7 +20,7 @@ public final class PendingPulls {
 
   /// @param image with its digest
   /// @return whether the service runs another image
-  public static boolean store(CommandContext context, Service service, String image) {
+  public static boolean store(ProjectContext context, Service service, String image) {
     boolean isNew = !service.spec().taskTemplate().containerSpec().image().equals(image);
     if (!service.labels().getOrDefault(LABEL, "").equals(isNew ? image : "")) {
       var document = context.get("services", service.id());

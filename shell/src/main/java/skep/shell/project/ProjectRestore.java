@@ -1,9 +1,5 @@
 package skep.shell.project;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.OutputStream;
-import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -39,18 +35,14 @@ import skep.shell.data.VolumeAliases;
 import skep.shell.data.VolumeCensus;
 import skep.shell.env.SwarmVariables;
 import skep.shell.files.ProjectFiles;
-import skep.shell.files.ProjectFiles.FileOptions;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Console;
-import skep.shell.kit.Console.Keyboard;
 import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
 import skep.shell.project.ProjectData.DataUse;
 import skep.shell.project.RestorePlan.FoundSnapshot;
 import skep.shell.project.RestorePlan.RestoreStep;
-import skep.shell.stack.StackDeploy;
+import skep.shell.stack.StackWrite;
+import skep.shell.stack.Stacks;
 import skep.shell.volume.MoveWait;
 import skep.shell.volume.RepositoryClient;
 import skep.shell.volume.VolumeClient;
@@ -64,18 +56,13 @@ import skep.view.ScheduleText;
 
 /// The step of `skep up --restore` before the deployment: it restores the volumes and secrets that
 /// the swarm lacks. Each run looks at what exists, so it can be repeated. Used for one run.
-final class ProjectRestore {
-  static final Option RESTORE =
-      Option.flag(
-          "--restore", "", "First restore the volumes, secrets and variables that the swarm lacks");
-  static final Option FROM =
-      Option.value(
-          "--restore-from", "string", "With --restore: ID of the swarm that made the backups");
-  static final Option SKIP =
-      Option.many("--restore-skip", "With --restore: start this volume as it is, or empty");
+public final class ProjectRestore {
+  /// @param swarm the beginning of the ID of the swarm that made the backups
+  /// @param skipped volumes that start as they are, or empty
+  public record RestoreOptions(Optional<String> swarm, List<String> skipped, boolean isDry) {}
 
-  private final CommandContext context;
-  private final Arguments arguments;
+  private final ProjectContext context;
+  private final RestoreOptions options;
   private final StackSpecs specs;
   private final boolean isDry;
   private final List<VolumeInfo> known;
@@ -85,49 +72,42 @@ final class ProjectRestore {
   private final SortedMap<String, String> obstacles = new TreeMap<>();
 
   /// @param specs with their final mounts
-  private ProjectRestore(CommandContext context, Arguments arguments, StackSpecs specs) {
+  private ProjectRestore(ProjectContext context, RestoreOptions options, StackSpecs specs) {
     this.context = context;
-    this.arguments = arguments;
+    this.options = options;
     this.specs = specs;
-    this.isDry = arguments.isOn("--dry-run");
+    this.isDry = options.isDry();
     this.known = volumesAtRest();
     this.data = ProjectData.of(specs, known);
   }
 
   /// Refuses before anything is built.
-  static boolean isWanted(Arguments arguments, ComposeApp app) {
-    if (!arguments.isOn(RESTORE.name())) {
-      if (arguments.has(FROM.name()) || arguments.has(SKIP.name())) {
-        throw UserError.usage("--restore-from and --restore-skip need --restore", "");
-      }
-      return false;
-    }
+  public static void requireRepository(ComposeApp app) {
     if (!ProjectData.hasSettings(app.specs())) {
       throw UserError.usage(
           "the Compose files name no repository to restore from",
           "add the top-level key %s, with repo and password-secret".formatted(ProjectBackup.KEY));
     }
-    return true;
   }
 
   /// Restores the variables of a project that is not deployed. Comes before its files are read, for
   /// they may require them.
   ///
-  /// @return `arguments` with the swarm that was chosen, whose volumes belong to these variables
-  static Arguments variables(
-      CommandContext context, Arguments arguments, ProjectOptions options, SwarmVariables variables)
+  /// @return `options` with the swarm that was chosen, whose volumes belong to these variables
+  public static RestoreOptions variables(
+      ProjectContext context,
+      RestoreOptions options,
+      ProjectOptions project,
+      SwarmVariables variables)
       throws ComposeException {
-    if (!arguments.isOn(RESTORE.name())) {
-      return arguments;
-    }
-    var name = new ProjectName(context, options);
+    var name = new ProjectName(context, project);
     name.followQuietly(VolumeCensus.read(context));
     var stack = name.stack();
     var specs = ComposeApp.backupOfVariables(name.options());
-    if (specs.isEmpty() || !context.list(Service.class, StackDeploy.servicesOf(stack)).isEmpty()) {
-      return arguments;
+    if (specs.isEmpty() || !context.list(Service.class, Stacks.servicesOf(stack)).isEmpty()) {
+      return options;
     }
-    var restore = new ProjectRestore(context, arguments, specs.get());
+    var restore = new ProjectRestore(context, options, specs.get());
     var secrets = ProjectBackup.secretsName(stack);
     var snapshots =
         restore.snapshots(
@@ -135,28 +115,23 @@ final class ProjectRestore {
     var backedUp = restore.storedSecrets(snapshots).variables();
     variables.restore(stack, backedUp, restore.isDry);
     if (snapshots.isEmpty()) {
-      return arguments;
+      return options;
     }
-    var values = new TreeMap<>(arguments.values());
-    values.put(FROM.name(), List.of(snapshots.getFirst().snapshot().swarm()));
-    return new Arguments(arguments.command(), values, arguments.positionals());
+    return new RestoreOptions(
+        Optional.of(snapshots.getFirst().snapshot().swarm()), options.skipped(), options.isDry());
   }
 
   /// @param specs with their images
-  static void run(
-      CommandContext context,
-      Arguments arguments,
+  public static void run(
+      ProjectContext context,
+      RestoreOptions options,
       DataGuard guard,
       StackSpecs specs,
       List<Service> deployed) {
     context.warn("Looking for the volumes of " + specs.stack());
     // Only the names of the volumes matter here. The plan that counts follows the restore.
-    var nowhere = new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
-    var silent =
-        new Console(nowhere, nowhere, false, context.console().environment(), Keyboard.NOBODY);
-    var options = new FileOptions(arguments.isOn("--dry-run"), true, List.of());
-    var files = ProjectFiles.plan(context.with(silent), guard, specs, deployed, options);
-    new ProjectRestore(context, arguments, files.specs()).restore(files.newHomes());
+    var files = ProjectFiles.locate(context, guard, specs, deployed, options.isDry());
+    new ProjectRestore(context, options, files.specs()).restore(files.newHomes());
   }
 
   /// An interrupted run may have left a restore that the leader is still installing.
@@ -222,14 +197,14 @@ final class ProjectRestore {
   private SortedSet<String> wantedVolumes() {
     var byName = new TreeMap<String, DataUse>();
     data.uses().forEach(use -> byName.putIfAbsent(use.volume(), use));
-    for (var name : arguments.texts(SKIP.name())) {
+    for (var name : options.skipped()) {
       if (!byName.containsKey(name)) {
         throw UserError.usage(
             "--restore-skip: the project has no volume " + SafeText.line(name),
             "its volumes: " + String.join(", ", byName.keySet()));
       }
     }
-    byName.keySet().removeAll(arguments.texts(SKIP.name()));
+    byName.keySet().removeAll(options.skipped());
     byName.values().removeIf(data::isExcluded);
     for (var volume : known) {
       var copies =
@@ -288,13 +263,13 @@ final class ProjectRestore {
             .sorted(Comparator.comparing(each -> each.snapshot().takenAt()))
             .toList();
     var swarm =
-        new SwarmChoice(context.console(), this::describe)
+        new SwarmChoice(context.ui(), this::describe)
             .among(
                 found.stream()
                     .map(FoundSnapshot::snapshot)
                     .filter(each -> each.volumes().stream().anyMatch(isOwn))
                     .toList(),
-                arguments.text(FROM.name()));
+                options.swarm().orElse(""));
     return found.stream().filter(it -> swarm.equals(Optional.of(it.snapshot().swarm()))).toList();
   }
 
@@ -308,7 +283,7 @@ final class ProjectRestore {
   private void provideCredentials(List<BackupOptions> sources) {
     var names = new TreeSet<String>();
     try {
-      sources.forEach(options -> names.addAll(options.repository().secretNames()));
+      sources.forEach(source -> names.addAll(source.repository().secretNames()));
     } catch (IllegalArgumentException e) {
       throw UserError.usage(String.valueOf(e.getMessage()), "");
     }
@@ -325,7 +300,7 @@ final class ProjectRestore {
     }
     if (!defined.isEmpty()) {
       var document = Value.noFields().with("secrets", new Value.Fields(defined));
-      StackDeploy.send(context, specs.stack(), document, false, false);
+      var _ = new StackWrite(specs.stack(), document).send(context);
     }
   }
 

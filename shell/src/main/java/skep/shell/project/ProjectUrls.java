@@ -24,7 +24,7 @@ import skep.shell.kit.UserError;
 import skep.shell.project.CheckedAddresses.Published;
 import skep.shell.project.ProjectAddresses.ProjectAddress;
 import skep.shell.service.ConvergenceWait;
-import skep.shell.stack.StackDeploy;
+import skep.shell.stack.Stacks;
 
 /// Waits for the certificates of a project's routes, and prints where the project is reached. The
 /// last line is the application's URL, if it has one.
@@ -59,7 +59,7 @@ final class ProjectUrls {
     }
     var routes = routes(context, specs);
     var services =
-        context.list(Service.class, StackDeploy.servicesOf(specs.stack())).stream()
+        context.list(Service.class, Stacks.servicesOf(specs.stack())).stream()
             .filter(service -> specs.services().containsKey(service.name()))
             .toList();
     var served = routes.stream().filter(ProjectUrls::isServed).toList();

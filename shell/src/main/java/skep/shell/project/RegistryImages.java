@@ -13,17 +13,18 @@ import skep.model.ComposeLabels;
 import skep.model.PushedImage;
 import skep.model.Service;
 import skep.model.ServiceSpec;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.CommandContext;
+import skep.shell.image.ImagePins;
+import skep.shell.image.ImagePins.Resolve;
+import skep.shell.kit.ProjectContext;
 import skep.shell.service.ImageResolver;
-import skep.shell.stack.StackDeploy;
-import skep.shell.stack.StackDeploy.Resolve;
+import skep.shell.stack.Stacks;
 import skep.text.ImageName;
 import skep.text.Value;
 
 /// Pins the images that `up` does not build. `--pull always` and `pull_policy: always` ask the
 /// registry, even if a pushed image has the name.
-record RegistryImages(CommandContext context, List<PushedImage> pushed, List<Service> deployed) {
+public record RegistryImages(
+    ProjectContext context, List<PushedImage> pushed, List<Service> deployed) {
   /// A service label: the id of the pushed image that the registry's has replaced. Without it, the
   /// next `up` would return to that image.
   static final String REPLACES = ComposeLabels.MARK + ".replaces-image";
@@ -31,26 +32,23 @@ record RegistryImages(CommandContext context, List<PushedImage> pushed, List<Ser
   private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
   private static final String LOGIN = "TaskTemplate.ContainerSpec.PullOptions.RegistryAuth";
 
-  static StackSpecs pinned(
-      CommandContext context, Arguments arguments, StackSpecs specs, Resolve resolve) {
-    boolean isByPolicy = List.of("", "policy").contains(arguments.text("--pull"));
+  /// @param isByPolicy whether a service's `pull_policy` counts
+  public static StackSpecs pinned(
+      ImagePins pins, StackSpecs specs, Resolve resolve, boolean isByPolicy) {
+    var context = pins.context();
     var always = new TreeMap<>(specs.services());
     always
         .values()
         .removeIf(service -> resolve != Resolve.ALWAYS && !(isByPolicy && asksAlways(service)));
     var rest = new TreeMap<>(specs.services());
     rest.keySet().removeAll(always.keySet());
-    var services =
-        new TreeMap<>(
-            StackDeploy.pinned(context, arguments, specs.withServices(rest), resolve).services());
-    services.putAll(
-        StackDeploy.pinned(context, arguments, specs.withServices(always), Resolve.ALWAYS)
-            .services());
+    var services = new TreeMap<>(pins.pinned(specs.withServices(rest), resolve).services());
+    services.putAll(pins.pinned(specs.withServices(always), Resolve.ALWAYS).services());
     var pushed = services.isEmpty() ? List.<PushedImage>of() : pushedImages(context);
     if (!pushed.isEmpty()) {
       var images =
           new RegistryImages(
-              context, pushed, context.list(Service.class, StackDeploy.servicesOf(specs.stack())));
+              context, pushed, context.list(Service.class, Stacks.servicesOf(specs.stack())));
       specs
           .services()
           .forEach(
@@ -68,7 +66,7 @@ record RegistryImages(CommandContext context, List<PushedImage> pushed, List<Ser
     return service.at("TaskTemplate.ContainerSpec.SkepOptions.PullPolicy").text().equals("always");
   }
 
-  static List<PushedImage> pushedImages(CommandContext context) {
+  static List<PushedImage> pushedImages(ProjectContext context) {
     try {
       return context.list(ImageUse.class, ApiPath.of("skep", "images")).stream()
           .map(ImageUse::image)

@@ -6,7 +6,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import skep.compose.StackSpecs;
-import skep.shell.kit.CommandContext;
+import skep.shell.kit.ProjectContext;
 
 /// The names of secrets or of configs, in the swarm and in a project.
 enum StoredNames {
@@ -21,12 +21,12 @@ enum StoredNames {
     this.field = field;
   }
 
-  List<String> inSwarm(CommandContext context) {
+  List<String> inSwarm(ProjectContext context) {
     return context.get(word + "s").items().stream().map(it -> it.at("Spec.Name").text()).toList();
   }
 
   /// Those that services use, and that neither the files nor the swarm have.
-  SortedSet<String> missing(CommandContext context, StackSpecs specs) {
+  SortedSet<String> missing(ProjectContext context, StackSpecs specs) {
     var names = new TreeSet<String>();
     for (var spec : specs.services().values()) {
       spec.at("TaskTemplate.ContainerSpec." + field + "s")

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import skep.client.VolumeBackups.BackupSnapshot;
-import skep.shell.kit.Console;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
+import skep.shell.kit.UserInterface;
 import skep.view.SafeText;
 
 /// Chooses the swarm whose backups restore a project. Staging and production often share a
 /// repository and a project's name, and their data must not be mixed.
 ///
 /// @param describe a snapshot's time and swarm
-record SwarmChoice(Console console, Function<BackupSnapshot, String> describe) {
+record SwarmChoice(UserInterface ui, Function<BackupSnapshot, String> describe) {
   /// @param snapshots of the project, oldest first
   /// @param wanted an ID or its beginning; empty: none was given
   /// @return empty without snapshots
@@ -38,16 +38,15 @@ record SwarmChoice(Console console, Function<BackupSnapshot, String> describe) {
   }
 
   private String asked(Collection<BackupSnapshot> newest) {
-    console.warn("Several swarms have backed up this project. Their newest snapshots:");
-    newest.forEach(each -> console.warn("  " + describe.apply(each)));
-    var keyboard = console.keyboard();
-    var id = keyboard.isAttended() ? keyboard.line("ID of the swarm to restore: ").strip() : "";
+    ui.warn("Several swarms have backed up this project. Their newest snapshots:");
+    newest.forEach(each -> ui.warn("  " + describe.apply(each)));
+    var id = ui.canAsk() ? ui.chooseSwarm() : Optional.<String>empty();
     if (id.isEmpty()) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION,
           "no swarm was chosen; nothing was restored or started",
           "name one with --restore-from ID");
     }
-    return id;
+    return id.get();
   }
 }

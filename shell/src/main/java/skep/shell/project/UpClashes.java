@@ -10,32 +10,27 @@ import java.util.stream.Stream;
 import skep.client.ApiPath;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeProject;
+import skep.compose.ProjectOptions;
 import skep.model.Network;
 import skep.model.Service;
 import skep.model.StoredFile.Config;
 import skep.model.StoredFile.Secret;
 import skep.shell.data.DataGuard;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
 import skep.shell.kit.WorkingDirectory;
-import skep.shell.stack.ComposeFlags;
 import skep.text.ShellWords;
 
 /// Stops `up`, before it builds, with everything that the project would take from other stacks.
 final class UpClashes {
-  static final Option SHARE_DATA =
-      Option.flag(
-          "--share-data", "", "Let this copy of a project write another copy's volumes and paths");
-
   private UpClashes() {}
 
   /// @param isWithheld whether a service only runs as a job, without ports and routes
   static void check(
-      CommandContext context,
-      Arguments arguments,
+      ProjectContext context,
+      UpOptions options,
+      ProjectOptions given,
       DataGuard data,
       ComposeApp app,
       Predicate<String> isWithheld) {
@@ -48,7 +43,7 @@ final class UpClashes {
     specs.entrySet().stream()
         .filter(service -> !isWithheld.test(service.getKey()))
         .forEach(service -> addresses.check(service.getValue()));
-    if (!arguments.isOn(SHARE_DATA.name())) {
+    if (!options.sharesData()) {
       specs.values().forEach(new DataClashes(copies, data.volumeOwners(), report)::check);
     }
     if (!copies.services().isEmpty()) {
@@ -65,11 +60,11 @@ final class UpClashes {
           report.addresses.isEmpty() ? Exit.CONFLICT : Exit.FAILED,
           "%s clashes with other stacks; nothing was built or changed:\n  %s"
               .formatted(app.name(), String.join("\n  ", clashes)),
-          wayOut(context, arguments, app, report));
+          wayOut(context, options, given, app, report));
     }
   }
 
-  private static void checkNames(CommandContext context, ProjectCopies copies, ClashReport report) {
+  private static void checkNames(ProjectContext context, ProjectCopies copies, ClashReport report) {
     var specs = copies.app().specs();
     var networks = context.list(Network.class, ApiPath.of("skep", "networks"));
     var names = new NameClashes(copies, networks, report);
@@ -84,19 +79,24 @@ final class UpClashes {
   }
 
   private static String wayOut(
-      CommandContext context, Arguments arguments, ComposeApp app, ClashReport report) {
-    var here = WorkingDirectory.of(context.console().environment());
+      ProjectContext context,
+      UpOptions options,
+      ProjectOptions given,
+      ComposeApp app,
+      ClashReport report) {
+    var here = WorkingDirectory.of(context.environment());
     var override = Path.of(app.directory(), "compose.%s.yaml".formatted(app.name())).toString();
     var words = new ArrayList<>(List.of("skep", "up", "-p", app.name()));
     Stream.concat(app.files().stream(), Stream.of(override))
         .distinct()
         .forEach(file -> words.addAll(List.of("-f", shown(here, file))));
-    for (var flag :
-        List.of(
-            ProjectFlags.DIRECTORY, ComposeFlags.ENV_FILE, ComposeFlags.PROFILE, ImagesFrom.FLAG)) {
-      arguments.texts(flag.name()).forEach(value -> words.addAll(List.of(flag.name(), value)));
+    if (!given.directory().isEmpty()) {
+      words.addAll(List.of("--project-directory", given.directory()));
     }
-    words.addAll(arguments.positionals());
+    given.envFiles().forEach(file -> words.addAll(List.of("--env-file", file)));
+    given.source().profiles().forEach(name -> words.addAll(List.of("--profile", name)));
+    options.images().source().ifPresent(stack -> words.addAll(List.of("--images-from", stack)));
+    words.addAll(options.named());
     return "%s these lines %s %s, and from now on run `%s`\n%s%s"
         .formatted(
             app.files().contains(override) ? "merge" : "save",

@@ -11,10 +11,10 @@ import skep.model.Network;
 import skep.model.Service;
 import skep.shell.env.DeployRights;
 import skep.shell.env.SpecBackups;
-import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
-import skep.shell.stack.StackDeploy;
+import skep.shell.stack.Stacks;
 import skep.spec.ProjectBackup;
 import skep.text.Value;
 
@@ -28,8 +28,8 @@ final class UpOmissions {
   /// For `--no-backups`.
   ///
   /// @throws UserError if the stack has backups now
-  static StackSpecs withoutBackups(CommandContext context, StackSpecs specs) {
-    for (var service : context.get(StackDeploy.servicesOf(specs.stack())).items()) {
+  static StackSpecs withoutBackups(ProjectContext context, StackSpecs specs) {
+    for (var service : context.get(Stacks.servicesOf(specs.stack())).items()) {
       if (SpecBackups.areIn(service.get("Spec"))) {
         throw new UserError(
             Exit.CONFLICT,
@@ -49,7 +49,7 @@ final class UpOmissions {
 
   /// Leaves out a service's short name in a shared network where it means another stack's service.
   /// A deployer may not take that name.
-  static StackSpecs withoutTakenAliases(CommandContext context, StackSpecs specs) {
+  static StackSpecs withoutTakenAliases(ProjectContext context, StackSpecs specs) {
     var shared = new TreeSet<String>();
     specs.services().values().forEach(spec -> shared.addAll(networksOf(spec)));
     shared.removeAll(specs.networks().keySet());
@@ -84,7 +84,7 @@ final class UpOmissions {
   }
 
   private static Value withoutTakenAlias(
-      CommandContext context, String stack, Value spec, Network network, List<Service> swarm) {
+      ProjectContext context, String stack, Value spec, Network network, List<Service> swarm) {
     var name = spec.get("Name").text();
     var uses = new ArrayList<Value>();
     for (var use : spec.at(NETWORKS).items()) {

@@ -13,8 +13,8 @@ import skep.model.Node;
 import skep.model.Service;
 import skep.model.SharedNetwork;
 import skep.model.SoftMemoryLimit;
-import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
 import skep.text.Value;
 
@@ -23,26 +23,42 @@ final class UpPlacement {
   private UpPlacement() {}
 
   /// @param deployed the services that the stack has now
-  static StackSpecs fitted(CommandContext context, StackSpecs specs, List<Service> deployed) {
-    var services = new TreeMap<>(specs.services());
-    services.replaceAll((_, spec) -> withLackedDevices(context, spec));
-    return withEarlierReservations(specs.withServices(services), deployed);
+  static StackSpecs fitted(ProjectContext context, StackSpecs specs, List<Service> deployed) {
+    return withEarlierReservations(withLackedDevices(context, specs), deployed);
+  }
+
+  private static List<String> devices(Value spec) {
+    return DevicePaths.required(spec.at("TaskTemplate.ContainerSpec.SkepOptions")).stream()
+        .filter(path -> !DevicePaths.isListed(path))
+        .toList();
   }
 
   /// A node that does not respond may have the devices.
-  private static Value withLackedDevices(CommandContext context, Value spec) {
+  private static StackSpecs withLackedDevices(ProjectContext context, StackSpecs specs) {
     var paths =
-        DevicePaths.required(spec.at("TaskTemplate.ContainerSpec.SkepOptions")).stream()
-            .filter(path -> !DevicePaths.isListed(path))
+        specs.services().values().stream()
+            .flatMap(spec -> devices(spec).stream())
+            .distinct()
             .toList();
     if (paths.isEmpty()) {
-      return spec;
+      return specs;
     }
     var question = ModelJson.write(new MountSources(paths, List.of()));
     var json = context.api().post(ApiPath.of("skep", "mount-sources"), question);
+    var nodes = ModelJson.readList(NodeSources.class, json);
+    var services = new TreeMap<>(specs.services());
+    services.replaceAll((_, spec) -> withLackedDevices(spec, nodes));
+    return specs.withServices(services);
+  }
+
+  private static Value withLackedDevices(Value spec, List<NodeSources> nodes) {
+    var own = devices(spec);
     var lacking =
-        ModelJson.readList(NodeSources.class, json).stream()
-            .filter(node -> node.paths().stream().anyMatch(path -> !path.exists()))
+        nodes.stream()
+            .filter(
+                node ->
+                    node.paths().stream()
+                        .anyMatch(path -> own.contains(path.path()) && !path.exists()))
             .map(NodeSources::nodeId)
             .sorted()
             .toList();
@@ -52,7 +68,7 @@ final class UpPlacement {
   }
 
   /// An earlier leader would run the service without any network, and call that a success.
-  static void requireSharedNetworks(CommandContext context, StackSpecs specs) {
+  static void requireSharedNetworks(ProjectContext context, StackSpecs specs) {
     if (specs.services().values().stream()
         .noneMatch(
             spec ->

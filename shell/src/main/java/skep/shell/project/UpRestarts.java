@@ -7,12 +7,13 @@ import java.util.function.Predicate;
 import skep.client.ApiPath;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.StackSpecs;
+import skep.model.ModelJson;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
-import skep.shell.kit.CommandContext;
-import skep.shell.service.ServiceCommands;
-import skep.shell.stack.StackDeploy;
+import skep.shell.kit.ProjectContext;
+import skep.shell.stack.Stacks;
+import skep.text.JsonText;
 import skep.text.Value;
 import skep.view.ServiceHealth;
 
@@ -21,12 +22,12 @@ import skep.view.ServiceHealth;
 /// another try. The restarts are part of the deployment, so that dependents wait for the new run.
 ///
 /// @param services as they were before, by name
-record UpRestarts(CommandContext context, SortedMap<String, Service> services) {
+public record UpRestarts(SortedMap<String, Service> services) {
 
   /// @param isForced whether a service is restarted although it runs
   /// @param keepsCompleted whether only those run again that have failed
   static UpRestarts of(
-      CommandContext context,
+      ProjectContext context,
       StackSpecs specs,
       List<Service> deployed,
       Predicate<String> isForced,
@@ -38,21 +39,24 @@ record UpRestarts(CommandContext context, SortedMap<String, Service> services) {
       if (wanted != null
           && service.schedule().isEmpty()
           && (isForced.test(service.name())
-              || hasExited(context, service, StackDeploy.isOneShot(wanted), keepsCompleted))) {
+              || hasExited(context, service, Stacks.isOneShot(wanted), keepsCompleted))) {
         services.put(service.name(), service);
       }
     }
-    return new UpRestarts(context, services);
+    return new UpRestarts(services);
   }
 
   /// A job runs again only if it has failed and others await it.
   private static boolean hasExited(
-      CommandContext context, Service service, boolean isOneShot, boolean keepsCompleted) {
+      ProjectContext context, Service service, boolean isOneShot, boolean keepsCompleted) {
     var mode = service.spec().mode();
     if ((mode.isJob() && !isOneShot) || (mode.isReplicated() && mode.replicas() == 0)) {
       return false;
     }
-    var tasks = context.list(Task.class, ApiPath.of("tasks").filter("service", service.id()));
+    var tasks =
+        context.list(Task.class, Stacks.tasksOf(service.stack())).stream()
+            .filter(task -> task.serviceId().equals(service.id()))
+            .toList();
     if (tasks.isEmpty() || tasks.stream().anyMatch(Task::isLive)) {
       return false;
     }
@@ -80,20 +84,33 @@ record UpRestarts(CommandContext context, SortedMap<String, Service> services) {
   /// asked for each service.
   ///
   /// @return ids by name of the restarted services
-  SortedMap<String, String> finish(StackChanges plan) {
+  SortedMap<String, String> finish(ProjectContext context, StackChanges plan, StackChanges done) {
     var restarted = new TreeMap<String, String>();
-    var planned = StackDeploy.changedServices(plan);
+    var planned = Stacks.changedServices(plan);
+    var changed = Stacks.changedServices(done);
     services.forEach(
         (name, old) -> {
           if (!planned.containsKey(name)) {
             context.line("restarting " + name);
           }
-          var now = context.get(Service.class, ApiPath.of("services", old.id()));
-          if (now.specVersion().equals(old.specVersion())) {
-            ServiceCommands.restart(context, old.id());
+          if (!changed.containsKey(name)) {
+            restart(context, old);
           }
           restarted.put(name, old.id());
         });
     return restarted;
+  }
+
+  private static void restart(ProjectContext context, Service old) {
+    var now = context.get("services", old.id());
+    if (ModelJson.read(Service.class, JsonText.write(now))
+        .specVersion()
+        .equals(old.specVersion())) {
+      context.post(
+          ApiPath.of("services", old.id(), "update")
+              .with("version", now.at("Version.Index").text())
+              .with("registryAuthFrom", "spec"),
+          Stacks.restarted(now.get("Spec")));
+    }
   }
 }

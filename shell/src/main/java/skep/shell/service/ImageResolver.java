@@ -16,9 +16,10 @@ import skep.client.ImageRequests.ResolvedImage;
 import skep.client.ImageRequests.TaggedImage;
 import skep.model.ModelJson;
 import skep.model.StatusTexts;
-import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
+import skep.shell.stack.Stacks;
 import skep.text.ImageName;
 import skep.text.Value;
 
@@ -38,7 +39,7 @@ public final class ImageResolver {
   /// @param unresolvedFlag the command's flag that asks no registry, for a hint
   /// @throws UserError when a registry says that there is no such image
   public ImageResolver(
-      CommandContext context,
+      ProjectContext context,
       Collection<String> images,
       Map<String, String> logins,
       Supplier<List<String>> current,
@@ -81,7 +82,7 @@ public final class ImageResolver {
   /// The service's image is the only one.
   ///
   /// @param current its image before the change; none for a new service
-  static Value pinned(CommandContext context, Value spec, String... current) {
+  static Value pinned(ProjectContext context, Value spec, String... current) {
     var image = spec.at(IMAGE).text();
     var login = spec.at("TaskTemplate.ContainerSpec.PullOptions.RegistryAuth").text();
     Map<String, String> logins =
@@ -96,13 +97,13 @@ public final class ImageResolver {
   /// service without one are replaced, so that their nodes pull.
   ///
   /// @param before the service's spec
-  static Value updated(CommandContext context, Value before, Value spec, boolean resolves) {
+  static Value updated(ProjectContext context, Value before, Value spec, boolean resolves) {
     var current = before.at(IMAGE).text();
     var image = spec.at(IMAGE).text();
     if (resolves || ImageName.isPinned(current, image)) {
       return pinned(context, spec, current);
     }
-    return image.equals(current) && !image.contains("@") ? ServiceSpecEdit.restarted(spec) : spec;
+    return image.equals(current) && !image.contains("@") ? Stacks.restarted(spec) : spec;
   }
 
   /// What the registry says of a service's image, even if a pushed image has its name. A daemon of
@@ -110,7 +111,7 @@ public final class ImageResolver {
   ///
   /// @param login of `--with-registry-auth`; empty: none
   public static Optional<ResolvedImage> ofRegistry(
-      CommandContext context, String image, String login) {
+      ProjectContext context, String image, String login) {
     var question = new TaggedImage(image, login.isEmpty() ? credentials(context, image) : login);
     return answers(
             context, resolvePath().with("registry", "1"), new ResolveImages(List.of(question)))
@@ -123,7 +124,7 @@ public final class ImageResolver {
   }
 
   private static List<ResolvedImage> answers(
-      CommandContext context, ApiPath path, ResolveImages questions) {
+      ProjectContext context, ApiPath path, ResolveImages questions) {
     try {
       return ModelJson.readList(
           ResolvedImage.class, context.api().post(path, ModelJson.write(questions)));
@@ -137,9 +138,9 @@ public final class ImageResolver {
   }
 
   /// Asks no credential helper: it may want a passphrase, and most images need no login.
-  private static String credentials(CommandContext context, String image) {
+  private static String credentials(ProjectContext context, String image) {
     try {
-      return RegistryAuth.inFile(image, context.console().environment());
+      return RegistryAuth.inFile(image, context.environment());
     } catch (UserError _) {
       return "";
     }
@@ -172,7 +173,7 @@ public final class ImageResolver {
   }
 
   /// One line for all images with the same reason.
-  private void warn(CommandContext context, Supplier<List<String>> current) {
+  private void warn(ProjectContext context, Supplier<List<String>> current) {
     var failed =
         resolved.values().stream().filter(response -> !response.error().isEmpty()).toList();
     var known = new TreeSet<>(failed.isEmpty() ? List.<String>of() : current.get());

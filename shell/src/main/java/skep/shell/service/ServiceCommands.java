@@ -36,6 +36,7 @@ import skep.shell.kit.OutputFlags;
 import skep.shell.kit.TaskRows;
 import skep.shell.kit.TaskRows.TaskNames;
 import skep.shell.kit.UserError;
+import skep.shell.stack.Stacks;
 import skep.shell.volume.VolumeClient;
 import skep.text.ImageName;
 import skep.text.JsonText;
@@ -373,7 +374,7 @@ public final class ServiceCommands {
   }
 
   private static void restart(CommandContext context, Value service) {
-    var spec = ServiceSpecEdit.restarted(service.get("Spec"));
+    var spec = Stacks.restarted(service.get("Spec"));
     post(context, service, spec, "registryAuthFrom", "spec");
   }
 

@@ -15,6 +15,7 @@ import skep.shell.kit.Arguments;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.shell.kit.UserError.FileTrouble;
+import skep.shell.stack.Stacks;
 import skep.spec.ServiceParts;
 import skep.text.ImageName;
 import skep.text.ShellWords;
@@ -90,7 +91,7 @@ public final class ServiceSpecEdit {
       spec = spec.with(JOB + ".MaxConcurrent", arguments.count("--max-concurrent").orElse(1L));
     }
     if (arguments.isOn("--force")) {
-      spec = restarted(spec);
+      spec = Stacks.restarted(spec);
     }
     for (var list : ListFlag.ALL) {
       var flag = "--" + list.stem() + "-add";
@@ -137,11 +138,6 @@ public final class ServiceSpecEdit {
   /// The spec with another number of tasks.
   static Value scaled(Value spec, long replicas) {
     return spec.with(spec.at(JOB).isPresent() ? JOB + ".TotalCompletions" : REPLICAS, replicas);
-  }
-
-  /// The spec with which every task is replaced, though nothing else changes.
-  static Value restarted(Value spec) {
-    return spec.with(FORCE_UPDATE, spec.at(FORCE_UPDATE).number() + 1);
   }
 
   private static void refuseConcurrent(boolean isJob) {

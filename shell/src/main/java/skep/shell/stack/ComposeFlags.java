@@ -5,14 +5,12 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import skep.compose.ComposeFaults.ComposeException;
-import skep.compose.ComposeFaults.Fault;
 import skep.compose.ComposeProject;
 import skep.compose.ComposeProject.Source;
 import skep.compose.ProjectOptions;
@@ -20,7 +18,6 @@ import skep.compose.StackSpecs;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.shell.kit.UserError.FileTrouble;
 import skep.shell.kit.WorkingDirectory;
@@ -60,7 +57,7 @@ public final class ComposeFlags {
     try {
       return ComposeProject.read(options(context, arguments));
     } catch (ComposeException e) {
-      throw refused(context, e);
+      throw FileFaults.refused(context, e);
     }
   }
 
@@ -73,39 +70,11 @@ public final class ComposeFlags {
     }
     try {
       var specs = StackSpecs.read(stack, options(context, arguments));
-      warn(context, specs.warnings());
+      FileFaults.warn(context, specs.warnings());
       return specs;
     } catch (ComposeException e) {
-      throw refused(context, e);
+      throw FileFaults.refused(context, e);
     }
-  }
-
-  public static UserError refused(CommandContext context, ComposeException e) {
-    var faults = e.faults();
-    if (faults.size() == 1) {
-      return new UserError(Exit.FAILED, faults.getFirst().toString(), e.hint());
-    }
-    faults.forEach(fault -> context.warn(fault.toString()));
-    return new UserError(
-        Exit.FAILED,
-        "the files have these faults",
-        "nothing was changed; " + (e.hint().isEmpty() ? "correct them first" : e.hint()));
-  }
-
-  /// Prints one line for all warnings with the same text.
-  public static void warn(CommandContext context, List<Fault> warnings) {
-    var alike = new LinkedHashMap<String, List<Fault>>();
-    for (var warning : warnings) {
-      var key = warning.path().replaceFirst("^services\\.[^.]+\\.", "") + ": " + warning.message();
-      alike.computeIfAbsent(key, _ -> new ArrayList<>()).add(warning);
-    }
-    alike.forEach(
-        (text, all) ->
-            context.warn(
-                all.size() == 1
-                    ? "warning: " + all.getFirst()
-                    : "warning: %s and %d more: %s"
-                        .formatted(all.getFirst().place(), all.size() - 1, text)));
   }
 
   private static final class LocalFiles implements ComposeProject.Files {

@@ -107,23 +107,13 @@ public final class StackCommands {
             .runs(StackCommands::runServices));
   }
 
-  /// @throws UserError when no object of a swarm can have a name that begins so
-  public static String checked(String stack) {
-    if (!stack.matches("[a-zA-Z0-9][a-zA-Z0-9_.-]*")) {
-      throw UserError.usage(
-          "invalid stack name: \"%s\"".formatted(stack),
-          "it has letters, digits, _ . - and begins with a letter or digit");
-    }
-    return stack;
-  }
-
   private static ApiPath of(ApiPath path, String stack) {
-    return path.filter("label", ClusterObject.STACK_LABEL + "=" + checked(stack));
+    return path.filter("label", ClusterObject.STACK_LABEL + "=" + Stacks.checked(stack));
   }
 
   private static Exit runConfig(CommandContext context, Arguments arguments) {
     var project = ComposeFlags.project(context, arguments);
-    ComposeFlags.warn(context, project.warnings());
+    FileFaults.warn(context, project.warnings());
     context.console().data(YamlText.write(project.toValue()));
     return Exit.OK;
   }
@@ -169,7 +159,7 @@ public final class StackCommands {
   }
 
   private static Exit runRollback(CommandContext context, Arguments arguments) {
-    var stack = checked(arguments.positional(0));
+    var stack = Stacks.checked(arguments.positional(0));
     var changed = new RevisionCommands("stack").rollBack(context, arguments);
     return changed.isEmpty() || arguments.isOn("--detach")
         ? Exit.OK
@@ -196,7 +186,7 @@ public final class StackCommands {
             context.console(),
             arguments.positionals(),
             stack -> {
-              if (StackRemoval.remove(context, checked(stack))) {
+              if (StackRemoval.remove(context, Stacks.checked(stack))) {
                 removed.add(stack);
               } else {
                 warnOfUnknown(context, stack);

@@ -1,44 +1,29 @@
 package skep.shell.stack;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import skep.client.ApiException;
-import skep.client.ApiPath;
-import skep.client.ProjectChange;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.StackSpecs;
-import skep.model.ClusterObject;
 import skep.model.ComposeOrder;
-import skep.model.Limits;
-import skep.model.ModelJson;
 import skep.model.Service;
 import skep.model.Service.ServiceStatus;
-import skep.model.StackOrigin;
 import skep.shell.files.BindWarnings;
 import skep.shell.format.TextTable;
+import skep.shell.image.ImagePins.Resolve;
 import skep.shell.ingress.FirewallWarnings;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
-import skep.shell.service.ImageResolver;
-import skep.shell.service.RegistryAuth;
-import skep.text.ImageName;
-import skep.text.JsonText;
-import skep.text.Value;
+import skep.shell.project.StackUpdate;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 
@@ -54,17 +39,6 @@ public final class StackDeploy {
   public static final Option REGISTRY_AUTH =
       Option.flag(
           "--with-registry-auth", "", "Send registry authentication details to swarm agents");
-
-  private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
-  private static final int NOT_FOUND = 404;
-
-  /// For which images registries are asked for a digest.
-  public enum Resolve {
-    ALWAYS,
-    /// Those that the stack does not run yet.
-    CHANGED,
-    NEVER
-  }
 
   private StackDeploy() {}
 
@@ -107,15 +81,17 @@ public final class StackDeploy {
       boolean awaitsStarts,
       Predicate<ServiceHealth> isFarEnough) {
     var names = specs.services().keySet();
-    var awaited = changedServices(changes);
+    var awaited = Stacks.changedServices(changes);
     awaited.putAll(more);
     boolean isKnown =
         awaited.size() >= names.size()
-            && specs.services().values().stream().noneMatch(StackDeploy::isOneShot);
+            && specs.services().values().stream().noneMatch(Stacks::isOneShot);
     var services =
         isKnown
             ? List.<Service>of()
-            : context.list(Service.class, servicesOf(specs.stack()).with("status", "true")).stream()
+            : context
+                .list(Service.class, Stacks.servicesOf(specs.stack()).with("status", "true"))
+                .stream()
                 .filter(service -> names.contains(service.name()))
                 .toList();
     services.stream()
@@ -131,11 +107,6 @@ public final class StackDeploy {
             optional(services),
             awaitsStarts,
             isFarEnough);
-  }
-
-  /// Whether other services await the completion of the service with this spec.
-  public static boolean isOneShot(Value spec) {
-    return spec.get("Labels").fields().containsKey(ComposeOrder.ONE_SHOT);
   }
 
   /// The one-shots that are awaited only with `required: false`.
@@ -155,18 +126,6 @@ public final class StackDeploy {
         .collect(Collectors.toSet());
   }
 
-  /// Ids by name of the services that were created or updated.
-  public static SortedMap<String, String> changedServices(StackChanges changes) {
-    var changed = new TreeMap<String, String>();
-    for (var change : changes.changes()) {
-      if (change.kind().equals("service")
-          && List.of(StackChange.CREATE, StackChange.UPDATE).contains(change.action())) {
-        changed.put(change.name(), change.id());
-      }
-    }
-    return changed;
-  }
-
   /// Whether a service runs, has completed or is to have no tasks. A job or one-shot that runs is
   /// not settled.
   private static boolean isSettled(Service service) {
@@ -177,19 +136,20 @@ public final class StackDeploy {
         .anyMatch(state -> state.isSettled() && state.name().equalsIgnoreCase(word));
   }
 
-  public static ApiPath servicesOf(String stack) {
-    return ApiPath.of("services").filter("label", ClusterObject.STACK_LABEL + "=" + stack);
-  }
-
   private static StackSpecs specs(CommandContext context, Arguments arguments) {
-    return ComposeFlags.specs(context, arguments, StackCommands.checked(arguments.positional(0)));
+    return ComposeFlags.specs(context, arguments, Stacks.checked(arguments.positional(0)));
   }
 
   /// @param isDry whether the leader only says what it would change
   private static StackChanges compared(
       CommandContext context, Arguments arguments, StackSpecs specs, boolean isDry) {
-    var pinned = pinned(context, arguments, specs, resolve(arguments));
-    var changes = send(context, pinned, arguments.isOn("--prune"), isDry);
+    var changes =
+        new StackUpdate(
+                resolve(arguments),
+                arguments.isOn(REGISTRY_AUTH.name()),
+                arguments.isOn("--prune"),
+                isDry)
+            .deploy(context, specs);
     warn(context, changes);
     BindWarnings.print(context, specs.services());
     return changes;
@@ -210,126 +170,6 @@ public final class StackDeploy {
               "Invalid option %s for flag --resolve-image".formatted(when),
               "it is always, changed or never");
     };
-  }
-
-  /// The specs with the digests of their images and, if the flag asks for it, registry logins.
-  public static StackSpecs pinned(
-      CommandContext context, Arguments arguments, StackSpecs specs, Resolve resolve) {
-    var services = new TreeMap<>(specs.services());
-    var logins = new TreeMap<String, String>();
-    if (arguments.isOn(REGISTRY_AUTH.name())) {
-      services.replaceAll((_, service) -> withCredentials(context, service, logins));
-    }
-    var images = new TreeSet<String>();
-    if (resolve != Resolve.NEVER) {
-      services.values().forEach(service -> images.add(service.at(IMAGE).text()));
-    }
-    if (resolve == Resolve.CHANGED) {
-      currentImages(context, specs.stack())
-          .forEach(image -> images.remove(ImageName.withoutDigest(image)));
-    }
-    var unresolved =
-        arguments.command().option(RESOLVE_IMAGE.name()).isPresent()
-            ? "--resolve-image never"
-            : "--pull never";
-    var resolver =
-        new ImageResolver(
-            context, images, logins, () -> currentImages(context, specs.stack()), unresolved);
-    services.replaceAll((_, service) -> resolver.pinned(service));
-    return specs.withServices(services);
-  }
-
-  private static List<String> currentImages(CommandContext context, String stack) {
-    return context.list(Service.class, servicesOf(stack)).stream()
-        .map(service -> service.spec().taskTemplate().containerSpec().image())
-        .toList();
-  }
-
-  /// Has the leader make a stack what `specs` say.
-  public static StackChanges send(
-      CommandContext context, StackSpecs specs, boolean prunes, boolean isDry) {
-    return send(context, specs.stack(), specs.toValue(), prunes, isDry);
-  }
-
-  /// @param logins those found so far, by registry
-  private static Value withCredentials(
-      CommandContext context, Value service, Map<String, String> logins) {
-    var image = service.at(IMAGE).text();
-    return service.with(
-        "TaskTemplate.ContainerSpec.PullOptions.RegistryAuth",
-        logins.computeIfAbsent(
-            RegistryAuth.registry(image),
-            _ -> RegistryAuth.of(image, context.console().environment())));
-  }
-
-  /// Has the leader make a stack what `document` says.
-  ///
-  /// @param prunes whether to remove what is not in the document
-  public static StackChanges send(
-      CommandContext context, String stack, Value document, boolean prunes, boolean isDry) {
-    return send(context, ApiPath.of("skep", "stacks", stack), document, prunes, isDry);
-  }
-
-  /// @param spared names of services that stay although they are not in `specs`
-  public static StackChanges send(
-      CommandContext context,
-      StackSpecs specs,
-      boolean prunes,
-      List<String> spared,
-      boolean isDry) {
-    return send(context, path(specs, prunes, spared), specs.toValue(), prunes, isDry);
-  }
-
-  /// The same for a project. An older leader ignores `project` and `origin`.
-  public static StackChanges send(
-      CommandContext context,
-      StackSpecs specs,
-      ProjectChange project,
-      Optional<StackOrigin> origin,
-      boolean prunes,
-      List<String> spared,
-      boolean isDry) {
-    var document = specs.toValue().with("project", JsonText.read(ModelJson.write(project)));
-    if (origin.isPresent()) {
-      document = document.with("origin", JsonText.read(ModelJson.write(origin.get())));
-    }
-    return send(context, path(specs, prunes, spared), document, prunes, isDry);
-  }
-
-  private static ApiPath path(StackSpecs specs, boolean prunes, List<String> spared) {
-    var path = ApiPath.of("skep", "stacks", specs.stack());
-    return prunes && !spared.isEmpty() ? path.with("spare", String.join(",", spared)) : path;
-  }
-
-  private static StackChanges send(
-      CommandContext context, ApiPath path, Value document, boolean prunes, boolean isDry) {
-    if (prunes) {
-      path.with("prune", "1");
-    }
-    if (isDry) {
-      path.with("dryRun", "1");
-    }
-    var text = JsonText.write(document);
-    int bytes = text.getBytes(UTF_8).length;
-    if (bytes > Limits.STACK_BYTES_MAX) {
-      throw new UserError(
-          Exit.FAILED,
-          "the stack has %d kB with its secrets and configs; at most %d kB can be deployed at once"
-              .formatted(bytes / 1024, Limits.STACK_BYTES_MAX / 1024),
-          "create the largest first, with `skep config create NAME FILE`, and declare them as"
-              + " external; nothing was changed");
-    }
-    try {
-      return ModelJson.read(StackChanges.class, context.api().post(path, text));
-    } catch (ApiException e) {
-      if (e.status() == NOT_FOUND && "page not found".equals(e.getMessage())) {
-        throw new UserError(
-            Exit.FAILED,
-            "the leader's version of skep does not know stacks",
-            "upgrade the managers first; nothing was changed");
-      }
-      throw e;
-    }
   }
 
   /// Says what was done, in Docker's words.

@@ -39,7 +39,10 @@ public final class StackRemoval {
   public static StackChanges send(
       CommandContext context, String stack, List<String> staying, boolean isDry) {
     if (staying.isEmpty()) {
-      return StackDeploy.send(context, stack, Value.noFields(), true, isDry);
+      return new StackWrite(stack, Value.noFields())
+          .pruning(true, staying)
+          .dry(isDry)
+          .send(context);
     }
     if (context.list(Node.class, ApiPath.of("nodes")).stream()
         .anyMatch(
@@ -50,8 +53,10 @@ public final class StackRemoval {
           "removing a part of a stack needs a newer version of skep on the managers");
     }
     var none = new TreeMap<String, Value>();
-    return StackDeploy.send(
-        context, new StackSpecs(stack, none, none, none, none, List.of()), true, staying, isDry);
+    return new StackWrite(new StackSpecs(stack, none, none, none, none, List.of()))
+        .pruning(true, staying)
+        .dry(isDry)
+        .send(context);
   }
 
   /// @param exit code of the removals

@@ -16,7 +16,6 @@ import skep.base.AtomicFile;
 import skep.base.ProcessDirectory;
 import skep.bootstrap.run.RuntimeImage;
 import skep.shell.bootstrap.ProgramJar;
-import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.docs.GeneratedDocs;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -25,6 +24,7 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.CommandTable;
 import skep.shell.kit.Exit;
 import skep.shell.kit.Shell;
+import skep.shell.kit.UserDirectories;
 import skep.shell.kit.UserError;
 import skep.shell.kit.UserError.FileTrouble;
 

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import skep.bootstrap.run.RuntimeImage;
-import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.kit.Exit;
+import skep.shell.kit.UserDirectories;
 import skep.shell.kit.UserError;
 
 /// What `skep uninstall` removes. Only `--purge` takes whole directories; everywhere else files are

@@ -24,14 +24,14 @@ import skep.model.VolumeBackup;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
-import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
 import skep.shell.kit.NewerManagers;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
 import skep.view.SafeText;
 
 /// The API calls and transfers about the backups of one volume, which need not exist.
-record BackupClient(CommandContext context, String volume) {
+record BackupClient(ProjectContext context, String volume) {
 
   BackupClient {
     if (!volume.matches("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,254}")) {

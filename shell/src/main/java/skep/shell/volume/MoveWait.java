@@ -12,8 +12,8 @@ import skep.model.TaskCause.CauseKind;
 import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeMove;
 import skep.model.VolumeMove.MovePhase;
-import skep.shell.kit.CommandContext;
 import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
 import skep.shell.kit.Wait;
 import skep.text.GoDuration;
@@ -29,15 +29,15 @@ public final class MoveWait {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
   private static final Duration POLL = Duration.ofMillis(200);
 
-  private final CommandContext context;
+  private final ProjectContext context;
   private final Duration timeout;
   private String lastShown = "";
 
-  public MoveWait(CommandContext context) {
+  public MoveWait(ProjectContext context) {
     this(context, DEFAULT_TIMEOUT);
   }
 
-  public MoveWait(CommandContext context, Duration timeout) {
+  public MoveWait(ProjectContext context, Duration timeout) {
     this.context = context;
     this.timeout = timeout;
   }

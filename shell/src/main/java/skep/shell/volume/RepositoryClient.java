@@ -2,29 +2,36 @@ package skep.shell.volume;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.TransferRequest;
 import skep.client.VolumeBackups;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.client.VolumeBackups.RestoreSpec;
+import skep.client.VolumeChanges.InstallOrder;
 import skep.client.VolumeChanges.VolumeCreation;
 import skep.model.ModelJson;
 import skep.model.Node;
-import skep.shell.kit.CommandContext;
+import skep.model.VolumeMove;
+import skep.shell.kit.Exit;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
 
 /// One repository, for commands that are not about a single volume.
 ///
 /// @param options the flags of the repository, without dashes
-public record RepositoryClient(CommandContext context, SortedMap<String, String> options) {
+public record RepositoryClient(ProjectContext context, SortedMap<String, String> options) {
   /// With the repository's options, a ticket needs no volume.
   private BackupClient client() {
     return new BackupClient(context, "repository");
   }
 
   /// The ready nodes that can read backups, managers first.
-  public static List<Node> readers(CommandContext context) {
+  public static List<Node> readers(ProjectContext context) {
     return new RepositoryClient(context, new TreeMap<>()).client().readyNodes();
   }
 
@@ -54,7 +61,7 @@ public record RepositoryClient(CommandContext context, SortedMap<String, String>
     } catch (IOException e) {
       throw failed(snapshot, e);
     }
-    VolumeRestore.install(context, node, sources, copy);
+    install(context, node, sources, copy);
   }
 
   /// A dump that fits into memory.
@@ -72,5 +79,34 @@ public record RepositoryClient(CommandContext context, SortedMap<String, String>
         "cannot restore snapshot " + BackupSnapshot.shortId(snapshot.id()),
         cause,
         "the same command continues from here");
+  }
+
+  public static Exit install(
+      ProjectContext context, Node node, SortedMap<String, String> sources, String copy) {
+    var order = new InstallOrder(List.copyOf(sources.keySet()), node.id(), copy);
+    String begun;
+    try {
+      begun =
+          context.api().post(ApiPath.of("skep", "volume-moves", "install"), ModelJson.write(order));
+    } catch (ApiException e) {
+      if (Exit.of(e) != Exit.TIMED_OUT) {
+        discard(context, node, copy);
+      }
+      throw e;
+    }
+    var move = new MoveWait(context).follow(ModelJson.read(VolumeMove.class, begun));
+    context.line("restored %s on %s".formatted(move.name(), node.name()));
+    return Exit.OK;
+  }
+
+  /// The node deletes it after a day anyway.
+  private static void discard(ProjectContext context, Node node, String copy) {
+    var request =
+        new TransferRequest(node.id(), VolumeBackups.DISCARD, Map.of(VolumeBackups.COPY, copy));
+    try (var stream = context.api().transfer(request)) {
+      stream.readText();
+    } catch (IOException | ApiException e) {
+      context.warn("warning: the unpacked backup stays on %s for a day".formatted(node.name()));
+    }
   }
 }

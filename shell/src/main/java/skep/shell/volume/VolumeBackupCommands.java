@@ -30,6 +30,7 @@ import skep.shell.kit.Confirmation;
 import skep.shell.kit.Exit;
 import skep.shell.kit.NewerManagers;
 import skep.shell.kit.OutputFlags;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
 import skep.spec.BackupOptions;
 import skep.view.BackupText;
@@ -188,7 +189,7 @@ public final class VolumeBackupCommands {
     return Exit.OK;
   }
 
-  private static void warnOfDirectory(CommandContext context, boolean isDirectory) {
+  private static void warnOfDirectory(ProjectContext context, boolean isDirectory) {
     if (isDirectory) {
       context.warn(
           "warning: the directory is on the volume's own node; unless it is a network mount, the"

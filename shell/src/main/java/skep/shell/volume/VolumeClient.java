@@ -13,14 +13,14 @@ import skep.model.SlotNodes.SlotNode;
 import skep.model.Task;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopySize;
-import skep.shell.kit.CommandContext;
 import skep.shell.kit.NewerManagers;
+import skep.shell.kit.ProjectContext;
 import skep.shell.kit.UserError;
 import skep.view.NodeData;
 import skep.view.SafeText;
 
 /// Reads volumes from the API for commands.
-public record VolumeClient(CommandContext context) {
+public record VolumeClient(ProjectContext context) {
   private static final int NOT_FOUND = 404;
 
   static ApiPath path() {

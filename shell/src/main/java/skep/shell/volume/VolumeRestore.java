@@ -16,24 +16,20 @@ import java.util.zip.GZIPInputStream;
 import org.apache.commons.io.IOUtils;
 import org.apache.commons.io.input.CloseShieldInputStream;
 import skep.backup.VolumeArchive;
-import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.client.VolumeBackups;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.client.VolumeBackups.RestoreSpec;
-import skep.client.VolumeChanges.InstallOrder;
 import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.VolumeInfo.CopyRole;
-import skep.model.VolumeMove;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
 import skep.shell.kit.Exit;
-import skep.shell.kit.Failure;
 import skep.shell.kit.UserError;
 import skep.spec.BackupOptions;
 import skep.text.ByteSize;
@@ -133,7 +129,7 @@ final class VolumeRestore {
       throw BackupClient.failed(
           "cannot restore " + (file.equals("-") ? "stdin" : file), e, UNCHANGED);
     }
-    return install(context, node, sources, copy);
+    return RepositoryClient.install(context, node, sources, copy);
   }
 
   private static InputStream open(String file) throws IOException {
@@ -176,7 +172,7 @@ final class VolumeRestore {
     } catch (IOException e) {
       throw BackupClient.failed("cannot restore snapshot " + id, e, UNCHANGED);
     }
-    return install(context, node, sources, copy);
+    return RepositoryClient.install(context, node, sources, copy);
   }
 
   private Exit dump(SortedMap<String, String> options) {
@@ -297,34 +293,5 @@ final class VolumeRestore {
         .formatted(
             ScheduleText.time(context.pacer().zone().getId(), at),
             BackupText.ago(at, context.pacer().now()));
-  }
-
-  static Exit install(
-      CommandContext context, Node node, SortedMap<String, String> sources, String copy) {
-    var order = new InstallOrder(List.copyOf(sources.keySet()), node.id(), copy);
-    String begun;
-    try {
-      begun =
-          context.api().post(ApiPath.of("skep", "volume-moves", "install"), ModelJson.write(order));
-    } catch (ApiException e) {
-      if (Failure.of(e).exit() != Exit.TIMED_OUT) {
-        discard(context, node, copy);
-      }
-      throw e;
-    }
-    var move = new MoveWait(context).follow(ModelJson.read(VolumeMove.class, begun));
-    context.line("restored %s on %s".formatted(move.name(), node.name()));
-    return Exit.OK;
-  }
-
-  /// The node deletes it after a day anyway.
-  private static void discard(CommandContext context, Node node, String copy) {
-    var request =
-        new TransferRequest(node.id(), VolumeBackups.DISCARD, Map.of(VolumeBackups.COPY, copy));
-    try (var stream = context.api().transfer(request)) {
-      stream.readText();
-    } catch (IOException | ApiException e) {
-      context.warn("warning: the unpacked backup stays on %s for a day".formatted(node.name()));
-    }
   }
 }

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 import skep.shell.context.Contexts;
-import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.kit.Arguments;
+import skep.shell.kit.UserDirectories;
 
 /// Which saved swarm and settings a bootstrap command uses. The hosts are closed loopback ports.
 class SavedSwarmTest {

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 import skep.shell.context.Contexts.Context;
-import skep.shell.context.Contexts.UserDirectories;
 import skep.shell.context.Contexts.Way;
+import skep.shell.kit.UserDirectories;
 import skep.shell.kit.UserError;
 
 class KeptConnectionTest {

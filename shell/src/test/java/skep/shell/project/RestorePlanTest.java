@@ -28,6 +28,7 @@ import skep.model.Node;
 import skep.shell.data.VolumeAliases;
 import skep.shell.kit.Console;
 import skep.shell.kit.Console.Keyboard;
+import skep.shell.kit.ConsoleInterface;
 import skep.shell.kit.Exit;
 import skep.shell.kit.UserError;
 import skep.shell.project.RestorePlan.FoundSnapshot;
@@ -208,7 +209,7 @@ class RestorePlanTest {
     var printed = new ByteArrayOutputStream();
     var stream = new PrintStream(printed, true, UTF_8);
     var console = new Console(stream, stream, false, Map.of(), Keyboard.NOBODY);
-    var choice = new SwarmChoice(console, BackupSnapshot::id);
+    var choice = new SwarmChoice(new ConsoleInterface(console), BackupSnapshot::id);
     var all =
         Stream.of("prod", "stage", "prod2")
             .map(

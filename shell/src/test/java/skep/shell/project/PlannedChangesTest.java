@@ -9,7 +9,7 @@ import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.shell.Views;
 
-final class UpPlanTest {
+final class PlannedChangesTest {
   @ParameterizedTest
   @CsvSource({"true, true", "false, false"})
   void a_volume_that_is_kept_is_no_change_and_a_new_one_is(boolean isKept, boolean onlyAddsLabels) {
@@ -21,7 +21,7 @@ final class UpPlanTest {
             new StackChange(StackChange.UPDATE, "service", db.id(), "db", marked),
             new StackChange(action, "volume", "data", "data", List.of("on n1")));
 
-    var plan = new UpPlan("shop", new StackChanges(changes, 0, List.of()), List.of(db));
+    var plan = new PlannedChanges(new StackChanges(changes, 0, List.of()), List.of(db));
 
     assertThat(plan.onlyAddsLabels()).isEqualTo(onlyAddsLabels);
   }

@@ -1,0 +1,73 @@
+package skep.shell.kit;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import skep.shell.kit.UserInterface.DataDecision;
+import skep.view.SafeText;
+
+/// Prints the reports of work on a project, and asks its questions at the keyboard.
+public record ConsoleInterface(Console console) implements UserInterface {
+  @Override
+  public void line(String text) {
+    console.line(text);
+  }
+
+  @Override
+  public void warn(String text) {
+    console.warn(text);
+  }
+
+  @Override
+  public boolean isTerminal() {
+    return console.isTerminal();
+  }
+
+  @Override
+  public void flush() {
+    console.out().flush();
+  }
+
+  @Override
+  public boolean canAsk() {
+    return console.keyboard().isAttended();
+  }
+
+  @Override
+  public boolean confirmsOrigin(String command, String stack, String swarm) {
+    return confirms("Run `%s` from here on %s in %s?".formatted(command, stack, swarm));
+  }
+
+  @Override
+  public boolean confirmsUpload() {
+    return confirms("Send them?");
+  }
+
+  /// Asks a question whose default is no.
+  boolean confirms(String question) {
+    flush();
+    return List.of("y", "yes").contains(word(SafeText.line(question) + " [y/N] "));
+  }
+
+  @Override
+  public DataDecision decideOnData(boolean canKeep) {
+    var prompt =
+        canKeep
+            ? "Type \"keep\" to keep the data, or \"empty\" to start empty: "
+            : "Type \"empty\" to start empty: ";
+    return switch (word(prompt)) {
+      case "keep" -> DataDecision.KEEP;
+      case "empty" -> DataDecision.START_EMPTY;
+      default -> DataDecision.UNDECIDED;
+    };
+  }
+
+  @Override
+  public Optional<String> chooseSwarm() {
+    return Optional.of(word("ID of the swarm to restore: ")).filter(id -> !id.isEmpty());
+  }
+
+  private String word(String prompt) {
+    return console.keyboard().line(prompt).strip().toLowerCase(Locale.ROOT);
+  }
+}

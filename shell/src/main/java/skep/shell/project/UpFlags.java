@@ -1,0 +1,117 @@
+package skep.shell.project;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import skep.shell.files.ProjectFiles.FileOptions;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command.Option;
+import skep.shell.kit.UserError;
+import skep.shell.kit.UserInterface.DataDecision;
+import skep.shell.project.ProjectRestore.RestoreOptions;
+import skep.shell.project.UpOptions.ImageOptions;
+import skep.shell.project.UpOptions.PullMode;
+import skep.shell.project.UpOptions.ServiceOverrides;
+import skep.shell.stack.StackDeploy;
+
+/// Reads the flags that `up`, `compose up` and `compose run` share.
+///
+/// @param timeout of the wait, if the user has given one
+/// @param isQuiet whether the builder and the wait show no progress
+public record UpFlags(Arguments arguments, Optional<Duration> timeout, boolean isQuiet) {
+  /// Longer than for other commands: a first start pulls images and initializes databases.
+  static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
+
+  static final Option TIMEOUT =
+      Option.value(
+          "--timeout",
+          "duration",
+          "Longest wait; then exit code 5, the work goes on (default 5m0s, longer while a task is within its start timeout)");
+
+  public static final Option KEEP_DATA =
+      Option.flag("--keep-data", "", "After a rename, go on with the data that a path had");
+  public static final Option START_EMPTY =
+      Option.flag("--start-empty", "", "After a rename, start with new volumes; the old ones stay");
+  public static final Option NO_BACKUPS =
+      Option.flag(
+          "--no-backups",
+          "",
+          "Deploy a copy, such as a preview, without the files' backup settings");
+
+  /// @param named keys of the services that the command is about
+  /// @param reuses whether only missing images are built
+  public UpOptions options(
+      List<String> named, boolean prunes, boolean reuses, ServiceOverrides overrides) {
+    exclude(NO_BACKUPS.name(), "--restore");
+    exclude(KEEP_DATA.name(), START_EMPTY.name());
+    boolean isDry = arguments.isOn("--dry-run");
+    return new UpOptions(
+        named,
+        !arguments.isOn("--no-deps"),
+        isDry,
+        prunes,
+        arguments.isOn("--force-recreate"),
+        arguments.isOn("--reset"),
+        arguments.isOn(NO_BACKUPS.name()),
+        arguments.isOn("--share-data"),
+        data(),
+        images(reuses),
+        new FileOptions(isDry, arguments.isOn("--yes"), arguments.texts("--send")),
+        restore(isDry),
+        overrides,
+        timeout.orElse(DEFAULT_TIMEOUT));
+  }
+
+  public void exclude(String flag, String other) {
+    if (arguments.isOn(flag) && arguments.isOn(other)) {
+      throw UserError.usage(
+          "%s and %s exclude each other".formatted(flag, other), "use one of them");
+    }
+  }
+
+  private DataDecision data() {
+    if (arguments.isOn(KEEP_DATA.name())) {
+      return DataDecision.KEEP;
+    }
+    return arguments.isOn(START_EMPTY.name()) ? DataDecision.START_EMPTY : DataDecision.UNDECIDED;
+  }
+
+  private ImageOptions images(boolean reuses) {
+    var pull =
+        switch (arguments.text("--pull")) {
+          case "", "policy" -> PullMode.BY_POLICY;
+          case "missing" -> PullMode.MISSING;
+          case "always" -> PullMode.ALWAYS;
+          case "never" -> PullMode.NEVER;
+          default ->
+              throw UserError.usage(
+                  "invalid value \"%s\" for --pull".formatted(arguments.text("--pull")),
+                  "it is always, missing or never");
+        };
+    var source = arguments.parsed("--images-from", stack -> stack);
+    if (source.isPresent() && (arguments.isOn("--build") || pull == PullMode.ALWAYS)) {
+      throw UserError.usage(
+          "--images-from builds nothing and asks no registry",
+          "leave out --build and --pull always");
+    }
+    return new ImageOptions(
+        !arguments.isOn("--no-build"),
+        reuses,
+        pull,
+        source,
+        arguments.isOn(StackDeploy.REGISTRY_AUTH.name()),
+        isQuiet);
+  }
+
+  private Optional<RestoreOptions> restore(boolean isDry) {
+    var swarm = arguments.parsed("--restore-from", id -> id);
+    var skipped = arguments.texts("--restore-skip");
+    if (arguments.isOn("--restore")) {
+      return Optional.of(new RestoreOptions(swarm, skipped, isDry));
+    }
+    if (swarm.isPresent() || !skipped.isEmpty()) {
+      throw UserError.usage("--restore-from and --restore-skip need --restore", "");
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,90 @@
+package skep.shell.project;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import skep.model.ComposeLabels;
+import skep.shell.format.TextTable;
+import skep.shell.ingress.ClientAddressWarnings;
+import skep.shell.ingress.FirewallWarnings;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Exit;
+import skep.shell.stack.StackDeploy;
+import skep.shell.stack.Stacks;
+import skep.text.GoDuration;
+import skep.view.ServiceHealth;
+
+/// The shell's part of a project's deployment: it prints the plan, has it applied, and waits.
+public record UpRun(CommandContext context, UpFlags flags) {
+
+  /// @return empty for a dry run
+  public Optional<UpResult> deploy(UpTarget target, UpOptions options) {
+    var up = new ProjectUp(target, options);
+    options.restore().ifPresent(up::restore);
+    if (options.restore().isPresent() && options.isDry()) {
+      // The rest of the plan depends on the restored volumes and secrets.
+      return Optional.empty();
+    }
+    var plan = up.plan();
+    print(plan, options.isDry());
+    if (options.isDry()) {
+      plan.files().send(true);
+      StackDeploy.warn(context, plan.changes().changes());
+      return Optional.empty();
+    }
+    var result = up.apply(plan);
+    var names = result.specs().services().keySet();
+    FirewallWarnings.print(context, names);
+    ClientAddressWarnings.print(context, names, Stacks.servicesOf(result.specs().stack()));
+    return Optional.of(result);
+  }
+
+  private void print(UpPlan plan, boolean isDry) {
+    plan.kept().show(context);
+    if (!plan.files().rows().isEmpty()) {
+      var table = new TextTable("FILES  BECOME  DETAIL");
+      plan.files().rows().forEach(table::row);
+      context.console().out().print(table.toString());
+    }
+    var changes = plan.changes().inPlainWords();
+    if (plan.changes().onlyAddsLabels()) {
+      context.line(
+          "%s is unchanged: its services %s the %s labels, which select Docker Compose's rules; no task is replaced"
+              .formatted(
+                  plan.specs().stack(), isDry ? "would only get" : "only get", ComposeLabels.MARK));
+    } else if (!changes.changes().isEmpty()) {
+      StackDeploy.show(context, changes, isDry ? "WOULD" : "PLAN");
+    } else if (plan.isWhole()) {
+      context.line(plan.files().upToDate());
+    }
+    BackupWarnings.print(context, plan.specs(), plan.hasAllServices());
+  }
+
+  /// @param isFarEnough whether the wait for a service ends before it has converged
+  public Exit await(UpResult result, Predicate<ServiceHealth> isFarEnough) {
+    var arguments =
+        withTimeout(flags.arguments(), flags.timeout())
+            .with("--quiet", flags.isQuiet() ? List.of("true") : List.of());
+    var exit =
+        StackDeploy.await(
+            context,
+            arguments,
+            result.specs(),
+            result.changes(),
+            result.restarted(),
+            flags.timeout().isEmpty(),
+            isFarEnough);
+    if (exit == Exit.OK && result.plan().isWhole()) {
+      result.plan().files().verify();
+    }
+    return exit;
+  }
+
+  /// The waits take their limit from `--timeout`, which means something else to Compose.
+  static Arguments withTimeout(Arguments arguments, Optional<Duration> timeout) {
+    return arguments.with(
+        "--timeout", List.of(GoDuration.format(timeout.orElse(UpFlags.DEFAULT_TIMEOUT))));
+  }
+}
