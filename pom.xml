@@ -19,6 +19,7 @@
     <module>cluster</module>
     <module>ssh-bootstrap</module>
     <module>tui</module>
+    <module>project</module>
     <module>shell</module>
     <module>lab</module>
   </modules>
@@ -166,6 +167,11 @@
       <dependency>
         <groupId>skep</groupId>
         <artifactId>skep-ssh-bootstrap</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>skep</groupId>
+        <artifactId>skep-project</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -38,6 +38,10 @@
     </dependency>
     <dependency>
       <groupId>skep</groupId>
+      <artifactId>skep-project</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
       <artifactId>skep-picocli</artifactId>
     </dependency>
     <dependency>
@@ -63,10 +67,8 @@
     <dependency>
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-compress</artifactId>
+      <!-- Only tests import it here, but the scope test would take it out of the jar. -->
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>commons-io</groupId>

@@ -21,7 +21,7 @@ class SentencesTest {
   @Test
   void only_the_translation_matches_the_text_of_a_status() throws IOException {
     var found = new ArrayList<String>();
-    for (var module : List.of("api", "core", "cluster", "tui", "shell")) {
+    for (var module : List.of("api", "core", "cluster", "project", "tui", "shell")) {
       try (var files = Files.walk(Path.of("..", module, "src/main/java"))) {
         for (var file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
           MATCH_ON_TEXT

@@ -12,6 +12,9 @@ import java.util.concurrent.TimeUnit;
 import skep.node.DaemonMain;
 import skep.node.process.CopierProcess;
 import skep.node.process.ResolverProcess;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.kit.WorkingDirectory;
 import skep.proxy.ProxyMain;
 import skep.shell.ContextFlag;
 import skep.shell.NodeEntries;
@@ -21,10 +24,7 @@ import skep.shell.SystemKeyboard;
 import skep.shell.Utf8Arguments;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.kit.Console;
-import skep.shell.kit.Exit;
 import skep.shell.kit.Terminals;
-import skep.shell.kit.UserError;
-import skep.shell.kit.WorkingDirectory;
 import skep.view.SafeText;
 
 /// The program's entry point.

@@ -17,7 +17,7 @@ import skep.client.ApiClient.ApiAnswer;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.SwarmStatus.Freshness;
-import skep.shell.kit.Api;
+import skep.project.kit.Api;
 
 /// The API for a command that runs in the daemon itself. It cannot change anything.
 final class DaemonReads implements Api, AutoCloseable {

@@ -8,10 +8,10 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.kit.Console;
 import skep.shell.kit.Console.Keyboard;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 import skep.tui.live.Dashboard;
 import skep.tui.live.Dashboard.CommandRunner.Dialog;
 

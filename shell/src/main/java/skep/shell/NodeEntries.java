@@ -11,17 +11,17 @@ import skep.bootstrap.host.FactsScript;
 import skep.client.ApiClient;
 import skep.node.DaemonMain;
 import skep.node.Demo;
+import skep.project.kit.Api;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.context.ConnectionNotes;
 import skep.shell.context.DaemonApi;
 import skep.shell.context.DaemonEndpoint;
-import skep.shell.kit.Api;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.CommandContext.NodeEntry;
 import skep.shell.kit.Console;
-import skep.shell.kit.Exit;
 import skep.shell.kit.Shell;
 import skep.shell.kit.SystemPacer;
-import skep.shell.kit.UserError;
 
 /// Hands `daemon` and `demo` over to the node. Its classes are loaded only when asked for.
 public final class NodeEntries implements NodeEntry {

@@ -6,7 +6,7 @@ import skep.client.ApiClient;
 import skep.client.ApiPath;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
-import skep.shell.kit.Api;
+import skep.project.kit.Api;
 
 /// A real daemon for commands under test. A stream is read whole, so it has to end.
 ///

@@ -22,10 +22,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.project.kit.Exit;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Console;
-import skep.shell.kit.Exit;
 import skep.view.SafeText;
 
 /// Wrong command lines, made by chance from the command table: whatever is typed, a command ends in

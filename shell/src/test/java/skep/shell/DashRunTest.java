@@ -26,13 +26,13 @@ import skep.model.Cluster;
 import skep.model.ClusterObject.Version;
 import skep.model.ClusterSpec;
 import skep.model.ModelJson;
+import skep.project.kit.Exit;
+import skep.project.kit.Pacer;
+import skep.project.kit.UserError;
 import skep.shell.context.DaemonApi;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.CommandContext.NodeEntry;
 import skep.shell.kit.Console;
-import skep.shell.kit.Exit;
-import skep.shell.kit.Pacer;
-import skep.shell.kit.UserError;
 import skep.tui.cells.Area.Size;
 
 /// The whole dashboard on a terminal of this test's, over a daemon of its own: what it says when

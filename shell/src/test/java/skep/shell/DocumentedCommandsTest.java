@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import skep.project.kit.UserError;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandLineReader;
 import skep.shell.kit.CommandTable;
 import skep.shell.kit.Shell;
-import skep.shell.kit.UserError;
 import skep.text.ShellWords;
 
 /// Commands in README, CONTRIBUTING and docs/ are valid: `skep` lines pass the parser of their

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import skep.shell.kit.UserError;
+import skep.project.kit.UserError;
 import skep.text.ShellWords;
 
 class InvocationTest {

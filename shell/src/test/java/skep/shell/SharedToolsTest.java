@@ -46,7 +46,8 @@ final class SharedToolsTest {
   /// After `cd`, the JVM's own absolute paths are wrong.
   @Test
   void commands_make_paths_absolute_by_process_directory() throws IOException {
-    assertThat(sourcesWith("(?s)package skep\\.(shell|tui|bootstrap).*\\.toAbsolutePath\\("))
+    assertThat(
+            sourcesWith("(?s)package skep\\.(shell|project|tui|bootstrap).*\\.toAbsolutePath\\("))
         .containsExactly("UninstallCommand.java"); // The class path is relative to the start.
   }
 

@@ -25,12 +25,12 @@ import skep.bootstrap.run.Bootstrapper;
 import skep.bootstrap.run.Journal;
 import skep.bootstrap.run.RunContext;
 import skep.bootstrap.run.SwarmAdmin;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.kit.Wait;
 import skep.shell.bootstrap.HostRoster.HostSource;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
-import skep.shell.kit.Wait;
 import skep.text.JsonText;
 
 /// `skep bootstrap apply`: inspects, shows the plan, asks once, applies and verifies from outside.

@@ -25,15 +25,15 @@ import skep.bootstrap.run.ReleaseFiles;
 import skep.bootstrap.ssh.SshConfig;
 import skep.bootstrap.ssh.SshConnector;
 import skep.model.Node.NodeRole;
+import skep.project.kit.Exit;
+import skep.project.kit.UserDirectories;
+import skep.project.kit.UserError;
 import skep.shell.bootstrap.HostRoster.HostSource;
 import skep.shell.bootstrap.HostRoster.MatchedHost;
 import skep.shell.context.AskedSecrets;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
 import skep.shell.kit.OutputFlags;
-import skep.shell.kit.UserDirectories;
-import skep.shell.kit.UserError;
 import skep.text.Value;
 
 /// One call of a bootstrap command: the hosts it is about, what was found there, and the operator

@@ -10,11 +10,11 @@ import skep.model.ModelJson;
 import skep.model.Task;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
+import skep.project.volume.VolumeClient;
 import skep.shell.context.DaemonApi;
 import skep.shell.context.RemoteDaemon.ApiOverSsh;
 import skep.shell.kit.CommandContext;
 import skep.shell.volume.Evacuation;
-import skep.shell.volume.VolumeClient;
 import skep.view.NodeData;
 
 /// Names the data on a host that is about to leave the swarm.

@@ -6,10 +6,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.plan.HostReport;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.bootstrap.HostRoster.MatchedHost;
 import skep.shell.bootstrap.RemovalRules.Identity;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 
 /// The names by which commands find a host.
 final class HostNames {

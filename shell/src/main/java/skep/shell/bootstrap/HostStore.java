@@ -11,17 +11,17 @@ import skep.client.ApiPath;
 import skep.model.HostList;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.project.kit.Api;
+import skep.project.kit.Exit;
+import skep.project.kit.UserDirectories;
+import skep.project.kit.UserError;
 import skep.shell.context.ConnectionNotes;
 import skep.shell.context.Contexts;
 import skep.shell.context.DaemonApi;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.context.RemoteDaemon;
 import skep.shell.context.RemoteDaemon.ApiOverSsh;
-import skep.shell.kit.Api;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserDirectories;
-import skep.shell.kit.UserError;
 import skep.text.JsonText;
 
 /// The swarm's list of hosts, through one daemon's API.

@@ -17,13 +17,13 @@ import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
 import skep.bootstrap.inventory.Inventory.InventoryException;
 import skep.bootstrap.inventory.InventoryReader;
 import skep.bootstrap.inventory.PoolSettings;
+import skep.project.kit.UserDirectories;
+import skep.project.kit.UserError;
 import skep.shell.bootstrap.HostRoster.HostSource;
 import skep.shell.context.ContextCommands;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.UserDirectories;
-import skep.shell.kit.UserError;
 
 /// The flags that bootstrap commands have in common, and the inventory they add up to.
 final class HostsOptions {

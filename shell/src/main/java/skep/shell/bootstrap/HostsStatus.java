@@ -8,10 +8,10 @@ import skep.bootstrap.plan.HostReport;
 import skep.bootstrap.run.Journal;
 import skep.bootstrap.run.SwarmAdmin;
 import skep.bootstrap.run.UndoRunner;
+import skep.project.kit.Exit;
 import skep.shell.format.TextTable;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
 import skep.text.JsonText;
 import skep.text.Value;
 

@@ -21,12 +21,12 @@ import skep.bootstrap.inventory.PoolSettings;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.model.HostList;
+import skep.project.kit.Exit;
+import skep.project.kit.UserDirectories;
+import skep.project.kit.UserError;
 import skep.shell.context.Contexts;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserDirectories;
-import skep.shell.kit.UserError;
 
 /// The swarms that this operator has made with bootstrap: each has a context and an inventory. They
 /// keep `apply` from founding a second swarm by accident, and from writing over the first.

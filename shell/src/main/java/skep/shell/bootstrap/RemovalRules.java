@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.bootstrap.SwarmOverSsh.NodeRow;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 import skep.view.ManagerChange;
 import skep.view.Quorum;
 

@@ -10,10 +10,10 @@ import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.run.UndoRunner;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.bootstrap.SwarmOverSsh.NodeRow;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 import skep.view.NodeData;
 
 /// Puts a new host in the place of another one. The order keeps the managers' quorum: an old host

@@ -10,12 +10,12 @@ import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.run.UndoRunner;
+import skep.project.kit.Exit;
+import skep.project.kit.UserDirectories;
+import skep.project.kit.UserError;
 import skep.shell.context.Contexts;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserDirectories;
-import skep.shell.kit.UserError;
 import skep.view.NodeData;
 
 /// `skep bootstrap reset`: takes back what bootstrap has done on hosts, and only that.

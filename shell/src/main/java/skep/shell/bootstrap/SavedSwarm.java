@@ -17,12 +17,12 @@ import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.inventory.InventoryText;
 import skep.model.User;
+import skep.project.kit.Exit;
+import skep.project.kit.UserDirectories;
+import skep.project.kit.UserError;
+import skep.project.kit.UserError.FileTrouble;
 import skep.shell.context.Contexts;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserDirectories;
-import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.FileTrouble;
 
 /// What the operator's machine stores about a swarm: inventory, context, runs and their lock.
 final class SavedSwarm {

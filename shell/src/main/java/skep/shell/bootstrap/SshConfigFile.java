@@ -5,12 +5,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import skep.base.AtomicFile;
 import skep.bootstrap.inventory.Inventory;
+import skep.project.kit.UserDirectories;
+import skep.project.kit.UserError;
 import skep.shell.context.ContextCommands;
 import skep.shell.context.Contexts;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.UserDirectories;
-import skep.shell.kit.UserError;
 
 /// The `--ssh-config` of a swarm. The context has it; a file beside the saved inventory has it too,
 /// because there is no context until the first run succeeds, and none after `reset`.

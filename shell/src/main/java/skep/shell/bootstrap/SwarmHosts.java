@@ -20,12 +20,12 @@ import skep.client.UnreachableException;
 import skep.model.HostList;
 import skep.model.HostList.SshAddress;
 import skep.model.HostList.StoredHost;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.bootstrap.HostRoster.HostSource;
 import skep.shell.bootstrap.HostRoster.ListedHost;
 import skep.shell.bootstrap.HostRoster.MatchedHost;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 
 /// Reads and writes the swarm's list of hosts for one command, through the managers that it has
 /// logged in to, or else through the context.

@@ -15,11 +15,11 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.ContainerStatus;
 import skep.model.Task.TaskState;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.kit.UserError.PassedOnExit;
 import skep.shell.kit.Arguments;
-import skep.shell.kit.Exit;
 import skep.shell.kit.MergedLog;
-import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.PassedOnExit;
 import skep.shell.service.TaskStart;
 
 /// `skep compose up` without `-d`: follows the logs until the containers have exited, and stops the

@@ -3,15 +3,15 @@ package skep.shell.compose;
 import java.util.List;
 import java.util.Locale;
 import skep.compose.ComposeFaults.ComposeException;
+import skep.project.stack.FileFaults;
+import skep.project.up.UpOptions;
+import skep.project.up.UpOptions.ServiceOverrides;
+import skep.project.up.UpTarget;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.project.CommandProject;
 import skep.shell.project.UpFlags;
-import skep.shell.project.UpOptions;
-import skep.shell.project.UpOptions.ServiceOverrides;
 import skep.shell.project.UpRun;
-import skep.shell.project.UpTarget;
-import skep.shell.stack.FileFaults;
 
 /// A deployment by Compose's habits, for `up` and `run`: it builds only missing images, and does
 /// not ask the application.

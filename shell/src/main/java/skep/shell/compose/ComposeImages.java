@@ -13,20 +13,20 @@ import skep.client.ImageRequests.ResolvedImage;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeBuild;
 import skep.compose.ComposeFaults.ComposeException;
-import skep.shell.env.DeployRights;
-import skep.shell.env.SwarmVariables;
+import skep.project.env.DeployRights;
+import skep.project.env.SwarmVariables;
+import skep.project.image.ImageResolver;
+import skep.project.image.PendingPulls;
+import skep.project.image.ProjectImages;
+import skep.project.kit.Exit;
+import skep.project.stack.FileFaults;
+import skep.project.stack.Stacks;
 import skep.shell.flags.Environment;
-import skep.shell.image.ProjectImages;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Console;
-import skep.shell.kit.Exit;
-import skep.shell.project.PendingPulls;
-import skep.shell.service.ImageResolver;
-import skep.shell.stack.FileFaults;
-import skep.shell.stack.Stacks;
 import skep.text.ImageName;
 
 /// `skep compose pull` and `build`. Both prepare images for the next `up`, and replace no task.

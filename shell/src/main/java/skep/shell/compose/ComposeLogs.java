@@ -17,16 +17,16 @@ import skep.client.LogLine;
 import skep.client.LogPattern;
 import skep.model.Service;
 import skep.model.Task;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.kit.Wait;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
 import skep.shell.kit.MergedLog;
 import skep.shell.kit.SavedLogClient;
-import skep.shell.kit.UserError;
-import skep.shell.kit.Wait;
 import skep.shell.service.TaskStart;
 
 /// Logs in Compose's layout, all on stdout: `skep compose logs`, and an attached `up`.

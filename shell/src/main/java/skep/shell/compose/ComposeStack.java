@@ -17,13 +17,13 @@ import skep.compose.StackSpecs;
 import skep.model.ComposeOrder;
 import skep.model.Service;
 import skep.model.Task;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.stack.FileFaults;
+import skep.project.stack.Stacks;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 import skep.shell.project.CommandProject;
-import skep.shell.stack.FileFaults;
-import skep.shell.stack.Stacks;
 import skep.text.GoDuration;
 
 /// A project as its files and the swarm have it at the start of a command. A *key* is the name of a

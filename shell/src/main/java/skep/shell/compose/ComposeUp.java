@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.up.UpOptions.ServiceOverrides;
+import skep.project.up.UpResult;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 import skep.shell.project.UpCommand;
-import skep.shell.project.UpOptions.ServiceOverrides;
-import skep.shell.project.UpResult;
 
 /// `skep compose up`.
 final class ComposeUp {

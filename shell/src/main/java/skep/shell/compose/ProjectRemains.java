@@ -9,12 +9,12 @@ import skep.client.RouteInfo;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.Service;
-import skep.shell.env.DeployedProject;
-import skep.shell.env.SwarmVariables;
-import skep.shell.env.VariablePlan;
+import skep.project.env.DeployedProject;
+import skep.project.env.SwarmVariables;
+import skep.project.env.VariablePlan;
+import skep.project.stack.StackWrite;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
-import skep.shell.stack.StackWrite;
 
 /// What outlasts the services and volumes of a project, until `compose down --purge`.
 ///

@@ -10,8 +10,8 @@ import java.util.Optional;
 import skep.base.AtomicFile;
 import skep.bootstrap.inventory.HostEntry.Login;
 import skep.model.User;
-import skep.shell.kit.UserDirectories;
-import skep.shell.kit.UserError;
+import skep.project.kit.UserDirectories;
+import skep.project.kit.UserError;
 import skep.text.JsonText;
 import skep.text.Value;
 

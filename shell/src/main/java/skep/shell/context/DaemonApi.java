@@ -16,8 +16,8 @@ import skep.client.ApiPath;
 import skep.client.SwarmStatus.Freshness;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
-import skep.shell.kit.Api;
-import skep.shell.kit.Api.LineFeed;
+import skep.project.kit.Api;
+import skep.project.kit.Api.LineFeed;
 
 /// The API of a daemon. Each change carries an id of its own. The first response that is not the
 /// newest there is comes with a word of warning.

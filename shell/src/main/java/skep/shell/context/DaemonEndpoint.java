@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserDirectories;
-import skep.shell.kit.UserError;
+import skep.project.kit.Exit;
+import skep.project.kit.UserDirectories;
+import skep.project.kit.UserError;
 import skep.text.ClosestWord;
 
 /// Which daemon a command line is for: `--context NAME` before the command, else `SKEP_HOST`, else

@@ -18,10 +18,10 @@ import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.DaemonDialer;
 import skep.client.UnreachableException;
+import skep.project.kit.Exit;
+import skep.project.kit.UserDirectories;
+import skep.project.kit.UserError;
 import skep.shell.context.Contexts.Context;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserDirectories;
-import skep.shell.kit.UserError;
 import skep.text.JsonText;
 
 /// An SSH connection to a manager that outlives the command that opened it. OpenSSH keeps it and

@@ -20,8 +20,8 @@ import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.DaemonDialer;
 import skep.client.UnreachableException;
+import skep.project.kit.UserDirectories;
 import skep.shell.kit.Console;
-import skep.shell.kit.UserDirectories;
 import skep.text.JsonText;
 
 /// The daemon of the first manager of an endpoint that can be logged in to over SSH, whose daemon

@@ -3,10 +3,10 @@ package skep.shell.docs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import skep.project.kit.Exit;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandTable;
-import skep.shell.kit.Exit;
 import skep.shell.kit.HelpText;
 
 /// Manual pages in the man macros of roff (groff_man(7)), without a date, so that the same table

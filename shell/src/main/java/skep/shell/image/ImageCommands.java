@@ -23,16 +23,20 @@ import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
+import skep.project.image.DockerCli;
+import skep.project.image.ImagePusher;
+import skep.project.image.ImagePusher.LocalVariant;
+import skep.project.image.SwarmImages;
+import skep.project.image.ZstdLayers;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.format.Listing;
-import skep.shell.image.ImagePusher.LocalVariant;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
 import skep.shell.kit.ForEachName;
 import skep.shell.kit.OutputFlags;
-import skep.shell.kit.UserError;
 import skep.text.ByteSize;
 import skep.text.ImageName;
 import skep.view.NaturalOrder;
@@ -78,16 +82,8 @@ public final class ImageCommands {
             .runs(ImageCommands::runRm));
   }
 
-  static void requireName(String name) {
-    if (!ImageName.isValid(name) || name.contains("@")) {
-      throw UserError.usage(
-          "invalid image name \"%s\"".formatted(name),
-          "use NAME or NAME:TAG, with a lowercase name and no digest");
-    }
-  }
-
   private static Exit runPush(CommandContext context, Arguments arguments) {
-    arguments.positionals().forEach(ImageCommands::requireName);
+    arguments.positionals().forEach(ImagePusher::requireName);
     return ForEachName.run(
         context.console(), arguments.positionals(), name -> push(context, arguments, name));
   }

@@ -5,6 +5,9 @@ import java.time.Instant;
 import java.util.List;
 import skep.client.ApiPath;
 import skep.model.RegistryLogin;
+import skep.project.kit.Exit;
+import skep.project.kit.NewerManagers;
+import skep.project.kit.UserError;
 import skep.shell.format.HumanTime;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
@@ -12,10 +15,7 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.NewerManagers;
 import skep.shell.kit.OutputFlags;
-import skep.shell.kit.UserError;
 import skep.text.Value;
 
 /// `skep registry ...`: logins that the swarm keeps for its nodes.

@@ -1,4 +1,4 @@
-/// `skep image ...`, and building the images of a Compose project with the user's own Docker.
+/// `skep image ...` and `skep registry ...`.
 @NullMarked
 package skep.shell.image;
 

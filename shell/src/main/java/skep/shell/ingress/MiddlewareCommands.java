@@ -17,15 +17,15 @@ import skep.client.ApiPath;
 import skep.client.MiddlewareInfo;
 import skep.client.MiddlewareInfo.Imported;
 import skep.model.ModelJson;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
 import skep.shell.kit.ForEachName;
 import skep.shell.kit.OutputFlags;
-import skep.shell.kit.UserError;
 import skep.text.JsonText;
 import skep.text.Value;
 

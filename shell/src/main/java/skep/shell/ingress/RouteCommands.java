@@ -6,15 +6,15 @@ import java.util.Locale;
 import skep.client.ApiPath;
 import skep.client.RouteInfo;
 import skep.model.ModelJson;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.format.Listing;
 import skep.shell.format.TextTable;
 import skep.shell.format.TextTable.Lines;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
 import skep.shell.kit.OutputFlags;
-import skep.shell.kit.UserError;
 import skep.text.JsonText;
 import skep.text.Value;
 

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import skep.project.kit.Exit;
 
 /// One command. Parser, help, completion and manual pages are made from this.
 ///

@@ -3,6 +3,10 @@ package skep.shell.kit;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import skep.project.kit.Api;
+import skep.project.kit.Pacer;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserInterface;
 
 /// Context of a running command: daemon, output, time.
 ///

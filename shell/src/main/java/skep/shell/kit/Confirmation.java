@@ -3,8 +3,10 @@ package skep.shell.kit;
 import static skep.shell.kit.Command.Option.flag;
 import static skep.shell.kit.Command.Option.value;
 
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.origin.OriginOptions;
 import skep.shell.kit.Command.Option;
-import skep.shell.origin.OriginOptions;
 
 /// Asking before something severe: the name of what it happens to must be typed, never just a key.
 public final class Confirmation {

@@ -3,7 +3,8 @@ package skep.shell.kit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import skep.shell.kit.UserInterface.DataDecision;
+import skep.project.kit.UserInterface;
+import skep.project.kit.UserInterface.DataDecision;
 import skep.view.SafeText;
 
 /// Prints the reports of work on a project, and asks its questions at the keyboard.

@@ -9,10 +9,13 @@ import skep.client.ApiPath;
 import skep.client.DryRun;
 import skep.client.UnreachableException;
 import skep.model.ModelJson;
+import skep.project.kit.Api;
+import skep.project.kit.Api.LineFeed;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.kit.UserError.PassedOnExit;
 import skep.shell.format.TextTable;
-import skep.shell.kit.Api.LineFeed;
 import skep.shell.kit.Command.Option;
-import skep.shell.kit.UserError.PassedOnExit;
 
 /// `--dry-run` of the commands that change the swarm: the leader checks and plans the change as
 /// ever, says what it would do, and does nothing. A command that would make several changes is run

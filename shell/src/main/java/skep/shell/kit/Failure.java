@@ -3,6 +3,8 @@ package skep.shell.kit;
 import java.util.function.Supplier;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.template.Template.TemplateException;
 import skep.text.JsonText;
 import skep.text.Value;

@@ -11,8 +11,11 @@ import skep.client.ApiPath;
 import skep.client.LogLine;
 import skep.client.SavedLogs;
 import skep.model.ModelJson;
+import skep.project.kit.Api.LineFeed;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.kit.Wait;
 import skep.shell.flags.TimeFlag;
-import skep.shell.kit.Api.LineFeed;
 import skep.shell.kit.Command.Option;
 import skep.view.JsonLogLine;
 

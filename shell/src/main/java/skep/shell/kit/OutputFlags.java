@@ -9,6 +9,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.format.Listing;
 import skep.shell.kit.Command.Option;
 import skep.template.Template;

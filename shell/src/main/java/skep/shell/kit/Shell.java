@@ -8,8 +8,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.kit.UserError.PassedOnExit;
 import skep.shell.kit.Command.Option;
-import skep.shell.kit.UserError.PassedOnExit;
 import skep.template.Template.TemplateException;
 import skep.text.ClosestWord;
 

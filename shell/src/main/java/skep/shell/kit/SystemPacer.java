@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.function.Supplier;
+import skep.project.kit.Pacer;
 
 /// Real time, and the process's own interrupt signal.
 public sealed class SystemPacer implements Pacer {

@@ -21,6 +21,8 @@ import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.format.HumanTime;
 import skep.shell.format.Listing;
 import skep.shell.kit.Command.Option;

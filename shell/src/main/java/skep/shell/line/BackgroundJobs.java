@@ -5,9 +5,9 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.kit.Console;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 
 /// The commands that a shell started with `&`. A finished job keeps its exit code for `fg`.
 public final class BackgroundJobs {

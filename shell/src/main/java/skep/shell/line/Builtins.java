@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.kit.Console;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 
 /// The builtins of every line: `alias`, `echo`, `set`, `unalias`, `why`.
 public final class Builtins {
@@ -108,7 +108,7 @@ public final class Builtins {
     public interface Action {
       /// @param words its arguments
       /// @return exit code
-      /// @throws skep.shell.kit.UserError shown as of any command
+      /// @throws skep.project.kit.UserError shown as of any command
       int run(List<String> words, Console console) throws InterruptedException;
     }
   }

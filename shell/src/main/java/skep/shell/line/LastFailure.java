@@ -1,6 +1,6 @@
 package skep.shell.line;
 
-import skep.shell.kit.Exit;
+import skep.project.kit.Exit;
 
 /// The last failure, for `why`. Thread-safe.
 public final class LastFailure {

@@ -15,12 +15,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.kit.CommandTable;
 import skep.shell.kit.Console;
 import skep.shell.kit.Console.Keyboard;
-import skep.shell.kit.Exit;
 import skep.shell.kit.Failure;
-import skep.shell.kit.UserError;
 import skep.shell.line.Builtins.Builtin;
 import skep.text.ShellWords;
 

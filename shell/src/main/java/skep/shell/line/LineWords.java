@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import skep.project.kit.UserError;
 import skep.shell.kit.CommandTable;
-import skep.shell.kit.UserError;
 
 /// Changes to the words of a command before it runs: the program's own name in front is swallowed,
 /// aliases are replaced, settings become flags. Not thread-safe.

@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
 import java.util.Optional;
+import skep.project.kit.Exit;
 import skep.shell.kit.Console;
-import skep.shell.kit.Exit;
 import skep.text.TextFile;
 
 /// Runs lines as they come, and stops at the first that fails, unless told to continue. Reports on

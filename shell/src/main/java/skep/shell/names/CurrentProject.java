@@ -14,11 +14,11 @@ import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeProject;
 import skep.compose.ComposeProject.Source;
 import skep.compose.ProjectOptions;
-import skep.shell.data.ProjectName;
-import skep.shell.data.VolumeCensus;
+import skep.project.data.ProjectName;
+import skep.project.data.VolumeCensus;
+import skep.project.kit.UserError.FileTrouble;
+import skep.project.kit.WorkingDirectory;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.UserError.FileTrouble;
-import skep.shell.kit.WorkingDirectory;
 
 /// The project that `skep up` without flags would deploy from the working directory. Reads only as
 /// much of its files as the name needs.

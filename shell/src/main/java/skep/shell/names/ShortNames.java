@@ -8,16 +8,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import skep.client.ApiException;
 import skep.compose.StackSpecs;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.origin.OriginGuard;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
-import skep.shell.kit.Exit;
 import skep.shell.kit.NameResolver;
 import skep.shell.kit.NameResolver.Resolved;
 import skep.shell.kit.ProjectUse;
 import skep.shell.kit.SavedLogClient;
-import skep.shell.kit.UserError;
-import skep.shell.origin.OriginGuard;
 import skep.view.NaturalOrder;
 
 /// Reads `web` as `shop_web` in the directory of project `shop`. An exact name comes first, then

@@ -89,7 +89,7 @@ final class CheckedAddresses {
   }
 
   /// @param routes those that the proxies serve
-  /// @throws skep.shell.kit.UserError when the application does not answer
+  /// @throws skep.project.kit.UserError when the application does not answer
   List<ProjectAddress> of(List<Service> services, List<RouteInfo> routes, List<Published> ports) {
     sites = ProxiedSites.of(services);
     services.forEach(

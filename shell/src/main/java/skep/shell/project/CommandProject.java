@@ -4,14 +4,15 @@ import java.util.List;
 import java.util.Optional;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectOptions;
-import skep.shell.data.ProjectName;
-import skep.shell.env.DeployRights;
-import skep.shell.env.SwarmVariables;
+import skep.project.data.ProjectName;
+import skep.project.env.DeployRights;
+import skep.project.env.SwarmVariables;
+import skep.project.origin.OriginGuard;
+import skep.project.up.UpTarget;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
 import skep.shell.kit.ProjectUse;
-import skep.shell.origin.OriginGuard;
 import skep.shell.stack.ComposeFlags;
 
 /// The project that [ProjectFlags] and the working directory select. Commands get it only here, so
@@ -22,7 +23,7 @@ import skep.shell.stack.ComposeFlags;
 public record CommandProject(ProjectOptions given, ProjectName name, Optional<OriginGuard> guard) {
   /// @param services the only ones wanted; none: all
   /// @throws ComposeException if there is no project
-  /// @throws skep.shell.kit.UserError with exit code 9 if the user has to agree, and has not
+  /// @throws skep.project.kit.UserError with exit code 9 if the user has to agree, and has not
   public static CommandProject open(
       CommandContext context, Arguments arguments, List<String> services) throws ComposeException {
     var given = options(context, arguments, services);

@@ -5,22 +5,23 @@ import static skep.shell.kit.Command.Option.flag;
 import java.util.List;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.model.Service;
-import skep.shell.data.MountRecorder;
-import skep.shell.data.VolumeCensus;
+import skep.project.data.MountRecorder;
+import skep.project.data.VolumeCensus;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.origin.OriginGuard;
+import skep.project.stack.FileFaults;
+import skep.project.stack.Stacks;
+import skep.project.up.KeptChanges;
+import skep.project.volume.VolumeClient;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
-import skep.shell.origin.OriginGuard;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.stack.ComposeFlags;
-import skep.shell.stack.FileFaults;
 import skep.shell.stack.StackDeploy;
 import skep.shell.stack.StackRemoval;
-import skep.shell.stack.Stacks;
-import skep.shell.volume.VolumeClient;
 
 /// `skep down`: removes the stack of a Compose project, and keeps its data.
 public final class DownCommand {

@@ -11,20 +11,20 @@ import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeFaults.Fault;
 import skep.model.ProjectVariables;
-import skep.shell.env.DeployedProject;
-import skep.shell.env.SwarmVariables;
+import skep.project.env.DeployedProject;
+import skep.project.env.SwarmVariables;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.stack.FileFaults;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
 import skep.shell.kit.OutputFlags;
-import skep.shell.kit.UserError;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.stack.ComposeFlags;
-import skep.shell.stack.FileFaults;
 
 /// `skep env ...`: the variables that the swarm keeps for a project. No message repeats an argument
 /// that may be a value.

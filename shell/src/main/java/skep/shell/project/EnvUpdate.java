@@ -3,11 +3,11 @@ package skep.shell.project;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import skep.shell.env.VariableUpdate;
+import skep.project.env.VariableUpdate;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 import skep.shell.stack.StackDeploy;
 
 /// Changes a project's variables together with the services that use them, and waits for these.

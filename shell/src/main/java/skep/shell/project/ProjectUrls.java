@@ -15,16 +15,16 @@ import skep.model.Node;
 import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.Task;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.stack.Stacks;
 import skep.shell.context.DirectHosts;
 import skep.shell.format.TextTable;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 import skep.shell.project.CheckedAddresses.Published;
 import skep.shell.project.ProjectAddresses.ProjectAddress;
 import skep.shell.service.ConvergenceWait;
-import skep.shell.stack.Stacks;
 
 /// Waits for the certificates of a project's routes, and prints where the project is reached. The
 /// last line is the application's URL, if it has one.

@@ -7,16 +7,17 @@ import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
+import skep.project.kit.Exit;
+import skep.project.stack.FileFaults;
+import skep.project.up.UpOptions.ServiceOverrides;
+import skep.project.up.UpTarget;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.project.UpOptions.ServiceOverrides;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.stack.ComposeFlags;
-import skep.shell.stack.FileFaults;
 import skep.shell.stack.StackDeploy;
 
 /// `skep up`: builds a Compose project, sends its images and files, deploys it and prints its URLs.

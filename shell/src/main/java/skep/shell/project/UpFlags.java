@@ -3,15 +3,16 @@ package skep.shell.project;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import skep.shell.files.ProjectFiles.FileOptions;
+import skep.project.files.ProjectFiles.FileOptions;
+import skep.project.kit.UserError;
+import skep.project.kit.UserInterface.DataDecision;
+import skep.project.restore.ProjectRestore.RestoreOptions;
+import skep.project.up.UpOptions;
+import skep.project.up.UpOptions.ImageOptions;
+import skep.project.up.UpOptions.PullMode;
+import skep.project.up.UpOptions.ServiceOverrides;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
-import skep.shell.kit.UserError;
-import skep.shell.kit.UserInterface.DataDecision;
-import skep.shell.project.ProjectRestore.RestoreOptions;
-import skep.shell.project.UpOptions.ImageOptions;
-import skep.shell.project.UpOptions.PullMode;
-import skep.shell.project.UpOptions.ServiceOverrides;
 import skep.shell.stack.StackDeploy;
 
 /// Reads the flags that `up`, `compose up` and `compose run` share.

@@ -6,9 +6,9 @@ import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.UserInterruptException;
 import org.jline.reader.impl.history.DefaultHistory;
 import org.jline.terminal.Terminal;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.kit.Console.Keyboard;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 import skep.view.SafeText;
 
 /// Questions of commands, answered at the shell's terminal and kept in no history.

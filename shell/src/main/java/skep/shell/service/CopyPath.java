@@ -1,8 +1,8 @@
 package skep.shell.service;
 
 import java.util.ArrayDeque;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 
 /// One side of `skep cp`, and the path rules of `docker cp`. Pure.
 ///

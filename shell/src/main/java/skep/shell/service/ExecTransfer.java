@@ -14,10 +14,10 @@ import skep.client.TaskTransfers;
 import skep.client.TransferStream;
 import skep.client.UnreachableException;
 import skep.model.ModelJson;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError.PassedOnExit;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
 import skep.shell.kit.RawTerminal;
-import skep.shell.kit.UserError.PassedOnExit;
 import skep.shell.service.ServiceExec.ExecInput;
 
 /// A command's bytes over a transfer. Each method returns empty if the swarm cannot do that, as

@@ -6,14 +6,14 @@ import skep.client.ApiPath;
 import skep.model.JobSchedule;
 import skep.model.Service;
 import skep.model.Service.ServiceStatus;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
 import skep.shell.kit.OutputFlags;
-import skep.shell.kit.UserError;
 import skep.view.NaturalOrder;
 import skep.view.ScheduleText;
 

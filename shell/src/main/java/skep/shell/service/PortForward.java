@@ -18,12 +18,12 @@ import skep.client.SocketBridge;
 import skep.client.TaskTransfers;
 import skep.client.TransferStream;
 import skep.client.UnreachableException;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 
 /// `skep forward`: listens on this machine's loopback address and carries each connection to a port
 /// of a task. The task is looked up for each connection, so a replaced one is followed.

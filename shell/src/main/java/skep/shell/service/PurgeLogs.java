@@ -4,14 +4,14 @@ import java.util.List;
 import skep.client.ApiException;
 import skep.client.SavedLogs;
 import skep.model.ModelJson;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
 import skep.shell.kit.SavedLogClient;
-import skep.shell.kit.UserError;
 import skep.text.ByteSize;
 import skep.view.SafeText;
 

@@ -10,14 +10,14 @@ import skep.base.Subprocess;
 import skep.compose.SpecDifference;
 import skep.model.ModelJson;
 import skep.model.ServiceSpec;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.kit.UserError.FileTrouble;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.DryRunFlag;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.FileTrouble;
 import skep.text.JsonText;
 import skep.text.Value;
 

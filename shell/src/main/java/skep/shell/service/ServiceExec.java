@@ -25,16 +25,16 @@ import skep.client.LogLine;
 import skep.client.UnreachableException;
 import skep.model.ModelJson;
 import skep.model.Task;
-import skep.shell.kit.Api.LineFeed;
+import skep.project.kit.Api.LineFeed;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.kit.UserError.PassedOnExit;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
 import skep.shell.kit.Failure;
 import skep.shell.kit.RawTerminal;
-import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.PassedOnExit;
 
 /// `skep service exec`: runs a command in a task's container, wherever that is, and ends with the
 /// command's own exit code.

@@ -7,11 +7,11 @@ import skep.client.ApiPath;
 import skep.client.TaskTransfers;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
 import skep.shell.kit.Failure;
 import skep.shell.kit.TaskRows.TaskNames;
-import skep.shell.kit.UserError;
 import skep.text.Value;
 
 /// The task that a command works in.

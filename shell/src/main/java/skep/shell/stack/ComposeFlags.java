@@ -15,12 +15,13 @@ import skep.compose.ComposeProject;
 import skep.compose.ComposeProject.Source;
 import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
+import skep.project.kit.UserError;
+import skep.project.kit.UserError.FileTrouble;
+import skep.project.kit.WorkingDirectory;
+import skep.project.stack.FileFaults;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.FileTrouble;
-import skep.shell.kit.WorkingDirectory;
 
 /// Flags that name compose files, and the reader of these files. Warnings go to stderr.
 public final class ComposeFlags {

@@ -9,11 +9,12 @@ import skep.model.ClusterObject;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Task;
+import skep.project.kit.Exit;
+import skep.project.kit.NewerManagers;
+import skep.project.kit.UserError;
+import skep.project.stack.StackWrite;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.NewerManagers;
-import skep.shell.kit.UserError;
 import skep.shell.service.ConvergenceWait;
 import skep.text.Value;
 

@@ -9,11 +9,11 @@ import skep.model.Cluster;
 import skep.model.ClusterSpec.AcmeConfig;
 import skep.model.ClusterSpec.ExternalAccount;
 import skep.model.ModelJson;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 import skep.text.JsonText;
 import skep.text.Value;
 

@@ -6,11 +6,11 @@ import static skep.shell.kit.Command.Option.value;
 import skep.client.ApiPath;
 import skep.model.Cluster;
 import skep.model.ModelJson;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 import skep.text.JsonText;
 
 /// The flags of `swarm update` that change the address pool.

@@ -7,11 +7,11 @@ import static skep.shell.kit.Command.Option.value;
 import skep.client.ApiPath;
 import skep.client.ReaddressRequest;
 import skep.model.ModelJson;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 
 /// `skep swarm readdress`: for changes of addresses that a node cannot find out by itself.
 final class ReaddressCommand {

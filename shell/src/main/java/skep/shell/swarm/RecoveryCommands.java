@@ -14,6 +14,9 @@ import skep.client.SwarmRequests.LeaderTransferred;
 import skep.client.SwarmRequests.Recovered;
 import skep.client.SwarmStatus;
 import skep.model.ModelJson;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.kit.Wait;
 import skep.shell.format.TextTable;
 import skep.shell.format.TextTable.Lines;
 import skep.shell.kit.Arguments;
@@ -21,9 +24,6 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
-import skep.shell.kit.Wait;
 
 /// `skep swarm recover` and `skep swarm transfer-leader`: what can be done about a group of
 /// managers.

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import skep.project.kit.UserError;
 import skep.shell.kit.CommandContext.DaemonStarter;
-import skep.shell.kit.UserError;
 
 /// This host's daemon as a service: where systemd runs, its unit starts the daemon, now and at
 /// boot. Anywhere else the daemon is a detached process.

@@ -17,12 +17,12 @@ import skep.base.Subprocess;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.UnreachableException;
-import skep.shell.kit.Api;
+import skep.project.kit.Api;
+import skep.project.kit.Exit;
+import skep.project.kit.Pacer;
+import skep.project.kit.UserError;
+import skep.project.kit.Wait;
 import skep.shell.kit.CommandContext.DaemonStarter;
-import skep.shell.kit.Exit;
-import skep.shell.kit.Pacer;
-import skep.shell.kit.UserError;
-import skep.shell.kit.Wait;
 
 /// Starts `skep daemon` through the launcher, with the same Java and jar. It gets a session of its
 /// own, so that neither the terminal's interrupt nor its end reaches it.

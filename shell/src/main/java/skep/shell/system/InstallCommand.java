@@ -15,6 +15,10 @@ import java.util.function.Supplier;
 import skep.base.AtomicFile;
 import skep.base.ProcessDirectory;
 import skep.bootstrap.run.RuntimeImage;
+import skep.project.kit.Exit;
+import skep.project.kit.UserDirectories;
+import skep.project.kit.UserError;
+import skep.project.kit.UserError.FileTrouble;
 import skep.shell.bootstrap.ProgramJar;
 import skep.shell.docs.GeneratedDocs;
 import skep.shell.kit.Arguments;
@@ -22,11 +26,7 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.CommandTable;
-import skep.shell.kit.Exit;
 import skep.shell.kit.Shell;
-import skep.shell.kit.UserDirectories;
-import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.FileTrouble;
 
 /// `skep install`: puts this program where shells and man find it and its parts.
 final class InstallCommand {

@@ -11,14 +11,14 @@ import java.util.function.Supplier;
 import skep.base.Directories;
 import skep.base.ProcessDirectory;
 import skep.base.Subprocess;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.kit.UserError.FileTrouble;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.FileTrouble;
 
 /// `skep uninstall`: removes skep from the operator's machine. It contacts no daemon and no host.
 final class UninstallCommand {

@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import skep.bootstrap.run.RuntimeImage;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserDirectories;
-import skep.shell.kit.UserError;
+import skep.project.kit.Exit;
+import skep.project.kit.UserDirectories;
+import skep.project.kit.UserError;
 
 /// What `skep uninstall` removes. Only `--purge` takes whole directories; everywhere else files are
 /// chosen by the names that skep gives them.

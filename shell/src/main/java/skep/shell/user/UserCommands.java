@@ -19,18 +19,18 @@ import skep.client.UserRequests.LoginCheck;
 import skep.model.ModelJson;
 import skep.model.User;
 import skep.model.UserKey;
+import skep.project.kit.Exit;
+import skep.project.kit.NewerManagers;
+import skep.project.kit.UserError;
+import skep.project.kit.UserError.FileTrouble;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
 import skep.shell.kit.ForEachName;
-import skep.shell.kit.NewerManagers;
 import skep.shell.kit.OutputFlags;
-import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.FileTrouble;
 import skep.text.TextFile;
 
 /// `skep user ...`: users, their keys and their grants.

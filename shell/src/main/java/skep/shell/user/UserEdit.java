@@ -12,9 +12,9 @@ import skep.model.User;
 import skep.model.User.UserRole;
 import skep.model.UserGrants;
 import skep.model.UserKey;
+import skep.project.kit.UserError;
 import skep.shell.flags.TimeFlag;
 import skep.shell.kit.Arguments;
-import skep.shell.kit.UserError;
 
 /// What the flags of `skep user add` make of a user. A flag that is left out changes nothing. Pure.
 ///

@@ -13,10 +13,10 @@ import java.util.zip.GZIPOutputStream;
 import org.apache.commons.io.IOUtils;
 import skep.base.AtomicFile;
 import skep.base.ProcessDirectory;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.kit.UserError.FileTrouble;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.FileTrouble;
 
 /// Writes a backup to stdout, or to a file that gets its name only when it is complete.
 ///

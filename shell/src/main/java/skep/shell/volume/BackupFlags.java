@@ -8,9 +8,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import skep.project.kit.UserError;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
-import skep.shell.kit.UserError;
 import skep.spec.BackupOptions;
 
 /// The flags that the commands about backups share.

@@ -11,8 +11,9 @@ import skep.model.BackupResult;
 import skep.model.ModelJson;
 import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupRun;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.volume.BackupClient;
 
 /// Starts a run on a volume's node, and shows its steps until it ends.
 ///

@@ -8,6 +8,8 @@ import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeInfo.VolumeType;
 import skep.model.VolumeMove;
+import skep.project.volume.MoveWait;
+import skep.project.volume.VolumeClient;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
 import skep.view.NodeData;

@@ -13,14 +13,16 @@ import skep.model.ModelJson;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeMove;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.volume.MoveWait;
+import skep.project.volume.VolumeClient;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 import skep.view.StandbyText;
 import skep.view.VolumeText;
 

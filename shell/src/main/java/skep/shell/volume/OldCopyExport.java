@@ -15,11 +15,13 @@ import skep.model.Node.NodeState;
 import skep.model.VolumeBackup.BackupSource;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.volume.BackupClient;
+import skep.project.volume.VolumeClient;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 import skep.spec.BackupOptions;
 import skep.text.ByteSize;
 

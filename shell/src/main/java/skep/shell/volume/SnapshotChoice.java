@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import skep.client.VolumeBackups.BackupSnapshot;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.kit.Console;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 
 /// Chooses the snapshot to restore. Staging and production often share a repository and their
 /// volumes' names, so "the newest" is a choice only while one swarm has made all of them.

@@ -4,9 +4,10 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.model.StandbyPolicy;
+import skep.project.kit.UserError;
+import skep.project.volume.VolumeClient;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.UserError;
 import skep.view.StandbyText;
 
 /// `--standby` and `--max-pause` of `skep volume update`.

@@ -11,13 +11,14 @@ import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeInfo.VolumeType;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.kit.Wait;
+import skep.project.volume.VolumeClient;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
-import skep.shell.kit.Exit;
 import skep.shell.kit.ForEachName;
-import skep.shell.kit.UserError;
-import skep.shell.kit.Wait;
 import skep.view.StandbyText;
 import skep.view.VolumeText;
 

@@ -11,11 +11,11 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.project.kit.UserDirectories;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 import skep.shell.context.Contexts;
 import skep.shell.kit.Arguments;
-import skep.shell.kit.UserDirectories;
 
 /// Which saved swarm and settings a bootstrap command uses. The hosts are closed loopback ports.
 class SavedSwarmTest {

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.project.kit.UserDirectories;
+import skep.project.kit.UserError;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 import skep.shell.context.Contexts.Context;
 import skep.shell.context.Contexts.Way;
-import skep.shell.kit.UserDirectories;
-import skep.shell.kit.UserError;
 
 class KeptConnectionTest {
   @TempDir Path home;

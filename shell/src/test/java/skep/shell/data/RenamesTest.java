@@ -23,6 +23,8 @@ import skep.model.ModelJson;
 import skep.model.Service;
 import skep.model.VolumeInfo;
 import skep.node.Demo;
+import skep.project.data.ProjectName;
+import skep.project.data.VolumeCensus;
 import skep.shell.Run;
 import skep.shell.kit.Arguments;
 import skep.shell.project.UpCommand;
@@ -201,13 +203,13 @@ final class RenamesTest {
     down("ring");
     up("ring", compose.formatted("peer"), "").exits(0);
 
-    assertThat(sources("ring_peer")).isEqualTo(volumes).endsWith(DataMount.SLOT);
+    assertThat(sources("ring_peer")).isEqualTo(volumes).endsWith("{{.Task.Slot}}");
   }
 
   @Test
   void an_anonymous_volume_gets_a_name() throws Exception {
     deploy("nam", mounting("store", "/data"), "");
-    var volume = sources("nam_store").replace(DataMount.SLOT, "1");
+    var volume = sources("nam_store").replace("{{.Task.Slot}}", "1");
 
     up("nam", named("store", "data"), "").exits(9);
     up("nam", named("store", "data"), "--keep-data").exits(0);
@@ -322,7 +324,7 @@ final class RenamesTest {
                     List.of())
                 .files());
     var name = new ProjectName(context, ProjectOptions.of(source));
-    name.follow(
+    name.followQuietly(
         new VolumeCensus(
             ModelJson.readList(VolumeInfo.class, skep("volume inspect r2026_logs").exits(0).out()),
             ModelJson.readList(Service.class, skep("service inspect r2026_app").exits(0).out()),

@@ -7,6 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
+import skep.project.up.PlannedChanges;
 import skep.shell.Views;
 
 final class PlannedChangesTest {

@@ -12,6 +12,7 @@ import skep.model.ModelJson;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.Task;
+import skep.project.image.TestedImage;
 import skep.shell.Views;
 import skep.text.JsonText;
 import skep.text.Value;

@@ -16,9 +16,9 @@ import skep.Await;
 import skep.client.ApiClient;
 import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.Run;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 
 /// Runs commands and watches their requests, which tell a test how far a command has come.
 final class RequestSpy implements DaemonDialer {

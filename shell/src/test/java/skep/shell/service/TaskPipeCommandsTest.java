@@ -8,9 +8,9 @@ import java.net.ServerSocket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.project.kit.UserError;
 import skep.shell.FakeApi;
 import skep.shell.Run;
-import skep.shell.kit.UserError;
 import skep.shell.service.CopyPath.Found;
 
 /// What `cp`, `forward`, `exec` and `start` decide without a node.

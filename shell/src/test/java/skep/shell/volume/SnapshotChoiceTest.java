@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import skep.client.VolumeBackups.BackupSnapshot;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.shell.kit.Console;
 import skep.shell.kit.Console.Keyboard;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 
 class SnapshotChoiceTest {
   private static final BackupSnapshot OLD = snapshot("a1", "db", "production");

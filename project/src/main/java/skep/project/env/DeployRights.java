@@ -1,0 +1,227 @@
+package skep.project.env;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Base64;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.compose.ComposeApp;
+import skep.compose.VariableUse;
+import skep.compose.VariableUse.VariableEffect;
+import skep.model.User;
+import skep.model.User.UserRole;
+import skep.project.kit.Exit;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+import skep.spec.BackupOptions;
+import skep.spec.ProjectBackup;
+import skep.text.ImageName;
+import skep.text.ShellWords;
+import skep.text.Value;
+
+/// The checks of rights before a project is built. A deployer learns early what the leader will
+/// refuse. An administrator's command gives the variables that deployers have stored no more than
+/// their rights, on this machine and in the swarm.
+public record DeployRights(ProjectContext context, SwarmVariables variables, ComposeApp app) {
+  private static final String MOUNTS = "TaskTemplate.ContainerSpec.Mounts";
+
+  /// Fields whose values stay inside the containers.
+  private static final Pattern INNER =
+      Pattern.compile(
+          "(secrets|configs)\\..*|services\\.[^.]+\\.(environment|command|entrypoint|healthcheck|user"
+              + "|working_dir|restart|scale|stop_\\w+|mem\\w+|cpus|deploy\\.(replicas|resources))(\\..*)?",
+          Pattern.DOTALL);
+
+  /// @param pushes whether the command builds and pushes the project's images
+  /// @throws UserError or an {@link ApiException} with the refusal
+  public void beforeUp(boolean pushes) {
+    if (!isAdmin()) {
+      try {
+        ask(path().with("pushes", pushes ? "1" : "0"), app.specs().services().keySet());
+      } catch (ApiException e) {
+        throw withBackupHint(e);
+      }
+      return;
+    }
+    requireNoneOnThisMachine();
+    var asked = new TreeMap<String, List<VariableUse>>();
+    for (var use : ofDeployers()) {
+      var key = use.variable() + " " + INNER.matcher(use.field()).matches();
+      asked.merge(
+          key, List.of(use), (some, more) -> Stream.concat(some.stream(), more.stream()).toList());
+    }
+    for (var uses : asked.values()) {
+      var use = uses.getFirst();
+      try {
+        ask(
+            path()
+                .with("as", author(use).orElseThrow())
+                .with("whole", INNER.matcher(use.field()).matches() ? "0" : "1"),
+            uses.stream().map(VariableUse::service).toList());
+      } catch (ApiException e) {
+        if (e.status() != 403) {
+          throw e;
+        }
+        throw refused(use, "which needs more rights:\n" + ApiException.reason(e));
+      }
+    }
+  }
+
+  /// @throws UserError with the refusal
+  public void beforeBuild() {
+    if (!ofDeployers().isEmpty() && isAdmin()) {
+      requireNoneOnThisMachine();
+    }
+  }
+
+  private boolean isAdmin() {
+    return deployer(context).isEmpty();
+  }
+
+  /// The caller, unless that is an administrator.
+  public static Optional<User> deployer(ProjectContext context) {
+    try {
+      var user = context.get(User.class, ApiPath.of("skep", "whoami"));
+      return user.role() == UserRole.ADMIN ? Optional.empty() : Optional.of(user);
+    } catch (ApiException e) {
+      if (e.status() != 404) {
+        throw e;
+      }
+      return Optional.empty(); // An older swarm has no users.
+    }
+  }
+
+  /// For a project that no flag names. CI often checks out into a directory with another name than
+  /// the stack, and a grant for that name would create a second stack.
+  ///
+  /// @throws UserError if the caller is a deployer of other stacks only
+  public static void requireStack(ProjectContext context, String stack) {
+    var user = deployer(context);
+    if (user.isEmpty()
+        || user.get().role() != UserRole.DEPLOY
+        || user.get().has(UserRole.DEPLOY, stack)) {
+      return;
+    }
+    var granted = user.get().grants().stacks();
+    var flags =
+        granted.stream().map(name -> "`-p %s`".formatted(name.replace("*", "NAME"))).toList();
+    throw new UserError(
+        Exit.FAILED,
+        "this is the project %s, and %s may deploy only %s"
+            .formatted(stack, user.get().name(), String.join(", ", granted)),
+        "name the stack with %s; for a new stack, an administrator runs `skep user add %s --stack %s`"
+            .formatted(
+                String.join(" or ", flags),
+                user.get().name(),
+                ShellWords.quoted(
+                    String.join(",", Stream.concat(granted.stream(), Stream.of(stack)).toList()))));
+  }
+
+  /// The leader knows only labels, and not the key of the file that they come from.
+  private RuntimeException withBackupHint(ApiException refusal) {
+    var reason = ApiException.reason(refusal);
+    boolean isOfProject =
+        reason.contains(ProjectBackup.LABEL_PREFIX)
+            || reason.contains(ProjectBackup.VERIFY_COMMAND);
+    if (refusal.status() != 403 || !(isOfProject || reason.contains(BackupOptions.LABEL_PREFIX))) {
+      return refusal;
+    }
+    return new ApiException(
+        403,
+        String.valueOf(refusal.getMessage()),
+        refusal.kind().orElse(""),
+        "these settings come from %s. For backups, an administrator runs `skep up -p %s` once; a preview does without them with --no-backups"
+            .formatted(isOfProject ? ProjectBackup.KEY : "labels under volumes:", app.name()));
+  }
+
+  private List<VariableUse> ofDeployers() {
+    return app.variables().shapedByStored().stream().filter(it -> author(it).isPresent()).toList();
+  }
+
+  private Optional<String> author(VariableUse use) {
+    return variables.author(app.name(), use.variable());
+  }
+
+  private void requireNoneOnThisMachine() {
+    for (var use : ofDeployers()) {
+      boolean isBuiltName =
+          use.field().endsWith(".image") && app.builds().containsKey(use.service());
+      // A name under `environment` can take any variable of this machine.
+      boolean isName = use.field().endsWith(".environment.*");
+      if (use.effect() != VariableEffect.RUNTIME || isBuiltName || isName || !isPlainData(use)) {
+        throw refused(use, "which decides what this machine reads, builds or mounts");
+      }
+    }
+  }
+
+  /// For a secret or config: whether the value is its data, and not the name of another variable,
+  /// and opens no repository of backups.
+  private boolean isPlainData(VariableUse use) {
+    if (!use.field().matches("(secrets|configs)\\..*")) {
+      return true;
+    }
+    var value = app.variables().value(use.variable()).orElse("");
+    var data = Base64.getEncoder().encodeToString(value.getBytes(UTF_8));
+    var names =
+        Stream.of(app.specs().secrets(), app.specs().configs())
+            .flatMap(files -> files.entrySet().stream())
+            .filter(file -> file.getValue().get("Data").text().equals(data))
+            .map(Map.Entry::getKey)
+            .toList();
+    return (use.field().endsWith(".content") || !names.isEmpty())
+        && app.specs().services().values().stream()
+            .flatMap(
+                service ->
+                    Stream.concat(
+                        Stream.of(service.get("Labels")),
+                        service.at(MOUNTS).items().stream()
+                            .map(it -> it.at("VolumeOptions.Labels"))))
+            .flatMap(labels -> labels.fields().entrySet().stream())
+            .noneMatch(
+                it -> it.getKey().contains(".backup.") && names.contains(it.getValue().text()));
+  }
+
+  private UserError refused(VariableUse use, String why) {
+    return new UserError(
+        Exit.FAILED,
+        "%s has set %s, and it shapes %s, %s"
+            .formatted(author(use).orElseThrow(), use.variable(), use.field(), why),
+        "read it with `skep env ls -p %1$s --show-values`; `skep env set -p %1$s %2$s=VALUE` makes it yours; nothing was changed"
+            .formatted(app.name(), use.variable()));
+  }
+
+  private ApiPath path() {
+    var built = app.builds().values().stream().map(build -> ImageName.complete(build.image()));
+    return ApiPath.of("skep", "stacks", app.name(), "access")
+        .with("built", String.join(",", built.distinct().toList()));
+  }
+
+  private void ask(ApiPath path, Collection<String> names) {
+    var services = new TreeMap<>(app.specs().services());
+    services.keySet().retainAll(names);
+    services.replaceAll((_, service) -> withoutProjectFiles(service));
+    context.post(path, Value.noFields().with("services", new Value.Fields(services)));
+  }
+
+  /// These become trees and volumes of the stack.
+  private Value withoutProjectFiles(Value service) {
+    var mounts =
+        service.at(MOUNTS).items().stream()
+            .filter(
+                mount -> {
+                  var source = mount.get("Source").text();
+                  return !mount.get("Type").text().equals("bind")
+                      || (source.startsWith("/")
+                          && !(source + "/").startsWith(app.directory() + "/"));
+                })
+            .toList();
+    return service.with(MOUNTS, new Value.Items(mounts));
+  }
+}

@@ -1,0 +1,135 @@
+package skep.project.env;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import skep.client.ApiPath;
+import skep.compose.ComposeApp;
+import skep.compose.ComposeFaults.ComposeException;
+import skep.compose.ProjectInputs;
+import skep.compose.VariableUse;
+import skep.compose.VariableUse.VariableEffect;
+import skep.model.ClusterObject.Version;
+import skep.model.ComposeLabels;
+import skep.model.ProjectSource;
+import skep.model.ProjectVariables;
+import skep.project.kit.NewerManagers;
+import skep.project.kit.ProjectContext;
+import skep.project.stack.Stacks;
+import skep.text.Value;
+
+/// A project as the swarm has it.
+///
+/// @param specs of its services by name, with networks by name
+/// @param versions of its services by name
+/// @param parts services that were deployed together; after `up SERVICE` or a rollback, several
+public record DeployedProject(
+    ProjectVariables variables,
+    SortedMap<String, Value> specs,
+    SortedMap<String, Version> versions,
+    List<DeployedPart> parts) {
+  private static final String NETWORKS = "TaskTemplate.Networks";
+
+  /// The services that have one source.
+  ///
+  /// @param app what `inputs` give
+  public record DeployedPart(SortedSet<String> services, ProjectInputs inputs, ComposeApp app) {
+    List<VariableUse> uses(String variable) {
+      return app.variables().of(variable).stream()
+          .filter(use -> services.contains(use.service()))
+          .toList();
+    }
+  }
+
+  /// @throws skep.project.kit.UserError if the swarm is too old
+  public static DeployedProject read(ProjectContext context, String stack) {
+    var variables =
+        NewerManagers.requireRoute(
+            "this swarm's version of skep cannot store a project's variables",
+            () -> context.get(ProjectVariables.class, SwarmVariables.path(stack)));
+    var networks = new TreeMap<String, String>();
+    var specs = new TreeMap<String, Value>();
+    var versions = new TreeMap<String, Version>();
+    var services = context.get(Stacks.servicesOf(stack)).items();
+    for (var network : context.get("networks").items()) {
+      networks.put(network.get("Id").text(), network.get("Name").text());
+    }
+    for (var service : services) {
+      var spec = service.get("Spec");
+      var named =
+          Value.list(
+              spec.at(NETWORKS).items(),
+              it -> {
+                var target = it.get("Target").text();
+                return it.with("Target", networks.getOrDefault(target, target));
+              });
+      specs.put(spec.get("Name").text(), spec.withFilled(NETWORKS, named));
+      versions.put(spec.get("Name").text(), new Version(service.at("Version.Index").number()));
+    }
+    var parts = new ArrayList<DeployedPart>();
+    for (var source :
+        context.list(ProjectSource.class, ApiPath.of("skep", "stacks", stack, "sources"))) {
+      SourceCodec.decode(source.data())
+          .flatMap(inputs -> part(stack, source.id(), inputs, specs))
+          .ifPresent(parts::add);
+    }
+    return new DeployedProject(variables, specs, versions, parts);
+  }
+
+  private static Optional<DeployedPart> part(
+      String stack, String id, ProjectInputs inputs, SortedMap<String, Value> specs) {
+    try {
+      var app = inputs.read(stack);
+      var services = new TreeSet<>(app.specs().services().keySet());
+      services.removeIf(
+          name ->
+              !specs
+                  .getOrDefault(name, Value.nothing())
+                  .get("Labels")
+                  .get(ComposeLabels.SOURCE)
+                  .text()
+                  .equals(id));
+      return Optional.of(new DeployedPart(services, inputs, app));
+    } catch (ComposeException _) {
+      return Optional.empty(); // A newer skep has deployed it; `withoutSource` names its services.
+    }
+  }
+
+  public String stack() {
+    return variables.id();
+  }
+
+  /// The services that only `skep up` can give variables.
+  public SortedSet<String> withoutSource() {
+    var names = new TreeSet<>(specs.keySet());
+    parts.forEach(part -> names.removeAll(part.services()));
+    return names;
+  }
+
+  /// The services that use a stored variable, for people.
+  public SortedSet<String> usersOf(String variable) {
+    var users = new TreeSet<String>();
+    var value = variables.values().getOrDefault(variable, "");
+    for (var part : parts) {
+      var uses = part.uses(variable);
+      for (var service : part.services()) {
+        var own = uses.stream().filter(use -> use.service().equals(service)).toList();
+        var name = service.substring(stack().length() + 1);
+        if (own.stream().anyMatch(use -> use.effect() != VariableEffect.BUILD)) {
+          boolean hasValue =
+              part.app().variables().takesAll(service)
+                  ? value.equals(part.inputs().stored().get(variable))
+                  : part.app().variables().value(variable).equals(Optional.of(value));
+          users.add(hasValue ? name : name + " (other value)");
+        } else if (!own.isEmpty()) {
+          users.add(name + " (build)");
+        }
+      }
+    }
+    return users;
+  }
+}

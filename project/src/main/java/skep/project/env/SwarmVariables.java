@@ -1,0 +1,118 @@
+package skep.project.env;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.ProjectChange;
+import skep.client.ProjectChange.ServicesSource;
+import skep.compose.ComposeApp;
+import skep.compose.ProjectOptions.StoredVariables;
+import skep.model.ProjectVariables;
+import skep.project.kit.ProjectContext;
+import skep.project.stack.StackWrite;
+
+/// The stored variables as one command sees them. Those of a project are read once, so all its
+/// readings agree. They go only to the Compose loader, never into the command's environment.
+public final class SwarmVariables implements StoredVariables {
+  private final ProjectContext context;
+  private final SortedMap<String, ProjectVariables> known = new TreeMap<>();
+
+  public SwarmVariables(ProjectContext context) {
+    this.context = context;
+  }
+
+  static ApiPath path(String project) {
+    return ApiPath.of("skep", "stacks", project, "variables");
+  }
+
+  @Override
+  public SortedMap<String, String> of(String project) {
+    return known.computeIfAbsent(project, this::read).values();
+  }
+
+  /// The next reading asks the swarm again.
+  public void forget() {
+    known.clear();
+  }
+
+  /// The deployer who has set a variable that this command has read.
+  Optional<String> author(String project, String name) {
+    return Optional.ofNullable(known.get(project)).map(stored -> stored.authors().get(name));
+  }
+
+  private ProjectVariables read(String project) {
+    try {
+      return context.get(ProjectVariables.class, path(project));
+    } catch (ApiException e) {
+      if (e.status() != 404) {
+        throw e;
+      }
+      return ProjectVariables.none(project); // An older swarm has none.
+    }
+  }
+
+  /// Adds variables from a backup that the project lacks.
+  ///
+  /// @param isDry whether only this command sees them
+  public void restore(String project, SortedMap<String, String> backedUp, boolean isDry) {
+    var lacking = new TreeMap<>(backedUp);
+    lacking.keySet().removeAll(of(project).keySet());
+    if (lacking.isEmpty()) {
+      return;
+    }
+    if (isDry) {
+      var all = new TreeMap<>(lacking);
+      all.putAll(of(project));
+      known.computeIfPresent(
+          project,
+          (_, old) ->
+              new ProjectVariables(project, old.version(), old.updatedAt(), all, old.authors()));
+    } else {
+      var deployed = DeployedProject.read(context, project);
+      var plan = new VariablePlan(deployed, lacking, List.of());
+      var _ = new StackWrite(plan.specs()).with(plan.change()).send(context);
+      known.remove(project);
+    }
+    context.line(
+        "%s the variables %s"
+            .formatted(isDry ? "would restore" : "restored", String.join(", ", lacking.keySet())));
+  }
+
+  /// Says where stored variables and local ones disagree.
+  public void explain(ComposeApp app) {
+    note("the swarm overrides %s of .env; see `skep env ls`", app.variables().overridden());
+    note("the environment or an --env-file overrides the swarm's %s", app.variables().shadowed());
+  }
+
+  private void note(String format, Collection<String> names) {
+    if (!names.isEmpty()) {
+      context.warn("note: " + format.replace("%s", String.join(", ", names)));
+    }
+  }
+
+  /// What the leader needs beside the specs of these services: their source, for `skep env set`,
+  /// and the version of the variables, so that no change made during the build is undone.
+  public ProjectChange deployment(ComposeApp app, Collection<String> services) {
+    return change(
+        app.name(),
+        List.of(new ServicesSource(List.copyOf(services), SourceCodec.encode(app.inputs()))));
+  }
+
+  /// For a dry run, which is then refused if the variables have changed since they were read.
+  public ProjectChange unchanged(String project) {
+    return change(project, List.of());
+  }
+
+  private ProjectChange change(String project, List<ServicesSource> sources) {
+    return new ProjectChange(
+        Optional.ofNullable(known.get(project)).map(ProjectVariables::version),
+        new TreeMap<>(),
+        new TreeMap<>(),
+        List.of(),
+        sources);
+  }
+}

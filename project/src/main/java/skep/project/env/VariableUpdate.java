@@ -1,0 +1,75 @@
+package skep.project.env;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import skep.client.ApiException;
+import skep.client.StackDocument.StackChanges;
+import skep.compose.StackSpecs;
+import skep.project.image.ImagePins;
+import skep.project.image.ImagePins.Resolve;
+import skep.project.image.RegistryImages;
+import skep.project.kit.Exit;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+import skep.project.stack.StackWrite;
+
+/// Changes a project's variables together with the services that use them.
+public record VariableUpdate(
+    String stack, SortedMap<String, String> set, List<String> removed, boolean isDry) {
+  /// A rollout changes the versions of its services several times.
+  private static final int ATTEMPTS = 8;
+
+  /// @param specs of the services that use the variables
+  /// @param notes for people
+  public record SentVariables(StackSpecs specs, StackChanges changes, List<String> notes) {}
+
+  /// Omits the values, which may be secret.
+  @Override
+  public String toString() {
+    return "VariableUpdate" + set.keySet();
+  }
+
+  /// Plans again if somebody else has changed the project meanwhile.
+  public SentVariables send(ProjectContext context) {
+    for (int attempt = 1; ; attempt++) {
+      var project = DeployedProject.read(context, stack);
+      var unknown =
+          removed.stream().filter(name -> !project.variables().values().containsKey(name)).toList();
+      if (!unknown.isEmpty()) {
+        throw new UserError(
+            Exit.NOT_FOUND,
+            "%s has no stored variable %s".formatted(stack, String.join(", ", unknown)),
+            "see `skep env ls -p %s`; nothing was changed".formatted(stack));
+      }
+      var plan = new VariablePlan(project, set, removed);
+      var specs = pinned(context, plan);
+      try {
+        var changes = new StackWrite(specs).with(plan.change()).dry(isDry).send(context);
+        return new SentVariables(specs, changes, List.copyOf(plan.notes()));
+      } catch (ApiException e) {
+        if (attempt == ATTEMPTS || e.kind().filter("OUT_OF_SEQUENCE"::equalsIgnoreCase).isEmpty()) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private static StackSpecs pinned(ProjectContext context, VariablePlan plan) {
+    var specs = plan.specs();
+    if (plan.newImages().isEmpty()) {
+      return specs;
+    }
+    var renamed = new TreeMap<>(specs.services());
+    renamed.keySet().retainAll(plan.newImages());
+    var all = new TreeMap<>(specs.services());
+    all.putAll(
+        RegistryImages.pinned(
+                ImagePins.ofProject(context, false),
+                specs.withServices(renamed),
+                Resolve.CHANGED,
+                true)
+            .services());
+    return specs.withServices(all);
+  }
+}

@@ -1,0 +1,111 @@
+package skep.project.files;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import skep.client.ApiException;
+import skep.client.MountSources;
+import skep.client.MountSources.NodeSources;
+import skep.client.TransferRequest;
+import skep.project.files.FileAccess.Owner;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+
+/// Decides who gets a project's files. Docker Desktop shows a Mac's files to every container as its
+/// user's own, so projects from there never had to get the owners right. Used for one run.
+final class ContainerUsers {
+  static final String VARIABLE = "SKEP_FILE_OWNERS";
+
+  private static final Pattern IDS = Pattern.compile("(\\d{1,9})(?::(?:(\\d{1,9})|.*))?");
+  private static final int NODES_TRIED = 3;
+
+  private final ProjectContext context;
+  private final SwarmFacts facts;
+  private final boolean keepsOwners;
+
+  /// Responses by question.
+  private final Map<String, String> resolved = new TreeMap<>();
+
+  ContainerUsers(ProjectContext context, SwarmFacts facts) {
+    this.context = context;
+    this.facts = facts;
+    this.keepsOwners =
+        keepsOwners(
+            context.environment().getOrDefault(VARIABLE, ""), System.getProperty("os.name", ""));
+  }
+
+  static boolean keepsOwners(String setting, String system) {
+    return switch (setting) {
+      case "" -> !system.startsWith("Mac");
+      case "keep" -> true;
+      case "container" -> false;
+      default ->
+          throw UserError.usage(
+              "invalid value \"%s\" for %s".formatted(setting, VARIABLE),
+              "it is keep or container");
+    };
+  }
+
+  boolean keepsOwners() {
+    return keepsOwners;
+  }
+
+  /// For files that these services mount.
+  FileAccess access(Collection<ServiceMounts> services) {
+    return keepsOwners
+        ? FileAccess.KEPT
+        : FileAccess.of(services.stream().map(this::user).toList());
+  }
+
+  /// Empty also for an image that starts as root, whose entrypoint may change to any user.
+  private Optional<Owner> user(ServiceMounts service) {
+    var given = service.user().replaceFirst("^root(?=:|$)", "0");
+    if (IDS.matcher(given).matches()) {
+      return parse(given);
+    }
+    var image = SwarmFacts.imageOf(service, facts.deployed());
+    return parse(resolved.computeIfAbsent(image + "\n" + given, question -> ask(image, question)))
+        .filter(user -> user.uid() != 0 || !given.isEmpty());
+  }
+
+  private static Optional<Owner> parse(String text) {
+    var ids = IDS.matcher(text);
+    return ids.matches()
+        ? Optional.of(
+            new Owner(
+                Integer.parseInt(ids.group(1)),
+                Integer.parseInt(ids.group(ids.group(2) == null ? 1 : 2))))
+        : Optional.empty();
+  }
+
+  private String ask(String image, String question) {
+    var nodes = having(image, facts.sources());
+    if (nodes.isEmpty()) {
+      // It may have been pulled since.
+      nodes = having(image, SwarmFacts.askUntilComplete(context, List.of(), List.of(image)));
+    }
+    for (var node : nodes) {
+      try (var stream =
+          context.api().transfer(new TransferRequest(node, MountSources.USER, Map.of()))) {
+        stream.writeText(question);
+        return stream.readText();
+      } catch (IOException | ApiException _) {
+        // Earlier versions cannot tell. Files for an unknown user work for every user.
+      }
+    }
+    return "";
+  }
+
+  private static List<String> having(String image, SortedMap<String, NodeSources> sources) {
+    return sources.values().stream()
+        .filter(node -> node.images().stream().anyMatch(each -> each.image().equals(image)))
+        .map(NodeSources::nodeId)
+        .limit(NODES_TRIED)
+        .toList();
+  }
+}

@@ -1,0 +1,207 @@
+package skep.project.files;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import skep.client.VolumeChanges.VolumeCreation;
+import skep.model.Node;
+import skep.model.ProjectMount;
+import skep.project.files.MountLayout.VolumePart;
+import skep.project.files.ServiceMounts.BindMount;
+import skep.spec.DataMounts;
+import skep.spec.ProjectVolume;
+import skep.text.Value;
+import skep.tree.Utf8Paths;
+
+/// Gives writable host directories a home: each becomes a volume that binds the directory. Other
+/// host paths stay bind mounts. Pure.
+public final class HostMounts {
+  /// Directories of the operating system; one below them may still hold a service's data.
+  private static final Set<String> SYSTEM_DIRECTORIES =
+      Set.of(
+          "/etc",
+          "/etc/ssl",
+          "/tmp",
+          "/usr",
+          "/usr/local",
+          "/usr/share",
+          "/usr/src",
+          "/var",
+          "/var/lib",
+          "/var/log",
+          "/var/tmp");
+
+  private static final List<String> SYSTEM_TREES =
+      List.of(
+          "/bin",
+          "/boot",
+          "/etc/ssl/certs",
+          "/lib",
+          "/lib64",
+          "/sbin",
+          "/tmp/.X11-unix",
+          "/usr/bin",
+          "/usr/include",
+          "/usr/lib",
+          "/usr/lib64",
+          "/usr/local/bin",
+          "/usr/sbin",
+          "/usr/share/zoneinfo",
+          "/usr/src/kernels",
+          "/var/lib/containerd",
+          "/var/lib/docker",
+          "/var/lib/skep",
+          "/var/log/journal");
+
+  private final SwarmFacts facts;
+  private final FilePlan plan;
+  private final List<BindMount> binds;
+
+  /// @param binds with absolute sources
+  HostMounts(SwarmFacts facts, FilePlan plan, List<BindMount> binds) {
+    this.facts = facts;
+    this.plan = plan;
+    this.binds = binds.stream().filter(bind -> !bind.isTemplate()).toList();
+  }
+
+  static Path source(BindMount bind) {
+    return Utf8Paths.of(bind.source()).normalize();
+  }
+
+  /// Whether the path belongs to the operating system, and holds no data of a service.
+  public static boolean isSystemPath(Path path) {
+    var text = Utf8Paths.text(path);
+    return DataMounts.isSystemPath(text)
+        || SYSTEM_DIRECTORIES.contains(text)
+        || SYSTEM_TREES.stream().anyMatch(path::startsWith);
+  }
+
+  private HostPathCensus census(Path path) {
+    return new HostPathCensus(Utf8Paths.text(path), facts);
+  }
+
+  /// Rewrites the mounts.
+  ///
+  /// @return the homes to store before the deployment
+  List<VolumeCreation> rewrite() {
+    var existing =
+        facts.projectVolumes().stream()
+            .filter(ProjectVolume::isOnHost)
+            .map(volume -> Utf8Paths.of(volume.path()))
+            .toList();
+    var candidates = binds.stream().filter(bind -> mayHaveHome(bind, existing)).toList();
+    var writable =
+        candidates.stream()
+            .filter(BindMount::isWritable)
+            .map(HostMounts::source)
+            .filter(path -> existing.contains(path) || !census(path).isNoDirectory())
+            .toList();
+    var layout = new MountLayout(writable, existing);
+    var parts = candidates.stream().flatMap(b -> layout.parts(b, source(b)).stream()).toList();
+    var homes = new ArrayList<VolumeCreation>();
+    for (var root : parts.stream().map(VolumePart::root).distinct().toList()) {
+      if (!existing.contains(root)) {
+        var users = parts.stream().filter(part -> part.root().equals(root)).map(VolumePart::bind);
+        firstHome(root, allowedFor(users)).ifPresent(homes::add);
+      }
+    }
+    parts.forEach(part -> part.bind().service().put(mount(part)));
+    binds.stream()
+        .filter(bind -> !candidates.contains(bind) || layout.rootOf(source(bind)).isEmpty())
+        .forEach(this::keep);
+    return homes;
+  }
+
+  private boolean mayHaveHome(BindMount bind, List<Path> existing) {
+    var path = source(bind);
+    if (isSystemPath(path)
+        || bind.service().isGlobal()
+        || !List.of("", "private", "rprivate")
+            .contains(bind.mount().at("BindOptions.Propagation").text())) {
+      return false;
+    }
+    // Services that constraints keep apart have a directory each.
+    var users = binds.stream().filter(b -> source(b).equals(path) && !b.service().isGlobal());
+    return facts.nodes().stream().anyMatch(allowedFor(users))
+        && (existing.contains(path) || !(census(path).isShared() || census(path).isUnknown()));
+  }
+
+  private static Predicate<Node> allowedFor(Stream<BindMount> binds) {
+    var services = binds.map(BindMount::service).toList();
+    return node -> services.stream().allMatch(service -> service.allows(node));
+  }
+
+  private Optional<VolumeCreation> firstHome(Path root, Predicate<Node> allowed) {
+    var path = Utf8Paths.text(root);
+    var name = new ProjectVolume(path, false).name("");
+    var home = census(root).home(allowed, name);
+    plan.row(
+        path,
+        "volume " + name,
+        home.map(node -> "the directory on " + node.name())
+            .orElse("on no node yet; created with the first task"));
+    return home.map(
+        node -> new VolumeCreation(name, "", options(path), new TreeMap<>(), node.id()));
+  }
+
+  /// Without `rslave`, unmounting the volume would unmount the disks below the directory too.
+  private static SortedMap<String, String> options(String path) {
+    return new TreeMap<>(Map.of("type", "none", "o", "rbind,rslave", "device", path));
+  }
+
+  private static Value mount(VolumePart part) {
+    var path = Utf8Paths.text(part.root());
+    var options = new TreeMap<String, Value>();
+    options(path).forEach((key, value) -> options.put(key, Value.of(value)));
+    return ServiceMounts.volume(
+            new ProjectVolume(path, false).name(""),
+            new ProjectMount(path, part.subpath(), Optional.empty()),
+            part.target(),
+            part.bind().isWritable(),
+            "")
+        .with("VolumeOptions.DriverConfig.Name", "local")
+        .with("VolumeOptions.DriverConfig.Options", new Value.Fields(options));
+  }
+
+  /// As exporters of a host's metrics have it.
+  private static boolean watchesHost(BindMount bind) {
+    return List.of("/", "/proc").contains(Utf8Paths.text(source(bind)));
+  }
+
+  /// Compose creates a missing source. That is safe only if no node has it.
+  private void keep(BindMount bind) {
+    var service = bind.service();
+    if (watchesHost(bind)
+        && !service.isGlobal()
+        && facts.nodes().stream().filter(service::allows).count() > 1) {
+      plan.warnings.add(
+          service.name()
+              + " watches only the node that it happens to run on; for every node, set"
+              + " deploy.mode: global");
+    }
+    if (bind.createsSource()) {
+      return;
+    }
+    var census = census(source(bind));
+    boolean wasCreated =
+        facts.mountsOf(bind.service().name()).stream()
+            .filter(mount -> mount.source().equals(bind.source()))
+            .anyMatch(mount -> mount.bindOptions().get("CreateMountpoint").isTrue());
+    boolean isNew = census.isLackedByAll() && !isSystemPath(source(bind));
+    if (wasCreated || isNew) {
+      bind.service().put(bind.mount().with("BindOptions.CreateMountpoint", true));
+      if (!wasCreated) {
+        plan.row(census.path(), "bind mount", "on no node yet; created empty for each task");
+      }
+    } else {
+      BindWarnings.of(bind, census).ifPresent(plan.warnings::add);
+    }
+  }
+}

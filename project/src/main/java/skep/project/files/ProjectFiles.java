@@ -1,0 +1,502 @@
+package skep.project.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.VolumeChanges.VolumeCreation;
+import skep.compose.ComposeMounts;
+import skep.compose.StackSpecs;
+import skep.model.Feature;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.ProjectMount;
+import skep.model.Service;
+import skep.model.Task;
+import skep.project.data.DataGuard;
+import skep.project.data.DataMount;
+import skep.project.files.MountLayout.VolumePart;
+import skep.project.files.ServiceMounts.BindMount;
+import skep.project.kit.Exit;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+import skep.project.stack.Stacks;
+import skep.spec.DataMounts;
+import skep.spec.ProjectVolume;
+import skep.text.Value;
+import skep.tree.FileTree.EntryKind;
+import skep.tree.Utf8Paths;
+
+/// The file step of one `skep up`. Planning and sending change no file that a service sees: nodes
+/// do that when they start the tasks of the rewritten specs.
+public final class ProjectFiles {
+  private static final int CONFLICTS_SHOWN = 20;
+
+  /// The group of a Mac's users, whose ids start at 501.
+  private static final int MAC_STAFF = 20;
+
+  private final ProjectContext context;
+  private final DataGuard data;
+  private final StackSpecs given;
+  private final Path directory;
+  private final LocalFiles local;
+  private final List<ServiceMounts> services;
+  private final SwarmFacts facts;
+  private final SizeQuestion size;
+  private final ComposeMounts mounts;
+  private final ContainerUsers users;
+  private final UntrackedFiles untracked;
+
+  /// The services that keep their {@link EarlierForms earlier form}.
+  private final Set<String> earlier = new TreeSet<>();
+
+  private final FilePlan plan = new FilePlan();
+  private final List<WritableVolume> volumes = new ArrayList<>();
+  private final List<VolumeCreation> homes = new ArrayList<>();
+
+  /// The options of `skep up` that matter here.
+  ///
+  /// @param allowsLarge whether much may be sent without a question
+  /// @param sent paths whose untracked files are sent too
+  public record FileOptions(boolean isDry, boolean allowsLarge, List<String> sent) {}
+
+  private ProjectFiles(
+      ProjectContext context,
+      DataGuard data,
+      StackSpecs specs,
+      List<Service> deployed,
+      FileOptions options) {
+    var app = data.app();
+    this.data = data;
+    this.context = context;
+    this.given = specs;
+    this.directory = Path.of(app.directory());
+    this.mounts = app.mounts();
+    this.local = new LocalFiles(directory);
+    this.services = ServiceMounts.of(specs.services());
+    this.size = new SizeQuestion(context, local, options.allowsLarge(), options.isDry());
+    this.untracked = UntrackedFiles.of(local, options.sent());
+    this.facts = gather(deployed);
+    this.users = new ContainerUsers(context, facts);
+  }
+
+  /// @param specs those of the project, with their images
+  /// @param deployed the services that the stack has now
+  /// @throws UserError if a file cannot be sent, or would replace what a service wrote
+  public static ProjectFiles plan(
+      ProjectContext context,
+      DataGuard data,
+      StackSpecs specs,
+      List<Service> deployed,
+      FileOptions options) {
+    var files = new ProjectFiles(context, data, specs, deployed, options);
+    files.rewrite(options.isDry());
+    files.report();
+    return files;
+  }
+
+  /// Only finds out which volumes the project's mounts mean, so it asks and warns of nothing.
+  public static ProjectFiles locate(
+      ProjectContext context,
+      DataGuard data,
+      StackSpecs specs,
+      List<Service> deployed,
+      boolean isDry) {
+    var files =
+        new ProjectFiles(context, data, specs, deployed, new FileOptions(isDry, true, List.of()));
+    files.rewrite(isDry);
+    refuse(files.plan.conflicts, "nothing was changed");
+    return files;
+  }
+
+  private List<BindMount> binds() {
+    return services.stream().flatMap(service -> service.binds().stream()).toList();
+  }
+
+  private SwarmFacts gather(List<Service> deployed) {
+    var nodes = context.list(Node.class, ApiPath.of("nodes"));
+    var old = SwarmFacts.managersWithout(nodes, Feature.PROJECT_FILES);
+    if (!old.isEmpty()) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "`skep up` needs a newer version of skep on " + HostPathCensus.names(old),
+          "upgrade the managers first, or use `skep stack deploy`; nothing was changed");
+    }
+    var binds = binds();
+    var paths = new TreeSet<String>();
+    var bound =
+        deployed.stream()
+            .flatMap(
+                each ->
+                    DataMounts.writableBinds(each.spec().taskTemplate().containerSpec()).stream())
+            .toList();
+    for (var bind : binds) {
+      var path = Utf8Paths.text(absolute(bind));
+      if (!bind.isTemplate() && (bind.source().startsWith("/") || bound.contains(path))) {
+        paths.add(path);
+      }
+    }
+    var images =
+        new TreeSet<>(
+            services.stream().map(service -> SwarmFacts.imageOf(service, deployed)).toList());
+    var sources = SwarmFacts.askUntilComplete(context, paths, images);
+
+    return new SwarmFacts(
+        given.stack(),
+        nodes,
+        deployed,
+        binds.isEmpty() ? List.of() : context.list(Task.class, Stacks.tasksOf(given.stack())),
+        data.readVolumes(),
+        sources);
+  }
+
+  private Path absolute(BindMount bind) {
+    return directory.resolve(Utf8Paths.of(bind.source())).normalize();
+  }
+
+  private void rewrite(boolean isDry) {
+    var ofProject = new LinkedHashMap<BindMount, Path>();
+    var ofHost = new ArrayList<BindMount>();
+    for (var bind : binds()) {
+      var source = projectSource(bind);
+      if (source.isPresent()) {
+        ofProject.put(bind, source.get());
+      } else if (bind.source().startsWith("/")) {
+        ofHost.add(bind);
+      } else {
+        var mount = bind.mount().with("Source", Utf8Paths.text(absolute(bind)));
+        bind.service().put(mount);
+        ofHost.add(new BindMount(bind.service(), mount));
+      }
+    }
+    homes.addAll(new HostMounts(facts, plan, ofHost).rewrite());
+    var secrets = new SecretFiles(local, facts, plan, users);
+    for (var service : services) {
+      mounts.files().stream()
+          .filter(use -> use.service().equals(service.name()))
+          .forEach(use -> secrets.add(service, use));
+    }
+    var images =
+        new ImageVolumeMounts(context, facts, plan).add(services, mounts.volumesFrom(), !isDry);
+    new RoutePorts(mounts.openPorts(), facts.deployed(), plan).set(services, images);
+    rewrite(ofProject, ofHost, secrets);
+  }
+
+  private void report() {
+    warnOfMacOwners();
+    if (!local.outwardLinks().isEmpty()) {
+      plan.warnings.add(
+          "links that leave the project are sent as links, without their targets: "
+              + FilePlan.some(local.outwardLinks()));
+    }
+    if (!local.skipped().isEmpty()) {
+      plan.warnings.add(
+          "sockets, pipes and devices are not sent: " + FilePlan.some(local.skipped()));
+    }
+    plan.warnings.forEach(warning -> context.warn("warning: " + warning));
+    refuse(plan.conflicts, "nothing was changed");
+    if (!plan.copiedOnce.isEmpty()) {
+      context.warn(
+          ("note: services use a copy of %s on their node; files that you put there later arrive"
+                  + " if git tracks them, or with `skep up --send PATH`")
+              .formatted(FilePlan.some(plan.copiedOnce)));
+    }
+  }
+
+  /// For a project that was copied from a Mac with its owners.
+  private void warnOfMacOwners() {
+    if (users.keepsOwners() && !plan.trees.isEmpty() && !plan.rows.isEmpty()) {
+      local
+          .find(local.project())
+          .filter(root -> root.uid() / 100 == 5 && root.gid() == MAC_STAFF)
+          .ifPresent(
+              root ->
+                  plan.warnings.add(
+                      ("the files keep a Mac's owner, %d:%d, so other users may lack access;"
+                              + " %s=container gives them to each container's user")
+                          .formatted(root.uid(), root.gid(), ContainerUsers.VARIABLE)));
+    }
+  }
+
+  /// Leaves the mounts of otherwise unchanged services as an earlier version of skep made them.
+  ///
+  /// @param isRecreated whether the tasks of a service are replaced anyway
+  /// @param changedBy the services that a deployment of these specs would change
+  public void keepEarlierForms(
+      Predicate<String> isRecreated, Function<StackSpecs, Set<String>> changedBy) {
+    var others = services.stream().filter(service -> !isRecreated.test(service.name())).toList();
+    earlier.addAll(EarlierForms.unchanged(changedBy, given, others, facts));
+    if (!earlier.isEmpty()) {
+      context.warn(
+          ("note: owners and modes of files, and inherited volumes, stay as deployed in %s until"
+                  + " the next change; `skep up --force-recreate` applies them now")
+              .formatted(FilePlan.some(earlier)));
+    }
+  }
+
+  /// The real path of a mount's source on this machine; empty if it means a path of the nodes.
+  private Optional<Path> projectSource(BindMount bind) {
+    var path = absolute(bind);
+    boolean isAbsolute = bind.source().startsWith("/");
+    if (bind.isTemplate()
+        || (isAbsolute
+            && (!path.startsWith(directory)
+                || directory.getNameCount() == 0
+                || HostMounts.isSystemPath(path)))
+        || isDataOnNode(path)) {
+      return Optional.empty();
+    }
+    var relative = directory.relativize(path);
+    // If the directory is a link, `..` may mean the parent of that.
+    boolean isBesideLink =
+        Files.exists(path) && !Files.exists(local.project().resolve(relative).normalize());
+    var source = local.resolve(isBesideLink ? local.project().relativize(path) : relative);
+    return local.find(source).filter(file -> file.kind() == EntryKind.UNTRACKED).isPresent()
+        ? Optional.empty()
+        : Optional.of(source);
+  }
+
+  /// `stack deploy` on a node has bound the project's directory there, so the data stays in it.
+  private boolean isDataOnNode(Path path) {
+    var text = Utf8Paths.text(path);
+    var census = new HostPathCensus(text, facts);
+    return facts.volume(new ProjectVolume(text, false).name("")).isPresent()
+        || (!census.having().isEmpty()
+            && !census.isNoDirectory()
+            && facts.allMounts().stream()
+                .anyMatch(mount -> mount.source().equals(text) && !mount.readOnly()));
+  }
+
+  /// @param sources of the mounts of project files
+  private void rewrite(Map<BindMount, Path> sources, List<BindMount> ofHost, SecretFiles secrets) {
+    var existing = existingVolumes();
+    var writable = new ArrayList<>(writtenByOthers());
+    sources.forEach(
+        (bind, source) -> {
+          if (bind.isWritable()) {
+            writable.add(source);
+          }
+        });
+    untracked.requireWithin(writable);
+    var layout = new MountLayout(writable, existing.keySet());
+    var parts = new TreeMap<Path, List<VolumePart>>();
+    sources.forEach(
+        (bind, source) ->
+            layout
+                .parts(bind, source)
+                .forEach(
+                    part -> parts.computeIfAbsent(part.root(), _ -> new ArrayList<>()).add(part)));
+    var aliases = data.check(dataMounts(parts, existing));
+    services.forEach(service -> service.resolve(aliases));
+    var tools =
+        new WritableVolume.Tools(
+            context.api(), local, facts, aliases, plan, size, users, untracked);
+    parts.forEach(
+        (root, own) -> {
+          boolean isFile = existing.getOrDefault(root, Files.isRegularFile(root));
+          volumes.add(new WritableVolume(tools, layout, isFile, own));
+        });
+    var copies = new LinkedHashMap<BindMount, ReadOnlyCopy>();
+    sources.forEach(
+        (bind, source) -> {
+          if (layout.rootOf(source).isEmpty()) {
+            var files = fileTargets(bind.service(), sources, existing, ofHost);
+            var targets = bind.service().targets();
+            copies.put(
+                bind, new ReadOnlyCopy(local, source, bind.target(), targets, files::contains));
+          }
+        });
+    askBeforeReading(copies.values(), secrets);
+    volumes.forEach(WritableVolume::plan);
+    var readOnly = new ReadOnlyMounts(local, facts, plan, users);
+    copies.forEach((bind, copy) -> readOnly.ship(bind, copy));
+    secrets.ship();
+  }
+
+  /// The volumes of this run, with those that its directories become.
+  private List<DataMount> dataMounts(
+      Map<Path, List<VolumePart>> parts, Map<Path, Boolean> existing) {
+    var all = new ArrayList<DataMount>();
+    services.forEach(service -> all.addAll(service.dataMounts()));
+    parts.forEach(
+        (root, own) -> {
+          boolean isFile = existing.getOrDefault(root, Files.isRegularFile(root));
+          var name = new ProjectVolume(local.relative(root), isFile).name(given.stack());
+          for (var part : own) {
+            var service = part.bind().service();
+            var subpath = Utf8Paths.text(root.relativize(part.source()));
+            all.add(
+                new DataMount(
+                    service.name(), Utf8Paths.text(part.target()), name, subpath, service.image()));
+          }
+        });
+    return all;
+  }
+
+  /// One question for all mounts, which are listed by now.
+  private void askBeforeReading(Collection<ReadOnlyCopy> copies, SecretFiles secrets) {
+    var files = new ArrayList<>(secrets.files());
+    copies.forEach(copy -> files.addAll(copy.files()));
+    volumes.forEach(volume -> files.addAll(volume.filesToRead()));
+    var unread =
+        new HashSet<>(size.beforeReading(files, () -> DeployedSizes.of(context.api(), facts)));
+    // A comparison with a volume needs the real hashes.
+    volumes.stream()
+        .filter(WritableVolume::exists)
+        .forEach(volume -> volume.filesToRead().forEach(unread::remove));
+    local.leaveUnread(unread);
+  }
+
+  /// Whether each holds a file, by path. One of the other kind than the local path does not count.
+  private SortedMap<Path, Boolean> existingVolumes() {
+    var existing = new TreeMap<Path, Boolean>();
+    for (var volume : facts.projectVolumes()) {
+      var path = pathOf(volume.path());
+      if (!volume.isOnHost()
+          && !(volume.isFile() ? Files.isDirectory(path) : Files.isRegularFile(path))) {
+        existing.merge(path, volume.isFile(), Boolean::logicalOr);
+      }
+    }
+    return existing;
+  }
+
+  private Path pathOf(String relative) {
+    return local.project().resolve(Utf8Paths.of(relative)).normalize();
+  }
+
+  /// The paths that services write which this run leaves out.
+  private List<Path> writtenByOthers() {
+    var paths = new ArrayList<Path>();
+    for (var service : facts.deployed()) {
+      for (var mount : facts.mountsOf(service.name())) {
+        if (!mount.readOnly() && !given.services().containsKey(service.name())) {
+          ProjectMount.of(mount)
+              .filter(project -> !project.isHostDirectory())
+              .map(
+                  project ->
+                      ProjectVolume.isOfFile(mount.source())
+                          ? project.path()
+                          : project.path() + "/" + project.subpath())
+              .ifPresent(path -> paths.add(pathOf(path)));
+        }
+      }
+    }
+    return paths;
+  }
+
+  /// Where the service mounts single files.
+  private Set<Path> fileTargets(
+      ServiceMounts service,
+      Map<BindMount, Path> sources,
+      Map<Path, Boolean> existing,
+      List<BindMount> ofHost) {
+    var targets = new TreeSet<>(service.fileTargets());
+    Stream.concat(
+            sources.entrySet().stream()
+                .filter(
+                    each ->
+                        existing.getOrDefault(
+                            each.getValue(), Files.isRegularFile(each.getValue())))
+                .map(Map.Entry::getKey),
+            ofHost.stream()
+                .filter(
+                    bind ->
+                        new HostPathCensus(Utf8Paths.text(absolute(bind)), facts).isNoDirectory()))
+        .filter(bind -> bind.service().equals(service))
+        .forEach(bind -> targets.add(bind.target()));
+    return targets;
+  }
+
+  private static void refuse(List<String> conflicts, String outcome) {
+    if (conflicts.isEmpty()) {
+      return;
+    }
+    var lines = new ArrayList<>(conflicts.stream().limit(CONFLICTS_SHOWN).toList());
+    if (conflicts.size() > CONFLICTS_SHOWN) {
+      lines.add("and %d more".formatted(conflicts.size() - CONFLICTS_SHOWN));
+    }
+    throw new UserError(
+        Exit.CONFLICT,
+        "changed both here and by a service:\n  " + String.join("\n  ", lines),
+        "undo the local change, or make both the same (`skep exec SERVICE cat FILE` shows the"
+            + " service's), and run `skep up` again; "
+            + outcome);
+  }
+
+  /// The specs with their mounts rewritten.
+  public StackSpecs specs() {
+    var specs = new TreeMap<String, Value>();
+    services.forEach(
+        service ->
+            specs.put(
+                service.name(),
+                earlier.contains(service.name()) ? EarlierForms.kept(service) : service.spec()));
+    return given.withServices(specs);
+  }
+
+  /// The line for a run that changes no service.
+  public String upToDate() {
+    return plan.unsent.isEmpty()
+        ? given.stack() + " is up to date"
+        : "no service of %s changes, but local changes were not sent; `%s` sends them"
+            .formatted(given.stack(), FilePlan.sendCommand(plan.unsent));
+  }
+
+  /// What is new or changes: the files, what they become, and a detail.
+  public List<List<String>> rows() {
+    return List.copyOf(plan.rows);
+  }
+
+  /// The host directories that a node has, and that have no home yet.
+  public List<VolumeCreation> newHomes() {
+    return List.copyOf(homes);
+  }
+
+  /// Asks if there is much to send, sends it, and stores the homes of host directories.
+  ///
+  /// @param isDry whether it only says what it would ask
+  public void send(boolean isDry) {
+    if (!plan.trees.isEmpty()) {
+      var upload = new TreeUpload(context, local, facts.nodes(), plan.trees);
+      var missing = upload.missing();
+      size.beforeSending(missing);
+      if (!isDry) {
+        upload.send(missing.values().stream().mapToLong(Long::longValue).sum());
+      }
+    }
+    for (var home : isDry ? List.<VolumeCreation>of() : homes) {
+      context.api().post(ApiPath.of("skep", "volumes", "create"), ModelJson.write(home));
+    }
+  }
+
+  /// Checks, once the services run, that every changed file has arrived.
+  ///
+  /// @throws UserError if a service wrote one after the plan was made
+  public void verify() {
+    var conflicts = new ArrayList<String>();
+    for (var volume : volumes) {
+      try {
+        conflicts.addAll(volume.lateConflicts());
+      } catch (IOException | ApiException e) {
+        context.warn(
+            "warning: cannot check that the files have arrived: " + ApiException.reason(e));
+      }
+    }
+    refuse(conflicts, "the services were updated, and these files were left as they wrote them");
+  }
+}

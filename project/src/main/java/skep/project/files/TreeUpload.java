@@ -1,0 +1,92 @@
+package skep.project.files;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import skep.client.ApiException;
+import skep.client.TransferRequest;
+import skep.client.TransferStream;
+import skep.model.Node;
+import skep.model.Node.NodeState;
+import skep.project.kit.Exit;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+import skep.text.ByteSize;
+import skep.tree.FileTree;
+import skep.tree.TreeExchange;
+
+/// Sends trees to the leader, once, and has the other managers copy them from there.
+///
+/// @param trees by id
+record TreeUpload(
+    ProjectContext context, LocalFiles local, List<Node> nodes, SortedMap<String, FileTree> trees) {
+
+  /// The sizes of the blobs that the leader lacks, by hash.
+  SortedMap<String, Long> missing() {
+    var missing = new TreeMap<String, Long>();
+    try (var stream = open(TransferRequest.LEADER, TreeExchange.MISSING)) {
+      var exchange = new TreeExchange(stream.in(), stream.out());
+      for (var tree : trees.values()) {
+        missing.putAll(exchange.askMissing(tree));
+      }
+      exchange.end();
+      return missing;
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
+
+  /// @param bytes what is missing
+  void send(long bytes) {
+    if (bytes > 0) {
+      context.warn("Sending %s of project files".formatted(ByteSize.format(bytes)));
+    }
+    put();
+    var ids = String.join("\n", trees.keySet());
+    var managers =
+        nodes.stream()
+            .filter(node -> node.managerStatus().isPresent())
+            .filter(node -> node.status().state() == NodeState.READY)
+            .sorted(Comparator.comparing(Node::name))
+            .toList();
+    for (var manager : managers.size() > 1 ? managers : List.<Node>of()) {
+      try (var stream = open(manager.id(), TreeExchange.REPLICATE)) {
+        stream.writeText(ids);
+        stream.readText();
+      } catch (IOException | ApiException e) {
+        context.warn(
+            "warning: manager %s has no copy of the project files yet, and keeps trying: %s"
+                .formatted(manager.name(), ApiException.reason(e)));
+      }
+    }
+    if (bytes > 0) {
+      put(); // A long transfer may outlast the time for which the first tree is kept unused.
+    }
+  }
+
+  private void put() {
+    try (var stream = open(TransferRequest.LEADER, TreeExchange.PUT)) {
+      var exchange = new TreeExchange(stream.in(), stream.out());
+      for (var tree : trees.values()) {
+        exchange.send(tree, local);
+      }
+      exchange.end();
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
+
+  private TransferStream open(String node, String kind) {
+    return context.api().transfer(new TransferRequest(node, kind, Map.of()));
+  }
+
+  private static UserError failed(IOException e) {
+    return new UserError(
+        Exit.FAILED,
+        "cannot send the project files: " + e.getMessage(),
+        "no service was changed; `skep up` continues with what is still missing");
+  }
+}

@@ -1,0 +1,120 @@
+package skep.project.image;
+
+import java.io.File;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import skep.base.Directories;
+import skep.base.ProcessResult;
+import skep.base.Subprocess;
+import skep.project.kit.Exit;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+
+/// The user's own `docker` program, with its context, builder and logins, and a private directory
+/// for its files.
+public final class DockerCli implements AutoCloseable {
+  private final ProjectContext context;
+  private final Path directory;
+  private final Thread cleanUp = Thread.ofPlatform().unstarted(this::deleteFiles);
+
+  /// @param output both streams
+  record DockerResult(boolean isOk, String output) {}
+
+  public DockerCli(ProjectContext context) throws IOException {
+    this.context = context;
+    // /tmp is often in memory, and images are large.
+    var parent = Path.of(context.environment().getOrDefault("TMPDIR", "/var/tmp"));
+    this.directory =
+        Files.isWritable(parent)
+            ? Files.createTempDirectory(parent, "skep-image-")
+            : Files.createTempDirectory("skep-image-");
+    Runtime.getRuntime().addShutdownHook(cleanUp);
+  }
+
+  public Path newFile() throws IOException {
+    return Files.createTempFile(directory, "", "");
+  }
+
+  DockerResult run(String... arguments) throws IOException {
+    return run(List.of(arguments), Map.of(), false);
+  }
+
+  /// @param variables added to its environment
+  /// @param isShown whether it gets the terminal; then no output is returned
+  DockerResult run(List<String> arguments, Map<String, String> variables, boolean isShown)
+      throws IOException {
+    var docker = docker(arguments).environment(variables);
+    if (isShown) {
+      context.ui().flush();
+    }
+    var result = await(isShown ? docker.inheritStreams() : docker.mergeStderr());
+    return new DockerResult(result.isOk(), result.stdout().strip());
+  }
+
+  /// Returns the file that `docker save` wrote.
+  Path save(String image) throws IOException {
+    var archive = newFile();
+    var result = await(docker(List.of("save", image)).stdout(Redirect.to(archive.toFile())));
+    if (!result.isOk()) {
+      throw new IOException("docker save: " + result.stderr().strip());
+    }
+    return archive;
+  }
+
+  private Subprocess docker(List<String> arguments) {
+    var command = new ArrayList<>(List.of(program()));
+    command.addAll(arguments);
+    return Subprocess.of(command).environment(context.environment()).noTimeout();
+  }
+
+  boolean isInstalled() {
+    return find().isPresent();
+  }
+
+  private Optional<String> find() {
+    return Stream.of(context.environment().getOrDefault("PATH", "").split(File.pathSeparator))
+        .map(path -> new File(path.isEmpty() ? "." : path, "docker"))
+        .filter(file -> file.isFile() && file.canExecute())
+        .map(File::getAbsolutePath)
+        .findFirst();
+  }
+
+  private String program() {
+    return find()
+        .orElseThrow(
+            () ->
+                new UserError(
+                    Exit.FAILED,
+                    "the docker program is not installed on this machine",
+                    "install it, or push an archive with `skep image push --input FILE NAME`"));
+  }
+
+  private static ProcessResult await(Subprocess docker) throws IOException {
+    try {
+      return docker.run().requireExit();
+    } catch (InterruptedException e) {
+      throw UserError.interrupted("interrupted", "no service was changed");
+    }
+  }
+
+  private void deleteFiles() {
+    Directories.deleteTreeQuietly(directory);
+  }
+
+  @Override
+  public void close() {
+    deleteFiles();
+    try {
+      Runtime.getRuntime().removeShutdownHook(cleanUp);
+    } catch (IllegalStateException exiting) {
+      // The hook finds nothing left.
+    }
+  }
+}

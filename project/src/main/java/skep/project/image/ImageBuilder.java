@@ -1,0 +1,152 @@
+package skep.project.image;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import skep.compose.ComposeBuild;
+import skep.project.image.BuildGraph.BuildInputs;
+import skep.project.kit.Exit;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+
+/// Runs the builds of a project, each on the bases that this run has built. Used for one run.
+final class ImageBuilder {
+  private final ProjectContext context;
+  private final DockerCli docker;
+  private final LocalNames names;
+  private final BuildGraph graph;
+  private final boolean isShown;
+
+  /// A builder outside the Engine keeps the result to itself without `--load`; the legacy builder
+  /// refuses the flag.
+  private final boolean hasLoadFlag;
+
+  /// The platform for which each build was last made.
+  private final Map<ComposeBuild, String> built = new HashMap<>();
+
+  /// @param isShown whether the builder gets the terminal
+  ImageBuilder(
+      ProjectContext context, DockerCli docker, LocalNames names, BuildGraph graph, boolean isShown)
+      throws IOException {
+    this.context = context;
+    this.docker = docker;
+    this.names = names;
+    this.graph = graph;
+    this.isShown = isShown;
+    this.hasLoadFlag = docker.run("build", "--help").output().contains("--load");
+  }
+
+  /// Afterwards the build's name means its image for this platform.
+  void build(ComposeBuild build, String platform) throws IOException {
+    build(build, platform, List.of());
+  }
+
+  /// @param waiting the builds that need this one
+  private void build(ComposeBuild build, String platform, List<ComposeBuild> waiting)
+      throws IOException {
+    if (built.containsKey(build) && BuildPlatforms.isSame(built.get(build), platform)) {
+      return;
+    }
+    if (waiting.contains(build)) {
+      throw new UserError(
+          Exit.FAILED, "the additional_contexts of %s form a cycle".formatted(build.image()), "");
+    }
+    var chain = new ArrayList<>(waiting);
+    chain.add(build);
+    var inputs = graph.inputs(build, platform, names.ownPlatform());
+    // Two Dockerfiles may name each other's earlier images.
+    inputs.bases().values().removeIf(waiting::contains);
+    for (var base : inputs.bases().values()) {
+      boolean isAllowed = !BuildPlatforms.chosen(List.of(platform), base.platforms()).isEmpty();
+      build(base, isAllowed ? platform : base.platforms().getFirst(), chain);
+    }
+    for (var base : inputs.contexts().values()) {
+      build(base, platform, chain);
+    }
+    run(build, platform, inputs);
+    built.put(build, platform);
+  }
+
+  private void run(ComposeBuild build, String platform, BuildInputs inputs) throws IOException {
+    context.line("building %s for %s".formatted(build.image(), platform));
+    boolean isOutside = inputs.hasBuilt() && hasLoadFlag && isBuilderOutsideEngine();
+    var contexts = new TreeMap<>(build.additionalContexts());
+    var named = new TreeMap<>(inputs.contexts());
+    if (isOutside) {
+      named.putAll(inputs.bases());
+    }
+    for (var base : named.entrySet()) {
+      // BuildKit asks the registry first for a context's layers, so it gets a name that none has.
+      var image = base.getValue().image();
+      contexts.put(
+          base.getKey(),
+          isOutside ? OciLayout.of(docker, image) : "docker-image://" + names.alias(image));
+    }
+    var secretFiles = new TreeMap<String, String>();
+    for (var secret : build.secrets()) {
+      if (secret.file().isEmpty() && build.storedSecrets().contains(secret.id())) {
+        secretFiles.put(
+            secret.id(), Files.writeString(docker.newFile(), secret.value()).toString());
+      }
+    }
+    var line =
+        BuildLine.of(
+            build, platform, dockerfile(build), contexts, context.environment(), secretFiles);
+    var arguments = new ArrayList<>(line.arguments());
+    // --pull would also replace the bases that were just built.
+    if (inputs.hasBuilt() && !isOutside && arguments.remove("--pull")) {
+      for (var source : inputs.external()) {
+        var wanted = source.platform().isEmpty() ? platform : source.platform();
+        require(
+            List.of("pull", "--platform=" + wanted, "--", source.name()),
+            Map.of(),
+            "pulling %s for %s".formatted(source.name(), build.image()));
+      }
+    }
+    if (hasLoadFlag) {
+      arguments.add(1, "--load");
+    }
+    names.building(build.image(), platform);
+    require(arguments, line.variables(), "building %s for %s".formatted(build.image(), platform));
+  }
+
+  private void require(List<String> arguments, Map<String, String> variables, String what)
+      throws IOException {
+    var result = docker.run(arguments, variables, isShown);
+    if (!result.isOk()) {
+      result.output().lines().forEach(context::warn);
+      throw new UserError(
+          Exit.FAILED, what + " failed", "see the builder's output above; nothing was changed");
+    }
+  }
+
+  /// Such a builder cannot see the Engine's images. `docker build` uses the Engine's own unless the
+  /// variable names another, or `docker buildx install` has made it follow `docker buildx use`.
+  private boolean isBuilderOutsideEngine() throws IOException {
+    var environment = context.environment();
+    boolean isChosen =
+        !environment.getOrDefault("BUILDX_BUILDER", "").isEmpty()
+            || RegistryAuth.config(environment).at("aliases.builder").isTrue();
+    return isChosen
+        && docker
+            .run("buildx", "inspect")
+            .output()
+            .lines()
+            .anyMatch(line -> line.matches("Driver:\\s+(?!docker$)\\S+"));
+  }
+
+  /// Docker looks for `--file` from the current directory, and Compose from the context.
+  private String dockerfile(ComposeBuild build) throws IOException {
+    if (!build.dockerfileInline().isEmpty()) {
+      return Files.writeString(docker.newFile(), build.dockerfileInline()).toString();
+    }
+    return build.dockerfile().isEmpty() || !build.context().startsWith("/")
+        ? build.dockerfile()
+        : Path.of(build.context()).resolve(build.dockerfile()).toString();
+  }
+}

@@ -1,0 +1,67 @@
+package skep.project.image;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import skep.compose.StackSpecs;
+import skep.model.Service;
+import skep.project.kit.ProjectContext;
+import skep.project.stack.Stacks;
+import skep.text.ImageName;
+import skep.text.Value;
+
+/// Pins the images of a stack to the digests that their registries name.
+///
+/// @param sendsLogins whether the specs get the user's registry logins
+/// @param unresolvedFlag the command's flag that asks no registry, for a hint
+public record ImagePins(ProjectContext context, boolean sendsLogins, String unresolvedFlag) {
+  private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
+
+  /// For which images registries are asked for a digest.
+  public enum Resolve {
+    ALWAYS,
+    /// Those that the stack does not run yet.
+    CHANGED,
+    NEVER
+  }
+
+  public static ImagePins ofProject(ProjectContext context, boolean sendsLogins) {
+    return new ImagePins(context, sendsLogins, "--pull never");
+  }
+
+  public StackSpecs pinned(StackSpecs specs, Resolve resolve) {
+    var services = new TreeMap<>(specs.services());
+    var logins = new TreeMap<String, String>();
+    if (sendsLogins) {
+      services.replaceAll((_, service) -> withCredentials(service, logins));
+    }
+    var images = new TreeSet<String>();
+    if (resolve != Resolve.NEVER) {
+      services.values().forEach(service -> images.add(service.at(IMAGE).text()));
+    }
+    if (resolve == Resolve.CHANGED) {
+      currentImages(specs.stack()).forEach(image -> images.remove(ImageName.withoutDigest(image)));
+    }
+    var resolver =
+        new ImageResolver(
+            context, images, logins, () -> currentImages(specs.stack()), unresolvedFlag);
+    services.replaceAll((_, service) -> resolver.pinned(service));
+    return specs.withServices(services);
+  }
+
+  private List<String> currentImages(String stack) {
+    return context.list(Service.class, Stacks.servicesOf(stack)).stream()
+        .map(service -> service.spec().taskTemplate().containerSpec().image())
+        .toList();
+  }
+
+  /// @param logins those found so far, by registry
+  private Value withCredentials(Value service, Map<String, String> logins) {
+    var image = service.at(IMAGE).text();
+    return service.with(
+        "TaskTemplate.ContainerSpec.PullOptions.RegistryAuth",
+        logins.computeIfAbsent(
+            RegistryAuth.registry(image), _ -> RegistryAuth.of(image, context.environment())));
+  }
+}

@@ -1,0 +1,239 @@
+package skep.project.image;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import skep.client.ApiException;
+import skep.client.PushedImages;
+import skep.client.TransferRequest;
+import skep.client.TransferStream;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.PushedImage;
+import skep.model.PushedImage.ImageVariant;
+import skep.oci.ImageArchive;
+import skep.oci.ImageArchive.ArchivedImage;
+import skep.oci.ImageConfig;
+import skep.oci.LayerExchange;
+import skep.project.kit.Exit;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+import skep.text.ByteSize;
+import skep.text.ImageName;
+
+/// Sends images to the swarm: each platform to one node, without the layers that it has.
+public final class ImagePusher {
+  private static final long PROGRESS_PERIOD_NANOS = 2_000_000_000L;
+
+  private final ProjectContext context;
+  private final DockerCli docker;
+  private SwarmImages swarm;
+  private int sentLayers;
+  private long sentBytes;
+  private long progressNanos;
+
+  /// An image for one platform on this machine.
+  ///
+  /// @param content empty if the swarm has it already
+  public record LocalVariant(ImageVariant variant, Optional<Content> content) {}
+
+  record Content(Path archive, ImageConfig config) {}
+
+  public ImagePusher(ProjectContext context, DockerCli docker) {
+    this.context = context;
+    this.docker = docker;
+    this.swarm = SwarmImages.read(context);
+    swarm.requireManagersUpgraded();
+  }
+
+  SwarmImages swarm() {
+    return swarm;
+  }
+
+  /// Reads an image of the local Engine.
+  ///
+  /// @param isWhole whether no other platform is added to it. Then an image that the swarm has is
+  ///   recognized without an export, if the Engine's id is the config's digest
+  public List<LocalVariant> fromEngine(String name, boolean isWhole) throws IOException {
+    var id = docker.run("image", "inspect", "--format", "{{.Id}}", name);
+    if (!id.isOk()) {
+      throw new UserError(
+          Exit.FAILED,
+          "docker cannot read %s on this machine: %s".formatted(name, id.output()),
+          "build or pull it first");
+    }
+    var known = isWhole ? known(id.output()) : Optional.<LocalVariant>empty();
+    return known.isPresent() ? List.of(known.get()) : fromArchive(docker.save(name), name);
+  }
+
+  /// The image of the swarm that consists of this config, if a node has it.
+  Optional<LocalVariant> known(String config) {
+    return swarm
+        .withConfig(config)
+        .filter(found -> !swarm.holders(found).isEmpty())
+        .map(found -> new LocalVariant(found, Optional.empty()));
+  }
+
+  /// Reads the image of an archive; of several, the one with this name.
+  public static List<LocalVariant> fromArchive(Path file, String name) throws IOException {
+    try (var archive = ImageArchive.open(file)) {
+      var named = archive.images().stream().filter(image -> isNamed(image, name)).toList();
+      var variants = new LinkedHashMap<String, LocalVariant>();
+      for (var image : named.isEmpty() ? archive.images() : named) {
+        var config = image.config();
+        long size = sizes(archive, config).stream().mapToLong(Long::longValue).sum();
+        var variant =
+            new ImageVariant(config.platform(), config.digest(), config.layers(), size, List.of());
+        var local = new LocalVariant(variant, Optional.of(new Content(file, config)));
+        // Under one name these are versions of ARM, and the Engine's own choice comes first.
+        if (variants.putIfAbsent(variant.platformName(), local) != null && named.isEmpty()) {
+          throw new IOException("the archive has several images, and none is named " + name);
+        }
+      }
+      return List.copyOf(variants.values());
+    }
+  }
+
+  private static boolean isNamed(ArchivedImage image, String name) {
+    return image.tags().stream()
+        .map(ImageName::complete)
+        .anyMatch(ImageName.complete(name)::equals);
+  }
+
+  private static List<Long> sizes(ImageArchive archive, ImageConfig config) throws IOException {
+    var sizes = new ArrayList<Long>();
+    for (var layer : config.layers()) {
+      sizes.add(archive.size(layer));
+    }
+    return sizes;
+  }
+
+  /// The variants that some node can take.
+  public List<LocalVariant> usable(String name, List<LocalVariant> variants) {
+    var usable =
+        variants.stream()
+            .filter(local -> swarm.usable().stream().anyMatch(local.variant()::runsOn))
+            .toList();
+    if (usable.isEmpty()) {
+      var wanted = String.join(", ", BuildPlatforms.ofNodes(swarm.usable()));
+      throw new UserError(
+          Exit.FAILED,
+          "%s is for %s, but the nodes that are Ready run %s"
+              .formatted(name, variants.getFirst().variant().platformName(), wanted),
+          "build it with `docker build --platform`");
+    }
+    return usable;
+  }
+
+  /// Returns once a node of each platform has loaded the image and the swarm has stored its name.
+  ///
+  /// @param isBuilt whether the name is to go with the last use of the image
+  public PushedImage push(String name, List<LocalVariant> variants, boolean isBuilt)
+      throws IOException {
+    swarm = SwarmImages.read(context);
+    sentLayers = 0;
+    sentBytes = 0;
+    progressNanos = System.nanoTime();
+    var complete = ImageName.complete(name);
+    var image = PushedImage.of(complete, variants.stream().map(LocalVariant::variant).toList());
+    var intact = new HolderChecks(context, swarm).intactHolders(image, isBuilt);
+    var stored = new ArrayList<ImageVariant>();
+    for (var local : variants) {
+      boolean isHeld = intact.stream().anyMatch(local.variant()::runsOn);
+      stored.add(isHeld ? local.variant().withNodes(List.of()) : delivered(image, local));
+    }
+    var pushed =
+        PushedImage.of(complete, stored).withBuiltTags(isBuilt ? List.of(complete) : List.of());
+    context.api().post(SwarmImages.path().with("content", "1"), ModelJson.write(pushed));
+    long layers = stored.stream().flatMap(each -> each.layers().stream()).distinct().count();
+    context.line(
+        "pushed %s (%s): %d of %d layers new, %s sent"
+            .formatted(complete, pushed.id(), sentLayers, layers, ByteSize.format(sentBytes)));
+    return pushed;
+  }
+
+  private ImageVariant delivered(PushedImage image, LocalVariant local) throws IOException {
+    var variant = local.variant();
+    if (local.content().isEmpty()) {
+      var exported =
+          fromEngine(image.name(), false).stream()
+              .filter(each -> each.variant().config().equals(variant.config()))
+              .findFirst();
+      return delivered(
+          image,
+          exported.orElseThrow(
+              () -> new IOException("it has changed on this machine meanwhile; try again")));
+    }
+    var entrance = context.get("info").at("Swarm.NodeID").text();
+    var refusal = "no node of its platform is Ready";
+    for (var node : swarm.receivers(variant, entrance)) {
+      var request =
+          new TransferRequest(
+              node.id(),
+              PushedImages.RECEIVE,
+              Map.of(
+                  PushedImages.IMAGE,
+                  image.reference(),
+                  PushedImages.CONFIG,
+                  variant.config(),
+                  PushedImages.CONFIGS,
+                  String.join(",", image.variants().stream().map(ImageVariant::config).toList())));
+      try (var stream = context.api().transfer(request)) {
+        send(stream, node, local.content().get());
+        return variant.withNodes(List.of(node.id()));
+      } catch (ApiException e) {
+        if (!e.kind().equals(Optional.of("PRECONDITION"))) {
+          throw e;
+        }
+        refusal = ApiException.reason(e);
+      }
+    }
+    throw new IOException(refusal);
+  }
+
+  private void send(TransferStream stream, Node node, Content content) throws IOException {
+    try (var archive = ImageArchive.open(content.archive())) {
+      var exchange = new LayerExchange(stream);
+      for (var layer : exchange.offer(content.config(), sizes(archive, content.config()))) {
+        try (var in = ZstdLayers.decompressed(archive.layer(layer))) {
+          exchange.sendLayer(in, !context.api().isLocal(), this::sent);
+        }
+        sentLayers++;
+      }
+      exchange.awaitLoaded();
+    } catch (IOException e) {
+      var reason = String.valueOf(e.getMessage()).replace(node.id(), node.name());
+      throw new IOException("node %s: %s".formatted(node.name(), reason), e);
+    }
+  }
+
+  private void sent(long bytes) {
+    sentBytes += bytes;
+    if (context.ui().isTerminal() && System.nanoTime() - progressNanos > PROGRESS_PERIOD_NANOS) {
+      progressNanos = System.nanoTime();
+      context.line("  %s sent".formatted(ByteSize.format(sentBytes)));
+    }
+  }
+
+  public static UserError failed(String name, IOException cause) {
+    if (Thread.interrupted()) {
+      return UserError.interrupted("interrupted", "no service was changed");
+    }
+    return new UserError(
+        Exit.FAILED,
+        "cannot push %s: %s".formatted(name, cause.getMessage()),
+        "no service was changed");
+  }
+
+  public static void requireName(String name) {
+    if (!ImageName.isValid(name) || name.contains("@")) {
+      throw UserError.usage(
+          "invalid image name \"%s\"".formatted(name),
+          "use NAME or NAME:TAG, with a lowercase name and no digest");
+    }
+  }
+}

@@ -1,0 +1,195 @@
+package skep.project.image;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.ImageRequests.ResolveImages;
+import skep.client.ImageRequests.ResolvedImage;
+import skep.client.ImageRequests.TaggedImage;
+import skep.model.ModelJson;
+import skep.model.StatusTexts;
+import skep.project.kit.Exit;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+import skep.project.stack.Stacks;
+import skep.text.ImageName;
+import skep.text.Value;
+
+/// Resolves the tags of images to digests, so that all tasks of a service run the same image. The
+/// node that is asked has its Docker Engine ask the registries. When a registry gives no response,
+/// a service keeps the digest that it has for the tag, or else the tag is used.
+public final class ImageResolver {
+  private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
+  private static final int NOT_FOUND = 404;
+
+  private final Map<String, ResolvedImage> resolved = new TreeMap<>();
+
+  /// Asks for all of `images` at once.
+  ///
+  /// @param logins of `--with-registry-auth`, by registry
+  /// @param current the images of the services before the change; called only if a registry fails
+  /// @param unresolvedFlag the command's flag that asks no registry, for a hint
+  /// @throws UserError when a registry says that there is no such image
+  public ImageResolver(
+      ProjectContext context,
+      Collection<String> images,
+      Map<String, String> logins,
+      Supplier<List<String>> current,
+      String unresolvedFlag) {
+    var questions = new ArrayList<TaggedImage>();
+    for (var image : new TreeSet<>(images)) {
+      if (!image.contains("@")) {
+        var login = logins.get(RegistryAuth.registry(image));
+        questions.add(new TaggedImage(image, login == null ? credentials(context, image) : login));
+      }
+    }
+    if (!questions.isEmpty()) {
+      answers(context, resolvePath(), new ResolveImages(questions))
+          .forEach(response -> resolved.put(response.image(), response));
+    }
+    refuseInvalid();
+    refuseMissing(unresolvedFlag);
+    warn(context, current);
+  }
+
+  /// The spec of a service with the digest of its image.
+  public Value pinned(Value spec) {
+    var response = resolved.get(spec.at(IMAGE).text());
+    return response == null || response.digest().isEmpty() ? spec : pinnedTo(spec, response);
+  }
+
+  /// @param response has a digest
+  public static Value pinnedTo(Value spec, ResolvedImage response) {
+    return spec.with(IMAGE, response.image() + "@" + response.digest())
+        .with(
+            "TaskTemplate.Placement.Platforms",
+            Value.list(
+                response.platforms(),
+                platform ->
+                    Value.noFields()
+                        .with("Architecture", platform.architecture())
+                        .with("OS", platform.os())));
+  }
+
+  /// The service's image is the only one.
+  ///
+  /// @param current its image before the change; none for a new service
+  public static Value pinned(ProjectContext context, Value spec, String... current) {
+    var image = spec.at(IMAGE).text();
+    var login = spec.at("TaskTemplate.ContainerSpec.PullOptions.RegistryAuth").text();
+    Map<String, String> logins =
+        login.isEmpty() ? Map.of() : Map.of(RegistryAuth.registry(image), login);
+    return new ImageResolver(
+            context, List.of(image), logins, () -> List.of(current), "--no-resolve-image")
+        .pinned(spec);
+  }
+
+  /// The spec for `service update --image`. Naming the service's tag again asks for what it means
+  /// now, also without resolving: a service with a digest gets the current one, and the tasks of a
+  /// service without one are replaced, so that their nodes pull.
+  ///
+  /// @param before the service's spec
+  public static Value updated(ProjectContext context, Value before, Value spec, boolean resolves) {
+    var current = before.at(IMAGE).text();
+    var image = spec.at(IMAGE).text();
+    if (resolves || ImageName.isPinned(current, image)) {
+      return pinned(context, spec, current);
+    }
+    return image.equals(current) && !image.contains("@") ? Stacks.restarted(spec) : spec;
+  }
+
+  /// What the registry says of a service's image, even if a pushed image has its name. A daemon of
+  /// an earlier version responds with the pushed image.
+  ///
+  /// @param login of `--with-registry-auth`; empty: none
+  public static Optional<ResolvedImage> ofRegistry(
+      ProjectContext context, String image, String login) {
+    var question = new TaggedImage(image, login.isEmpty() ? credentials(context, image) : login);
+    return answers(
+            context, resolvePath().with("registry", "1"), new ResolveImages(List.of(question)))
+        .stream()
+        .findFirst();
+  }
+
+  private static ApiPath resolvePath() {
+    return ApiPath.of("skep", "images", "resolve");
+  }
+
+  private static List<ResolvedImage> answers(
+      ProjectContext context, ApiPath path, ResolveImages questions) {
+    try {
+      return ModelJson.readList(
+          ResolvedImage.class, context.api().post(path, ModelJson.write(questions)));
+    } catch (ApiException e) {
+      if (e.status() == NOT_FOUND) {
+        // An earlier version of the daemon, which uses all tags as they are.
+        return List.of();
+      }
+      throw e;
+    }
+  }
+
+  /// Asks no credential helper: it may want a passphrase, and most images need no login.
+  private static String credentials(ProjectContext context, String image) {
+    try {
+      return RegistryAuth.inFile(image, context.environment());
+    } catch (UserError _) {
+      return "";
+    }
+  }
+
+  /// What can be no image's name, such as one in capitals.
+  private void refuseInvalid() {
+    for (var response : resolved.values()) {
+      if (StatusTexts.isInvalidImageName(response.error())) {
+        throw UserError.usage(
+            response.error(),
+            "given: %s; did you mean %s?"
+                .formatted(response.image(), response.image().toLowerCase(Locale.ROOT)));
+      }
+    }
+  }
+
+  private void refuseMissing(String unresolvedFlag) {
+    var missing = resolved.values().stream().filter(ResolvedImage::isMissing).toList();
+    if (!missing.isEmpty()) {
+      throw new UserError(
+          Exit.FAILED,
+          "No such image: "
+              + String.join(", ", missing.stream().map(ResolvedImage::image).toList()),
+          "the registry says: %s; nothing was changed. Send an image of this machine with"
+                  .formatted(missing.getFirst().error())
+              + " `skep image push %s`. For one that only the nodes have, use %s"
+                  .formatted(missing.getFirst().image(), unresolvedFlag));
+    }
+  }
+
+  /// One line for all images with the same reason.
+  private void warn(ProjectContext context, Supplier<List<String>> current) {
+    var failed =
+        resolved.values().stream().filter(response -> !response.error().isEmpty()).toList();
+    var known = new TreeSet<>(failed.isEmpty() ? List.<String>of() : current.get());
+    var reasons = new TreeMap<String, List<String>>();
+    for (var response : failed) {
+      var kept =
+          known.stream().filter(image -> ImageName.isPinned(image, response.image())).toList();
+      kept.forEach(image -> context.warn(response.keeps(image)));
+      if (kept.isEmpty()) {
+        reasons.computeIfAbsent(response.error(), _ -> new ArrayList<>()).add(response.image());
+      }
+    }
+    reasons.forEach(
+        (reason, images) ->
+            context.warn(
+                "nodes use the tag of %s, without a digest: %s"
+                    .formatted(String.join(", ", images), reason)));
+  }
+}

@@ -1,0 +1,153 @@
+package skep.project.image;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import skep.client.ApiPath;
+import skep.compose.ComposeApp;
+import skep.compose.StackSpecs;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.PushedImage;
+import skep.model.Service;
+import skep.model.Task;
+import skep.project.image.ImagePins.Resolve;
+import skep.project.kit.Exit;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+import skep.project.stack.Stacks;
+import skep.text.ImageName;
+import skep.text.JsonText;
+import skep.text.Value;
+import skep.view.ServiceHealth;
+
+/// `up --images-from`: gives a project the images that another stack runs.
+public final class ImagesFrom {
+  private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
+
+  private ImagesFrom() {}
+
+  /// The project's specs with the other stack's images.
+  ///
+  /// @param deployed the services that the project has now
+  public static StackSpecs pinned(
+      ImagePins pins, String source, ComposeApp app, List<Service> deployed, boolean isDry) {
+    var context = pins.context();
+    if (source.isEmpty() || source.equals(app.name())) {
+      throw UserError.usage(
+          "--images-from needs another stack than " + app.name(), "`skep stack ls` lists them");
+    }
+    var tested = tested(context, source, app);
+    var pushed = RegistryImages.pushedImages(context);
+    var services = new TreeMap<>(app.specs().services());
+    tested.forEach(
+        (name, image) -> {
+          var spec = services.getOrDefault(name, Value.noFields());
+          var reference = image.reference();
+          var built =
+              pushed.stream()
+                  .filter(
+                      each -> PushedImage.idIn(image.reference()).equals(Optional.of(each.id())))
+                  .filter(_ -> isBuilt(app, spec.at(IMAGE).text()))
+                  .findFirst();
+          if (built.isPresent()) {
+            reference = spec.at(IMAGE).text() + "@" + built.get().digest();
+            if (!isDry) {
+              tag(context, built.get(), spec.at(IMAGE).text());
+            }
+          }
+          var released = withImage(spec, reference, image.health().service());
+          services.put(
+              name,
+              reference.contains("@") ? released : withTag(context, released, image, deployed));
+          context.line(
+              "%s gets the image of %s: %s"
+                  .formatted(name, image.health().name(), image.reference()));
+        });
+    return pins.pinned(app.specs().withServices(services), Resolve.NEVER);
+  }
+
+  /// By the name of the project's service.
+  private static Map<String, TestedImage> tested(
+      ProjectContext context, String source, ComposeApp app) {
+    var services = context.list(Service.class, Stacks.servicesOf(source));
+    if (services.isEmpty()) {
+      throw new UserError(
+          Exit.NOT_FOUND,
+          source + " is not deployed, so it has no images",
+          "deploy it with `skep up -p %s`, or see `skep stack ls`".formatted(source));
+    }
+    var tasks = context.list(Task.class, Stacks.tasksOf(source));
+    var nodes = context.list(Node.class, ApiPath.of("nodes"));
+    var tested = new TreeMap<String, TestedImage>();
+    var faults = new ArrayList<String>();
+    for (var name : app.specs().services().keySet()) {
+      var twin = source + name.substring(app.name().length());
+      var service = services.stream().filter(each -> each.name().equals(twin)).findFirst();
+      if (service.isEmpty()) {
+        faults.add("there is no service " + twin);
+        continue;
+      }
+      var own = tasks.stream().filter(task -> task.serviceId().equals(service.get().id())).toList();
+      var image =
+          new TestedImage(ServiceHealth.of(service.get(), own, nodes, context.pacer().now()));
+      image.fault().ifPresent(fault -> faults.add(twin + " " + fault));
+      tested.put(name, image);
+    }
+    if (!faults.isEmpty()) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "%s cannot be released; nothing was changed:\n  %s"
+              .formatted(source, String.join("\n  ", faults)),
+          "see `skep stack ps %1$s`, and deploy %1$s again; or name only the other services, with --no-deps"
+              .formatted(source));
+    }
+    return tested;
+  }
+
+  private static boolean isBuilt(ComposeApp app, String image) {
+    return app.builds().values().stream()
+        .anyMatch(build -> ImageName.complete(build.image()).equals(image));
+  }
+
+  /// Moves the name of the project's own build, or `--no-build` would return to the last of those.
+  private static void tag(ProjectContext context, PushedImage image, String name) {
+    if (!image.hasTag(name)) {
+      var variants = image.variants().stream().map(each -> each.withNodes(List.of())).toList();
+      var named = PushedImage.of(name, variants).withBuiltTags(List.of(name));
+      context.api().post(ApiPath.of("skep", "images"), ModelJson.write(named));
+    }
+  }
+
+  private static Value withImage(Value spec, String reference, Service twin) {
+    var labels = new TreeMap<>(spec.get("Labels").fields());
+    Optional.ofNullable(twin.labels().get(RegistryImages.REPLACES))
+        .ifPresent(id -> labels.put(RegistryImages.REPLACES, Value.of(id)));
+    var placement = JsonText.read(ModelJson.write(twin.spec().taskTemplate().placement()));
+    return spec.with(IMAGE, reference)
+        .withFilled("TaskTemplate.Placement.Platforms", placement.get("Platforms"))
+        .with("Labels", new Value.Fields(labels));
+  }
+
+  /// An image that was loaded on the nodes has no digest, and its id differs between Docker's two
+  /// image stores. Tasks that run another image under the tag are replaced.
+  private static Value withTag(
+      ProjectContext context, Value spec, TestedImage image, List<Service> deployed) {
+    context.warn(
+        "warning: %1$s has no digest, so each node uses its own image of that name; `skep image push %1$s` pins it"
+            .formatted(image.reference()));
+    for (var old : deployed) {
+      if (old.name().equals(spec.get("Name").text())
+          && old.schedule().isEmpty()
+          && image.differsFrom(
+              context.list(Task.class, Stacks.tasksOf(old.stack())).stream()
+                  .filter(task -> task.serviceId().equals(old.id()))
+                  .toList())) {
+        return spec.with("TaskTemplate.ForceUpdate", old.spec().taskTemplate().forceUpdate() + 1);
+      }
+    }
+    return spec;
+  }
+}

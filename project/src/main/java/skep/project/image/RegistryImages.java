@@ -1,0 +1,155 @@
+package skep.project.image;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.TreeMap;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.ImageRequests.ResolvedImage;
+import skep.client.PushedImages.ImageUse;
+import skep.compose.StackSpecs;
+import skep.model.ComposeLabels;
+import skep.model.PushedImage;
+import skep.model.Service;
+import skep.model.ServiceSpec;
+import skep.project.image.ImagePins.Resolve;
+import skep.project.kit.ProjectContext;
+import skep.project.stack.Stacks;
+import skep.text.ImageName;
+import skep.text.Value;
+
+/// Pins the images that `up` does not build. `--pull always` and `pull_policy: always` ask the
+/// registry, even if a pushed image has the name.
+public record RegistryImages(
+    ProjectContext context, List<PushedImage> pushed, List<Service> deployed) {
+  /// A service label: the id of the pushed image that the registry's has replaced. Without it, the
+  /// next `up` would return to that image.
+  static final String REPLACES = ComposeLabels.MARK + ".replaces-image";
+
+  private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
+  private static final String LOGIN = "TaskTemplate.ContainerSpec.PullOptions.RegistryAuth";
+
+  /// @param isByPolicy whether a service's `pull_policy` counts
+  public static StackSpecs pinned(
+      ImagePins pins, StackSpecs specs, Resolve resolve, boolean isByPolicy) {
+    var context = pins.context();
+    var always = new TreeMap<>(specs.services());
+    always
+        .values()
+        .removeIf(service -> resolve != Resolve.ALWAYS && !(isByPolicy && asksAlways(service)));
+    var rest = new TreeMap<>(specs.services());
+    rest.keySet().removeAll(always.keySet());
+    var services = new TreeMap<>(pins.pinned(specs.withServices(rest), resolve).services());
+    services.putAll(pins.pinned(specs.withServices(always), Resolve.ALWAYS).services());
+    var pushed = services.isEmpty() ? List.<PushedImage>of() : pushedImages(context);
+    if (!pushed.isEmpty()) {
+      var images =
+          new RegistryImages(
+              context, pushed, context.list(Service.class, Stacks.servicesOf(specs.stack())));
+      specs
+          .services()
+          .forEach(
+              (name, given) ->
+                  services.computeIfPresent(
+                      name,
+                      (_, spec) ->
+                          images.chosen(
+                              name, given.at(IMAGE).text(), spec, always.containsKey(name))));
+    }
+    return specs.withServices(services);
+  }
+
+  private static boolean asksAlways(Value service) {
+    return service.at("TaskTemplate.ContainerSpec.SkepOptions.PullPolicy").text().equals("always");
+  }
+
+  static List<PushedImage> pushedImages(ProjectContext context) {
+    try {
+      return context.list(ImageUse.class, ApiPath.of("skep", "images")).stream()
+          .map(ImageUse::image)
+          .toList();
+    } catch (ApiException e) {
+      if (e.status() != 404) {
+        throw e;
+      }
+      return List.of();
+    }
+  }
+
+  /// @param image as the files name it
+  private Value chosen(String service, String image, Value spec, boolean asks) {
+    var hiding = pushed.stream().filter(each -> each.hasTag(image)).findFirst();
+    if (hiding.isEmpty() || isGenerated(image, service)) {
+      return spec;
+    }
+    var id = hiding.get().id();
+    var earlier = earlierChoice(service, image, id);
+    var found =
+        asks
+            ? ask(image, spec.at(LOGIN).text(), earlier.isPresent())
+            : Optional.<ResolvedImage>empty();
+    var labels = new TreeMap<>(spec.get("Labels").fields());
+    labels.put(REPLACES, Value.of(id));
+    return found
+        .or(() -> earlier)
+        .map(
+            registry ->
+                ImageResolver.pinnedTo(spec, registry).with("Labels", new Value.Fields(labels)))
+        .orElse(spec);
+  }
+
+  /// A build without `image:` is called PROJECT-SERVICE. Docker Hub's image of that name is
+  /// another.
+  private static boolean isGenerated(String image, String service) {
+    return image.replace('_', '-').equals(service.toLowerCase(Locale.ROOT).replaceAll("[._]", "-"));
+  }
+
+  private Optional<ResolvedImage> ask(String image, String login, boolean hasEarlier) {
+    var response = ImageResolver.ofRegistry(context, image, login);
+    boolean isHidden =
+        response.flatMap(found -> PushedImage.idIn(image + "@" + found.digest())).isPresent();
+    if (!isHidden && response.filter(found -> !found.digest().isEmpty()).isPresent()) {
+      return response;
+    }
+    var reason =
+        isHidden
+            ? "this node's version of skep cannot ask the registry; upgrade it, or run `skep image rm -f %s`"
+                .formatted(image)
+            : response
+                .map(ResolvedImage::error)
+                .filter(error -> !error.isEmpty())
+                .orElse("no registry was asked");
+    context.warn(
+        "warning: %s is not pulled, and stays %s: %s"
+            .formatted(image, hasEarlier ? "as it was pulled before" : "the pushed image", reason));
+    return Optional.empty();
+  }
+
+  /// The registry's image that this service runs in place of the pushed one. A service that is new
+  /// to the name follows the others of its project.
+  private Optional<ResolvedImage> earlierChoice(String service, String image, String pushedId) {
+    var users =
+        deployed.stream()
+            .map(Service::spec)
+            .filter(spec -> ImageName.isPinned(imageOf(spec), image))
+            .toList();
+    var own = users.stream().filter(spec -> spec.name().equals(service)).toList();
+    return (own.isEmpty() ? users : own)
+        .stream()
+            .filter(spec -> pushedId.equals(spec.labels().get(REPLACES)))
+            .map(
+                spec ->
+                    new ResolvedImage(
+                        image,
+                        imageOf(spec).substring(image.length() + 1),
+                        spec.taskTemplate().placement().platforms(),
+                        false,
+                        ""))
+            .findFirst();
+  }
+
+  private static String imageOf(ServiceSpec spec) {
+    return spec.taskTemplate().containerSpec().image();
+  }
+}

@@ -1,0 +1,105 @@
+package skep.project.image;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.PushedImages.ImageUse;
+import skep.model.Feature;
+import skep.model.Node;
+import skep.model.Node.NodeState;
+import skep.model.PushedImage;
+import skep.model.PushedImage.ImageVariant;
+import skep.project.kit.NewerManagers;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+
+/// The swarm's pushed images and nodes, as read at one moment.
+public record SwarmImages(List<ImageUse> images, List<Node> nodes) {
+
+  public static ApiPath path() {
+    return ApiPath.of("skep", "images");
+  }
+
+  public static SwarmImages read(ProjectContext context) {
+    try {
+      return new SwarmImages(
+          context.list(ImageUse.class, path()), context.list(Node.class, ApiPath.of("nodes")));
+    } catch (ApiException e) {
+      if (e.status() == 404) {
+        throw tooOld("the swarm's managers");
+      }
+      throw e;
+    }
+  }
+
+  private static UserError tooOld(String where) {
+    return NewerManagers.tooOld("pushed images need a newer version of skep on " + where);
+  }
+
+  /// The leader would refuse the image too, but only after the upload.
+  void requireManagersUpgraded() {
+    var old = nodes.stream().filter(node -> node.managerStatus().isPresent() && !knowsImages(node));
+    old.findFirst()
+        .ifPresent(
+            node -> {
+              throw tooOld(node.name());
+            });
+  }
+
+  public static boolean knowsImages(Node node) {
+    return node.description().level() >= Feature.PUSHED_IMAGES.level();
+  }
+
+  static boolean isReady(Node node) {
+    return node.status().state() == NodeState.READY;
+  }
+
+  /// The nodes that can take an image now.
+  public List<Node> usable() {
+    return nodes.stream().filter(node -> isReady(node) && knowsImages(node)).toList();
+  }
+
+  /// The Ready nodes that have a variant.
+  public List<Node> holders(ImageVariant variant) {
+    return usable().stream().filter(node -> variant.nodes().contains(node.id())).toList();
+  }
+
+  Optional<PushedImage> find(String id) {
+    return images.stream().map(ImageUse::image).filter(image -> image.id().equals(id)).findFirst();
+  }
+
+  /// The image that consists of this config alone.
+  Optional<ImageVariant> withConfig(String digest) {
+    return images.stream()
+        .map(use -> use.image().variants())
+        .filter(variants -> variants.size() == 1 && variants.getFirst().config().equals(digest))
+        .map(List::getFirst)
+        .findFirst();
+  }
+
+  /// The nodes to send a variant to, best first: those with most of its layers, then those that
+  /// need no relay.
+  ///
+  /// @param entrance id of the node that this client talks to
+  List<Node> receivers(ImageVariant variant, String entrance) {
+    return usable().stream()
+        .filter(variant::runsOn)
+        .sorted(
+            Comparator.comparingLong((Node node) -> -sharedLayers(node, variant))
+                .thenComparing(node -> !node.id().equals(entrance))
+                .thenComparing(node -> node.managerStatus().isEmpty()))
+        .toList();
+  }
+
+  private long sharedLayers(Node node, ImageVariant variant) {
+    return images.stream()
+        .flatMap(use -> use.image().variants().stream())
+        .filter(other -> other.nodes().contains(node.id()))
+        .flatMap(other -> other.layers().stream())
+        .distinct()
+        .filter(variant.layers()::contains)
+        .count();
+  }
+}

@@ -1,0 +1,40 @@
+package skep.project.kit;
+
+import java.util.Optional;
+
+/// How work on a project reports to the user and asks questions. Questions come only if [#canAsk].
+public interface UserInterface {
+  /// Reports progress.
+  void line(String text);
+
+  /// Reports a warning, a note or the reason for a question, at once.
+  void warn(String text);
+
+  /// Whether the user watches a terminal, which the builder may then use too.
+  boolean isTerminal();
+
+  /// Writes what is buffered, before another program prints.
+  void flush();
+
+  boolean canAsk();
+
+  /// Whether the command may change a stack that came from elsewhere, or last went to another
+  /// swarm.
+  boolean confirmsOrigin(String command, String stack, String swarm);
+
+  /// Whether an unusual amount of files may be sent.
+  boolean confirmsUpload();
+
+  /// What becomes of data that a rename would leave behind.
+  DataDecision decideOnData(boolean canKeep);
+
+  /// The beginning of the ID of the swarm whose backups are to be restored.
+  Optional<String> chooseSwarm();
+
+  /// Whether a renamed project, service or volume goes on with its data.
+  enum DataDecision {
+    KEEP,
+    START_EMPTY,
+    UNDECIDED
+  }
+}

@@ -1,0 +1,264 @@
+package skep.project.origin;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.RevisionInfo;
+import skep.compose.ComposeApp;
+import skep.compose.ProjectOptions;
+import skep.model.ClusterObject.Version;
+import skep.model.RevisionSource;
+import skep.model.StackOrigin;
+import skep.model.StackOrigin.FileSelection;
+import skep.model.StackOrigin.OriginLocation;
+import skep.model.User;
+import skep.project.kit.Exit;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+import skep.project.kit.UserError.FileTrouble;
+import skep.project.kit.WorkingDirectory;
+import skep.project.origin.Checkout.OriginMatch;
+import skep.project.origin.LastSwarm.NamedSwarm;
+import skep.view.SafeText;
+
+/// Stops a command before it changes a stack that came from elsewhere, or one in another swarm than
+/// last time. Used for one run.
+public final class OriginGuard {
+  private final ProjectContext context;
+  private final OriginOptions options;
+  private final Map<String, String> environment;
+  private final String stack;
+
+  private final Optional<List<StackOrigin>> origins;
+
+  private final Checkout here;
+  private final LastSwarm lastSwarm;
+  private final List<String> doubts = new ArrayList<>();
+  private final OriginMatch match;
+  private boolean isConfirmed;
+
+  private OriginGuard(ProjectContext context, OriginOptions options, String stack, Path directory) {
+    this.context = context;
+    this.options = options;
+    this.environment = context.environment();
+    this.stack = stack;
+    this.origins = OriginList.read(context);
+    this.here = Checkout.read(directory, environment);
+    this.lastSwarm = LastSwarm.of(here.directory(), stack, environment);
+    this.match = stored().map(origin -> here.match(origin.location())).orElse(OriginMatch.SAME);
+  }
+
+  /// Compares the project in `directory` with the origin of `stack`.
+  ///
+  /// @throws UserError with exit code 9 if the user has to agree, and has not
+  public static OriginGuard check(
+      ProjectContext context, OriginOptions options, String stack, Path directory) {
+    var guard = new OriginGuard(context, options, stack, directory);
+    guard.findDoubts();
+    guard.decide();
+    return guard;
+  }
+
+  /// The same for the project that `given` selects; empty if it has no Compose file.
+  public static Optional<OriginGuard> check(
+      ProjectContext context, OriginOptions options, String stack, ProjectOptions given) {
+    return ComposeApp.directory(given)
+        .map(directory -> check(context, options, stack, Path.of(directory)));
+  }
+
+  /// Whether the user has agreed already, by a flag or an answer.
+  public boolean isConfirmed() {
+    return isConfirmed;
+  }
+
+  /// The swarm that commands go to, for people.
+  public static String swarmName(ProjectContext context) {
+    return NamedSwarm.of(context).name();
+  }
+
+  private Optional<StackOrigin> stored() {
+    return origins.stream().flatMap(List::stream).filter(it -> it.id().equals(stack)).findFirst();
+  }
+
+  /// By its revisions, because the stack may have been rolled back.
+  private RevisionSource lastCommitOf(String other) {
+    try {
+      return context
+          .list(RevisionInfo.class, ApiPath.of("skep", "stacks", other, "revisions"))
+          .reversed()
+          .stream()
+          .map(revision -> revision.source().withRollback(false))
+          .filter(source -> !source.commit().isEmpty())
+          .findFirst()
+          .orElse(RevisionSource.NONE);
+    } catch (ApiException _) {
+      return RevisionSource.NONE; // It is not deployed, which the search for its images reports.
+    }
+  }
+
+  /// @param isOneOff whether it only prepares a job, whose files and profiles are not the stack's
+  /// @param imagesFrom the stack whose images, and so whose commit, it releases
+  /// @return what the deployment is to store; empty if the swarm cannot
+  public Optional<StackOrigin> originOf(
+      ComposeApp app, ProjectOptions given, boolean isOneOff, Optional<String> imagesFrom) {
+    var directory = Path.of(app.directory());
+    if (origins.isEmpty()) {
+      context.warn(
+          "note: until its managers are upgraded, this swarm does not keep the origin and commit of a stack");
+      return Optional.empty();
+    }
+    var selection = selection(app, given, directory);
+    stored()
+        .map(old -> old.selection().files())
+        .filter(old -> doubts.isEmpty() && !old.equals(selection.files()))
+        .ifPresent(
+            old ->
+                context.warn(
+                    "note: %s was last deployed with %s, and now with %s"
+                        .formatted(stack, listed(old), listed(selection.files()))));
+    var location = stored().map(StackOrigin::location).filter(this::staysAt);
+    var source =
+        imagesFrom.map(this::lastCommitOf).orElseGet(() -> here.source(environment, this::user));
+    return Optional.of(
+        new StackOrigin(
+            stack,
+            Version.NONE,
+            Instant.EPOCH,
+            location.orElse(here.location()),
+            stored()
+                .map(StackOrigin::selection)
+                .filter(_ -> isOneOff && !isConfirmed)
+                .orElse(selection),
+            Optional.of(source)));
+  }
+
+  /// Empty for an operator, who has no name in the swarm.
+  private Optional<String> user() {
+    try {
+      var name = context.get(User.class, ApiPath.of("skep", "whoami")).name();
+      return Optional.of(name).filter(_ -> !name.isEmpty());
+    } catch (ApiException _) {
+      return Optional.empty(); // managers that know no users
+    }
+  }
+
+  /// A clone does not replace a repository's name by a worse one. Nor does a copy outside git,
+  /// unless the user has agreed.
+  private boolean staysAt(OriginLocation old) {
+    return old.isInGit()
+        && (match == OriginMatch.SAME
+            ? GitRemote.isOnServer(old.repository())
+                || !GitRemote.isOnServer(here.location().repository())
+            : !isConfirmed);
+  }
+
+  /// Remembers the swarm for the next run from this directory.
+  public void afterUp() {
+    try {
+      lastSwarm.write(NamedSwarm.of(context));
+    } catch (IOException e) {
+      context.warn("warning: cannot remember the swarm of this project: " + FileTrouble.reason(e));
+    }
+  }
+
+  private void findDoubts() {
+    if (match != OriginMatch.SAME) {
+      doubts.add(
+          "stack %s was deployed from %s, and this is %s"
+              .formatted(
+                  stack,
+                  OriginList.text(stored().orElseThrow().location()),
+                  OriginList.text(here.location())));
+    }
+    var last = lastSwarm.read();
+    if (last.isPresent()) {
+      var swarm = NamedSwarm.of(context);
+      if (!last.get().id().equals(swarm.id())) {
+        doubts.add(
+            "from here, %s last went to %s, and this is %s"
+                .formatted(stack, last.get().name(), swarm.name()));
+      }
+    }
+  }
+
+  private void decide() {
+    boolean isOther = match == OriginMatch.OTHER;
+    boolean isDry = options.isDry();
+    if (options.confirmed().isPresent()) {
+      if (!options.confirmed().get().equals(stack)) {
+        throw new UserError(
+            Exit.NEEDS_CONFIRMATION,
+            "\"%s\" is not the name of this stack; nothing was changed"
+                .formatted(options.confirmed().get()),
+            "");
+      }
+      // With --volumes, --confirm is the usual consent to the deletion, and says nothing about the
+      // origin.
+      if (isOther && options.deletesData() && !options.assumesYes() && !isDry) {
+        throw refused("to delete its data, add --yes too");
+      }
+      isConfirmed = true;
+      return;
+    }
+    var wayOut = "to go on, add --confirm " + stack;
+    boolean asks =
+        !doubts.isEmpty() && !isDry && (isOther || !options.assumesYes()) && context.ui().canAsk();
+    if (isOther && !isDry && !asks) {
+      throw refused(wayOut);
+    }
+    doubts.forEach(doubt -> context.warn("warning: " + doubt));
+    if (asks) {
+      if (!context.ui().confirmsOrigin(options.command(), stack, swarmName(context))) {
+        throw new UserError(
+            Exit.NEEDS_CONFIRMATION,
+            "not confirmed; nothing was changed",
+            isOther ? hint(wayOut) : "");
+      }
+      isConfirmed = true;
+    }
+  }
+
+  private UserError refused(String wayOut) {
+    return new UserError(
+        Exit.NEEDS_CONFIRMATION, String.join("; ", doubts) + "; nothing was changed", hint(wayOut));
+  }
+
+  private String hint(String wayOut) {
+    var naming = options.takesName() ? "-p or name:" : "name: in its file";
+    return "if it is another project, name it with %s; %s".formatted(naming, wayOut);
+  }
+
+  private FileSelection selection(ComposeApp app, ProjectOptions given, Path directory) {
+    var profiles = given.source().profiles();
+    var ofVariable = environment.getOrDefault("COMPOSE_PROFILES", "").split(",", -1);
+    return new FileSelection(
+        relative(app.files(), directory),
+        relative(given.envFiles(), directory),
+        (profiles.isEmpty() ? Stream.of(ofVariable) : profiles.stream())
+            .filter(name -> !name.isEmpty())
+            .sorted()
+            .toList());
+  }
+
+  private List<String> relative(List<String> paths, Path directory) {
+    var current = WorkingDirectory.of(environment);
+    return paths.stream()
+        .map(
+            path ->
+                path.equals("-") || path.startsWith("/dev/fd/")
+                    ? "-"
+                    : directory.relativize(current.resolve(path).normalize()).toString())
+        .toList();
+  }
+
+  private static String listed(List<String> files) {
+    return SafeText.line(String.join(" and ", files));
+  }
+}

@@ -1,0 +1,111 @@
+package skep.project.origin;
+
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.model.StackOrigin;
+import skep.model.StackOrigin.OriginLocation;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.WorkingDirectory;
+import skep.view.SafeText;
+
+/// The origins that a swarm keeps.
+public final class OriginList {
+  private static final int NOT_FOUND = 404;
+
+  private OriginList() {}
+
+  /// Empty if the swarm's version keeps none.
+  public static Optional<List<StackOrigin>> read(ProjectContext context) {
+    try {
+      return Optional.of(context.list(StackOrigin.class, ApiPath.of("skep", "stack-origins")));
+    } catch (ApiException e) {
+      if (e.status() != NOT_FOUND) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /// For people.
+  public static String text(OriginLocation location) {
+    if (!location.isInGit()) {
+      return SafeText.line("%s:%s (outside git)".formatted(location.machine(), location.path()));
+    }
+    var repository =
+        location.repository().isEmpty()
+            ? "the repository with the first commit %.7s".formatted(location.rootCommit())
+            : location.repository();
+    return SafeText.line(
+        location.path().isEmpty() ? repository : location.path() + "/ in " + repository);
+  }
+
+  /// The flags with which `skep up` repeats a stack's last deployment from the working directory.
+  ///
+  /// @param current the stack of that directory, which needs no flags if it has no origin
+  /// @return by stack; only those whose files are in this repository, or else on this machine
+  public static SortedMap<String, List<String>> upFlags(
+      ProjectContext context, Optional<String> current) {
+    var flags = new TreeMap<String, List<String>>();
+    current.ifPresent(stack -> flags.put(stack, List.of()));
+    var origins = read(context).orElse(List.of());
+    if (!origins.isEmpty()) {
+      var environment = context.environment();
+      var working = WorkingDirectory.of(environment);
+      var here = Checkout.read(working, environment);
+      for (var origin : origins) {
+        flags.remove(origin.id());
+        try {
+          directory(origin.location(), here, working)
+              .flatMap(directory -> flags(origin, directory, working))
+              .ifPresent(words -> flags.put(origin.id(), words));
+        } catch (InvalidPathException _) {
+          // This locale cannot name its files.
+        }
+      }
+    }
+    return flags;
+  }
+
+  private static Optional<Path> directory(OriginLocation location, Checkout here, Path working) {
+    if (!location.isInGit()) {
+      return Optional.of(Path.of(location.path()))
+          .filter(path -> path.isAbsolute() && location.machine().equals(here.machine()));
+    }
+    var top = here.prefix().isEmpty() ? "" : here.prefix().replaceAll("[^/]+", "..");
+    return Optional.of(working.resolve(top).resolve(location.path()).normalize())
+        .filter(_ -> here.isCloneOf(location));
+  }
+
+  private static Optional<List<String>> flags(StackOrigin origin, Path directory, Path working) {
+    var words = new ArrayList<>(List.of("-p", origin.id()));
+    var selection = origin.selection();
+    for (var flag : List.of("-f", "--env-file")) {
+      for (var name : flag.equals("-f") ? selection.files() : selection.envFiles()) {
+        var file = directory.resolve(name).normalize();
+        if (!Files.isRegularFile(file)) {
+          return Optional.empty();
+        }
+        words.addAll(List.of(flag, shown(file, working)));
+      }
+    }
+    if (selection.files().isEmpty() || selection.files().getFirst().contains("/")) {
+      words.addAll(List.of("--project-directory", shown(directory, working)));
+    }
+    selection.profiles().forEach(name -> words.addAll(List.of("--profile", name)));
+    return Optional.of(words);
+  }
+
+  private static String shown(Path path, Path working) {
+    return path.startsWith(working) && !path.equals(working)
+        ? working.relativize(path).toString()
+        : path.toString();
+  }
+}

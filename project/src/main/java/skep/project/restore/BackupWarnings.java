@@ -1,0 +1,101 @@
+package skep.project.restore;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import skep.client.ApiPath;
+import skep.compose.StackSpecs;
+import skep.model.BackupInfo;
+import skep.model.Feature;
+import skep.model.Node;
+import skep.model.VolumeInfo;
+import skep.project.kit.ProjectContext;
+import skep.project.volume.VolumeClient;
+import skep.spec.ProjectBackup;
+
+/// Warns when a project's backups will not be what its files suggest.
+public final class BackupWarnings {
+  private BackupWarnings() {}
+
+  /// @param specs with their final mounts
+  /// @param isWhole whether they have all services of the files
+  public static void print(ProjectContext context, StackSpecs specs, boolean isWhole) {
+    boolean hasSettings = ProjectData.hasSettings(specs);
+    if (!hasSettings && ProjectData.of(specs, List.of()).uses().isEmpty()) {
+      return;
+    }
+    var volumes = new VolumeClient(context);
+    var known = volumes.all();
+    var data = ProjectData.of(specs, known);
+    var planned = planned(known, data);
+    if (!hasSettings && data.uses().stream().noneMatch(use -> planned.contains(use.volume()))) {
+      return;
+    }
+    var lines = new ArrayList<String>();
+    var uncovered = data.uncovered(planned);
+    if (!uncovered.isEmpty()) {
+      lines.add(
+          "no backup schedule covers %s; %s"
+              .formatted(String.join(", ", uncovered), advice(data.settings())));
+    }
+    data.settings().ifPresent(settings -> lines.addAll(obstacles(context, specs, settings)));
+    var idle = isWhole ? ProjectData.idleExclusions(specs) : List.<String>of();
+    if (!idle.isEmpty()) {
+      lines.add(
+          "%s.exclude has no effect for %s: it takes whole volumes and mounted directories"
+              .formatted(ProjectBackup.KEY, String.join(", ", idle)));
+    }
+    volumes.warn(lines);
+  }
+
+  /// Those that flags or another project give a schedule.
+  private static Set<String> planned(List<VolumeInfo> known, ProjectData data) {
+    var planned = new TreeSet<String>();
+    known.stream()
+        .filter(volume -> volume.backup().flatMap(BackupInfo::nextRun).isPresent())
+        .forEach(volume -> planned.add(volume.name()));
+    data.uses().stream()
+        .filter(use -> data.optionsOf(use).isPresent())
+        .forEach(use -> planned.remove(use.volume()));
+    return planned;
+  }
+
+  private static String advice(Optional<ProjectBackup> settings) {
+    if (settings.isEmpty()) {
+      return "the top-level key %s backs up all of a project's data".formatted(ProjectBackup.KEY);
+    }
+    return settings.get().options().values().containsKey("schedule")
+        ? "back it up another way, and list it under %s.exclude".formatted(ProjectBackup.KEY)
+        : "add %s.schedule".formatted(ProjectBackup.KEY);
+  }
+
+  private static List<String> obstacles(
+      ProjectContext context, StackSpecs specs, ProjectBackup settings) {
+    var lines = new ArrayList<String>();
+    var older =
+        context.list(Node.class, ApiPath.of("nodes")).stream()
+            .filter(node -> node.description().level() < Feature.PROJECT_BACKUPS.level())
+            .toList();
+    if (!older.isEmpty()) {
+      lines.add(
+          "skep on %s is too old for %s, so %s; `skep bootstrap apply` upgrades it"
+              .formatted(
+                  String.join(", ", older.stream().map(Node::name).sorted().toList()),
+                  ProjectBackup.KEY,
+                  older.stream().anyMatch(Node::isManagerOrToBe)
+                      ? "nothing is backed up while such a manager leads"
+                      : "backups made there lack the project's secrets"));
+    }
+    var missing = new TreeSet<>(settings.options().repository().secretNames());
+    missing.removeAll(specs.secrets().keySet());
+    missing.removeAll(StoredNames.SECRETS.inSwarm(context));
+    if (!missing.isEmpty()) {
+      lines.add(
+          "backups fail until their credentials exist: "
+              + StoredNames.SECRETS.howToCreate(missing));
+    }
+    return lines;
+  }
+}

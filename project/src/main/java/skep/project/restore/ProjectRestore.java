@@ -1,0 +1,403 @@
+package skep.project.restore;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import skep.client.ApiPath;
+import skep.client.VolumeBackups.BackupSnapshot;
+import skep.client.VolumeChanges.VolumeCreation;
+import skep.compose.ComposeApp;
+import skep.compose.ComposeFaults.ComposeException;
+import skep.compose.ProjectOptions;
+import skep.compose.StackSpecs;
+import skep.model.Cluster;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.ProjectSecrets;
+import skep.model.Service;
+import skep.model.StoredFile.FileSpec;
+import skep.model.VolumeInfo;
+import skep.model.VolumeInfo.CopyInfo;
+import skep.model.VolumeInfo.CopyRole;
+import skep.model.VolumeMove;
+import skep.project.data.DataGuard;
+import skep.project.data.ProjectName;
+import skep.project.data.VolumeAliases;
+import skep.project.data.VolumeCensus;
+import skep.project.env.SwarmVariables;
+import skep.project.files.ProjectFiles;
+import skep.project.kit.Exit;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+import skep.project.restore.ProjectData.DataUse;
+import skep.project.restore.RestorePlan.FoundSnapshot;
+import skep.project.restore.RestorePlan.RestoreStep;
+import skep.project.stack.StackWrite;
+import skep.project.stack.Stacks;
+import skep.project.volume.MoveWait;
+import skep.project.volume.RepositoryClient;
+import skep.project.volume.VolumeClient;
+import skep.spec.BackupOptions;
+import skep.spec.ProjectBackup;
+import skep.text.ByteSize;
+import skep.text.Value;
+import skep.view.BackupText;
+import skep.view.SafeText;
+import skep.view.ScheduleText;
+
+/// The step of `skep up --restore` before the deployment: it restores the volumes and secrets that
+/// the swarm lacks. Each run looks at what exists, so it can be repeated. Used for one run.
+public final class ProjectRestore {
+  /// @param swarm the beginning of the ID of the swarm that made the backups
+  /// @param skipped volumes that start as they are, or empty
+  public record RestoreOptions(Optional<String> swarm, List<String> skipped, boolean isDry) {}
+
+  private final ProjectContext context;
+  private final RestoreOptions options;
+  private final StackSpecs specs;
+  private final boolean isDry;
+  private final List<VolumeInfo> known;
+  private final ProjectData data;
+
+  /// Why volumes can be neither restored nor used, by name.
+  private final SortedMap<String, String> obstacles = new TreeMap<>();
+
+  /// @param specs with their final mounts
+  private ProjectRestore(ProjectContext context, RestoreOptions options, StackSpecs specs) {
+    this.context = context;
+    this.options = options;
+    this.specs = specs;
+    this.isDry = options.isDry();
+    this.known = volumesAtRest();
+    this.data = ProjectData.of(specs, known);
+  }
+
+  /// Refuses before anything is built.
+  public static void requireRepository(ComposeApp app) {
+    if (!ProjectData.hasSettings(app.specs())) {
+      throw UserError.usage(
+          "the Compose files name no repository to restore from",
+          "add the top-level key %s, with repo and password-secret".formatted(ProjectBackup.KEY));
+    }
+  }
+
+  /// Restores the variables of a project that is not deployed. Comes before its files are read, for
+  /// they may require them.
+  ///
+  /// @return `options` with the swarm that was chosen, whose volumes belong to these variables
+  public static RestoreOptions variables(
+      ProjectContext context,
+      RestoreOptions options,
+      ProjectOptions project,
+      SwarmVariables variables)
+      throws ComposeException {
+    var name = new ProjectName(context, project);
+    name.followQuietly(VolumeCensus.read(context));
+    var stack = name.stack();
+    var specs = ComposeApp.backupOfVariables(name.options());
+    if (specs.isEmpty() || !context.list(Service.class, Stacks.servicesOf(stack)).isEmpty()) {
+      return options;
+    }
+    var restore = new ProjectRestore(context, options, specs.get());
+    var secrets = ProjectBackup.secretsName(stack);
+    var snapshots =
+        restore.snapshots(
+            Set.of(), volume -> volume.equals(secrets) || volume.startsWith(stack + "_"));
+    var backedUp = restore.storedSecrets(snapshots).variables();
+    variables.restore(stack, backedUp, restore.isDry);
+    if (snapshots.isEmpty()) {
+      return options;
+    }
+    return new RestoreOptions(
+        Optional.of(snapshots.getFirst().snapshot().swarm()), options.skipped(), options.isDry());
+  }
+
+  /// @param specs with their images
+  public static void run(
+      ProjectContext context,
+      RestoreOptions options,
+      DataGuard guard,
+      StackSpecs specs,
+      List<Service> deployed) {
+    context.warn("Looking for the volumes of " + specs.stack());
+    // Only the names of the volumes matter here. The plan that counts follows the restore.
+    var files = ProjectFiles.locate(context, guard, specs, deployed, options.isDry());
+    new ProjectRestore(context, options, files.specs()).restore(files.newHomes());
+  }
+
+  /// An interrupted run may have left a restore that the leader is still installing.
+  private List<VolumeInfo> volumesAtRest() {
+    var client = new VolumeClient(context);
+    var all = client.all();
+    var names = ProjectData.of(specs, all).uses().stream().map(DataUse::volume).toList();
+    var running =
+        context.list(VolumeMove.class, ApiPath.of("skep", "volume-moves")).stream()
+            .filter(move -> !move.phase().isOver())
+            .filter(move -> move.volumes().keySet().stream().anyMatch(names::contains))
+            .toList();
+    running.forEach(move -> new MoveWait(context).follow(move));
+    return running.isEmpty() ? all : client.all();
+  }
+
+  /// @param directories of hosts, each with the node that has it
+  private void restore(List<VolumeCreation> directories) {
+    var wanted = wantedVolumes();
+    var secrets = StoredNames.SECRETS.missing(context, specs);
+    var configs = StoredNames.CONFIGS.missing(context, specs);
+    boolean lacksFiles = !secrets.isEmpty() || !configs.isEmpty();
+    var snapshots = wanted.isEmpty() && !lacksFiles ? List.<FoundSnapshot>of() : snapshots(wanted);
+    var stored = storedSecrets(snapshots);
+    var homes = homes();
+    directories.forEach(directory -> homes.putIfAbsent(directory.name(), directory.node()));
+    var aliases = VolumeAliases.ofLabels(stored.keptAs());
+    var plan = RestorePlan.of(data.uses(), wanted, homes, snapshots, aliases);
+    obstacles.putAll(plan.obstacles());
+    requireNoObstacle();
+    if (lacksFiles) {
+      var files = new LinkedHashMap<StoredNames, List<FileSpec>>();
+      files.put(StoredNames.SECRETS, among(stored.secrets(), StoredNames.SECRETS, secrets));
+      files.put(StoredNames.CONFIGS, among(stored.configs(), StoredNames.CONFIGS, configs));
+      files.forEach((kind, found) -> found.forEach(file -> create(kind, file)));
+    } else if (plan.steps().isEmpty()) {
+      context.line("nothing to restore");
+    }
+    plan.steps().forEach(this::restore);
+  }
+
+  private void restore(RestoreStep step) {
+    var snapshot = step.source().snapshot();
+    var repository = new RepositoryClient(context, step.source().repository());
+    context.line(
+        "%s %s on %s from snapshot %s (%s) of %s"
+            .formatted(
+                isDry ? "would restore" : "restoring",
+                String.join(", ", step.names().keySet()),
+                step.node().name(),
+                BackupSnapshot.shortId(snapshot.id()),
+                repository
+                    .sizeBytes(snapshot, step.node())
+                    .map(ByteSize::format)
+                    .orElse("size unknown"),
+                describe(snapshot)));
+    if (!isDry) {
+      repository.restore(snapshot, step.names(), step.bound(), step.node());
+    }
+  }
+
+  /// The volumes that no node has, unless they are excluded or skipped.
+  private SortedSet<String> wantedVolumes() {
+    var byName = new TreeMap<String, DataUse>();
+    data.uses().forEach(use -> byName.putIfAbsent(use.volume(), use));
+    for (var name : options.skipped()) {
+      if (!byName.containsKey(name)) {
+        throw UserError.usage(
+            "--restore-skip: the project has no volume " + SafeText.line(name),
+            "its volumes: " + String.join(", ", byName.keySet()));
+      }
+    }
+    byName.keySet().removeAll(options.skipped());
+    byName.values().removeIf(data::isExcluded);
+    for (var volume : known) {
+      var copies =
+          volume.copies().stream()
+              .filter(copy -> copy.exists() && copy.role() != CopyRole.SET_ASIDE)
+              .toList();
+      if (copies.isEmpty() || byName.remove(volume.name()) == null) {
+        continue;
+      }
+      if (volume.services().isEmpty()
+          && copies.stream().allMatch(it -> it.generation().isEmpty())) {
+        obstacles.put(
+            volume.name(),
+            "%s has a volume of this name that skep has not used, and it may be empty; `skep volume restore` replaces it"
+                .formatted(copies.getFirst().node()));
+      } else {
+        context.line(
+            "%s keeps the data that it has on %s; only `skep volume restore` replaces data"
+                .formatted(volume.name(), copies.getFirst().node()));
+      }
+    }
+    return new TreeSet<>(byName.keySet());
+  }
+
+  /// Node ids by the names of the volumes that are to stay where they are.
+  private Map<String, String> homes() {
+    var homes = new TreeMap<String, String>();
+    for (var volume : known) {
+      volume.copies(CopyRole.HOME).stream()
+          .filter(CopyInfo::exists)
+          .forEach(home -> homes.put(volume.name(), home.nodeId()));
+    }
+    return homes;
+  }
+
+  /// Those of the chosen swarm among the ones that have backed up the project, oldest first.
+  private List<FoundSnapshot> snapshots(Set<String> wanted) {
+    var names = new TreeSet<>(data.uses().stream().map(DataUse::volume).toList());
+    names.add(ProjectBackup.secretsName(specs.stack()));
+    return snapshots(wanted, names::contains);
+  }
+
+  /// @param isOwn whether a volume's name is of the project
+  private List<FoundSnapshot> snapshots(Set<String> wanted, Predicate<String> isOwn) {
+    var sources = new ArrayList<BackupOptions>();
+    data.settings().ifPresent(settings -> sources.add(settings.options()));
+    data.uses().stream()
+        .filter(use -> data.settings().isEmpty() || wanted.contains(use.volume()))
+        .forEach(use -> use.labels().ifPresent(sources::add));
+    provideCredentials(sources);
+    var found =
+        sources.stream()
+            .map(ProjectRestore::repository)
+            .distinct()
+            .flatMap(repository -> list(repository).stream())
+            .sorted(Comparator.comparing(each -> each.snapshot().takenAt()))
+            .toList();
+    var swarm =
+        new SwarmChoice(context.ui(), this::describe)
+            .among(
+                found.stream()
+                    .map(FoundSnapshot::snapshot)
+                    .filter(each -> each.volumes().stream().anyMatch(isOwn))
+                    .toList(),
+                options.swarm().orElse(""));
+    return found.stream().filter(it -> swarm.equals(Optional.of(it.snapshot().swarm()))).toList();
+  }
+
+  private static SortedMap<String, String> repository(BackupOptions options) {
+    var values = new TreeMap<>(options.values());
+    values.keySet().retainAll(BackupOptions.REPOSITORY_NAMES);
+    return values;
+  }
+
+  /// Creates those that the files define, or gives them the files' data, as the deployment would.
+  private void provideCredentials(List<BackupOptions> sources) {
+    var names = new TreeSet<String>();
+    try {
+      sources.forEach(source -> names.addAll(source.repository().secretNames()));
+    } catch (IllegalArgumentException e) {
+      throw UserError.usage(String.valueOf(e.getMessage()), "");
+    }
+    var defined = new TreeMap<>(specs.secrets());
+    defined.keySet().retainAll(isDry ? Set.of() : names);
+    names.removeAll(defined.keySet());
+    names.removeAll(StoredNames.SECRETS.inSwarm(context));
+    if (!names.isEmpty()) {
+      throw new UserError(
+          Exit.NOT_FOUND,
+          "the swarm lacks the repository's credentials"
+              + (isDry ? ", and a dry run creates none" : "; nothing was restored or started"),
+          "run " + StoredNames.SECRETS.howToCreate(names));
+    }
+    if (!defined.isEmpty()) {
+      var document = Value.noFields().with("secrets", new Value.Fields(defined));
+      var _ = new StackWrite(specs.stack(), document).send(context);
+    }
+  }
+
+  /// Any node reads a server. A directory may be on any of them.
+  private List<FoundSnapshot> list(SortedMap<String, String> repository) {
+    var client = new RepositoryClient(context, repository);
+    var nodes = RepositoryClient.readers(context);
+    if (nodes.isEmpty()) {
+      throw new UserError(Exit.CONFLICT, "no ready node can read backups", "see `skep node ls`");
+    }
+    if (!repository.getOrDefault("repo", "").startsWith("/") || nodes.size() == 1) {
+      return client.snapshots(nodes.getFirst()).stream()
+          .map(snapshot -> new FoundSnapshot(snapshot, repository, nodes))
+          .toList();
+    }
+    var readers = new LinkedHashMap<BackupSnapshot, List<Node>>();
+    for (var node : nodes) {
+      try {
+        client
+            .snapshots(node)
+            .forEach(each -> readers.computeIfAbsent(each, _ -> new ArrayList<>()).add(node));
+      } catch (UserError e) {
+        if (e.exit() != Exit.FAILED) {
+          throw e;
+        }
+        context.warn("warning: " + e.getMessage());
+      }
+    }
+    return readers.entrySet().stream()
+        .map(each -> new FoundSnapshot(each.getKey(), repository, each.getValue()))
+        .toList();
+  }
+
+  private String describe(BackupSnapshot snapshot) {
+    boolean isOwn = context.get(Cluster.class, ApiPath.of("swarm")).id().equals(snapshot.swarm());
+    return "swarm %s%s, %s (%s)"
+        .formatted(
+            SafeText.line(BackupSnapshot.shortId(snapshot.swarm())),
+            isOwn ? " (this one)" : "",
+            ScheduleText.time(context.pacer().zone().getId(), snapshot.takenAt()),
+            BackupText.ago(snapshot.takenAt(), context.pacer().now()));
+  }
+
+  private void requireNoObstacle() {
+    if (obstacles.isEmpty()) {
+      return;
+    }
+    var lines = new StringBuilder("nothing was restored or started, because of these volumes:");
+    obstacles.forEach((name, why) -> lines.append("\n  " + name + ": " + why));
+    throw new UserError(
+        Exit.CONFLICT,
+        lines.toString(),
+        "check the project's name (-p); to start without their backups, add --restore-skip "
+            + String.join(" --restore-skip ", obstacles.keySet()));
+  }
+
+  /// The newest that is whole: a crash can cut a snapshot short.
+  private ProjectSecrets storedSecrets(List<FoundSnapshot> snapshots) {
+    for (var found : snapshots.reversed()) {
+      var snapshot = found.snapshot();
+      if (snapshot.volumes().contains(ProjectBackup.secretsName(specs.stack()))) {
+        var bytes =
+            new RepositoryClient(context, found.repository())
+                .dump(snapshot, found.nodes().getFirst());
+        try {
+          return ModelJson.read(ProjectSecrets.class, bytes);
+        } catch (IllegalArgumentException _) {
+          // The parser's message may quote a secret.
+          context.warn(
+              "warning: the secrets in snapshot %s are incomplete; trying an older one"
+                  .formatted(BackupSnapshot.shortId(snapshot.id())));
+        }
+      }
+    }
+    return new ProjectSecrets(specs.stack(), List.of(), List.of(), new TreeMap<>());
+  }
+
+  /// Leaves out what was created as a credential meanwhile.
+  private List<FileSpec> among(List<FileSpec> stored, StoredNames kind, Set<String> wanted) {
+    var missing = new TreeSet<>(wanted);
+    missing.removeAll(kind.inSwarm(context));
+    var found = stored.stream().filter(file -> missing.remove(file.name())).toList();
+    if (!missing.isEmpty()) {
+      throw new UserError(
+          Exit.NOT_FOUND,
+          "the backups have no %s %s; nothing was restored or started"
+              .formatted(kind.word, String.join(", ", missing)),
+          "run " + kind.howToCreate(missing));
+    }
+    return found;
+  }
+
+  private void create(StoredNames kind, FileSpec file) {
+    if (!isDry) {
+      context.api().post(ApiPath.of(kind.word + "s", "create"), ModelJson.write(file));
+    }
+    context.line(
+        "%s %s %s".formatted(isDry ? "would restore" : "restored", kind.word, file.name()));
+  }
+}

@@ -1,0 +1,97 @@
+package skep.project.stack;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Collection;
+import java.util.Optional;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.ProjectChange;
+import skep.client.StackDocument.StackChanges;
+import skep.compose.StackSpecs;
+import skep.model.Limits;
+import skep.model.ModelJson;
+import skep.model.StackOrigin;
+import skep.project.kit.Exit;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+import skep.text.JsonText;
+import skep.text.Value;
+
+/// The request that has the leader make a stack what a document says. The leader changes all
+/// services at once, or none. Used for one request.
+public final class StackWrite {
+  private static final int NOT_FOUND = 404;
+
+  private final ApiPath path;
+  private Value document;
+
+  public StackWrite(String stack, Value document) {
+    this.path = ApiPath.of("skep", "stacks", stack);
+    this.document = document;
+  }
+
+  public StackWrite(StackSpecs specs) {
+    this(specs.stack(), specs.toValue());
+  }
+
+  /// Removes what is not in the document.
+  ///
+  /// @param spared names of services that stay nevertheless
+  public StackWrite pruning(boolean prunes, Collection<String> spared) {
+    if (prunes && !spared.isEmpty()) {
+      path.with("spare", String.join(",", spared));
+    }
+    return flag("prune", prunes);
+  }
+
+  /// The leader only says what it would change.
+  public StackWrite dry(boolean isDry) {
+    return flag("dryRun", isDry);
+  }
+
+  private StackWrite flag(String name, boolean isOn) {
+    if (isOn) {
+      path.with(name, "1");
+    }
+    return this;
+  }
+
+  /// An older leader ignores it.
+  public StackWrite with(ProjectChange project) {
+    document = document.with("project", JsonText.read(ModelJson.write(project)));
+    return this;
+  }
+
+  /// An older leader ignores it.
+  public StackWrite from(Optional<StackOrigin> origin) {
+    if (origin.isPresent()) {
+      document = document.with("origin", JsonText.read(ModelJson.write(origin.get())));
+    }
+    return this;
+  }
+
+  public StackChanges send(ProjectContext context) {
+    var text = JsonText.write(document);
+    int bytes = text.getBytes(UTF_8).length;
+    if (bytes > Limits.STACK_BYTES_MAX) {
+      throw new UserError(
+          Exit.FAILED,
+          "the stack has %d kB with its secrets and configs; at most %d kB can be deployed at once"
+              .formatted(bytes / 1024, Limits.STACK_BYTES_MAX / 1024),
+          "create the largest first, with `skep config create NAME FILE`, and declare them as"
+              + " external; nothing was changed");
+    }
+    try {
+      return ModelJson.read(StackChanges.class, context.api().post(path, text));
+    } catch (ApiException e) {
+      if (e.status() == NOT_FOUND && "page not found".equals(e.getMessage())) {
+        throw new UserError(
+            Exit.FAILED,
+            "the leader's version of skep does not know stacks",
+            "upgrade the managers first; nothing was changed");
+      }
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package skep.project.stack;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import skep.client.ApiPath;
+import skep.client.StackDocument.StackChange;
+import skep.client.StackDocument.StackChanges;
+import skep.model.ClusterObject;
+import skep.model.ComposeOrder;
+import skep.model.Service;
+import skep.project.kit.UserError;
+import skep.text.ImageName;
+import skep.text.Value;
+
+/// Names, requests and specs that all work on stacks shares.
+public final class Stacks {
+  private static final String FORCE_UPDATE = "TaskTemplate.ForceUpdate";
+
+  private Stacks() {}
+
+  /// @throws UserError when no object of a swarm can have a name that begins so
+  public static String checked(String stack) {
+    if (!stack.matches("[a-zA-Z0-9][a-zA-Z0-9_.-]*")) {
+      throw UserError.usage(
+          "invalid stack name: \"%s\"".formatted(stack),
+          "it has letters, digits, _ . - and begins with a letter or digit");
+    }
+    return stack;
+  }
+
+  public static ApiPath servicesOf(String stack) {
+    return ApiPath.of("services").filter("label", ClusterObject.STACK_LABEL + "=" + stack);
+  }
+
+  public static ApiPath tasksOf(String stack) {
+    return ApiPath.of("tasks").filter("label", ClusterObject.STACK_LABEL + "=" + stack);
+  }
+
+  /// Whether other services await the completion of the service with this spec.
+  public static boolean isOneShot(Value spec) {
+    return spec.get("Labels").fields().containsKey(ComposeOrder.ONE_SHOT);
+  }
+
+  /// Ids by name of the services that were created or updated.
+  public static SortedMap<String, String> changedServices(StackChanges changes) {
+    var changed = new TreeMap<String, String>();
+    for (var change : changes.changes()) {
+      if (change.kind().equals("service")
+          && List.of(StackChange.CREATE, StackChange.UPDATE).contains(change.action())) {
+        changed.put(change.name(), change.id());
+      }
+    }
+    return changed;
+  }
+
+  /// The spec with a higher count of restarts, which replaces the tasks.
+  public static Value restarted(Value spec) {
+    return spec.with(FORCE_UPDATE, spec.at(FORCE_UPDATE).number() + 1);
+  }
+
+  /// Whether the service has this image, with or without a digest.
+  public static boolean runs(Service service, String image) {
+    var current = service.spec().taskTemplate().containerSpec().image();
+    return current.equals(image) || ImageName.isPinned(current, image);
+  }
+}

@@ -1,0 +1,144 @@
+package skep.project.up;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import skep.compose.ComposeApp;
+import skep.compose.ComposeConfig;
+import skep.compose.StackSpecs;
+import skep.model.Service;
+import skep.project.data.DataGuard;
+import skep.project.image.ImageResolver;
+import skep.project.image.ProjectImages;
+import skep.project.kit.Exit;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+import skep.project.stack.Stacks;
+import skep.project.up.UpOptions.ImageOptions;
+import skep.project.up.UpOptions.PullMode;
+import skep.project.up.UpOptions.ServiceOverrides;
+import skep.text.ImageName;
+import skep.text.Value;
+
+/// Applies the options by which `compose up` and `compose run` depart from the files. Used for one
+/// attempt.
+final class AdjustedServices {
+  private static final String MOUNTS = "TaskTemplate.ContainerSpec.Mounts";
+
+  private final ProjectContext context;
+  private final ImageOptions images;
+  private final ServiceOverrides overrides;
+  private final DataGuard data;
+  private final String stack;
+  private final List<Service> deployed;
+  private Optional<ComposeConfig> files = Optional.empty();
+
+  AdjustedServices(
+      ProjectContext context, UpOptions options, DataGuard data, List<Service> deployed) {
+    this.context = context;
+    this.images = options.images();
+    this.overrides = options.overrides();
+    this.data = data;
+    this.stack = data.app().name();
+    this.deployed = deployed;
+  }
+
+  ComposeApp app() {
+    var app = data.app();
+    var services = new TreeMap<>(app.specs().services());
+    overrides.scale().forEach((key, replicas) -> scale(services, key, replicas));
+    overrides
+        .oneOff()
+        .ifPresent(
+            run ->
+                services.computeIfPresent(
+                    name(run.key()), (_, spec) -> withMounts(spec, run.mounts())));
+    var builds = new TreeMap<>(app.builds());
+    boolean hasBases =
+        builds.values().stream()
+            .flatMap(build -> build.additionalContexts().values().stream())
+            .anyMatch(source -> source.startsWith("service:"));
+    builds.keySet().removeIf(service -> !hasBases && isPulled(service));
+    return app.withSpecs(app.specs().withServices(services)).withBuilds(builds);
+  }
+
+  /// Whether the service gets its image, files, networks and secrets, but is not deployed.
+  boolean withholds(String service) {
+    return overrides.oneOff().filter(run -> name(run.key()).equals(service)).isPresent()
+        || (overrides.keepsDeployed() && deployed(service).isPresent());
+  }
+
+  /// Whether an earlier build of the service's image will do.
+  boolean reusesImage(String service) {
+    return images.reuses() && !inFiles(service).get("pull_policy").text().equals("build");
+  }
+
+  /// With both `image:` and `build:`, Compose builds only what it cannot pull.
+  private boolean isPulled(String service) {
+    if (!reusesImage(service) || images.pull() == PullMode.NEVER) {
+      return false;
+    }
+    var own = inFiles(service);
+    var image = ImageName.complete(own.get("image").text());
+    if (image.isEmpty()
+        || own.get("pull_policy").text().equals("never")
+        || ProjectImages.isPushed(context, image)) {
+      return false;
+    }
+    return deployed(service).filter(old -> Stacks.runs(old, image)).isPresent()
+        || ImageResolver.ofRegistry(context, image, "")
+            .filter(found -> !found.digest().isEmpty())
+            .isPresent();
+  }
+
+  private void scale(Map<String, Value> services, String key, long replicas) {
+    var name = name(key);
+    var spec = services.get(name);
+    if (spec == null || !spec.at("Mode.Replicated").isPresent() || withholds(name)) {
+      throw new UserError(
+          Exit.FAILED,
+          "cannot scale %s: it is global, a job, or not deployed by this command".formatted(key),
+          "for a deployed service, use `skep scale %s=%d`".formatted(name, replicas));
+    }
+    services.put(name, spec.with("Mode.Replicated.Replicas", replicas));
+  }
+
+  private Value withMounts(Value spec, List<Value> mounts) {
+    var declared = files().complete().get("volumes").fields().keySet();
+    var all = new ArrayList<>(spec.at(MOUNTS).items());
+    for (var mount : mounts) {
+      var source = mount.get("Source").text();
+      boolean isKey = mount.get("Type").text().equals("volume") && declared.contains(source);
+      all.removeIf(other -> other.get("Target").equals(mount.get("Target")));
+      all.add(isKey ? mount.with("Source", files().objectName("volumes", source)) : mount);
+    }
+    return spec.withFilled(MOUNTS, new Value.Items(all));
+  }
+
+  private String name(String key) {
+    return StackSpecs.serviceName(stack, key);
+  }
+
+  private Optional<Service> deployed(String service) {
+    return deployed.stream().filter(each -> each.name().equals(service)).findFirst();
+  }
+
+  /// The service's entry in the merged files.
+  private Value inFiles(String service) {
+    return files().complete().get("services").fields().entrySet().stream()
+        .filter(entry -> name(entry.getKey()).equals(service))
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElse(Value.nothing());
+  }
+
+  /// Read on demand, because a plain `up` does not need them.
+  private ComposeConfig files() {
+    if (files.isEmpty()) {
+      files = Optional.of(ComposeConfig.readLeniently(data.options()));
+    }
+    return files.get();
+  }
+}

@@ -1,0 +1,45 @@
+package skep.project.up;
+
+import java.util.List;
+import skep.client.StackDocument.StackChange;
+import skep.client.StackDocument.StackChanges;
+import skep.model.ComposeLabels;
+import skep.model.Service;
+
+/// What `up` is going to change.
+///
+/// @param deployed the project's services before
+public record PlannedChanges(StackChanges changes, List<Service> deployed) {
+
+  /// Whether this is the first `up` of an unchanged project that an earlier version deployed.
+  public boolean onlyAddsLabels() {
+    var changed =
+        changes.changes().stream().filter(row -> !row.action().equals(StackChange.KEEP)).toList();
+    return !changed.isEmpty() && changed.stream().allMatch(this::onlyAddsLabels);
+  }
+
+  private boolean onlyAddsLabels(StackChange change) {
+    return change.action().equals(StackChange.UPDATE)
+        && deployed.stream()
+            .anyMatch(old -> old.id().equals(change.id()) && !ComposeLabels.isMarked(old.labels()))
+        && change.details().stream()
+            .allMatch(field -> field.startsWith("Labels." + ComposeLabels.MARK));
+  }
+
+  public StackChanges inPlainWords() {
+    var shown = changes.changes().stream().map(this::inPlainWords).toList();
+    return new StackChanges(shown, changes.unchanged(), changes.warnings());
+  }
+
+  private StackChange inPlainWords(StackChange change) {
+    return onlyAddsLabels(change)
+        ? new StackChange(
+            change.action(),
+            change.kind(),
+            change.id(),
+            change.name(),
+            List.of(
+                "only gets the %s labels; its running tasks stay".formatted(ComposeLabels.MARK)))
+        : change;
+  }
+}

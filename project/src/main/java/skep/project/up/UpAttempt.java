@@ -1,0 +1,212 @@
+package skep.project.up;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import skep.client.ApiPath;
+import skep.client.StackDocument.StackChange;
+import skep.client.StackDocument.StackChanges;
+import skep.compose.ComposeApp;
+import skep.compose.StackSpecs;
+import skep.model.Feature;
+import skep.model.Node;
+import skep.model.Service;
+import skep.model.StackOrigin;
+import skep.project.data.DataGuard;
+import skep.project.env.DeployRights;
+import skep.project.env.SpecBackups;
+import skep.project.env.SwarmVariables;
+import skep.project.files.ProjectFiles;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+import skep.project.origin.OriginGuard;
+import skep.project.restore.ProjectRestore;
+import skep.project.restore.ProjectRestore.RestoreOptions;
+import skep.project.stack.FileFaults;
+import skep.project.stack.StackWrite;
+import skep.project.stack.Stacks;
+
+/// One attempt to deploy a project, on one reading of the swarm. Its constructor runs the guards
+/// that need neither images nor files.
+final class UpAttempt {
+  private final ProjectContext context;
+  private final UpOptions options;
+  private final SwarmVariables variables;
+  private final DataGuard data;
+  private final UpImages images;
+  private final List<Service> deployed;
+  private final AdjustedServices adjusted;
+  private final ComposeApp app;
+  private final OriginGuard guard;
+  private final Optional<StackOrigin> origin;
+
+  /// Whether the leader can remove some services of a stack and leave others.
+  private final boolean canSpare;
+
+  private final List<String> spared;
+
+  UpAttempt(UpTarget target, UpOptions options, DataGuard data, UpImages images) {
+    this.context = target.context();
+    this.options = options;
+    this.variables = target.variables();
+    this.data = data;
+    this.images = images;
+    this.deployed = context.list(Service.class, Stacks.servicesOf(data.app().name()));
+    this.adjusted = new AdjustedServices(context, options, data, deployed);
+    this.app = withOmissions(adjusted.app());
+    if (options.restore().isPresent()) {
+      ProjectRestore.requireRepository(app);
+    }
+    FileFaults.warn(context, app.specs().warnings());
+    variables.explain(data.app());
+    var source = options.images().source();
+    new DeployRights(
+            context, variables, app.withSpecs(SpecBackups.withoutNeedless(app.specs(), deployed)))
+        .beforeUp(options.images().builds() && source.isEmpty());
+    this.guard = target.guardOf(app);
+    this.origin =
+        guard.originOf(app, target.given(), options.overrides().oneOff().isPresent(), source);
+    this.canSpare = checkManagers();
+    this.spared = checkOrphans();
+    UpClashes.check(context, options, target.given(), data, app, adjusted::withholds);
+    UpPlacement.requireSharedNetworks(context, app.specs());
+  }
+
+  private ComposeApp withOmissions(ComposeApp whole) {
+    var specs = UpOmissions.withoutTakenAliases(context, whole.specs());
+    return whole.withSpecs(
+        options.omitsBackups() ? UpOmissions.withoutBackups(context, specs) : specs);
+  }
+
+  void restore(RestoreOptions restore) {
+    ProjectRestore.run(context, restore, data, withImages(), deployed);
+  }
+
+  UpPlan plan() {
+    var files = ProjectFiles.plan(context, data, withImages(), deployed, options.files());
+    files.keepEarlierForms(
+        this::isRecreated,
+        earlier ->
+            Stacks.changedServices(new StackWrite(kept(earlier).specs()).dry(true).send(context))
+                .keySet());
+    var services = new TreeMap<>(files.specs().services());
+    services.keySet().removeIf(adjusted::withholds);
+    var kept = kept(files.specs().withServices(services));
+    var specs = kept.specs();
+    var changes = new PlannedChanges(foresee(specs), deployed);
+    return new UpPlan(
+        specs,
+        kept(files.specs()).specs(),
+        changes,
+        kept,
+        files,
+        UpRestarts.of(context, specs, deployed, this::isRecreated, changes.onlyAddsLabels()),
+        app.omitted().isEmpty());
+  }
+
+  UpResult apply(UpPlan plan) {
+    plan.files().send(false);
+    if (!data.replaced().isEmpty()) {
+      // The upload may have taken long, and a refusal must come before a service is removed.
+      var _ = foresee(plan.specs());
+    }
+    data.handOver(options.timeout());
+    // A command may have changed a service during the upload.
+    var specs = kept(plan.kept().files()).specs();
+    var changes =
+        new StackWrite(plan.restarts().addedTo(specs))
+            .with(variables.deployment(data.app(), specs.services().keySet()))
+            .from(origin)
+            .pruning(options.prunes(), spared)
+            .send(context);
+    guard.afterUp();
+    data.finish();
+    changes.warnings().forEach(warning -> context.warn("warning: " + warning));
+    var restarted = plan.restarts().finish(context, plan.changes().changes(), changes);
+    return new UpResult(plan, specs, changes, restarted);
+  }
+
+  private StackSpecs withImages() {
+    return UpPlacement.fitted(
+        context, images.pinned(app, deployed, adjusted::reusesImage), deployed);
+  }
+
+  private boolean isRecreated(String service) {
+    return options.recreates() && options.isNamed(app.name(), service);
+  }
+
+  private KeptChanges kept(StackSpecs specs) {
+    return KeptChanges.read(
+        context, SpecBackups.withoutNeedless(specs, deployed), options.resets());
+  }
+
+  /// A service that hands its data to a renamed one goes also without `--remove-orphans`.
+  private StackChanges foresee(StackSpecs specs) {
+    if (options.prunes() || data.replaced().isEmpty()) {
+      return dryRun(specs, options.prunes(), spared);
+    }
+    var others = new TreeSet<String>();
+    deployed.forEach(service -> others.add(service.name()));
+    others.removeAll(specs.services().keySet());
+    others.removeAll(data.replaced());
+    var plan = dryRun(specs, canSpare || others.isEmpty(), List.copyOf(others));
+    var changes = new ArrayList<>(plan.changes());
+    changes.removeIf(
+        change -> change.action().equals(StackChange.REMOVE) && !change.kind().equals("service"));
+    return new StackChanges(changes, plan.unchanged(), plan.warnings());
+  }
+
+  private StackChanges dryRun(StackSpecs specs, boolean prunes, List<String> staying) {
+    return new StackWrite(specs)
+        .with(variables.unchanged(app.name()))
+        .pruning(prunes, staying)
+        .dry(true)
+        .send(context);
+  }
+
+  /// @return whether all managers know Compose's rules
+  private boolean checkManagers() {
+    var nodes = context.list(Node.class, ApiPath.of("nodes"));
+    var older =
+        nodes.stream()
+            .filter(Node::isManagerOrToBe)
+            .filter(node -> node.description().level() < Feature.ORDERED_DEPLOYS.level())
+            .map(Node::name)
+            .sorted()
+            .toList();
+    if (!older.isEmpty()) {
+      context.warn(
+          "warning: skep on %s is too old for Compose's rules, so updates do not wait for depends_on and services run by Swarm's rules; `up` also drops what was set by command; `skep bootstrap apply` upgrades it"
+              .formatted(String.join(", ", older)));
+    } else {
+      OlderAgents.warning(nodes).ifPresent(context::warn);
+    }
+    return older.isEmpty();
+  }
+
+  /// @return the deployed services that are in the files, and that this run leaves out
+  private List<String> checkOrphans() {
+    var others = new TreeSet<String>();
+    deployed.forEach(service -> others.add(service.name()));
+    others.removeIf(name -> app.specs().services().containsKey(name) && !adjusted.withholds(name));
+    var omitted =
+        others.stream()
+            .filter(name -> app.omitted().contains(name) || adjusted.withholds(name))
+            .toList();
+    if (options.prunes() && !omitted.isEmpty() && !canSpare) {
+      throw UserError.usage(
+          "with these managers --remove-orphans would also remove %s, which this run leaves out"
+              .formatted(String.join(", ", omitted)),
+          "upgrade them, or name no services and add --profile for theirs; nothing was changed");
+    }
+    omitted.forEach(others::remove);
+    if (!options.prunes() && !others.isEmpty()) {
+      context.warn(
+          "warning: no longer in the files: %s; --remove-orphans removes them"
+              .formatted(String.join(", ", others)));
+    }
+    return omitted;
+  }
+}

@@ -1,0 +1,81 @@
+package skep.project.up;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import skep.compose.StackSpecs;
+import skep.project.files.ProjectFiles.FileOptions;
+import skep.project.kit.UserInterface.DataDecision;
+import skep.project.restore.ProjectRestore.RestoreOptions;
+import skep.text.Value;
+
+/// What one `up` is to do with a project. A *key* is the name of a service in the files.
+///
+/// @param named keys of the services that it is about, unlike their dependencies; none: all
+/// @param prunes whether services that are no longer in the files are removed
+/// @param recreates whether the tasks of the named services are replaced although unchanged
+/// @param resets whether what was set by command is dropped
+/// @param sharesData whether this copy of a project may write the data of another
+/// @param restore present if missing volumes, secrets and variables come from backups
+/// @param timeout for the end of a removed service whose data is kept
+public record UpOptions(
+    List<String> named,
+    boolean withDependencies,
+    boolean isDry,
+    boolean prunes,
+    boolean recreates,
+    boolean resets,
+    boolean omitsBackups,
+    boolean sharesData,
+    DataDecision data,
+    ImageOptions images,
+    FileOptions files,
+    Optional<RestoreOptions> restore,
+    ServiceOverrides overrides,
+    Duration timeout) {
+
+  /// @param reuses whether only missing images are built, as Docker Compose does
+  /// @param source the stack whose images are released, in place of builds and registries
+  /// @param sendsLogins whether the specs get the user's registry logins
+  /// @param isQuiet whether the builder's output is shown only if it fails
+  public record ImageOptions(
+      boolean builds,
+      boolean reuses,
+      PullMode pull,
+      Optional<String> source,
+      boolean sendsLogins,
+      boolean isQuiet) {}
+
+  /// When registries are asked for newer images.
+  public enum PullMode {
+    /// As each service's `pull_policy` says, and otherwise as [#MISSING].
+    BY_POLICY,
+    MISSING,
+    ALWAYS,
+    NEVER
+  }
+
+  /// Where the deployment differs from the files.
+  ///
+  /// @param scale numbers of replicas by key
+  /// @param keepsDeployed whether the services that exist already stay as they are
+  public record ServiceOverrides(
+      SortedMap<String, Long> scale, boolean keepsDeployed, Optional<OneOffRun> oneOff) {
+    public static ServiceOverrides none() {
+      return new ServiceOverrides(new TreeMap<>(), false, Optional.empty());
+    }
+  }
+
+  /// A service that gets its image, files, networks and secrets for a job, but is not deployed.
+  ///
+  /// @param mounts beside those of the files; a volume may be named by its key
+  public record OneOffRun(String key, List<Value> mounts) {}
+
+  /// Whether the run is about this service, and not only about one that depends on it.
+  boolean isNamed(String stack, String service) {
+    return named.isEmpty()
+        || named.stream().anyMatch(key -> StackSpecs.serviceName(stack, key).equals(service));
+  }
+}

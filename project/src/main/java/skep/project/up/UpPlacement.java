@@ -1,0 +1,109 @@
+package skep.project.up;
+
+import java.util.List;
+import java.util.TreeMap;
+import skep.client.ApiPath;
+import skep.client.MountSources;
+import skep.client.MountSources.NodeSources;
+import skep.compose.StackSpecs;
+import skep.model.DevicePaths;
+import skep.model.Feature;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.Service;
+import skep.model.SharedNetwork;
+import skep.model.SoftMemoryLimit;
+import skep.project.kit.Exit;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+import skep.text.Value;
+
+/// Fits the placement settings of a project to the swarm that it is deployed to.
+final class UpPlacement {
+  private UpPlacement() {}
+
+  /// @param deployed the services that the stack has now
+  static StackSpecs fitted(ProjectContext context, StackSpecs specs, List<Service> deployed) {
+    return withEarlierReservations(withLackedDevices(context, specs), deployed);
+  }
+
+  private static List<String> devices(Value spec) {
+    return DevicePaths.required(spec.at("TaskTemplate.ContainerSpec.SkepOptions")).stream()
+        .filter(path -> !DevicePaths.isListed(path))
+        .toList();
+  }
+
+  /// A node that does not respond may have the devices.
+  private static StackSpecs withLackedDevices(ProjectContext context, StackSpecs specs) {
+    var paths =
+        specs.services().values().stream()
+            .flatMap(spec -> devices(spec).stream())
+            .distinct()
+            .toList();
+    if (paths.isEmpty()) {
+      return specs;
+    }
+    var question = ModelJson.write(new MountSources(paths, List.of()));
+    var json = context.api().post(ApiPath.of("skep", "mount-sources"), question);
+    var nodes = ModelJson.readList(NodeSources.class, json);
+    var services = new TreeMap<>(specs.services());
+    services.replaceAll((_, spec) -> withLackedDevices(spec, nodes));
+    return specs.withServices(services);
+  }
+
+  private static Value withLackedDevices(Value spec, List<NodeSources> nodes) {
+    var own = devices(spec);
+    var lacking =
+        nodes.stream()
+            .filter(
+                node ->
+                    node.paths().stream()
+                        .anyMatch(path -> own.contains(path.path()) && !path.exists()))
+            .map(NodeSources::nodeId)
+            .sorted()
+            .toList();
+    var labels = new TreeMap<>(spec.get("Labels").fields());
+    labels.put(DevicePaths.LACKING_LABEL, Value.of(String.join(",", lacking)));
+    return lacking.isEmpty() ? spec : spec.with("Labels", new Value.Fields(labels));
+  }
+
+  /// An earlier leader would run the service without any network, and call that a success.
+  static void requireSharedNetworks(ProjectContext context, StackSpecs specs) {
+    if (specs.services().values().stream()
+        .noneMatch(
+            spec ->
+                spec.at("TaskTemplate.ContainerSpec.Labels").get(SharedNetwork.LABEL).isTrue())) {
+      return;
+    }
+    var old =
+        context.list(Node.class, ApiPath.of("nodes")).stream()
+            .filter(node -> node.managerStatus().isPresent())
+            .filter(node -> node.description().level() < Feature.SHARED_NETWORKS.level())
+            .map(Node::name)
+            .sorted()
+            .toList();
+    if (!old.isEmpty()) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "%s needs a newer version of skep on %s"
+              .formatted(Feature.SHARED_NETWORKS.name(), String.join(", ", old)),
+          "upgrade with `skep bootstrap apply`; nothing was changed");
+    }
+  }
+
+  /// Earlier versions made `mem_reservation` a reservation in the template. It stays there until
+  /// its value changes, because removing it would replace the tasks; the scheduler ignores it.
+  static StackSpecs withEarlierReservations(StackSpecs specs, List<Service> deployed) {
+    var services = new TreeMap<>(specs.services());
+    for (var service : deployed) {
+      long bytes = service.spec().taskTemplate().resources().reservations().memoryBytes();
+      services.computeIfPresent(
+          service.name(),
+          (_, spec) ->
+              spec.get("Labels").get(SoftMemoryLimit.LABEL).text().equals(Long.toString(bytes))
+                  ? spec.with("TaskTemplate.Resources.Reservations.MemoryBytes", Value.of(bytes))
+                  : spec);
+    }
+    return specs.withServices(services);
+  }
+}

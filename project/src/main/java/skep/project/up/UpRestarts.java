@@ -1,0 +1,116 @@
+package skep.project.up;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import skep.client.ApiPath;
+import skep.client.StackDocument.StackChanges;
+import skep.compose.StackSpecs;
+import skep.model.ModelJson;
+import skep.model.Service;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.project.kit.ProjectContext;
+import skep.project.stack.Stacks;
+import skep.text.JsonText;
+import skep.text.Value;
+import skep.view.ServiceHealth;
+
+/// The services that a deployment starts again, changed or not. Like Compose, `up` does so with
+/// those whose containers have exited: a migration runs each time, and a crashed service gets
+/// another try. The restarts are part of the deployment, so that dependents wait for the new run.
+///
+/// @param services as they were before, by name
+public record UpRestarts(SortedMap<String, Service> services) {
+
+  /// @param isForced whether a service is restarted although it runs
+  /// @param keepsCompleted whether only those run again that have failed
+  static UpRestarts of(
+      ProjectContext context,
+      StackSpecs specs,
+      List<Service> deployed,
+      Predicate<String> isForced,
+      boolean keepsCompleted) {
+    var services = new TreeMap<String, Service>();
+    for (var service : deployed) {
+      var wanted = specs.services().get(service.name());
+      // A restart of a scheduled job would be a run.
+      if (wanted != null
+          && service.schedule().isEmpty()
+          && (isForced.test(service.name())
+              || hasExited(context, service, Stacks.isOneShot(wanted), keepsCompleted))) {
+        services.put(service.name(), service);
+      }
+    }
+    return new UpRestarts(services);
+  }
+
+  /// A job runs again only if it has failed and others await it.
+  private static boolean hasExited(
+      ProjectContext context, Service service, boolean isOneShot, boolean keepsCompleted) {
+    var mode = service.spec().mode();
+    if ((mode.isJob() && !isOneShot) || (mode.isReplicated() && mode.replicas() == 0)) {
+      return false;
+    }
+    var tasks =
+        context.list(Task.class, Stacks.tasksOf(service.stack())).stream()
+            .filter(task -> task.serviceId().equals(service.id()))
+            .toList();
+    if (tasks.isEmpty() || tasks.stream().anyMatch(Task::isLive)) {
+      return false;
+    }
+    var health = ServiceHealth.of(service, tasks, List.of(), context.pacer().now());
+    return !(mode.isJob() || keepsCompleted)
+        || health.slots().stream()
+            .anyMatch(slot -> slot.getFirst().task().state() != TaskState.COMPLETE);
+  }
+
+  /// The specs with a higher count of restarts for these services.
+  StackSpecs addedTo(StackSpecs specs) {
+    var all = new TreeMap<>(specs.services());
+    services.forEach(
+        (name, old) ->
+            all.computeIfPresent(
+                name,
+                (_, spec) ->
+                    spec.with(
+                        "TaskTemplate.ForceUpdate",
+                        Value.of(old.spec().taskTemplate().forceUpdate() + 1))));
+    return specs.withServices(all);
+  }
+
+  /// Names those that the plan does not. An older leader ignores the count in a deployment, and is
+  /// asked for each service.
+  ///
+  /// @return ids by name of the restarted services
+  SortedMap<String, String> finish(ProjectContext context, StackChanges plan, StackChanges done) {
+    var restarted = new TreeMap<String, String>();
+    var planned = Stacks.changedServices(plan);
+    var changed = Stacks.changedServices(done);
+    services.forEach(
+        (name, old) -> {
+          if (!planned.containsKey(name)) {
+            context.line("restarting " + name);
+          }
+          if (!changed.containsKey(name)) {
+            restart(context, old);
+          }
+          restarted.put(name, old.id());
+        });
+    return restarted;
+  }
+
+  private static void restart(ProjectContext context, Service old) {
+    var now = context.get("services", old.id());
+    if (ModelJson.read(Service.class, JsonText.write(now))
+        .specVersion()
+        .equals(old.specVersion())) {
+      context.post(
+          ApiPath.of("services", old.id(), "update")
+              .with("version", now.at("Version.Index").text())
+              .with("registryAuthFrom", "spec"),
+          Stacks.restarted(now.get("Spec")));
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package skep.project.volume;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import skep.client.ApiPath;
+import skep.client.TransferRequest;
+import skep.client.TransferStream;
+import skep.client.VolumeBackups;
+import skep.client.VolumeBackups.BackupRequest;
+import skep.client.VolumeBackups.BackupSnapshot;
+import skep.client.VolumeBackups.RepositoryTicket;
+import skep.model.BackupResult;
+import skep.model.Feature;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.Node.NodeState;
+import skep.model.VolumeBackup;
+import skep.model.VolumeInfo;
+import skep.model.VolumeInfo.CopyInfo;
+import skep.model.VolumeInfo.CopyRole;
+import skep.project.kit.Exit;
+import skep.project.kit.NewerManagers;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+import skep.view.SafeText;
+
+/// The API calls and transfers about the backups of one volume, which need not exist.
+public record BackupClient(ProjectContext context, String volume) {
+
+  public BackupClient {
+    if (!volume.matches("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,254}")) {
+      throw UserError.usage(
+          "invalid volume name \"%s\"".formatted(volume), "the volume comes first, then the file");
+    }
+  }
+
+  public ApiPath path(String part) {
+    return ApiPath.of("skep", "volume-backups", volume, part);
+  }
+
+  public VolumeBackup stored() {
+    return NewerManagers.requireRoute(
+        "the swarm's version of skep does not back up volumes",
+        () -> context.get(VolumeBackup.class, ApiPath.of("skep", "volume-backups", volume)));
+  }
+
+  public Optional<VolumeInfo> info() {
+    return new VolumeClient(context)
+        .all().stream().filter(each -> each.name().equals(volume)).findFirst();
+  }
+
+  /// The client for the volume whose plan covers this one.
+  public BackupClient planOwner() {
+    return info()
+        .flatMap(VolumeInfo::backup)
+        .map(backup -> new BackupClient(context, backup.volume()))
+        .orElse(this);
+  }
+
+  public String request(SortedMap<String, String> options) {
+    return ModelJson.write(new BackupRequest(options, ""));
+  }
+
+  /// The ready node that has the plan's directory repository, or else the volume's only home.
+  ///
+  /// @param options of the repository; empty: the plan's
+  public Optional<Node> usualNode(SortedMap<String, String> options, boolean usesRepository) {
+    var info = info();
+    var homes =
+        info.map(each -> each.copies(CopyRole.HOME)).orElse(List.of()).stream()
+            .map(CopyInfo::nodeId)
+            .toList();
+    var holder =
+        planOwner()
+            .stored()
+            .lastPlanned()
+            .filter(last -> usesRepository && options.isEmpty() && last.isOnNode())
+            .map(BackupResult::node);
+    return readyNodes().stream()
+        .filter(node -> holder.map(node.name()::equals).orElse(homes.equals(List.of(node.id()))))
+        .findFirst();
+  }
+
+  /// Those that can read backups, managers first.
+  public List<Node> readyNodes() {
+    return context.list(Node.class, ApiPath.of("nodes")).stream()
+        .filter(node -> node.status().state() == NodeState.READY)
+        .filter(node -> node.description().level() >= Feature.VOLUME_BACKUPS.level())
+        .sorted(
+            Comparator.comparing((Node node) -> !node.isWantedManager()).thenComparing(Node::name))
+        .toList();
+  }
+
+  /// Opens a transfer for which the leader has given the node the repository's credentials.
+  public TransferStream open(String kind, Node node, SortedMap<String, String> options) {
+    return open(kind, node, options, Map.of());
+  }
+
+  private TransferStream open(
+      String kind, Node node, SortedMap<String, String> options, Map<String, String> params) {
+    var owner = options.isEmpty() ? planOwner() : this;
+    var request = ModelJson.write(new BackupRequest(options, node.id()));
+    var ticket =
+        ModelJson.read(RepositoryTicket.class, context.api().post(owner.path("ticket"), request));
+    var all = new TreeMap<>(params);
+    all.put(VolumeBackups.TICKET, ticket.id());
+    return context.api().transfer(new TransferRequest(node.id(), kind, all));
+  }
+
+  /// All of the repository, oldest first.
+  public List<BackupSnapshot> snapshots(Node node, SortedMap<String, String> options) {
+    return list(node, options, Map.of());
+  }
+
+  /// Empty if the node's version of skep cannot tell.
+  public Optional<Long> sizeBytes(
+      BackupSnapshot snapshot, Node node, SortedMap<String, String> options) {
+    return snapshot
+        .sizeBytes()
+        .or(
+            () ->
+                list(node, options, Map.of(VolumeBackups.SIZE_OF, snapshot.id())).stream()
+                    .filter(each -> each.id().equals(snapshot.id()))
+                    .findFirst()
+                    .flatMap(BackupSnapshot::sizeBytes));
+  }
+
+  private List<BackupSnapshot> list(
+      Node node, SortedMap<String, String> options, Map<String, String> params) {
+    try (var stream = open(VolumeBackups.LIST, node, options, params)) {
+      return ModelJson.readList(BackupSnapshot.class, stream.readText());
+    } catch (IOException e) {
+      throw failed("cannot list the snapshots on " + node.name(), e, "");
+    }
+  }
+
+  public static UserError failed(String what, IOException cause, String hint) {
+    var message = what + ": " + SafeText.line(UserError.FileTrouble.reason(cause));
+    return cause instanceof InterruptedIOException
+        ? UserError.interrupted(message, hint)
+        : new UserError(Exit.FAILED, message, hint);
+  }
+}

@@ -1,0 +1,112 @@
+package skep.project.volume;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.TransferRequest;
+import skep.client.VolumeBackups;
+import skep.client.VolumeBackups.BackupSnapshot;
+import skep.client.VolumeBackups.RestoreSpec;
+import skep.client.VolumeChanges.InstallOrder;
+import skep.client.VolumeChanges.VolumeCreation;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.VolumeMove;
+import skep.project.kit.Exit;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+
+/// One repository, for commands that are not about a single volume.
+///
+/// @param options the flags of the repository, without dashes
+public record RepositoryClient(ProjectContext context, SortedMap<String, String> options) {
+  /// With the repository's options, a ticket needs no volume.
+  private BackupClient client() {
+    return new BackupClient(context, "repository");
+  }
+
+  /// The ready nodes that can read backups, managers first.
+  public static List<Node> readers(ProjectContext context) {
+    return new RepositoryClient(context, new TreeMap<>()).client().readyNodes();
+  }
+
+  /// Oldest first.
+  public List<BackupSnapshot> snapshots(Node node) {
+    return client().snapshots(node, options);
+  }
+
+  /// Empty if the node cannot tell.
+  public Optional<Long> sizeBytes(BackupSnapshot snapshot, Node node) {
+    return client().sizeBytes(snapshot, node, options);
+  }
+
+  /// Makes part of a snapshot the data of volumes, and waits for that.
+  ///
+  /// @param sources their names in the snapshot
+  /// @param bound those that are host directories
+  public void restore(
+      BackupSnapshot snapshot,
+      SortedMap<String, String> sources,
+      List<VolumeCreation> bound,
+      Node node) {
+    String copy;
+    try (var stream = client().open(VolumeBackups.RESTORE, node, options)) {
+      stream.writeText(ModelJson.write(new RestoreSpec(snapshot.id(), sources, bound)));
+      copy = stream.readText();
+    } catch (IOException e) {
+      throw failed(snapshot, e);
+    }
+    install(context, node, sources, copy);
+  }
+
+  /// A dump that fits into memory.
+  public byte[] dump(BackupSnapshot snapshot, Node node) {
+    try (var stream = client().open(VolumeBackups.DUMP, node, options)) {
+      stream.writeText(ModelJson.write(new RestoreSpec(snapshot.id(), new TreeMap<>())));
+      return stream.in().readAllBytes();
+    } catch (IOException e) {
+      throw failed(snapshot, e);
+    }
+  }
+
+  private static UserError failed(BackupSnapshot snapshot, IOException cause) {
+    return BackupClient.failed(
+        "cannot restore snapshot " + BackupSnapshot.shortId(snapshot.id()),
+        cause,
+        "the same command continues from here");
+  }
+
+  public static Exit install(
+      ProjectContext context, Node node, SortedMap<String, String> sources, String copy) {
+    var order = new InstallOrder(List.copyOf(sources.keySet()), node.id(), copy);
+    String begun;
+    try {
+      begun =
+          context.api().post(ApiPath.of("skep", "volume-moves", "install"), ModelJson.write(order));
+    } catch (ApiException e) {
+      if (Exit.of(e) != Exit.TIMED_OUT) {
+        discard(context, node, copy);
+      }
+      throw e;
+    }
+    var move = new MoveWait(context).follow(ModelJson.read(VolumeMove.class, begun));
+    context.line("restored %s on %s".formatted(move.name(), node.name()));
+    return Exit.OK;
+  }
+
+  /// The node deletes it after a day anyway.
+  private static void discard(ProjectContext context, Node node, String copy) {
+    var request =
+        new TransferRequest(node.id(), VolumeBackups.DISCARD, Map.of(VolumeBackups.COPY, copy));
+    try (var stream = context.api().transfer(request)) {
+      stream.readText();
+    } catch (IOException | ApiException e) {
+      context.warn("warning: the unpacked backup stays on %s for a day".formatted(node.name()));
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/// Clients of volumes, their moves and their backups.
+@NullMarked
+package skep.project.volume;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,109 @@
+package skep.project.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import skep.client.MountSources.HostPath;
+import skep.client.MountSources.NodeSources;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.project.kit.UserError;
+import skep.text.Value;
+
+final class HostMountsTest {
+  private static SwarmFacts facts(String path, String states) {
+    var nodes = new ArrayList<Node>();
+    var sources = new TreeMap<String, NodeSources>();
+    for (var state : states.split(" ", -1)) {
+      var id = "n" + (nodes.size() + 1);
+      var json =
+          "{'ID':'%s','Spec':{'Role':'worker'},'Description':{'Hostname':'%1$s'}}".formatted(id);
+      nodes.add(ModelJson.read(Node.class, json.replace('\'', '"')));
+      boolean exists = !state.equals("lacks");
+      var found =
+          new HostPath(
+              path,
+              exists,
+              exists && !state.equals("file"),
+              state.equals("empty"),
+              state.equals("nfs"));
+      sources.put(
+          id,
+          state.equals("down")
+              ? new NodeSources(id, "it is not ready", List.of(), List.of())
+              : new NodeSources(id, "", List.of(found), List.of()));
+    }
+    return new SwarmFacts("shop", nodes, List.of(), List.of(), List.of(), sources);
+  }
+
+  private static String outcome(String path, String kind, String states) {
+    var spec =
+        switch (kind) {
+          case "global" -> Value.noFields().with("Mode.Global", Value.noFields());
+          case "on-n1" ->
+              Value.noFields()
+                  .with(
+                      "TaskTemplate.Placement.Constraints",
+                      Value.ofTexts(List.of("node.hostname==n1")));
+          default -> Value.noFields();
+        };
+    var service = new ServiceMounts("web", spec);
+    service.put(ServiceMounts.mount("bind", path, Path.of("/data"), !kind.equals("ro")));
+    var plan = new FilePlan();
+    try {
+      var homes = new HostMounts(facts(path, states), plan, service.binds()).rewrite();
+      if (service.binds().isEmpty()) {
+        return homes.isEmpty() ? "new volume" : "home on " + homes.getFirst().node();
+      }
+      return service.binds().getFirst().createsSource()
+          ? "created bind"
+          : plan.warnings.isEmpty() ? "bind" : "bind with a warning";
+    } catch (UserError refused) {
+      return String.valueOf(refused.getMessage());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          /srv/a    | rw     | lacks lacks | new volume
+          /srv/a    | rw     | lacks data  | home on n2
+          /srv/a    | rw     | empty data  | home on n2
+          /srv/a    | rw     | lacks empty | home on n2
+          /etc/app  | rw     | data lacks  | home on n1
+          /srv/a    | on-n1  | data data   | home on n1
+          /srv/a    | on-n1  | data down   | home on n1
+          /srv/a    | rw     | data data   | /srv/a exists on n1, n2, and only one can be the data
+          /srv/a    | rw     | lacks down  | /srv/a may be on n2, which did not respond: it is not ready
+          /srv/a    | on-n1  | lacks down  | /srv/a may be on n2, which did not respond: it is not ready
+          /srv/a    | rw     | data down   | /srv/a may be on n2, which did not respond: it is not ready
+          /srv/a    | on-n1  | lacks data  | /srv/a is on n2, where constraints do not let its services run
+          /mnt/a    | rw     | nfs nfs     | bind
+          /srv/a    | rw     | file lacks  | bind with a warning
+          /srv/a    | ro     | data lacks  | bind with a warning
+          /srv/a    | ro     | lacks lacks | created bind
+          /srv/a    | ro     | lacks down  | bind with a warning
+          /srv/a    | global | data data   | bind
+          /srv/a    | global | lacks lacks | created bind
+          /var/log  | rw     | data data   | bind
+          /usr/src  | rw     | data data   | bind
+          /etc/ssl  | rw     | data data   | bind
+          /lib64    | rw     | data data   | bind
+          /usr/src/app        | rw | lacks data | home on n2
+          /usr/local/bin      | rw | data data  | bind
+          /usr/share/zoneinfo | rw | data data  | bind
+          /x/a.sock | rw     | lacks lacks | bind with a warning
+          /dev/dri  | rw     | data data   | bind
+          """)
+  void a_host_path_gets_a_home_only_where_its_data_is(
+      String path, String kind, String states, String expected) {
+    assertThat(outcome(path, kind, states)).isEqualTo(expected);
+  }
+}

@@ -1,0 +1,30 @@
+package skep.project.files;
+
+import java.util.Map;
+import skep.project.kit.Api;
+import skep.project.kit.Pacer;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserInterface;
+
+/// For code that is to need neither a daemon nor a user.
+final class OfflineContext implements ProjectContext {
+  @Override
+  public Api api() {
+    throw new AssertionError("asked the daemon");
+  }
+
+  @Override
+  public Pacer pacer() {
+    throw new AssertionError("asked for the time");
+  }
+
+  @Override
+  public Map<String, String> environment() {
+    return Map.of();
+  }
+
+  @Override
+  public UserInterface ui() {
+    throw new AssertionError("turned to the user");
+  }
+}

@@ -1,5 +1,0 @@
-/// Keeps a Compose project on its data when a volume, a service or the project is renamed.
-@NullMarked
-package skep.shell.data;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/// The variables that the swarm keeps for projects, and what a change of them means for the
-/// deployed services.
-@NullMarked
-package skep.shell.env;
-
-import org.jspecify.annotations.NullMarked;

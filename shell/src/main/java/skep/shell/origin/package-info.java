@@ -1,5 +1,0 @@
-/// Where a stack came from: the facts from git, and the guard of `up` and `down`.
-@NullMarked
-package skep.shell.origin;
-
-import org.jspecify.annotations.NullMarked;
