@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.GeneralCodingRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ final class ShellLayersTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(location -> !location.contains(TESTS))
-          .importPackages("skep.shell");
+          .importPackages("skep.shell", "skep.project");
 
   @Test
   void packages_have_no_cycles() {
@@ -57,6 +58,15 @@ final class ShellLayersTest {
                 "skep.shell.context",
                 "skep.shell.system",
                 "skep.shell.bootstrap"));
+  }
+
+  @Test
+  void work_on_projects_prints_only_through_its_caller() {
+    check(
+        noClasses()
+            .that()
+            .resideInAPackage("skep.project..")
+            .should(GeneralCodingRules.ACCESS_STANDARD_STREAMS));
   }
 
   /// Where two types share a name, one of them is a member type and written `Outer.Name`.

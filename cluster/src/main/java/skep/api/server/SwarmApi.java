@@ -32,6 +32,7 @@ import skep.api.Route.Answerer;
 import skep.api.SwarmTexts;
 import skep.api.WorkerRules;
 import skep.api.logs.DockerLogs;
+import skep.api.services.StackStateEndpoint;
 import skep.api.swarm.ManagerChecks;
 import skep.api.swarm.ManagerReports;
 import skep.api.swarm.StatusEndpoints;
@@ -123,7 +124,7 @@ public final class SwarmApi {
   }
 
   public CompletableFuture<ApiResponse> handle(ApiRequest request) {
-    var result = guarded(() -> route(request));
+    var result = StackStateEndpoint.withReads(request, each -> guarded(() -> route(each)));
     return DockerLogs.isWanted(request)
         ? result.thenApply(response -> DockerLogs.dressed(request, response))
         : result;

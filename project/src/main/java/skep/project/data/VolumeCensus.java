@@ -30,10 +30,12 @@ public record VolumeCensus(List<VolumeInfo> volumes, List<Service> services, Lis
 
   public static VolumeCensus read(ProjectContext context) {
     var volumes = volumes(context);
-    var ofStacks = ApiPath.of("services").filter("label", ClusterObject.STACK_LABEL);
+
     return new VolumeCensus(
         volumes,
-        context.list(Service.class, ofStacks),
+        context.list(Service.class, ApiPath.of("services")).stream()
+            .filter(service -> service.labels().containsKey(ClusterObject.STACK_LABEL))
+            .toList(),
         volumes.stream().anyMatch(VolumeCensus::isUnknown)
             ? context.list(Volume.class, ApiPath.of("skep", "volume-homes"))
             : List.of());

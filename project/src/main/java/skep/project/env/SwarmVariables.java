@@ -39,6 +39,12 @@ public final class SwarmVariables implements StoredVariables {
     known.clear();
   }
 
+  /// Whether the swarm still has the variables that this command has read.
+  public boolean areCurrent(String project) {
+    var old = known.get(project);
+    return old == null || old.version().equals(read(project).version());
+  }
+
   /// The deployer who has set a variable that this command has read.
   Optional<String> author(String project, String name) {
     return Optional.ofNullable(known.get(project)).map(stored -> stored.authors().get(name));

@@ -15,8 +15,14 @@ import skep.project.kit.UserError;
 import skep.project.stack.StackWrite;
 
 /// Changes a project's variables together with the services that use them.
+///
+/// @param interrupts whether a running one-shot of an earlier deployment is stopped
 public record VariableUpdate(
-    String stack, SortedMap<String, String> set, List<String> removed, boolean isDry) {
+    String stack,
+    SortedMap<String, String> set,
+    List<String> removed,
+    boolean interrupts,
+    boolean isDry) {
   /// A rollout changes the versions of its services several times.
   private static final int ATTEMPTS = 8;
 
@@ -45,7 +51,12 @@ public record VariableUpdate(
       var plan = new VariablePlan(project, set, removed);
       var specs = pinned(context, plan);
       try {
-        var changes = new StackWrite(specs).with(plan.change()).dry(isDry).send(context);
+        var changes =
+            new StackWrite(specs)
+                .with(plan.change())
+                .interrupting(interrupts)
+                .dry(isDry)
+                .send(context);
         return new SentVariables(specs, changes, List.copyOf(plan.notes()));
       } catch (ApiException e) {
         if (attempt == ATTEMPTS || e.kind().filter("OUT_OF_SEQUENCE"::equalsIgnoreCase).isEmpty()) {

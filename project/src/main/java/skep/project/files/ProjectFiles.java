@@ -80,7 +80,8 @@ public final class ProjectFiles {
       DataGuard data,
       StackSpecs specs,
       List<Service> deployed,
-      FileOptions options) {
+      FileOptions options,
+      UploadConsent consent) {
     var app = data.app();
     this.data = data;
     this.context = context;
@@ -89,7 +90,7 @@ public final class ProjectFiles {
     this.mounts = app.mounts();
     this.local = new LocalFiles(directory);
     this.services = ServiceMounts.of(specs.services());
-    this.size = new SizeQuestion(context, local, options.allowsLarge(), options.isDry());
+    this.size = new SizeQuestion(context, local, options.allowsLarge(), options.isDry(), consent);
     this.untracked = UntrackedFiles.of(local, options.sent());
     this.facts = gather(deployed);
     this.users = new ContainerUsers(context, facts);
@@ -103,8 +104,9 @@ public final class ProjectFiles {
       DataGuard data,
       StackSpecs specs,
       List<Service> deployed,
-      FileOptions options) {
-    var files = new ProjectFiles(context, data, specs, deployed, options);
+      FileOptions options,
+      UploadConsent consent) {
+    var files = new ProjectFiles(context, data, specs, deployed, options, consent);
     files.rewrite(options.isDry());
     files.report();
     return files;
@@ -118,7 +120,13 @@ public final class ProjectFiles {
       List<Service> deployed,
       boolean isDry) {
     var files =
-        new ProjectFiles(context, data, specs, deployed, new FileOptions(isDry, true, List.of()));
+        new ProjectFiles(
+            context,
+            data,
+            specs,
+            deployed,
+            new FileOptions(isDry, true, List.of()),
+            new UploadConsent());
     files.rewrite(isDry);
     refuse(files.plan.conflicts, "nothing was changed");
     return files;

@@ -16,7 +16,7 @@ import skep.text.ByteSize;
 
 /// Asks before much is sent, since that is often a local database or a dump by accident.
 final class SizeQuestion {
-  private static final long LIMIT_BYTES = 100L << 20;
+  private static final long LIMIT_BYTES = UploadConsent.LIMIT_BYTES;
 
   /// Up to this size a script's files are read first: the swarm may turn out to have them.
   private static final long READ_BYTES = 1L << 30;
@@ -28,9 +28,15 @@ final class SizeQuestion {
   private final boolean isDry;
   private final Map<Path, Long> sizes = new HashMap<>();
   private final boolean isAllowed;
-  private long confirmedBytes = LIMIT_BYTES;
+  private final UploadConsent consent;
 
-  SizeQuestion(ProjectContext context, LocalFiles local, boolean isAllowed, boolean isDry) {
+  SizeQuestion(
+      ProjectContext context,
+      LocalFiles local,
+      boolean isAllowed,
+      boolean isDry,
+      UploadConsent consent) {
+    this.consent = consent;
     this.context = context;
     this.local = local;
     this.isAllowed = isAllowed;
@@ -69,7 +75,7 @@ final class SizeQuestion {
 
   private void ask() {
     long total = sizes.values().stream().mapToLong(Long::longValue).sum();
-    if (isAllowed || total <= confirmedBytes) {
+    if (isAllowed || consent.covers(total)) {
       return;
     }
     context.warn(
@@ -92,6 +98,6 @@ final class SizeQuestion {
           "not confirmed; nothing was changed",
           "move what should not be sent out of the mounted directories, or use --yes");
     }
-    confirmedBytes = total + LIMIT_BYTES;
+    consent.give(total);
   }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import skep.base.Subprocess;
 import skep.model.RevisionSource;
 import skep.model.StackOrigin.OriginLocation;
@@ -98,6 +99,13 @@ record Checkout(
                 .or(() -> git(directory, "config", "user.name"))
                 .orElse(environment.getOrDefault("USER", System.getProperty("user.name")));
     return new RevisionSource(head[0], !head[0].isEmpty() && !isClean, author, false);
+  }
+
+  /// A commit is its own ancestor. False if git does not know both, as in a shallow clone.
+  boolean isAncestor(String commit, String of) {
+    return Stream.of(commit, of).allMatch(id -> id.matches("[0-9a-f]{40,64}"))
+        && (commit.equals(of)
+            || git(directory, "merge-base", "--is-ancestor", commit, of).isPresent());
   }
 
   OriginMatch match(OriginLocation stored) {

@@ -36,23 +36,26 @@ public final class OriginGuard {
   private final Map<String, String> environment;
   private final String stack;
 
-  private final Optional<List<StackOrigin>> origins;
-
   private final Checkout here;
   private final LastSwarm lastSwarm;
   private final List<String> doubts = new ArrayList<>();
-  private final OriginMatch match;
+  private Optional<List<StackOrigin>> origins = Optional.empty();
+  private OriginMatch match = OriginMatch.SAME;
   private boolean isConfirmed;
+
+  /// The code that is deployed. It is read once, because a later commit is not in the images.
+  private Optional<RevisionSource> source = Optional.empty();
+
+  private Optional<NamedSwarm> swarm = Optional.empty();
 
   private OriginGuard(ProjectContext context, OriginOptions options, String stack, Path directory) {
     this.context = context;
     this.options = options;
     this.environment = context.environment();
     this.stack = stack;
-    this.origins = OriginList.read(context);
+
     this.here = Checkout.read(directory, environment);
     this.lastSwarm = LastSwarm.of(here.directory(), stack, environment);
-    this.match = stored().map(origin -> here.match(origin.location())).orElse(OriginMatch.SAME);
   }
 
   /// Compares the project in `directory` with the origin of `stack`.
@@ -71,6 +74,34 @@ public final class OriginGuard {
       ProjectContext context, OriginOptions options, String stack, ProjectOptions given) {
     return ComposeApp.directory(given)
         .map(directory -> check(context, options, stack, Path.of(directory)));
+  }
+
+  /// Repeats the check on what the swarm has now. Only a new doubt is raised.
+  public void checkAgain() {
+    var known = List.copyOf(doubts);
+    findDoubts();
+    if (!known.containsAll(doubts)) {
+      decide();
+    }
+  }
+
+  /// Whether the code that is deployed is known to contain that of `other`.
+  public boolean includes(RevisionSource other) {
+    return !other.isUncommitted() && here.isAncestor(other.commit(), source().commit());
+  }
+
+  private RevisionSource source() {
+    if (source.isEmpty()) {
+      source = Optional.of(here.source(environment, this::user));
+    }
+    return source.get();
+  }
+
+  private NamedSwarm swarm() {
+    if (swarm.isEmpty()) {
+      swarm = Optional.of(NamedSwarm.of(context));
+    }
+    return swarm.get();
   }
 
   /// Whether the user has agreed already, by a flag or an answer.
@@ -114,6 +145,8 @@ public final class OriginGuard {
           "note: until its managers are upgraded, this swarm does not keep the origin and commit of a stack");
       return Optional.empty();
     }
+    // After the deployment, the snapshot of the swarm no longer has it.
+    var _ = swarm();
     var selection = selection(app, given, directory);
     stored()
         .map(old -> old.selection().files())
@@ -124,8 +157,7 @@ public final class OriginGuard {
                     "note: %s was last deployed with %s, and now with %s"
                         .formatted(stack, listed(old), listed(selection.files()))));
     var location = stored().map(StackOrigin::location).filter(this::staysAt);
-    var source =
-        imagesFrom.map(this::lastCommitOf).orElseGet(() -> here.source(environment, this::user));
+    imagesFrom.ifPresent(other -> source = Optional.of(lastCommitOf(other)));
     return Optional.of(
         new StackOrigin(
             stack,
@@ -136,7 +168,7 @@ public final class OriginGuard {
                 .map(StackOrigin::selection)
                 .filter(_ -> isOneOff && !isConfirmed)
                 .orElse(selection),
-            Optional.of(source)));
+            Optional.of(source())));
   }
 
   /// Empty for an operator, who has no name in the swarm.
@@ -162,13 +194,16 @@ public final class OriginGuard {
   /// Remembers the swarm for the next run from this directory.
   public void afterUp() {
     try {
-      lastSwarm.write(NamedSwarm.of(context));
+      lastSwarm.write(swarm());
     } catch (IOException e) {
       context.warn("warning: cannot remember the swarm of this project: " + FileTrouble.reason(e));
     }
   }
 
   private void findDoubts() {
+    origins = OriginList.read(context);
+    match = stored().map(origin -> here.match(origin.location())).orElse(OriginMatch.SAME);
+    doubts.clear();
     if (match != OriginMatch.SAME) {
       doubts.add(
           "stack %s was deployed from %s, and this is %s"
@@ -179,11 +214,10 @@ public final class OriginGuard {
     }
     var last = lastSwarm.read();
     if (last.isPresent()) {
-      var swarm = NamedSwarm.of(context);
-      if (!last.get().id().equals(swarm.id())) {
+      if (!last.get().id().equals(swarm().id())) {
         doubts.add(
             "from here, %s last went to %s, and this is %s"
-                .formatted(stack, last.get().name(), swarm.name()));
+                .formatted(stack, last.get().name(), swarm().name()));
       }
     }
   }

@@ -15,6 +15,7 @@ import skep.model.StackOrigin;
 import skep.project.kit.Exit;
 import skep.project.kit.ProjectContext;
 import skep.project.kit.UserError;
+import skep.project.stack.StackBasis.OutdatedPlan;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -25,6 +26,7 @@ public final class StackWrite {
 
   private final ApiPath path;
   private Value document;
+  private boolean hasBasis;
 
   public StackWrite(String stack, Value document) {
     this.path = ApiPath.of("skep", "stacks", stack);
@@ -48,6 +50,18 @@ public final class StackWrite {
   /// The leader only says what it would change.
   public StackWrite dry(boolean isDry) {
     return flag("dryRun", isDry);
+  }
+
+  /// Stops a one-shot of an earlier version that still runs, which the leader otherwise awaits.
+  public StackWrite interrupting(boolean interrupts) {
+    return flag("interrupt", interrupts);
+  }
+
+  /// Makes [#send] throw [OutdatedPlan] if the stack or its variables have changed.
+  public StackWrite plannedOn(StackBasis basis) {
+    basis.token().ifPresent(token -> path.with("basis", token));
+    hasBasis = basis.token().isPresent();
+    return this;
   }
 
   private StackWrite flag(String name, boolean isOn) {
@@ -85,6 +99,9 @@ public final class StackWrite {
     try {
       return ModelJson.read(StackChanges.class, context.api().post(path, text));
     } catch (ApiException e) {
+      if (hasBasis && e.kind().filter("OUT_OF_SEQUENCE"::equalsIgnoreCase).isPresent()) {
+        throw new OutdatedPlan();
+      }
       if (e.status() == NOT_FOUND && "page not found".equals(e.getMessage())) {
         throw new UserError(
             Exit.FAILED,

@@ -7,16 +7,23 @@ import skep.project.kit.Api;
 import skep.project.kit.Pacer;
 import skep.project.kit.ProjectContext;
 import skep.project.kit.UserInterface;
+import skep.project.stack.SwarmSnapshot;
 
-/// The context of a run that may plan more than once. It does not repeat what an earlier attempt
-/// has reported.
+/// The context of a run that may plan more than once. All steps of an attempt read one snapshot of
+/// the swarm, and what an earlier attempt has reported is not repeated.
 final class AttemptContext implements ProjectContext {
   private final ProjectContext caller;
+  private final SwarmSnapshot snapshot;
   private final Set<String> reported = new HashSet<>();
   private Set<String> earlier = Set.of();
 
   AttemptContext(ProjectContext caller) {
     this.caller = caller;
+    this.snapshot = new SwarmSnapshot(caller);
+  }
+
+  SwarmSnapshot snapshot() {
+    return snapshot;
   }
 
   synchronized void nextAttempt() {
@@ -44,12 +51,12 @@ final class AttemptContext implements ProjectContext {
 
   @Override
   public Api api() {
-    return caller.api();
+    return snapshot;
   }
 
   @Override
   public Pacer pacer() {
-    return caller.pacer();
+    return snapshot;
   }
 
   @Override

@@ -6,17 +6,39 @@ import skep.compose.StackSpecs;
 import skep.project.image.ImagePins;
 import skep.project.image.ImagePins.Resolve;
 import skep.project.kit.ProjectContext;
+import skep.project.stack.StackBasis;
+import skep.project.stack.StackBasis.OutdatedPlan;
 import skep.project.stack.StackWrite;
+import skep.project.stack.SwarmSnapshot;
 
 /// Deploys a stack by Swarm's rules: nothing is built, and no file is sent.
 ///
 /// @param sendsLogins whether the specs get the user's registry logins
 /// @param prunes whether to remove what is in no file
-public record StackUpdate(Resolve resolve, boolean sendsLogins, boolean prunes, boolean isDry) {
+/// @param interrupts whether a running one-shot of an earlier deployment is stopped
+public record StackUpdate(
+    Resolve resolve, boolean sendsLogins, boolean prunes, boolean interrupts, boolean isDry) {
 
+  /// @throws UserError if files were deployed meanwhile, for these have no commit to compare
   public StackChanges deploy(ProjectContext context, StackSpecs specs) {
-    var pinned =
-        new ImagePins(context, sendsLogins, "--resolve-image never").pinned(specs, resolve);
-    return new StackWrite(pinned).pruning(prunes, List.of()).dry(isDry).send(context);
+    if (isDry) {
+      return write(context, specs).send(context);
+    }
+    var basis = new StackBasis(new SwarmSnapshot(context), specs.stack(), List.of());
+    while (true) {
+      try {
+        return write(context, specs).plannedOn(basis).send(context);
+      } catch (OutdatedPlan _) {
+        basis.retry(_ -> false);
+      }
+    }
+  }
+
+  private StackWrite write(ProjectContext context, StackSpecs specs) {
+    var pins = new ImagePins(context, sendsLogins, "--resolve-image never");
+    return new StackWrite(pins.pinned(specs, resolve))
+        .pruning(prunes, List.of())
+        .interrupting(interrupts)
+        .dry(isDry);
   }
 }

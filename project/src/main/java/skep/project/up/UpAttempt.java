@@ -1,6 +1,7 @@
 package skep.project.up;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -19,19 +20,24 @@ import skep.project.env.DeployRights;
 import skep.project.env.SpecBackups;
 import skep.project.env.SwarmVariables;
 import skep.project.files.ProjectFiles;
+import skep.project.files.UploadConsent;
 import skep.project.kit.ProjectContext;
 import skep.project.kit.UserError;
 import skep.project.origin.OriginGuard;
 import skep.project.restore.ProjectRestore;
 import skep.project.restore.ProjectRestore.RestoreOptions;
 import skep.project.stack.FileFaults;
+import skep.project.stack.StackBasis;
+import skep.project.stack.StackBasis.OutdatedPlan;
 import skep.project.stack.StackWrite;
 import skep.project.stack.Stacks;
 
 /// One attempt to deploy a project, on one reading of the swarm. Its constructor runs the guards
 /// that need neither images nor files.
 final class UpAttempt {
+  private final UpTarget target;
   private final ProjectContext context;
+  private final StackBasis basis;
   private final UpOptions options;
   private final SwarmVariables variables;
   private final DataGuard data;
@@ -48,7 +54,9 @@ final class UpAttempt {
   private final List<String> spared;
 
   UpAttempt(UpTarget target, UpOptions options, DataGuard data, UpImages images) {
+    this.target = target;
     this.context = target.context();
+    this.basis = target.basisOf(data.app().name());
     this.options = options;
     this.variables = target.variables();
     this.data = data;
@@ -80,12 +88,13 @@ final class UpAttempt {
         options.omitsBackups() ? UpOmissions.withoutBackups(context, specs) : specs);
   }
 
-  void restore(RestoreOptions restore) {
-    ProjectRestore.run(context, restore, data, withImages(), deployed);
+  void restore(RestoreOptions restore, StackSpecs specs) {
+    ProjectRestore.run(context, restore, data, specs, deployed);
   }
 
-  UpPlan plan() {
-    var files = ProjectFiles.plan(context, data, withImages(), deployed, options.files());
+  /// @throws OutdatedPlan if the stack has changed since it was read
+  UpPlan plan(UploadConsent consent) {
+    var files = ProjectFiles.plan(context, data, withImages(), deployed, options.files(), consent);
     files.keepEarlierForms(
         this::isRecreated,
         earlier ->
@@ -106,21 +115,33 @@ final class UpAttempt {
         app.omitted().isEmpty());
   }
 
-  UpResult apply(UpPlan plan) {
+  /// @param removed receives the services that are removed before the deployment
+  /// @throws OutdatedPlan if the stack has changed since it was read
+  UpResult apply(UpPlan plan, Collection<String> removed) {
     plan.files().send(false);
     if (!data.replaced().isEmpty()) {
       // The upload may have taken long, and a refusal must come before a service is removed.
       var _ = foresee(plan.specs());
     }
     data.handOver(options.timeout());
-    // A command may have changed a service during the upload.
+    if (!data.replaced().isEmpty()) {
+      removed.addAll(data.replaced());
+      basis.afterRemoval(
+          context, deployed.stream().filter(old -> !removed.contains(old.name())).toList());
+    }
+    if (basis.token().isEmpty()) {
+      // Older managers would not notice that a command has changed a service during the upload.
+      basis.requireCurrent();
+    }
     var specs = kept(plan.kept().files()).specs();
-    var changes =
+    var write =
         new StackWrite(plan.restarts().addedTo(specs))
             .with(variables.deployment(data.app(), specs.services().keySet()))
             .from(origin)
             .pruning(options.prunes(), spared)
-            .send(context);
+            .interrupting(options.interrupts())
+            .plannedOn(basis);
+    var changes = target.write(write);
     guard.afterUp();
     data.finish();
     changes.warnings().forEach(warning -> context.warn("warning: " + warning));
@@ -128,9 +149,16 @@ final class UpAttempt {
     return new UpResult(plan, specs, changes, restarted);
   }
 
-  private StackSpecs withImages() {
-    return UpPlacement.fitted(
-        context, images.pinned(app, deployed, adjusted::reusesImage), deployed);
+  /// @throws OutdatedPlan if the stack has changed during the build
+  StackSpecs withImages() {
+    var specs = images.pinned(app, deployed, adjusted::reusesImage);
+    if (!app.builds().isEmpty() && !options.isDry()) {
+      basis.requireCurrent();
+      if (basis.token().isPresent() && !variables.areCurrent(app.name())) {
+        throw new OutdatedPlan();
+      }
+    }
+    return UpPlacement.fitted(context, specs, deployed);
   }
 
   private boolean isRecreated(String service) {
@@ -162,6 +190,7 @@ final class UpAttempt {
     return new StackWrite(specs)
         .with(variables.unchanged(app.name()))
         .pruning(prunes, staying)
+        .plannedOn(basis)
         .dry(true)
         .send(context);
   }

@@ -17,6 +17,7 @@ import skep.text.Value;
 /// @param prunes whether services that are no longer in the files are removed
 /// @param recreates whether the tasks of the named services are replaced although unchanged
 /// @param resets whether what was set by command is dropped
+/// @param interrupts whether a running one-shot of an earlier deployment is stopped
 /// @param sharesData whether this copy of a project may write the data of another
 /// @param restore present if missing volumes, secrets and variables come from backups
 /// @param timeout for the end of a removed service whose data is kept
@@ -27,6 +28,7 @@ public record UpOptions(
     boolean prunes,
     boolean recreates,
     boolean resets,
+    boolean interrupts,
     boolean omitsBackups,
     boolean sharesData,
     DataDecision data,

@@ -18,6 +18,7 @@ import skep.model.Task.TaskState;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
 import skep.project.kit.UserError.PassedOnExit;
+import skep.project.stack.Stacks;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.MergedLog;
 import skep.shell.service.TaskStart;
@@ -43,12 +44,10 @@ final class AttachedUp {
     Stream.of("--attach", "--no-attach", CODE_FROM)
         .flatMap(flag -> arguments.texts(flag).stream())
         .forEach(before::require);
-    for (var service : before.deployed()) {
-      for (var task : before.tasks(service)) {
-        earlier.add(task.id());
-        if (task.state().isTerminal()) {
-          endedEarlier.add(task.id());
-        }
+    for (var task : before.context().list(Task.class, Stacks.tasksOf(before.name()))) {
+      earlier.add(task.id());
+      if (task.state().isTerminal()) {
+        endedEarlier.add(task.id());
       }
     }
   }

@@ -37,7 +37,7 @@ record ComposeDeploy(ComposeStack stack, UpTarget target, UpRun run) {
             ComposeArguments.waitTimeout(arguments),
             arguments.isOn("--quiet") || arguments.isOn("--quiet-build"));
     return new ComposeDeploy(
-        ComposeStack.of(context, arguments, CommandProject.of(target)),
+        ComposeStack.of(context, arguments, CommandProject.of(target), target.context()),
         target,
         new UpRun(progress, flags));
   }

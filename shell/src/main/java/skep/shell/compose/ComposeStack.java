@@ -18,6 +18,7 @@ import skep.model.ComposeOrder;
 import skep.model.Service;
 import skep.model.Task;
 import skep.project.kit.Exit;
+import skep.project.kit.ProjectContext;
 import skep.project.kit.UserError;
 import skep.project.stack.FileFaults;
 import skep.project.stack.Stacks;
@@ -45,15 +46,24 @@ record ComposeStack(
   /// @throws UserError if one of them is neither in the files nor deployed
   static ComposeStack open(CommandContext context, Arguments arguments, List<String> keys) {
     try {
-      return of(context, arguments, CommandProject.open(context, arguments, keys));
+      return of(context, arguments, CommandProject.open(context, arguments, keys), context);
     } catch (ComposeException e) {
       throw FileFaults.refused(context, e);
     }
   }
 
+  /// @param reads tells the deployed services
   /// @throws UserError if a service that the command names is neither in the files nor deployed
-  static ComposeStack of(CommandContext context, Arguments arguments, CommandProject project) {
-    var stack = of(context, arguments, project, project.name().options(), project.stack());
+  static ComposeStack of(
+      CommandContext context, Arguments arguments, CommandProject project, ProjectContext reads) {
+    var stack =
+        of(
+            context,
+            arguments,
+            project,
+            project.name().options(),
+            deployed(reads, project.stack()),
+            project.stack());
     project.given().services().forEach(stack::require);
     return stack;
   }
@@ -63,8 +73,8 @@ record ComposeStack(
       Arguments arguments,
       CommandProject project,
       ProjectOptions options,
+      List<Service> deployed,
       String name) {
-    var deployed = deployed(context, name);
     return new ComposeStack(
         context, arguments, project, options, name, ComposeConfig.readLeniently(options), deployed);
   }
@@ -73,7 +83,7 @@ record ComposeStack(
   ComposeStack renamed(String stack) {
     return stack.equals(name)
         ? this
-        : of(context, arguments, project, options.withName(stack), stack);
+        : of(context, arguments, project, options.withName(stack), deployed(context, stack), stack);
   }
 
   /// The options from the flags.
@@ -81,7 +91,7 @@ record ComposeStack(
     return project.given();
   }
 
-  private static List<Service> deployed(CommandContext context, String name) {
+  private static List<Service> deployed(ProjectContext context, String name) {
     return context.list(Service.class, Stacks.servicesOf(name)).stream()
         .sorted(Comparator.comparing(Service::name))
         .toList();

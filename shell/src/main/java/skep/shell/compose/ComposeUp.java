@@ -12,7 +12,6 @@ import java.util.TreeMap;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
 import skep.project.up.UpOptions.ServiceOverrides;
-import skep.project.up.UpResult;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
@@ -143,15 +142,18 @@ final class ComposeUp {
     var overrides =
         new ServiceOverrides(scale(stack), arguments.isOn("--no-recreate"), Optional.empty());
     var options = deploy.options(isWider ? named : arguments.positionals(), overrides);
-    var exit = overrides.keepsDeployed() ? new ComposeLifecycle(stack).start(existing) : Exit.OK;
-    var result =
-        exit == Exit.OK
-            ? deploy.run().deploy(deploy.target(), options)
-            : Optional.<UpResult>empty();
-    if (result.isEmpty()) {
-      return exit;
+    if (overrides.keepsDeployed()) {
+      var started = new ComposeLifecycle(stack).start(existing);
+      if (started != Exit.OK) {
+        return started;
+      }
+      deploy.target().readAgain();
     }
-    exit =
+    var result = deploy.run().deploy(deploy.target(), options);
+    if (result.isEmpty()) {
+      return Exit.OK;
+    }
+    var exit =
         deploy
             .run()
             .await(

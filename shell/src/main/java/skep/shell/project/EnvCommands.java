@@ -25,6 +25,7 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.OutputFlags;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.stack.ComposeFlags;
+import skep.shell.stack.StackDeploy;
 
 /// `skep env ...`: the variables that the swarm keeps for a project. No message repeats an argument
 /// that may be a value.
@@ -35,6 +36,7 @@ public final class EnvCommands {
       List.of(
           flag("--dry-run", "", "Show which services would change, and change nothing"),
           ProjectFlags.FILE,
+          StackDeploy.INTERRUPT,
           flag("--no-wait", "", "Exit without waiting for the services"),
           ProjectFlags.DIRECTORY,
           ProjectFlags.NAME,

@@ -13,7 +13,10 @@ import skep.shell.stack.StackDeploy;
 /// Changes a project's variables together with the services that use them, and waits for these.
 record EnvUpdate(CommandContext context, Arguments arguments, String stack) {
   Exit run(SortedMap<String, String> set, List<String> removed) {
-    var sent = new VariableUpdate(stack, set, removed, isDry()).send(context);
+    var sent =
+        new VariableUpdate(
+                stack, set, removed, arguments.isOn(StackDeploy.INTERRUPT.name()), isDry())
+            .send(context);
     var names = String.join(", ", set.isEmpty() ? removed : set.keySet());
     var verb =
         set.isEmpty()

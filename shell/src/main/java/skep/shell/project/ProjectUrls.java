@@ -15,6 +15,7 @@ import skep.model.Node;
 import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.Task;
+import skep.model.Task.TaskState;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
 import skep.project.stack.Stacks;
@@ -138,10 +139,14 @@ final class ProjectUrls {
   /// A port in host mode exists only where a task runs.
   private static List<Published> hostPorts(
       CommandContext context, Service service, PortConfig port, List<Node> nodes) {
-    var path =
-        ApiPath.of("tasks").filter("service", service.id()).filter("desired-state", "running");
     var running =
-        context.list(Task.class, path).stream().flatMap(task -> task.nodeId().stream()).toList();
+        context.list(Task.class, Stacks.tasksOf(service.stack())).stream()
+            .filter(
+                task ->
+                    task.serviceId().equals(service.id())
+                        && task.desiredState() == TaskState.RUNNING)
+            .flatMap(task -> task.nodeId().stream())
+            .toList();
     return nodes.stream()
         .filter(node -> port.publishedPort() != 0 && running.contains(node.id()))
         .limit(1)

@@ -39,6 +39,7 @@ public final class UpCommand {
             flag("--force-recreate", "", "Replace the tasks of unchanged services too"),
             Option.value(
                 "--images-from", "stack", "Release the images that this stack runs; build nothing"),
+            StackDeploy.INTERRUPT,
             UpFlags.KEEP_DATA,
             UpFlags.NO_BACKUPS,
             flag("--no-build", "", "Use the images that were built or pulled before"),
@@ -89,18 +90,21 @@ public final class UpCommand {
             false,
             ServiceOverrides.none());
     var run = new UpRun(context, flags);
-    var result = run.deploy(open(context, arguments), options);
+    var target = open(context, arguments);
+    var result = run.deploy(target, options);
     if (result.isEmpty() || arguments.isOn("--no-wait")) {
       return Exit.OK;
     }
     var exit = run.await(result.get(), _ -> false);
-    return exit == Exit.OK
-        ? ProjectUrls.print(
-            context,
-            UpRun.withTimeout(arguments, flags.timeout()),
-            result.get().specs(),
-            flags.timeout().orElse(ANSWER_LIMIT))
-        : exit;
+    if (exit != Exit.OK) {
+      return exit;
+    }
+    target.afterRollout(result.get().changes());
+    return ProjectUrls.print(
+        context.through(target.context()),
+        UpRun.withTimeout(arguments, flags.timeout()),
+        result.get().specs(),
+        flags.timeout().orElse(ANSWER_LIMIT));
   }
 
   private static UpTarget open(CommandContext context, Arguments arguments) {

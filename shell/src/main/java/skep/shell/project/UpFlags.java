@@ -53,6 +53,7 @@ public record UpFlags(Arguments arguments, Optional<Duration> timeout, boolean i
         prunes,
         arguments.isOn("--force-recreate"),
         arguments.isOn("--reset"),
+        arguments.isOn(StackDeploy.INTERRUPT.name()),
         arguments.isOn(NO_BACKUPS.name()),
         arguments.isOn("--share-data"),
         data(),

@@ -28,26 +28,33 @@ public record UpRun(CommandContext context, UpFlags flags) {
   /// @return empty for a dry run
   public Optional<UpResult> deploy(UpTarget target, UpOptions options) {
     var up = new ProjectUp(target, options);
+    var shared = context.through(target.context());
     options.restore().ifPresent(up::restore);
     if (options.restore().isPresent() && options.isDry()) {
       // The rest of the plan depends on the restored volumes and secrets.
       return Optional.empty();
     }
-    var plan = up.plan();
-    print(plan, options.isDry());
-    if (options.isDry()) {
-      plan.files().send(true);
-      StackDeploy.warn(context, plan.changes().changes());
-      return Optional.empty();
+    while (true) {
+      var plan = up.plan();
+      print(shared, plan, options.isDry());
+      if (options.isDry()) {
+        plan.files().send(true);
+        StackDeploy.warn(context, plan.changes().changes());
+        return Optional.empty();
+      }
+      var result = up.apply(plan);
+      if (result.isPresent()) {
+        var names = plan.specs().services().keySet();
+        FirewallWarnings.print(shared, names);
+        ClientAddressWarnings.print(shared, names, Stacks.servicesOf(plan.specs().stack()));
+        return result;
+      }
+      context.warn(
+          "note: %s has changed meanwhile; planning again".formatted(plan.specs().stack()));
     }
-    var result = up.apply(plan);
-    var names = result.specs().services().keySet();
-    FirewallWarnings.print(context, names);
-    ClientAddressWarnings.print(context, names, Stacks.servicesOf(result.specs().stack()));
-    return Optional.of(result);
   }
 
-  private void print(UpPlan plan, boolean isDry) {
+  private static void print(CommandContext context, UpPlan plan, boolean isDry) {
     plan.kept().show(context);
     if (!plan.files().rows().isEmpty()) {
       var table = new TextTable("FILES  BECOME  DETAIL");

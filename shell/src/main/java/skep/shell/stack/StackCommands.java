@@ -49,6 +49,7 @@ public final class StackCommands {
                 ConvergenceWait.DETACH,
                 flag("--dry-run", "", "Check and show what would change, and change nothing"),
                 ComposeFlags.ENV_FILE,
+                StackDeploy.INTERRUPT,
                 ComposeFlags.PROFILE,
                 flag(
                     "--prune",

@@ -41,6 +41,12 @@ public final class StackDeploy {
       Option.flag(
           "--with-registry-auth", "", "Send registry authentication details to swarm agents");
 
+  public static final Option INTERRUPT =
+      Option.flag(
+          "--interrupt",
+          "",
+          "Stop a one-shot of an earlier deployment that still runs, instead of waiting for it");
+
   private StackDeploy() {}
 
   static Exit diff(CommandContext context, Arguments arguments) {
@@ -149,6 +155,7 @@ public final class StackDeploy {
                 resolve(arguments),
                 arguments.isOn(REGISTRY_AUTH.name()),
                 arguments.isOn("--prune"),
+                arguments.isOn(INTERRUPT.name()),
                 isDry)
             .deploy(context, specs);
     warn(context, changes);

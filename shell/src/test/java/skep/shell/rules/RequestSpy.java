@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import skep.Await;
 import skep.client.ApiClient;
 import skep.client.DaemonDialer;
@@ -43,13 +45,51 @@ final class RequestSpy implements DaemonDialer {
     return seen.orTimeout(Await.LIMIT_SECONDS, TimeUnit.SECONDS);
   }
 
+  /// Holds the command before each request that `pattern` finds, until `action` has run.
+  RequestSpy beforeEach(String pattern, Runnable action) {
+    var wanted = Pattern.compile(pattern);
+    watchers.add(
+        request -> {
+          if (wanted.matcher(request.lines().findFirst().orElse("")).find()) {
+            action.run();
+          }
+        });
+    return this;
+  }
+
+  /// The same for the first such request only.
+  RequestSpy before(String pattern, Runnable action) {
+    var isDone = new AtomicBoolean();
+    return beforeEach(
+        pattern,
+        () -> {
+          if (!isDone.getAndSet(true)) {
+            action.run();
+          }
+        });
+  }
+
+  /// Receives the method and path of each request from now on.
+  List<String> requests() {
+    var requests = new CopyOnWriteArrayList<String>();
+    var start = Pattern.compile("(GET|POST|DELETE) /[^ ?]*");
+    watchers.add(
+        request -> {
+          var found = start.matcher(request);
+          if (found.lookingAt()) {
+            requests.add(found.group());
+          }
+        });
+    return requests;
+  }
+
   /// The command ends at its next request, which does not reach the daemon.
   void kill() {
     isKilled = true;
   }
 
-  Run run(Map<String, String> environment, String line) {
-    return Run.live(environment, ApiClient.over("daemon", "", this), line);
+  Run run(Map<String, String> environment, String line, String... typed) {
+    return Run.live(environment, ApiClient.over("daemon", "", this), line, typed);
   }
 
   CompletableFuture<Run> inBackground(String line) {

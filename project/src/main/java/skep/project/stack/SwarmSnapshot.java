@@ -1,0 +1,164 @@
+package skep.project.stack;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.TransferRequest;
+import skep.client.TransferStream;
+import skep.deployments.StackRead;
+import skep.deployments.StackState;
+import skep.model.ModelJson;
+import skep.project.kit.Api;
+import skep.project.kit.Api.LineFeed;
+import skep.project.kit.Pacer;
+import skep.project.kit.ProjectContext;
+
+/// The daemon's API with a memory: all who read through it share one response to each request. The
+/// memory ends with a write and with a pause, so a loop that waits sees the swarm change.
+public final class SwarmSnapshot implements Api, Pacer {
+  /// The requests that are posted, but change nothing.
+  private static final Pattern QUESTION =
+      Pattern.compile("/skep/(mount-sources|stacks/[^/?]+/access)(\\?.*)?|.*[?&]dryRun=1(&.*)?");
+
+  private static final String IMAGE_LOOKUP = "/skep/images/resolve";
+  private static final Set<Integer> WITHOUT_STATE = Set.of(403, 404);
+
+  private final Api api;
+  private final Pacer pacer;
+  private final Map<String, String> responses = new ConcurrentHashMap<>();
+
+  public SwarmSnapshot(ProjectContext caller) {
+    this.api = caller.api();
+    this.pacer = caller.pacer();
+  }
+
+  /// Replaces the memory in one round trip.
+  ///
+  /// @return empty if the managers are too old to tell it, or the caller has no right to the stack;
+  ///   the deployment is then refused with a better message
+  public Optional<StackState> load(String stack, Collection<StackRead> reads) {
+    forget();
+    var path = ApiPath.of("skep", "stacks", stack);
+    if (!reads.isEmpty()) {
+      path.with(
+          StackRead.PARAMETER,
+          reads.stream().map(StackRead::name).collect(Collectors.joining(",")));
+    }
+    StackState state;
+    try {
+      state = ModelJson.read(StackState.class, api.get(path));
+    } catch (ApiException e) {
+      if (!WITHOUT_STATE.contains(e.status())) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+    for (var read : reads) {
+      var body = state.reads().get(read.name());
+      if (body != null) {
+        var own = ApiPath.of(read.path(stack).substring(1).split("/"));
+        read.label(stack).ifPresent(label -> own.filter("label", label));
+        responses.put(own.toString(), body);
+      }
+    }
+    return Optional.of(state);
+  }
+
+  public void forget() {
+    responses.clear();
+  }
+
+  private String remembered(String key, Supplier<String> request) {
+    var response = responses.get(key);
+    if (response == null) {
+      response = request.get();
+      responses.put(key, response);
+    }
+    return response;
+  }
+
+  @Override
+  public String get(ApiPath path) {
+    return remembered(path.toString(), () -> api.get(path));
+  }
+
+  @Override
+  public String post(ApiPath path, String json) {
+    var text = path.toString();
+    if (text.startsWith(IMAGE_LOOKUP)) {
+      return remembered(text + " " + json, () -> api.post(path, json));
+    }
+    if (!QUESTION.matcher(text).matches()) {
+      forget();
+    }
+    return api.post(path, json);
+  }
+
+  @Override
+  public String delete(ApiPath path) {
+    forget();
+    return api.delete(path);
+  }
+
+  @Override
+  public LineFeed stream(ApiPath path) {
+    forget();
+    return api.stream(path);
+  }
+
+  @Override
+  public TransferStream transfer(TransferRequest request) {
+    return api.transfer(request);
+  }
+
+  @Override
+  public boolean isLocal() {
+    return api.isLocal();
+  }
+
+  @Override
+  public String place() {
+    return api.place();
+  }
+
+  @Override
+  public String title() {
+    return api.title();
+  }
+
+  @Override
+  public Instant now() {
+    return pacer.now();
+  }
+
+  @Override
+  public ZoneId zone() {
+    return pacer.zone();
+  }
+
+  @Override
+  public void pause(Duration length) throws InterruptedException {
+    pacer.pause(length);
+    forget();
+  }
+
+  @Override
+  public Pacer.Watch onInterrupt(Runnable farewell) {
+    return pacer.onInterrupt(farewell);
+  }
+
+  @Override
+  public Pacer.Watch onExit(Runnable cleanUp) {
+    return pacer.onExit(cleanUp);
+  }
+}

@@ -1,0 +1,104 @@
+package skep.shell.rules;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import skep.api.http.UnixApiServer;
+import skep.client.ApiClient;
+import skep.client.ApiException;
+import skep.client.DaemonDialer;
+import skep.deployments.StackRead;
+import skep.node.ScriptedSwarm;
+import skep.shell.user.SampleKeys;
+
+/// Over SSH each request costs a round trip, so their number must not follow the project's size.
+final class UpRequestsTest {
+  @AutoClose private static ScriptedSwarm swarm;
+
+  @TempDir Path directory;
+
+  @BeforeAll
+  static void start() throws IOException {
+    swarm = new ScriptedSwarm();
+  }
+
+  private static List<String> requests(String line) {
+    var spy = new RequestSpy(swarm.socket(1));
+    var requests = spy.requests();
+    spy.run(Map.of("HOME", "/nowhere"), line).exits(0);
+    System.out.printf("%d requests for %s: %s%n", requests.size(), line, requests);
+    return requests;
+  }
+
+  private ComposeDirectory project(String name, int services, String version) throws IOException {
+    var file = new StringBuilder("services:\n");
+    for (int i = 0; i < services; i++) {
+      file.append(
+          "  web%d: {<<: *base, environment: {VERSION: %s, MODE: '${MODE:-}'}}\n"
+              .formatted(i, version));
+    }
+    return ComposeDirectory.create(directory, name).compose(file.toString());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 10})
+  void up_makes_few_requests_for_any_number_of_services(int services) throws IOException {
+    var name = "size" + services;
+    var project = project(name, services, "v1");
+
+    // The first run may have a node pull the image.
+    assertThat(requests(project.line("up"))).hasSizeLessThanOrEqualTo(10);
+    assertThat(requests(project.line("up"))).hasSizeLessThanOrEqualTo(4);
+    assertThat(requests(project.line("compose up -d"))).hasSizeLessThanOrEqualTo(4);
+    assertThat(requests(project(name, services, "v2").line("up"))).hasSizeLessThanOrEqualTo(8);
+    assertThat(requests(project.line("up --force-recreate"))).hasSizeLessThanOrEqualTo(8);
+  }
+
+  @Test
+  void the_reads_that_come_with_the_state_show_a_user_no_more_than_their_routes()
+      throws IOException {
+    swarm.skep("env set -p theirs MODE=their-password").exits(0);
+    swarm.skep(project("theirs", 1, "v1").line("up --no-wait")).exits(0);
+    var key = Files.writeString(directory.resolve("key.pub"), SampleKeys.line(1));
+    var all = Stream.of(StackRead.values()).map(StackRead::name).collect(joining(","));
+    var socket = UnixApiServer.forUsers(swarm.socket(1));
+    var user =
+        ApiClient.over(
+            "relay",
+            "",
+            () -> {
+              var connection = DaemonDialer.unix(socket).dial();
+              connection.out().write((SampleKeys.fingerprint(1) + "\n").getBytes(US_ASCII));
+              return connection;
+            });
+
+    swarm.skep("user add ci --role deploy --stack ours --key " + key).exits(0);
+    assertThat(user.get("/skep/stacks/ours?with=" + all).body())
+        .contains("theirs_web0")
+        .doesNotContain("their-password");
+    assertThatThrownBy(() -> user.get("/skep/stacks/theirs?with=" + all))
+        .isInstanceOfSatisfying(ApiException.class, e -> assertThat(e.status()).isEqualTo(403));
+
+    swarm.skep("user rm ci").exits(0);
+    swarm.skep("user add viewer --role view --stack theirs --key " + key).exits(0);
+    assertThat(user.get("/skep/stacks/theirs?with=" + all).body())
+        .contains("theirs_web0")
+        .doesNotContain("their-password");
+    assertThat(ApiClient.unix(swarm.socket(1)).get("/skep/stacks/theirs?with=" + all).body())
+        .contains("their-password");
+  }
+}
