@@ -50,7 +50,7 @@ public final class DataChoice {
   /// @return the questions whose answer is to keep the data; none in a dry run without a flag
   /// @throws UserError with exit code 9 unless all are decided
   List<DataQuestion> kept(List<DataQuestion> questions) {
-    if (questions.isEmpty() || canDecide()) {
+    if (answers.keySet().containsAll(questions) || canDecide()) {
       return questions.stream().filter(each -> answers.computeIfAbsent(each, this::keeps)).toList();
     }
     questions.forEach(this::show);

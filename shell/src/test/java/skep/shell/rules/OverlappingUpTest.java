@@ -108,16 +108,16 @@ final class OverlappingUpTest {
 
   @ParameterizedTest
   @CsvSource({
-    "early, up --no-wait, true",
-    "late, up --no-wait, false",
-    "compose, compose up -d, false"
+    "early, up --no-wait, true, 4",
+    "late, up --no-wait, false, 4",
+    "compose, compose up -d, false, 1"
   })
   void an_older_commit_stops_and_deploys_when_it_is_run_again(
-      String name, String command, boolean isEarly) throws IOException {
+      String name, String command, boolean isEarly, int code) throws IOException {
     var clones = clones(name, PLAIN);
     spy.before(isEarly ? DRY_RUN : WRITE, () -> skep(clones.newer().line("up --no-wait")).exits(0));
 
-    var refused = spy.run(environment(), clones.older().line(command)).exits(4);
+    var refused = spy.run(environment(), clones.older().line(command)).exits(code);
 
     assertThat(refused.err())
         .contains(
