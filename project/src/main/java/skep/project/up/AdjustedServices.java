@@ -9,6 +9,8 @@ import skep.compose.ComposeApp;
 import skep.compose.ComposeConfig;
 import skep.compose.StackSpecs;
 import skep.model.Service;
+import skep.model.Task;
+import skep.model.TaskSpec.RestartCondition;
 import skep.project.data.DataGuard;
 import skep.project.image.ImageResolver;
 import skep.project.image.ProjectImages;
@@ -16,6 +18,7 @@ import skep.project.kit.Exit;
 import skep.project.kit.ProjectContext;
 import skep.project.kit.UserError;
 import skep.project.stack.Stacks;
+import skep.project.up.UpOptions.ExitWatch;
 import skep.project.up.UpOptions.ImageOptions;
 import skep.project.up.UpOptions.PullMode;
 import skep.project.up.UpOptions.ServiceOverrides;
@@ -26,6 +29,8 @@ import skep.text.Value;
 /// attempt.
 final class AdjustedServices {
   private static final String MOUNTS = "TaskTemplate.ContainerSpec.Mounts";
+
+  private static final String RESTART = "TaskTemplate.RestartPolicy.Condition";
 
   private final ProjectContext context;
   private final ImageOptions images;
@@ -55,6 +60,13 @@ final class AdjustedServices {
             run ->
                 services.computeIfPresent(
                     name(run.key()), (_, spec) -> withMounts(spec, run.mounts())));
+    overrides
+        .watch()
+        .ifPresent(
+            watch ->
+                services.replaceAll(
+                    (name, spec) ->
+                        runsOnce(watch, name, spec) ? spec.with(RESTART, "none") : spec));
     var builds = new TreeMap<>(app.builds());
     boolean hasBases =
         builds.values().stream()
@@ -91,6 +103,28 @@ final class AdjustedServices {
         || ImageResolver.ofRegistry(context, image, "")
             .filter(found -> !found.digest().isEmpty())
             .isPresent();
+  }
+
+  /// Another restart policy replaces the tasks, so a service that runs keeps the one that it has. A
+  /// one-shot is not watched, and has a rule of its own.
+  private boolean runsOnce(ExitWatch watch, String service, Value spec) {
+    if (watch.decisive().map(this::name).equals(Optional.of(service))) {
+      return true;
+    }
+    var own = inFiles(service);
+    if (Stacks.isOneShot(spec)
+        || own.get("restart").isPresent()
+        || own.at("deploy.restart_policy").isPresent()) {
+      return false;
+    }
+    var running = deployed(service).filter(this::isRunning);
+    return running.isEmpty()
+        || running.get().spec().taskTemplate().restartPolicy().condition() == RestartCondition.NONE;
+  }
+
+  private boolean isRunning(Service service) {
+    return context.list(Task.class, Stacks.tasksOf(stack)).stream()
+        .anyMatch(task -> task.serviceId().equals(service.id()) && task.isLive());
   }
 
   private void scale(Map<String, Value> services, String key, long replicas) {

@@ -64,9 +64,12 @@ public record UpOptions(
   /// @param scale numbers of replicas by key
   /// @param keepsDeployed whether the services that exist already stay as they are
   public record ServiceOverrides(
-      SortedMap<String, Long> scale, boolean keepsDeployed, Optional<OneOffRun> oneOff) {
+      SortedMap<String, Long> scale,
+      boolean keepsDeployed,
+      Optional<OneOffRun> oneOff,
+      Optional<ExitWatch> watch) {
     public static ServiceOverrides none() {
-      return new ServiceOverrides(new TreeMap<>(), false, Optional.empty());
+      return new ServiceOverrides(new TreeMap<>(), false, Optional.empty(), Optional.empty());
     }
   }
 
@@ -74,6 +77,11 @@ public record UpOptions(
   ///
   /// @param mounts beside those of the files; a volume may be named by its key
   public record OneOffRun(String key, List<Value> mounts) {}
+
+  /// The exit of a container ends the command, so it must not be hidden by a restart.
+  ///
+  /// @param decisive the key of the service whose exit code is the result; empty: the first to exit
+  public record ExitWatch(Optional<String> decisive) {}
 
   /// Whether the run is about this service, and not only about one that depends on it.
   boolean isNamed(String stack, String service) {

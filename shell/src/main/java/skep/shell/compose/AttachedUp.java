@@ -19,6 +19,7 @@ import skep.project.kit.Exit;
 import skep.project.kit.UserError;
 import skep.project.kit.UserError.PassedOnExit;
 import skep.project.stack.Stacks;
+import skep.project.up.UpOptions.ExitWatch;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.MergedLog;
 import skep.shell.service.TaskStart;
@@ -50,6 +51,13 @@ final class AttachedUp {
         endedEarlier.add(task.id());
       }
     }
+  }
+
+  /// Empty unless the exit of a container ends the command.
+  Optional<ExitWatch> watch() {
+    return aborts()
+        ? Optional.of(new ExitWatch(arguments.parsed(CODE_FROM, key -> key)))
+        : Optional.empty();
   }
 
   Exit follow(StackSpecs specs) {

@@ -79,7 +79,10 @@ final class ComposeRun {
     var oneOff = new OneOffSpec(deploy.stack(), key);
     var overrides =
         new ServiceOverrides(
-            new TreeMap<>(), false, Optional.of(new OneOffRun(key, oneOff.mounts())));
+            new TreeMap<>(),
+            false,
+            Optional.of(new OneOffRun(key, oneOff.mounts())),
+            Optional.empty());
     var result = deploy.run().deploy(deploy.target(), deploy.options(List.of(key), overrides));
     if (result.isEmpty()) {
       context.warn(

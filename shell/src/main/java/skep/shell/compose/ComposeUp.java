@@ -140,7 +140,11 @@ final class ComposeUp {
     boolean isWider =
         arguments.isOn("--always-recreate-deps") && !arguments.positionals().isEmpty();
     var overrides =
-        new ServiceOverrides(scale(stack), arguments.isOn("--no-recreate"), Optional.empty());
+        new ServiceOverrides(
+            scale(stack),
+            arguments.isOn("--no-recreate"),
+            Optional.empty(),
+            attachment.flatMap(AttachedUp::watch));
     var options = deploy.options(isWider ? named : arguments.positionals(), overrides);
     if (overrides.keepsDeployed()) {
       var started = new ComposeLifecycle(stack).start(existing);

@@ -29,7 +29,7 @@ final class OverlappingUpTest {
       """
       #!/bin/sh
       here=${0%/*}
-      case "$*" in
+      case "$* BUILT=$BUILT" in
         *BUILT=v1*) echo v1 >>"$here/builds"; cp "$here/v1.tar" "$here/built.tar" ;;
         *BUILT=v2*) echo v2 >>"$here/builds"; cp "$here/v2.tar" "$here/built.tar" ;;
         "image inspect"*) echo sha256:unknown ;;
