@@ -55,7 +55,7 @@ public final class ImagesFrom {
           if (built.isPresent()) {
             reference = spec.at(IMAGE).text() + "@" + built.get().digest();
             if (!isDry) {
-              tag(context, built.get(), spec.at(IMAGE).text());
+              SwarmImages.tag(context, built.get(), spec.at(IMAGE).text());
             }
           }
           var released = withImage(spec, reference, image.health().service());
@@ -110,15 +110,6 @@ public final class ImagesFrom {
   private static boolean isBuilt(ComposeApp app, String image) {
     return app.builds().values().stream()
         .anyMatch(build -> ImageName.complete(build.image()).equals(image));
-  }
-
-  /// Moves the name of the project's own build, or `--no-build` would return to the last of those.
-  private static void tag(ProjectContext context, PushedImage image, String name) {
-    if (!image.hasTag(name)) {
-      var variants = image.variants().stream().map(each -> each.withNodes(List.of())).toList();
-      var named = PushedImage.of(name, variants).withBuiltTags(List.of(name));
-      context.api().post(ApiPath.of("skep", "images"), ModelJson.write(named));
-    }
   }
 
   private static Value withImage(Value spec, String reference, Service twin) {

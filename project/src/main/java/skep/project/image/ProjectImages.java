@@ -17,6 +17,7 @@ import skep.client.PushedImages.ImageUse;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeBuild;
 import skep.compose.StackSpecs;
+import skep.model.PushedImage;
 import skep.model.Service;
 import skep.project.image.ImagePusher.LocalVariant;
 import skep.project.kit.Exit;
@@ -69,6 +70,9 @@ public final class ProjectImages {
   /// @param others pins the images that are not built
   public StackSpecs pinned(StackSpecs specs, boolean isDry, UnaryOperator<StackSpecs> others) {
     var services = pinnedExcept(graph.builds().keySet(), specs, others);
+    if (!isDry) {
+      references.forEach(this::reclaim);
+    }
     if (!references.keySet().containsAll(reusable)) {
       var pushed = SwarmImages.read(context).images().stream().map(ImageUse::image).toList();
       for (var name : reusable) {
@@ -86,6 +90,15 @@ public final class ProjectImages {
     }
     references.forEach((name, reference) -> pin(services, name, reference));
     return specs.withServices(services);
+  }
+
+  /// Another deployment may have pushed under the name since an earlier attempt built it.
+  private void reclaim(String name, String reference) {
+    if (!reusable.contains(name)) {
+      PushedImage.idIn(reference)
+          .flatMap(SwarmImages.read(context)::find)
+          .ifPresent(image -> SwarmImages.tag(context, image, name));
+    }
   }
 
   /// Whether the name means an image that was sent to the nodes, and not a registry's.

@@ -7,6 +7,7 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.PushedImages.ImageUse;
 import skep.model.Feature;
+import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.PushedImage;
@@ -101,5 +102,15 @@ public record SwarmImages(List<ImageUse> images, List<Node> nodes) {
         .distinct()
         .filter(variant.layers()::contains)
         .count();
+  }
+
+  /// Gives the name of a project's build to the image that is deployed, or `--no-build` would
+  /// return to the one that was pushed last.
+  static void tag(ProjectContext context, PushedImage image, String name) {
+    if (!image.hasTag(name)) {
+      var variants = image.variants().stream().map(each -> each.withNodes(List.of())).toList();
+      var named = PushedImage.of(name, variants).withBuiltTags(List.of(name));
+      context.api().post(ApiPath.of("skep", "images"), ModelJson.write(named));
+    }
   }
 }

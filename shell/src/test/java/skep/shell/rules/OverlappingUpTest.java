@@ -152,6 +152,8 @@ final class OverlappingUpTest {
     assertThat(inspect("built_web", ".TaskTemplate.ContainerSpec.Image"))
         .contains("@sha256:")
         .isNotEqualTo(older.getFirst());
+    assertThat(skep(clones.newer().line("compose up -d --dry-run")).exits(0).err())
+        .contains("built is up to date");
   }
 
   @Test
