@@ -42,6 +42,9 @@ public final class ProjectImages {
   /// The pinned references of the built images, by name.
   private Map<String, String> references = new TreeMap<>();
 
+  /// Those that the swarm no longer has. They are sent again if this machine still has them.
+  private final Map<String, String> deleted = new TreeMap<>();
+
   /// @param isQuiet whether the builder's output is shown only when it fails, even on a terminal
   public ProjectImages(ProjectContext context, ComposeApp app, boolean isQuiet) {
     this.context = context;
@@ -70,8 +73,8 @@ public final class ProjectImages {
   /// @param others pins the images that are not built
   public StackSpecs pinned(StackSpecs specs, boolean isDry, UnaryOperator<StackSpecs> others) {
     var services = pinnedExcept(graph.builds().keySet(), specs, others);
-    if (!isDry) {
-      references.forEach(this::reclaim);
+    if (!isDry && !references.isEmpty()) {
+      reclaim();
     }
     if (!references.keySet().containsAll(reusable)) {
       var pushed = SwarmImages.read(context).images().stream().map(ImageUse::image).toList();
@@ -92,12 +95,19 @@ public final class ProjectImages {
     return specs.withServices(services);
   }
 
-  /// Another deployment may have pushed under the name since an earlier attempt built it.
-  private void reclaim(String name, String reference) {
-    if (!reusable.contains(name)) {
-      PushedImage.idIn(reference)
-          .flatMap(SwarmImages.read(context)::find)
-          .ifPresent(image -> SwarmImages.tag(context, image, name));
+  /// Another deployment may have pushed under a name since an earlier attempt. The swarm soon
+  /// deletes an image that has lost its name.
+  private void reclaim() {
+    var swarm = SwarmImages.read(context);
+    for (var known : new TreeMap<>(references).entrySet()) {
+      var name = known.getKey();
+      var image = PushedImage.idIn(known.getValue()).flatMap(swarm::find);
+      if (image.isEmpty()) {
+        references.remove(name);
+        deleted.put(name, known.getValue());
+      } else if (!reusable.contains(name)) {
+        SwarmImages.tag(context, image.get(), name);
+      }
     }
   }
 
@@ -234,8 +244,10 @@ public final class ProjectImages {
       var order = new ArrayList<ComposeBuild>();
       for (var build : graph.byDependsOn()) {
         name = ImageName.complete(build.image());
-        if (images.contains(name) && reusable.contains(name) && isLocal(docker, name)) {
-          built.put(name, pusher.usable(name, pusher.fromEngine(name, true)));
+        var earlier =
+            images.contains(name) ? earlierBuild(docker, pusher, name) : List.<LocalVariant>of();
+        if (!earlier.isEmpty()) {
+          built.put(name, earlier);
         } else if (images.contains(name)) {
           order.add(build);
         }
@@ -266,6 +278,18 @@ public final class ProjectImages {
     } catch (IOException e) {
       throw ImagePusher.failed(name, e);
     }
+  }
+
+  /// The image of this machine, if that makes a build unnecessary; otherwise empty.
+  private List<LocalVariant> earlierBuild(DockerCli docker, ImagePusher pusher, String name)
+      throws IOException {
+    if (!(reusable.contains(name) || deleted.containsKey(name)) || !isLocal(docker, name)) {
+      return List.of();
+    }
+    var local = pusher.usable(name, pusher.fromEngine(name, true));
+    var reference =
+        PushedImage.of(name, local.stream().map(LocalVariant::variant).toList()).reference();
+    return reference.equals(deleted.getOrDefault(name, reference)) ? local : List.of();
   }
 
   /// The image that was just built.

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.Await;
 import skep.base.Subprocess;
 import skep.node.ScriptedSwarm;
 import skep.shell.Run;
@@ -30,10 +32,10 @@ final class OverlappingUpTest {
       #!/bin/sh
       here=${0%/*}
       case "$* BUILT=$BUILT" in
-        *BUILT=v1*) echo v1 >>"$here/builds"; cp "$here/v1.tar" "$here/built.tar" ;;
-        *BUILT=v2*) echo v2 >>"$here/builds"; cp "$here/v2.tar" "$here/built.tar" ;;
+        *BUILT=v1*) echo v1 >>"$here/builds"; cp "$here/v1.tar" "$here/built$MACHINE.tar" ;;
+        *BUILT=v2*) echo v2 >>"$here/builds"; cp "$here/v2.tar" "$here/built$MACHINE.tar" ;;
         "image inspect"*) echo sha256:unknown ;;
-        save*) cat "$here/built.tar" ;;
+        save*) cat "$here/built$MACHINE.tar" ;;
       esac
       """;
 
@@ -60,8 +62,9 @@ final class OverlappingUpTest {
   void installDocker() throws IOException {
     assertThat(Files.writeString(directory.resolve("docker"), DOCKER).toFile().setExecutable(true))
         .isTrue();
-    SampleImages.write(directory.resolve("v1.tar"), "v1");
-    SampleImages.write(directory.resolve("v2.tar"), "v2");
+    // Tests share the swarm, so each has images of its own.
+    SampleImages.write(directory.resolve("v1.tar"), "v1" + directory);
+    SampleImages.write(directory.resolve("v2.tar"), "v2" + directory);
   }
 
   private Map<String, String> environment() {
@@ -132,28 +135,37 @@ final class OverlappingUpTest {
     assertThat(variables(name)).contains("VERSION=v1");
   }
 
-  @Test
-  void a_newer_commit_goes_on_with_its_own_image_and_builds_once() throws IOException {
+  /// On one machine, the other build takes the local name too, so only a new build helps.
+  @ParameterizedTest
+  @CsvSource({"apart, other, v2 v1", "shared, '', v2 v1 v2"})
+  void a_newer_commit_goes_on_with_its_own_image(String name, String machine, String builds)
+      throws IOException {
     var clones =
         clones(
-            "built",
+            name,
             "services: {web: {build: {dockerfile_inline: FROM scratch, args: [BUILT=VERSION_HERE]}, deploy: *deploy}}\n");
     var older = new ArrayList<String>();
+    var elsewhere = new TreeMap<>(environment());
+    elsewhere.put("MACHINE", machine);
     spy.before(
         DRY_RUN,
         () -> {
-          skep(clones.older().line("up --no-wait")).exits(0);
-          older.add(inspect("built_web", ".TaskTemplate.ContainerSpec.Image"));
+          var own = skep("image ls -q").exits(0).out().lines().toList();
+          swarm.skep(elsewhere, clones.older().line("up --no-wait")).exits(0);
+          older.add(inspect(name + "_web", ".TaskTemplate.ContainerSpec.Image"));
+          Await.await(
+              "the image without a name is deleted",
+              () -> !skep("image ls -q").out().lines().toList().containsAll(own));
         });
 
     spy.run(environment(), clones.newer().line("up")).exits(0);
 
-    assertThat(Files.readAllLines(directory.resolve("builds"))).containsExactly("v2", "v1");
-    assertThat(inspect("built_web", ".TaskTemplate.ContainerSpec.Image"))
+    assertThat(Files.readAllLines(directory.resolve("builds"))).containsExactly(builds.split(" "));
+    assertThat(inspect(name + "_web", ".TaskTemplate.ContainerSpec.Image"))
         .contains("@sha256:")
         .isNotEqualTo(older.getFirst());
     assertThat(skep(clones.newer().line("compose up -d --dry-run")).exits(0).err())
-        .contains("built is up to date");
+        .contains(name + " is up to date");
   }
 
   @Test
