@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import skep.model.Node;
+import skep.model.Service;
 import skep.model.ServiceSpec.DependencyCondition;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
@@ -23,7 +24,6 @@ import skep.shell.project.UpFlags;
 import skep.shell.service.ServiceRun;
 import skep.shell.stack.StackDeploy;
 import skep.text.Value;
-import skep.view.ServiceHealth;
 
 /// `skep compose run`: deploys the dependencies of a service as `up` does, prepares the service
 /// itself without deploying it, and runs it once as a job.
@@ -92,7 +92,7 @@ final class ComposeRun {
     var specs = result.get().plan().prepared();
     var stack = deploy.stack().renamed(specs.stack());
     var spec = specs.services().getOrDefault(stack.serviceName(key), Value.nothing());
-    var exit = deploy.run().await(result.get(), health -> isFarEnough(context, spec, health));
+    var exit = deploy.run().await(result.get(), service -> isStartEnough(spec, service));
     if (exit != Exit.OK) {
       return exit;
     }
@@ -126,10 +126,9 @@ final class ComposeRun {
   }
 
   /// The leader holds back the other dependents, but knows nothing of the job's conditions.
-  private static boolean isFarEnough(CommandContext context, Value job, ServiceHealth health) {
-    var condition = job.get("SkepDependsOn").get(health.service().name());
-    return (!condition.isPresent()
-            || condition.text().equals(DependencyCondition.SERVICE_STARTED.wire()))
-        && ComposeLifecycle.hasStarted(context, health);
+  private static boolean isStartEnough(Value job, Service service) {
+    var condition = job.get("SkepDependsOn").get(service.name());
+    return !condition.isPresent()
+        || condition.text().equals(DependencyCondition.SERVICE_STARTED.wire());
   }
 }

@@ -157,14 +157,7 @@ final class ComposeUp {
     if (result.isEmpty()) {
       return Exit.OK;
     }
-    var exit =
-        deploy
-            .run()
-            .await(
-                result.get(),
-                health ->
-                    !arguments.isOn("--wait")
-                        && ComposeLifecycle.hasStarted(stack.context(), health));
+    var exit = deploy.run().await(result.get(), _ -> !arguments.isOn("--wait"));
     return exit == Exit.OK && attachment.isPresent()
         ? attachment.get().follow(result.get().plan().prepared())
         : exit;

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import skep.model.ComposeLabels;
+import skep.model.Service;
 import skep.project.kit.Exit;
 import skep.project.restore.BackupWarnings;
 import skep.project.stack.Stacks;
@@ -20,7 +21,6 @@ import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.stack.StackDeploy;
 import skep.text.GoDuration;
-import skep.view.ServiceHealth;
 
 /// The shell's part of a project's deployment: it prints the plan, has it applied, and waits.
 public record UpRun(CommandContext context, UpFlags flags) {
@@ -75,8 +75,8 @@ public record UpRun(CommandContext context, UpFlags flags) {
     BackupWarnings.print(context, plan.specs(), plan.hasAllServices());
   }
 
-  /// @param isFarEnough whether the wait for a service ends before it has converged
-  public Exit await(UpResult result, Predicate<ServiceHealth> isFarEnough) {
+  /// @param isStartEnough whether the wait for a service ends when its containers have started
+  public Exit await(UpResult result, Predicate<Service> isStartEnough) {
     var arguments =
         withTimeout(flags.arguments(), flags.timeout())
             .with("--quiet", flags.isQuiet() ? List.of("true") : List.of());
@@ -88,7 +88,7 @@ public record UpRun(CommandContext context, UpFlags flags) {
             result.changes(),
             result.restarted(),
             flags.timeout().isEmpty(),
-            isFarEnough);
+            isStartEnough);
     if (exit == Exit.OK && result.plan().isWhole()) {
       result.plan().files().verify();
     }

@@ -2,16 +2,14 @@ package skep.shell.stack;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.StackSpecs;
-import skep.model.ComposeOrder;
+import skep.deployments.Deployments;
 import skep.model.Service;
 import skep.model.Service.ServiceStatus;
 import skep.project.files.BindWarnings;
@@ -25,7 +23,7 @@ import skep.shell.ingress.FirewallWarnings;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
-import skep.view.ServiceHealth;
+import skep.shell.rollout.AwaitedService;
 import skep.view.ServiceHealth.ServiceState;
 
 /// Brings a stack in line with its compose files: `stack deploy` and `stack diff`. The leader
@@ -78,7 +76,7 @@ public final class StackDeploy {
   ///
   /// @param more ids by name of further services to wait for
   /// @param awaitsStarts whether slow starts extend the timeout, see [StartDeadline]
-  /// @param isFarEnough whether the wait for a service ends before it has converged
+  /// @param isStartEnough whether the wait for a service ends when its containers have started
   public static Exit await(
       CommandContext context,
       Arguments arguments,
@@ -86,12 +84,26 @@ public final class StackDeploy {
       StackChanges changes,
       SortedMap<String, String> more,
       boolean awaitsStarts,
-      Predicate<ServiceHealth> isFarEnough) {
+      Predicate<Service> isStartEnough) {
+    return StackWait.watch(context, changes, () -> awaited(context, specs, changes, more))
+        .map(
+            watch ->
+                StackWait.run(
+                    context, arguments, specs.stack(), watch, awaitsStarts, isStartEnough))
+        .orElse(Exit.OK);
+  }
+
+  /// What a leader that keeps deployments would wait for.
+  private static List<AwaitedService> awaited(
+      CommandContext context,
+      StackSpecs specs,
+      StackChanges changes,
+      SortedMap<String, String> more) {
     var names = specs.services().keySet();
-    var awaited = Stacks.changedServices(changes);
-    awaited.putAll(more);
+    var ids = Stacks.changedServices(changes);
+    ids.putAll(more);
     boolean isKnown =
-        awaited.size() >= names.size()
+        ids.size() >= names.size()
             && specs.services().values().stream().noneMatch(Stacks::isOneShot);
     var services =
         isKnown
@@ -103,44 +115,25 @@ public final class StackDeploy {
                 .toList();
     services.stream()
         .filter(service -> !isSettled(service))
-        .forEach(service -> awaited.put(service.name(), service.id()));
-    return awaited.isEmpty()
-        ? Exit.OK
-        : StackWait.run(
-            context,
-            arguments,
-            specs.stack(),
-            awaited,
-            optional(services),
-            awaitsStarts,
-            isFarEnough);
+        .forEach(service -> ids.put(service.name(), service.id()));
+    var optional =
+        services.stream()
+            .filter(service -> Deployments.isOptional(service, services))
+            .map(Service::name)
+            .toList();
+    return ids.entrySet().stream()
+        .map(
+            each ->
+                AwaitedService.changed(each.getValue(), each.getKey())
+                    .withOptional(optional.contains(each.getKey())))
+        .toList();
   }
 
-  /// The one-shots that are awaited only with `required: false`.
-  private static Set<String> optional(List<Service> services) {
-    var isRequired = new TreeMap<String, Boolean>();
-    for (var service : services) {
-      ComposeOrder.of(service.spec())
-          .dependencies()
-          .forEach(
-              (name, dependency) ->
-                  isRequired.merge(name, dependency.isRequired(), Boolean::logicalOr));
-    }
-    return services.stream()
-        .filter(service -> ComposeOrder.of(service.spec()).isOneShot())
-        .map(Service::name)
-        .filter(name -> !isRequired.getOrDefault(name, true))
-        .collect(Collectors.toSet());
-  }
-
-  /// Whether a service runs, has completed or is to have no tasks. A job or one-shot that runs is
-  /// not settled.
   private static boolean isSettled(Service service) {
-    boolean isToEnd = service.spec().mode().isJob() || ComposeOrder.of(service.spec()).isOneShot();
     var word = service.serviceStatus().map(ServiceStatus::state).orElse("");
     return Stream.of(ServiceState.values())
-        .filter(state -> state != ServiceState.RUNNING || !isToEnd)
-        .anyMatch(state -> state.isSettled() && state.name().equalsIgnoreCase(word));
+        .anyMatch(
+            state -> state.name().equalsIgnoreCase(word) && Deployments.isSettled(service, state));
   }
 
   private static StackSpecs specs(CommandContext context, Arguments arguments) {

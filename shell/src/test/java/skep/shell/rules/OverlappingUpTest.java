@@ -150,12 +150,12 @@ final class OverlappingUpTest {
     spy.before(
         DRY_RUN,
         () -> {
-          var own = skep("image ls -q").exits(0).out().lines().toList();
+          var own = skep("image ls --format {{.ID}}").exits(0).out().lines().toList();
           swarm.skep(elsewhere, clones.older().line("up --no-wait")).exits(0);
           older.add(inspect(name + "_web", ".TaskTemplate.ContainerSpec.Image"));
           Await.await(
               "the image without a name is deleted",
-              () -> !skep("image ls -q").out().lines().toList().containsAll(own));
+              () -> !skep("image ls --format {{.ID}}").out().lines().toList().containsAll(own));
         });
 
     spy.run(environment(), clones.newer().line("up")).exits(0);
