@@ -127,7 +127,7 @@ _skep() {
     choices='create edit exec inspect logs ls ps purge-logs restart revisions rm rollback scale start stop update wait why'
     ;;
   stack)
-    choices='config deploy diff ls ps revisions rm rollback services'
+    choices='config deploy diff ls ps revisions rm rollback services wait'
     ;;
   swarm)
     choices='init join join-token leave readdress status ca unlock unlock-key update recover transfer-leader backup restore'
@@ -260,7 +260,7 @@ _skep() {
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --timeout -t '
     ;;
   'compose up')
-    flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --compatibility --confirm --detach -d --dry-run --env-file --exit-code-from --file -f --force-recreate --images-from --keep-data --menu --no-attach --no-backups --no-build --no-color --no-deps --no-log-prefix --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --reset --restore --restore-from --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --wait --wait-timeout --with-registry-auth --yes -y --help'
+    flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --compatibility --confirm --detach -d --dry-run --env-file --exit-code-from --file -f --force-recreate --images-from --interrupt --keep-data --menu --no-attach --no-backups --no-build --no-color --no-deps --no-log-prefix --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --reset --restore --restore-from --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --wait --wait-timeout --with-registry-auth --yes -y --help'
     takes=' --ansi --attach --confirm --env-file --exit-code-from --file -f --images-from --no-attach --parallel --profile --progress --project-directory --project-name -p --pull --restore-from --restore-skip --scale --send --timeout -t --wait-timeout '
     ;;
   'compose version')
@@ -304,7 +304,7 @@ _skep() {
     flags='--help'
     ;;
   'env import')
-    flags='--confirm --dry-run --file -f --no-wait --project-directory --project-name -p --quiet -q --timeout --help'
+    flags='--confirm --dry-run --file -f --interrupt --no-wait --project-directory --project-name -p --quiet -q --timeout --help'
     takes=' --confirm --file -f --project-directory --project-name -p --timeout '
     ;;
   'env ls')
@@ -312,11 +312,11 @@ _skep() {
     takes=' --file -f --format --project-directory --project-name -p '
     ;;
   'env rm')
-    flags='--confirm --dry-run --file -f --no-wait --project-directory --project-name -p --quiet -q --timeout --help'
+    flags='--confirm --dry-run --file -f --interrupt --no-wait --project-directory --project-name -p --quiet -q --timeout --help'
     takes=' --confirm --file -f --project-directory --project-name -p --timeout '
     ;;
   'env set')
-    flags='--confirm --dry-run --file -f --no-wait --project-directory --project-name -p --quiet -q --timeout --help'
+    flags='--confirm --dry-run --file -f --interrupt --no-wait --project-directory --project-name -p --quiet -q --timeout --help'
     takes=' --confirm --file -f --project-directory --project-name -p --timeout '
     ;;
   'image ls')
@@ -559,7 +559,7 @@ _skep() {
     takes=' --compose-file -c --env-file --profile '
     ;;
   'stack deploy')
-    flags='--compose-file -c --detach -d --dry-run --env-file --profile --prune --quiet -q --resolve-image --timeout --with-registry-auth --help'
+    flags='--compose-file -c --detach -d --dry-run --env-file --interrupt --profile --prune --quiet -q --resolve-image --timeout --with-registry-auth --help'
     takes=' --compose-file -c --env-file --profile --resolve-image --timeout '
     ;;
   'stack diff')
@@ -589,6 +589,10 @@ _skep() {
   'stack services')
     flags='--filter -f --format --quiet -q --help'
     takes=' --filter -f --format '
+    ;;
+  'stack wait')
+    flags='--quiet -q --revision --timeout --help'
+    takes=' --revision --timeout '
     ;;
   'swarm init')
     flags='--advertise-addr --autolock --availability --cert-expiry --data-path-addr --data-path-port --default-addr-pool --default-addr-pool-mask-length --dispatcher-heartbeat --dry-run --force-new-cluster --ingress-deadline --ingress-grace --listen-addr --no-service --task-history-limit --help'
@@ -808,7 +812,7 @@ _skep() {
     takes=' --prefix '
     ;;
   'up')
-    flags='--build --confirm --detach -d --dry-run --env-file --file -f --force-recreate --images-from --keep-data --no-backups --no-build --no-deps --no-wait --profile --project-directory --project-name -p --pull --quiet -q --remove-orphans --reset --restore --restore-from --restore-skip --send --share-data --start-empty --timeout --wait --with-registry-auth --yes -y --help'
+    flags='--build --confirm --detach -d --dry-run --env-file --file -f --force-recreate --images-from --interrupt --keep-data --no-backups --no-build --no-deps --no-wait --profile --project-directory --project-name -p --pull --quiet -q --remove-orphans --reset --restore --restore-from --restore-skip --send --share-data --start-empty --timeout --wait --with-registry-auth --yes -y --help'
     takes=' --confirm --env-file --file -f --images-from --profile --project-directory --project-name -p --pull --restore-from --restore-skip --send --timeout --scale '
     ;;
   'version')

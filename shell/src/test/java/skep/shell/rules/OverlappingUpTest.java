@@ -196,8 +196,8 @@ final class OverlappingUpTest {
   @Test
   void commands_that_came_meanwhile_are_kept() throws IOException {
     var clones = clones("kept", PLAIN);
-    skep(clones.older().line("up --no-wait")).exits(0);
-    spy.before(DRY_RUN, () -> skep("env set --no-wait -p kept MODE=debug").exits(0));
+    skep(clones.older().line("up")).exits(0);
+    spy.before(DRY_RUN, () -> skep("env set -p kept MODE=debug").exits(0));
     spy.before(WRITE, () -> skep("service scale -d kept_web=2").exits(0));
 
     var run = spy.run(environment(), clones.newer().line("up --no-wait")).exits(0);

@@ -60,8 +60,8 @@ final class UpRequestsTest {
     var name = "size" + services;
     var project = project(name, services, "v1");
 
-    // The first run may have a node pull the image.
-    assertThat(requests(project.line("up"))).hasSizeLessThanOrEqualTo(10);
+    // A new image takes one more request, for its digest.
+    assertThat(requests(project.line("up"))).hasSizeLessThanOrEqualTo(9);
     assertThat(requests(project.line("up"))).hasSizeLessThanOrEqualTo(4);
     assertThat(requests(project.line("compose up -d"))).hasSizeLessThanOrEqualTo(4);
     assertThat(requests(project(name, services, "v2").line("up"))).hasSizeLessThanOrEqualTo(8);
