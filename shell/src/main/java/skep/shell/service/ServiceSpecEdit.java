@@ -25,7 +25,6 @@ import skep.text.Value;
 /// Turns flags into changes of a service spec. It edits the JSON document, so that an update keeps
 /// fields that this build does not know.
 public final class ServiceSpecEdit {
-  private static final String FORCE_UPDATE = "TaskTemplate.ForceUpdate";
   private static final String CONTAINER = "TaskTemplate.ContainerSpec";
   private static final String REPLICAS = "Mode.Replicated.Replicas";
   private static final String JOB = "Mode.ReplicatedJob";
