@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
@@ -104,21 +105,21 @@ final class ProjectCommandsTest {
         "name: kept\nservices: {%s: {image: registry.test/db, volumes: [/data], environment: {A: '${A:-}'}}}";
     project("up", text.formatted("old")).exits(0);
     Files.writeString(directory.resolve("compose.yaml"), text.formatted("new"));
-    // A colleague sets a variable just before each of the two dry runs.
-    for (int before = 1; before <= 2; before++) {
-      var left = new AtomicInteger(before);
-      var change = "env set -p kept B=" + before;
+    // In every attempt, a colleague sets a variable just before the first or the second dry run.
+    for (int before : List.of(1, 2)) {
+      var dryRuns = new AtomicInteger();
       var up =
           Run.watched(
               Map.of("HOME", "/nowhere"),
               ApiClient.unix(demo.socket()),
               "up --keep-data --project-directory " + directory,
               write -> {
-                if (write.startsWith("POST /skep/stacks/kept?") && left.decrementAndGet() == 0) {
-                  skep(change).exits(0);
+                if (write.startsWith("POST /skep/stacks/kept?")
+                    && dryRuns.incrementAndGet() % before == 0) {
+                  skep("env set -p kept B=%d-%d".formatted(before, dryRuns.get())).exits(0);
                 }
               });
-      assertThat(up.exits(4).err()).contains("the variables of kept have changed");
+      assertThat(up.exits(4).err()).contains("kept has changed during each of 5 attempts");
       skep("stack services --format {{.Name}} kept").prints("kept_old\n");
     }
   }
