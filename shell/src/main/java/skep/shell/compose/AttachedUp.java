@@ -15,11 +15,13 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.ContainerStatus;
 import skep.model.Task.TaskState;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.kit.UserError.PassedOnExit;
+import skep.project.stack.Stacks;
+import skep.project.up.UpOptions.ExitWatch;
 import skep.shell.kit.Arguments;
-import skep.shell.kit.Exit;
 import skep.shell.kit.MergedLog;
-import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.PassedOnExit;
 import skep.shell.service.TaskStart;
 
 /// `skep compose up` without `-d`: follows the logs until the containers have exited, and stops the
@@ -43,14 +45,19 @@ final class AttachedUp {
     Stream.of("--attach", "--no-attach", CODE_FROM)
         .flatMap(flag -> arguments.texts(flag).stream())
         .forEach(before::require);
-    for (var service : before.deployed()) {
-      for (var task : before.tasks(service)) {
-        earlier.add(task.id());
-        if (task.state().isTerminal()) {
-          endedEarlier.add(task.id());
-        }
+    for (var task : before.context().list(Task.class, Stacks.tasksOf(before.name()))) {
+      earlier.add(task.id());
+      if (task.state().isTerminal()) {
+        endedEarlier.add(task.id());
       }
     }
+  }
+
+  /// Empty unless the exit of a container ends the command.
+  Optional<ExitWatch> watch() {
+    return aborts()
+        ? Optional.of(new ExitWatch(arguments.parsed(CODE_FROM, key -> key)))
+        : Optional.empty();
   }
 
   Exit follow(StackSpecs specs) {

@@ -14,20 +14,20 @@ import skep.compose.ComposeFaults.ComposeException;
 import skep.model.ClusterObject;
 import skep.model.Service;
 import skep.model.VolumeInfo;
-import skep.shell.data.VolumeAliases;
-import skep.shell.data.VolumeCensus;
-import skep.shell.image.ProjectImages;
+import skep.project.data.VolumeAliases;
+import skep.project.data.VolumeCensus;
+import skep.project.image.ProjectImages;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.stack.FileFaults;
+import skep.project.volume.VolumeClient;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 import skep.shell.project.DownCommand;
 import skep.shell.project.OneOffs;
-import skep.shell.stack.ComposeFlags;
-import skep.shell.volume.VolumeClient;
 import skep.shell.volume.VolumeDeletion;
 import skep.view.VolumeText;
 
@@ -205,7 +205,7 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
     try {
       return ComposeConfig.readVolumes(stack.options());
     } catch (ComposeException e) {
-      throw ComposeFlags.refused(stack.context(), e);
+      throw FileFaults.refused(stack.context(), e);
     }
   }
 

@@ -17,13 +17,14 @@ import skep.compose.StackSpecs;
 import skep.model.ComposeOrder;
 import skep.model.Service;
 import skep.model.Task;
+import skep.project.kit.Exit;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+import skep.project.stack.FileFaults;
+import skep.project.stack.Stacks;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 import skep.shell.project.CommandProject;
-import skep.shell.stack.ComposeFlags;
-import skep.shell.stack.StackDeploy;
 import skep.text.GoDuration;
 
 /// A project as its files and the swarm have it at the start of a command. A *key* is the name of a
@@ -45,13 +46,26 @@ record ComposeStack(
   /// @throws UserError if one of them is neither in the files nor deployed
   static ComposeStack open(CommandContext context, Arguments arguments, List<String> keys) {
     try {
-      var project = CommandProject.open(context, arguments, keys);
-      var stack = of(context, arguments, project, project.name().options(), project.stack());
-      keys.forEach(stack::require);
-      return stack;
+      return of(context, arguments, CommandProject.open(context, arguments, keys), context);
     } catch (ComposeException e) {
-      throw ComposeFlags.refused(context, e);
+      throw FileFaults.refused(context, e);
     }
+  }
+
+  /// @param reads tells the deployed services
+  /// @throws UserError if a service that the command names is neither in the files nor deployed
+  static ComposeStack of(
+      CommandContext context, Arguments arguments, CommandProject project, ProjectContext reads) {
+    var stack =
+        of(
+            context,
+            arguments,
+            project,
+            project.name().options(),
+            deployed(reads, project.stack()),
+            project.stack());
+    project.given().services().forEach(stack::require);
+    return stack;
   }
 
   private static ComposeStack of(
@@ -59,15 +73,17 @@ record ComposeStack(
       Arguments arguments,
       CommandProject project,
       ProjectOptions options,
+      List<Service> deployed,
       String name) {
-    var deployed = deployed(context, name);
     return new ComposeStack(
         context, arguments, project, options, name, ComposeConfig.readLeniently(options), deployed);
   }
 
   /// The project as the earlier stack that its deployment has chosen.
   ComposeStack renamed(String stack) {
-    return of(context, arguments, project, options.withName(stack), stack);
+    return stack.equals(name)
+        ? this
+        : of(context, arguments, project, options.withName(stack), deployed(context, stack), stack);
   }
 
   /// The options from the flags.
@@ -75,8 +91,8 @@ record ComposeStack(
     return project.given();
   }
 
-  private static List<Service> deployed(CommandContext context, String name) {
-    return context.list(Service.class, StackDeploy.servicesOf(name)).stream()
+  private static List<Service> deployed(ProjectContext context, String name) {
+    return context.list(Service.class, Stacks.servicesOf(name)).stream()
         .sorted(Comparator.comparing(Service::name))
         .toList();
   }
@@ -106,7 +122,7 @@ record ComposeStack(
     try {
       return ComposeConfig.read(options);
     } catch (ComposeException e) {
-      throw ComposeFlags.refused(context, e);
+      throw FileFaults.refused(context, e);
     }
   }
 

@@ -17,17 +17,17 @@ import skep.client.UnreachableException;
 import skep.compose.ComposeConfig;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectOptions;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.kit.UserError.FileTrouble;
+import skep.project.kit.WorkingDirectory;
+import skep.project.stack.FileFaults;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.FileTrouble;
-import skep.shell.kit.WorkingDirectory;
 import skep.shell.project.CommandProject;
-import skep.shell.stack.ComposeFlags;
 import skep.spec.ProjectBackup;
 import skep.text.JsonText;
 import skep.text.Value;
@@ -69,9 +69,9 @@ record ConfigPrinter(ComposeConfig config, Arguments arguments) {
       var options = CommandProject.withoutSwarm(context, arguments).options();
       config = ComposeConfig.read(options.withStored(project -> stored(context, options, project)));
     } catch (ComposeException e) {
-      throw ComposeFlags.refused(context, e);
+      throw FileFaults.refused(context, e);
     }
-    ComposeFlags.warn(context, config.warnings());
+    FileFaults.warn(context, config.warnings());
     var text = new ConfigPrinter(config, arguments).text();
     var file = arguments.text("--output");
     if (arguments.isOn("--quiet")) {

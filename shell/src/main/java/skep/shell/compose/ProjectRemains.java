@@ -9,9 +9,10 @@ import skep.client.RouteInfo;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.Service;
-import skep.shell.env.DeployedProject;
-import skep.shell.env.SwarmVariables;
-import skep.shell.env.VariablePlan;
+import skep.project.env.DeployedProject;
+import skep.project.env.SwarmVariables;
+import skep.project.env.VariablePlan;
+import skep.project.stack.StackWrite;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
 
@@ -60,7 +61,7 @@ record ProjectRemains(List<String> variables, List<String> hosts) {
       context.line("Removing variables " + String.join(", ", variables));
       var project = DeployedProject.read(context, stack);
       var plan = new VariablePlan(project, new TreeMap<>(), variables);
-      var _ = project.send(context, plan.specs(), plan.change(), false);
+      var _ = new StackWrite(plan.specs()).with(plan.change()).send(context);
     }
     if (hosts.isEmpty()) {
       return;

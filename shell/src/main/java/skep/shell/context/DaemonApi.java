@@ -19,8 +19,8 @@ import skep.client.SwarmStatus.Freshness;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.client.UnreachableException;
-import skep.shell.kit.Api;
-import skep.shell.kit.Api.LineFeed;
+import skep.project.kit.Api;
+import skep.project.kit.Api.LineFeed;
 
 /// The API of a daemon. Each change carries an id of its own. The first response that is not the
 /// newest there is comes with a word of warning.
@@ -97,7 +97,7 @@ public final class DaemonApi implements Api {
     return place;
   }
 
-  /// The swarm's name in the prompt; empty for a local socket without a context.
+  @Override
   public String title() {
     return title;
   }

@@ -20,7 +20,7 @@ import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.DaemonDialer;
 import skep.client.UnreachableException;
-import skep.shell.context.Contexts.UserDirectories;
+import skep.project.kit.UserDirectories;
 import skep.shell.kit.Console;
 import skep.text.JsonText;
 

@@ -11,19 +11,21 @@ import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeFaults.Fault;
 import skep.model.ProjectVariables;
-import skep.shell.env.DeployedProject;
-import skep.shell.env.SwarmVariables;
+import skep.project.env.DeployedProject;
+import skep.project.env.SwarmVariables;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.stack.FileFaults;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
 import skep.shell.kit.OutputFlags;
-import skep.shell.kit.UserError;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.stack.ComposeFlags;
+import skep.shell.stack.StackDeploy;
 
 /// `skep env ...`: the variables that the swarm keeps for a project. No message repeats an argument
 /// that may be a value.
@@ -34,11 +36,12 @@ public final class EnvCommands {
       List.of(
           flag("--dry-run", "", "Show which services would change, and change nothing"),
           ProjectFlags.FILE,
+          StackDeploy.INTERRUPT,
           flag("--no-wait", "", "Exit without waiting for the services"),
           ProjectFlags.DIRECTORY,
           ProjectFlags.NAME,
           ConvergenceWait.QUIET,
-          UpCommand.TIMEOUT);
+          UpFlags.TIMEOUT);
 
   private EnvCommands() {}
 
@@ -161,9 +164,9 @@ public final class EnvCommands {
               new SwarmVariables(context).of(stack),
               warnings);
     } catch (ComposeException e) {
-      throw ComposeFlags.refused(context, e);
+      throw FileFaults.refused(context, e);
     }
-    ComposeFlags.warn(context, warnings);
+    FileFaults.warn(context, warnings);
     var settings = values.keySet().stream().filter(ProjectVariables::isSetting).toList();
     if (!settings.isEmpty()) {
       context.warn(

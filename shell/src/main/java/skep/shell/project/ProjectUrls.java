@@ -15,16 +15,17 @@ import skep.model.Node;
 import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.stack.Stacks;
 import skep.shell.context.DirectHosts;
 import skep.shell.format.TextTable;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
 import skep.shell.project.CheckedAddresses.Published;
 import skep.shell.project.ProjectAddresses.ProjectAddress;
 import skep.shell.service.ConvergenceWait;
-import skep.shell.stack.StackDeploy;
 
 /// Waits for the certificates of a project's routes, and prints where the project is reached. The
 /// last line is the application's URL, if it has one.
@@ -59,7 +60,7 @@ final class ProjectUrls {
     }
     var routes = routes(context, specs);
     var services =
-        context.list(Service.class, StackDeploy.servicesOf(specs.stack())).stream()
+        context.list(Service.class, Stacks.servicesOf(specs.stack())).stream()
             .filter(service -> specs.services().containsKey(service.name()))
             .toList();
     var served = routes.stream().filter(ProjectUrls::isServed).toList();
@@ -138,10 +139,14 @@ final class ProjectUrls {
   /// A port in host mode exists only where a task runs.
   private static List<Published> hostPorts(
       CommandContext context, Service service, PortConfig port, List<Node> nodes) {
-    var path =
-        ApiPath.of("tasks").filter("service", service.id()).filter("desired-state", "running");
     var running =
-        context.list(Task.class, path).stream().flatMap(task -> task.nodeId().stream()).toList();
+        context.list(Task.class, Stacks.tasksOf(service.stack())).stream()
+            .filter(
+                task ->
+                    task.serviceId().equals(service.id())
+                        && task.desiredState() == TaskState.RUNNING)
+            .flatMap(task -> task.nodeId().stream())
+            .toList();
     return nodes.stream()
         .filter(node -> port.publishedPort() != 0 && running.contains(node.id()))
         .limit(1)

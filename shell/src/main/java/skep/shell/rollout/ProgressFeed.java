@@ -16,9 +16,9 @@ import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
-import skep.shell.kit.Api;
-import skep.shell.kit.Api.LineFeed;
-import skep.shell.kit.Pacer;
+import skep.project.kit.Api;
+import skep.project.kit.Api.LineFeed;
+import skep.project.kit.Pacer;
 
 /// A copy of some services with their tasks and nodes, kept up to date by one stream from the
 /// leader. It reconnects by itself, and polls a daemon that has no such stream. Not thread-safe.

@@ -18,10 +18,10 @@ import skep.model.Deployment.ServiceRollout;
 import skep.model.Service;
 import skep.model.StatusTexts;
 import skep.model.TaskCause.CauseKind;
-import skep.shell.kit.Api;
-import skep.shell.kit.Exit;
-import skep.shell.kit.Pacer;
-import skep.shell.kit.UserError;
+import skep.project.kit.Api;
+import skep.project.kit.Exit;
+import skep.project.kit.Pacer;
+import skep.project.kit.UserError;
 import skep.shell.rollout.ProgressFeed.FeedState;
 import skep.view.ServiceHealth;
 

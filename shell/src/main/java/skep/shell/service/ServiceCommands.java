@@ -26,6 +26,11 @@ import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.ServiceMode;
 import skep.model.Task;
+import skep.project.image.ImageResolver;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.stack.Stacks;
+import skep.project.volume.VolumeClient;
 import skep.shell.format.Listing;
 import skep.shell.ingress.FirewallWarnings;
 import skep.shell.ingress.IngressCommands.IngressNotes;
@@ -34,15 +39,12 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
 import skep.shell.kit.Failure;
 import skep.shell.kit.ForEachName;
 import skep.shell.kit.OutputFlags;
 import skep.shell.kit.TaskRows;
 import skep.shell.kit.TaskRows.TaskNames;
-import skep.shell.kit.UserError;
 import skep.shell.rollout.AwaitedService;
-import skep.shell.volume.VolumeClient;
 import skep.text.ImageName;
 import skep.text.JsonText;
 import skep.text.Value;
@@ -386,7 +388,7 @@ public final class ServiceCommands {
   }
 
   private static AwaitedService restart(CommandContext context, Value service) {
-    var spec = ServiceSpecEdit.restarted(service.get("Spec"));
+    var spec = Stacks.restarted(service.get("Spec"));
     return post(context, service, spec, "registryAuthFrom", "spec");
   }
 

@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Map;
 import skep.model.JobSchedule;
 import skep.model.Volume;
+import skep.project.image.RegistryAuth;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.kit.UserError.FileTrouble;
+import skep.project.stack.Stacks;
 import skep.shell.flags.Environment;
 import skep.shell.kit.Arguments;
-import skep.shell.kit.Exit;
-import skep.shell.kit.UserError;
-import skep.shell.kit.UserError.FileTrouble;
 import skep.spec.ServiceParts;
 import skep.text.ImageName;
 import skep.text.ShellWords;
@@ -23,7 +25,6 @@ import skep.text.Value;
 /// Turns flags into changes of a service spec. It edits the JSON document, so that an update keeps
 /// fields that this build does not know.
 public final class ServiceSpecEdit {
-  private static final String FORCE_UPDATE = "TaskTemplate.ForceUpdate";
   private static final String CONTAINER = "TaskTemplate.ContainerSpec";
   private static final String REPLICAS = "Mode.Replicated.Replicas";
   private static final String JOB = "Mode.ReplicatedJob";
@@ -90,7 +91,7 @@ public final class ServiceSpecEdit {
       spec = spec.with(JOB + ".MaxConcurrent", arguments.count("--max-concurrent").orElse(1L));
     }
     if (arguments.isOn("--force")) {
-      spec = restarted(spec);
+      spec = Stacks.restarted(spec);
     }
     for (var list : ListFlag.ALL) {
       var flag = "--" + list.stem() + "-add";
@@ -137,11 +138,6 @@ public final class ServiceSpecEdit {
   /// The spec with another number of tasks.
   static Value scaled(Value spec, long replicas) {
     return spec.with(spec.at(JOB).isPresent() ? JOB + ".TotalCompletions" : REPLICAS, replicas);
-  }
-
-  /// The spec with which every task is replaced, though nothing else changes.
-  static Value restarted(Value spec) {
-    return spec.with(FORCE_UPDATE, spec.at(FORCE_UPDATE).number() + 1);
   }
 
   private static void refuseConcurrent(boolean isJob) {

@@ -12,18 +12,20 @@ import skep.model.ClusterObject;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Service;
 import skep.model.Task;
+import skep.project.kit.Exit;
+import skep.project.kit.NewerManagers;
+import skep.project.kit.UserError;
+import skep.project.stack.FileFaults;
+import skep.project.stack.Stacks;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
 import skep.shell.kit.ForEachName;
-import skep.shell.kit.NewerManagers;
 import skep.shell.kit.OutputFlags;
 import skep.shell.kit.TaskRows;
-import skep.shell.kit.UserError;
 import skep.shell.rollout.AwaitedService;
 import skep.shell.rollout.RolloutWatch;
 import skep.shell.service.ConvergenceWait;
@@ -56,6 +58,7 @@ public final class StackCommands {
                 ConvergenceWait.DETACH,
                 flag("--dry-run", "", "Check and show what would change, and change nothing"),
                 ComposeFlags.ENV_FILE,
+                StackDeploy.INTERRUPT,
                 ComposeFlags.PROFILE,
                 flag(
                     "--prune",
@@ -122,23 +125,13 @@ public final class StackCommands {
             .runs(StackCommands::runWait));
   }
 
-  /// @throws UserError when no object of a swarm can have a name that begins so
-  public static String checked(String stack) {
-    if (!stack.matches("[a-zA-Z0-9][a-zA-Z0-9_.-]*")) {
-      throw UserError.usage(
-          "invalid stack name: \"%s\"".formatted(stack),
-          "it has letters, digits, _ . - and begins with a letter or digit");
-    }
-    return stack;
-  }
-
   private static ApiPath of(ApiPath path, String stack) {
-    return path.filter("label", ClusterObject.STACK_LABEL + "=" + checked(stack));
+    return path.filter("label", ClusterObject.STACK_LABEL + "=" + Stacks.checked(stack));
   }
 
   private static Exit runConfig(CommandContext context, Arguments arguments) {
     var project = ComposeFlags.project(context, arguments);
-    ComposeFlags.warn(context, project.warnings());
+    FileFaults.warn(context, project.warnings());
     context.console().data(YamlText.write(project.toValue()));
     return Exit.OK;
   }
@@ -184,7 +177,7 @@ public final class StackCommands {
   }
 
   private static Exit runRollback(CommandContext context, Arguments arguments) {
-    var stack = checked(arguments.positional(0));
+    var stack = Stacks.checked(arguments.positional(0));
     var changes = new RevisionCommands("stack").rollBack(context, arguments);
     if (arguments.isOn("--detach")) {
       return Exit.OK;
@@ -199,7 +192,7 @@ public final class StackCommands {
   }
 
   private static Exit runWait(CommandContext context, Arguments arguments) {
-    var stack = checked(arguments.positional(0));
+    var stack = Stacks.checked(arguments.positional(0));
     var kept =
         NewerManagers.require(
                 "deployments",
@@ -275,7 +268,7 @@ public final class StackCommands {
             context.console(),
             arguments.positionals(),
             stack -> {
-              if (StackRemoval.remove(context, checked(stack))) {
+              if (StackRemoval.remove(context, Stacks.checked(stack))) {
                 removed.add(stack);
               } else {
                 warnOfUnknown(context, stack);

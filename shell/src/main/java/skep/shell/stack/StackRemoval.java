@@ -9,11 +9,12 @@ import skep.model.ClusterObject;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Task;
+import skep.project.kit.Exit;
+import skep.project.kit.NewerManagers;
+import skep.project.kit.UserError;
+import skep.project.stack.StackWrite;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Exit;
-import skep.shell.kit.NewerManagers;
-import skep.shell.kit.UserError;
 import skep.shell.service.ConvergenceWait;
 import skep.text.Value;
 
@@ -39,7 +40,10 @@ public final class StackRemoval {
   public static StackChanges send(
       CommandContext context, String stack, List<String> staying, boolean isDry) {
     if (staying.isEmpty()) {
-      return StackDeploy.send(context, stack, Value.noFields(), true, isDry);
+      return new StackWrite(stack, Value.noFields())
+          .pruning(true, staying)
+          .dry(isDry)
+          .send(context);
     }
     if (context.list(Node.class, ApiPath.of("nodes")).stream()
         .anyMatch(
@@ -50,8 +54,10 @@ public final class StackRemoval {
           "removing a part of a stack needs a newer version of skep on the managers");
     }
     var none = new TreeMap<String, Value>();
-    return StackDeploy.send(
-        context, new StackSpecs(stack, none, none, none, none, List.of()), true, staying, isDry);
+    return new StackWrite(new StackSpecs(stack, none, none, none, none, List.of()))
+        .pruning(true, staying)
+        .dry(isDry)
+        .send(context);
   }
 
   /// @param exit code of the removals

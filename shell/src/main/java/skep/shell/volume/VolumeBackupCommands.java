@@ -21,16 +21,18 @@ import skep.model.BackupResult;
 import skep.model.ModelJson;
 import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupSource;
+import skep.project.kit.Exit;
+import skep.project.kit.NewerManagers;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+import skep.project.volume.BackupClient;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
-import skep.shell.kit.Exit;
-import skep.shell.kit.NewerManagers;
 import skep.shell.kit.OutputFlags;
-import skep.shell.kit.UserError;
 import skep.spec.BackupOptions;
 import skep.view.BackupText;
 import skep.view.SafeText;
@@ -188,7 +190,7 @@ public final class VolumeBackupCommands {
     return Exit.OK;
   }
 
-  private static void warnOfDirectory(CommandContext context, boolean isDirectory) {
+  private static void warnOfDirectory(ProjectContext context, boolean isDirectory) {
     if (isDirectory) {
       context.warn(
           "warning: the directory is on the volume's own node; unless it is a network mount, the"
