@@ -1,10 +1,10 @@
 package skep.client;
 
-import skep.model.Deployment;
-import java.util.Optional;
 import io.avaje.jsonb.Json;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import skep.model.Deployment;
 import skep.model.Fields;
 import skep.model.RevisionSource;
 
@@ -32,7 +32,11 @@ public record RevisionInfo(
 
   /// Without a deployment.
   public RevisionInfo(
-      long number, Instant createdAt, List<String> changes, RevisionSource source, long rollbackTo) {
+      long number,
+      Instant createdAt,
+      List<String> changes,
+      RevisionSource source,
+      long rollbackTo) {
     this(number, createdAt, changes, source, rollbackTo, Optional.empty());
   }
 

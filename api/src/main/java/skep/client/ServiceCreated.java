@@ -1,9 +1,9 @@
 package skep.client;
 
-import java.util.Optional;
-import skep.model.ClusterObject.Version;
 import io.avaje.jsonb.Json;
 import java.util.List;
+import java.util.Optional;
+import skep.model.ClusterObject.Version;
 import skep.model.Fields;
 
 /// Response to `POST /services/create`.

@@ -1,17 +1,17 @@
 package skep.model;
 
-import skep.model.ClusterObject.Access;
+import io.avaje.jsonb.Json;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
-import skep.text.GoDuration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import skep.model.ClusterObject.ObjectKind;
 import java.util.Optional;
+import skep.model.ClusterObject.Access;
+import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
-import io.avaje.jsonb.Json;
-import io.soabase.recordbuilder.core.RecordBuilder;
 import skep.model.HistoryEntry.Author;
+import skep.text.GoDuration;
 
 /// The rollout of a stack's revision, which the leader judges. A revision has several if it was
 /// deployed again, for example to retry it.

@@ -1,7 +1,5 @@
 package skep.manager;
 
-import skep.deployments.DeploymentKeeper;
-import skep.deployments.Deployments;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,6 +16,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import skep.access.Caller;
 import skep.base.Failures;
+import skep.deployments.DeploymentKeeper;
+import skep.deployments.Deployments;
 import skep.history.ChangeRecorder;
 import skep.history.FailureRecorder;
 import skep.loop.EventLoop;

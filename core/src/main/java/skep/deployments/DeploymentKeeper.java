@@ -1,23 +1,23 @@
 package skep.deployments;
 
-import skep.store.ClusterState;
-import java.util.Comparator;
-import skep.model.Deployment;
-import skep.model.Deployment.DeploymentVerdict;
-import skep.orchestrator.Dirty;
-import skep.store.Draft;
-import skep.history.FailureCause;
 import java.time.Instant;
-import skep.model.Limits;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import skep.orchestrator.Plan;
-import skep.deployments.RolloutJudge.RolloutGoal;
-import skep.model.Deployment.RolloutPhase;
-import skep.model.Service;
-import skep.model.Deployment.ServiceRollout;
 import java.util.TreeSet;
+import skep.deployments.RolloutJudge.RolloutGoal;
+import skep.history.FailureCause;
+import skep.model.Deployment;
+import skep.model.Deployment.DeploymentVerdict;
+import skep.model.Deployment.RolloutPhase;
+import skep.model.Deployment.ServiceRollout;
+import skep.model.Limits;
+import skep.model.Service;
+import skep.orchestrator.Dirty;
+import skep.orchestrator.Plan;
 import skep.orchestrator.Plan.PlanBuilder;
+import skep.store.ClusterState;
+import skep.store.Draft;
 
 /// Judges the running deployments at the end of a pass, when its revisions have their numbers.
 ///

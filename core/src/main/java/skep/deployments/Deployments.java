@@ -1,36 +1,36 @@
 package skep.deployments;
 
-import skep.store.ClusterState;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import skep.base.Hashes;
+import skep.client.StackDocument.StackChange;
+import skep.client.StackDocument.StackChanges;
+import skep.model.ClusterObject.Version;
 import skep.model.ComposeOrder;
 import skep.model.ComposeOrder.Dependency;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentCause;
 import skep.model.Deployment.DeploymentVerdict;
-import skep.store.Draft;
-import java.time.Duration;
+import skep.model.Deployment.RolloutPhase;
+import skep.model.Deployment.ServiceRollout;
 import skep.model.Feature;
-import skep.base.Hashes;
-import java.time.Instant;
-import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
+import skep.model.HistoryEntry.Author;
+import skep.model.RevisionSource;
+import skep.model.Service;
 import skep.revisions.RevisionHistory;
 import skep.revisions.RevisionKeeper;
-import skep.model.RevisionSource;
 import skep.revisions.Revisions;
-import skep.model.Deployment.RolloutPhase;
-import skep.model.Service;
-import skep.view.ServiceHealth;
-import skep.model.Deployment.ServiceRollout;
-import skep.view.ServiceHealth.ServiceState;
-import skep.client.StackDocument.StackChange;
-import skep.client.StackDocument.StackChanges;
+import skep.store.ClusterState;
+import skep.store.Draft;
 import skep.store.StoreAction;
+import skep.view.ServiceHealth;
+import skep.view.ServiceHealth.ServiceState;
 import skep.view.TaskHealth;
-import java.util.TreeSet;
-import skep.model.ClusterObject.Version;
-import skep.model.HistoryEntry.Author;
 
 /// Begins and reads the deployments of stacks. [DeploymentKeeper] judges them.
 public final class Deployments {

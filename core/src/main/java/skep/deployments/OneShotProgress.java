@@ -1,8 +1,8 @@
 package skep.deployments;
 
-import java.util.function.Function;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import skep.model.ComposeOrder;
 import skep.model.ComposeOrder.OrderRole;
 import skep.model.Node;

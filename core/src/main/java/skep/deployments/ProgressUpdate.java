@@ -1,12 +1,12 @@
 package skep.deployments;
 
-import skep.model.Deployment;
+import io.avaje.jsonb.Json;
 import java.util.List;
-import skep.model.Node;
 import java.util.Objects;
+import skep.model.Deployment;
+import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
-import io.avaje.jsonb.Json;
 
 /// One line of `GET /skep/progress`: what has changed since the line before. The first line has
 /// everything, and the objects after each line are those of one state of the swarm.

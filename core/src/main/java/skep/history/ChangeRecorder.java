@@ -1,6 +1,5 @@
 package skep.history;
 
-import skep.model.Deployment;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +8,7 @@ import skep.compose.SpecDifference;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Access;
+import skep.model.Deployment;
 import skep.model.Feature;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.Author;
@@ -52,7 +52,10 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
     if (entries.isEmpty()) {
       var internal =
           actions.stream()
-              .filter(each -> isInternal(each) && !List.of(ProjectSource.KIND, Deployment.KIND).contains(each.kind()))
+              .filter(
+                  each ->
+                      isInternal(each)
+                          && !List.of(ProjectSource.KIND, Deployment.KIND).contains(each.kind()))
               .limit(INTERNAL_MAX);
       entries = entries(after, internal.toList());
     }

@@ -1,6 +1,5 @@
 package skep.history;
 
-import skep.model.Deployment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import skep.model.Deployment;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.EntryType;
 import skep.model.Node;
@@ -75,7 +75,8 @@ public final class FailureRecorder {
         case StoreAction.Put(Service service) ->
             before.service(service.id()).ifPresent(old -> service(old, service));
         case StoreAction.Put(VolumeMove move) when move.phase().isOver() -> ended(move);
-        case StoreAction.Put(Deployment deployment) when !deployment.isRunning() -> ended(deployment);
+        case StoreAction.Put(Deployment deployment) when !deployment.isRunning() ->
+            ended(deployment);
         default -> {}
       }
     }
@@ -162,7 +163,8 @@ public final class FailureRecorder {
           case RUNNING, SUCCEEDED, REPLACED -> EntryType.INFO;
         };
     var action = deployment.verdict().wire().replace('-', ' ');
-    HistorySeries.DEPLOYMENTS.append(draft, HistoryEntry.of(now, type, deployment, action, details));
+    HistorySeries.DEPLOYMENTS.append(
+        draft, HistoryEntry.of(now, type, deployment, action, details));
   }
 
   private Stream<Task> tasks(Service service) {

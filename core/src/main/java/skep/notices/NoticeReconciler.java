@@ -1,6 +1,5 @@
 package skep.notices;
 
-import skep.model.Deployment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.function.Supplier;
 import skep.model.Certificate;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
+import skep.model.Deployment;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Service;

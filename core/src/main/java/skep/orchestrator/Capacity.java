@@ -1,11 +1,11 @@
 package skep.orchestrator;
 
-import skep.model.Deployment;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import skep.model.ClusterObject.ObjectKind;
+import skep.model.Deployment;
 import skep.model.Feature;
 import skep.model.HistoryEntry;
 import skep.model.Node;

@@ -2,8 +2,8 @@ package skep.orchestrator;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Function;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;

@@ -1,6 +1,5 @@
 package skep.orchestrator;
 
-import skep.orchestrator.Reconciler.Inputs;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,6 +20,7 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec;
 import skep.orchestrator.Plan.PlanBuilder;
+import skep.orchestrator.Reconciler.Inputs;
 import skep.routing.AuthServices;
 import skep.store.ClusterState;
 

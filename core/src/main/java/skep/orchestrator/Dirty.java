@@ -1,6 +1,5 @@
 package skep.orchestrator;
 
-import skep.model.Deployment;
 import java.util.Collections;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -10,6 +9,7 @@ import skep.data.volumes.ServiceTie;
 import skep.model.Cluster;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
+import skep.model.Deployment;
 import skep.model.Network;
 import skep.model.Node;
 import skep.model.Node.NodeState;

@@ -1,18 +1,19 @@
 package skep.orchestrator;
 
-import skep.store.ClusterState;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Function;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
-import skep.store.Draft;
-import java.util.function.Function;
-import java.time.Instant;
 import skep.model.JobSchedule;
 import skep.model.Node;
-import java.util.Optional;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.store.ClusterState;
+import skep.store.Draft;
+
 /// Lets a one-shot or job of `skep up` finish its run before a new version starts. A migration that
 /// is killed may leave its work half done.
 public final class EarlierRuns {

@@ -28,8 +28,8 @@ import skep.client.ApiPath;
 import skep.client.Outages;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
-import skep.shell.kit.Api;
-import skep.shell.kit.Pacer;
+import skep.project.kit.Api;
+import skep.project.kit.Pacer;
 import skep.sim.SimDaemons.Daemon;
 
 /// One command's connection to a simulated swarm, and its clock. Requests take seeded times, and

@@ -105,8 +105,7 @@ class UserSimulationTest {
   private static Set<Check> checks() {
     var names = System.getProperty("skep.check", "");
     if (names.isEmpty()) {
-      // `up` does not notice yet that another one has overtaken it.
-      return EnumSet.complementOf(EnumSet.of(Check.OVERLAP));
+      return EnumSet.allOf(Check.class);
     }
     var checks = EnumSet.noneOf(Check.class);
     for (var name : names.split(",")) {

@@ -144,11 +144,15 @@ record ReadFilter(Caller caller, Audience audience) {
   private Value progress(Value update) {
     var deployments =
         update.get("Deployments").items().stream()
-            .filter(each -> audience == Audience.USER && caller.has(UserRole.VIEW, each.get("Stack").text()))
+            .filter(
+                each ->
+                    audience == Audience.USER
+                        && caller.has(UserRole.VIEW, each.get("Stack").text()))
             .toList();
     return update
         .with("Deployments", new Value.Items(deployments))
-        .with("Services", Value.list(update.get("Services").items(), each -> object("service", each)))
+        .with(
+            "Services", Value.list(update.get("Services").items(), each -> object("service", each)))
         .with("Tasks", Value.list(update.get("Tasks").items(), each -> object("task", each)));
   }
 

@@ -1,7 +1,5 @@
 package skep.api.server;
 
-import skep.api.services.ProgressEndpoint;
-import skep.api.services.StackStateEndpoint;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,9 +22,11 @@ import skep.api.nodes.NodeEndpoints;
 import skep.api.nodes.OutgoingEndpoint;
 import skep.api.rehearse.RehearsalEndpoint;
 import skep.api.secrets.SecretEndpoints;
+import skep.api.services.ProgressEndpoint;
 import skep.api.services.RevisionEndpoints;
 import skep.api.services.ServiceEndpoints;
 import skep.api.services.StackEndpoints;
+import skep.api.services.StackStateEndpoint;
 import skep.api.stats.PastEndpoints;
 import skep.api.stats.StatsEndpoints;
 import skep.api.swarm.EventEndpoints;

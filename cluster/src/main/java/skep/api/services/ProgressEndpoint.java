@@ -1,30 +1,30 @@
 package skep.api.services;
 
-import skep.api.ApiResponse;
-import java.util.ArrayList;
-import skep.api.Call;
-import skep.model.ClusterObject;
-import skep.api.ClusterReads;
-import skep.store.ClusterState;
-import skep.model.Deployment;
 import java.time.Duration;
-import java.util.HashMap;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import skep.api.ManagerAccess;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import skep.api.ApiResponse;
+import skep.api.ApiResponse.LineSource;
+import skep.api.Call;
+import skep.api.ClusterReads;
+import skep.api.ManagerAccess;
+import skep.api.Route;
+import skep.deployments.ProgressUpdate;
+import skep.model.ClusterObject;
+import skep.model.ClusterObject.ObjectKind;
+import skep.model.ClusterObject.Version;
+import skep.model.Deployment;
 import skep.model.ModelJson;
 import skep.model.Node;
-import skep.model.ClusterObject.ObjectKind;
-import java.util.Optional;
-import skep.deployments.ProgressUpdate;
-import skep.api.Route;
 import skep.model.Service;
 import skep.model.Task;
-import java.util.TreeSet;
-import skep.model.ClusterObject.Version;
-import skep.api.ApiResponse.LineSource;
+import skep.store.ClusterState;
 
 /// `GET /skep/progress?deployment=ID` or `?services=ID,ID`: a stream of [ProgressUpdate]s for a
 /// client that waits. It ends when this manager no longer leads, since its state may be stale then.
@@ -73,7 +73,8 @@ public record ProgressEndpoint(InstantSource clock) {
       var changed = objects.stream().filter(it -> !it.version().equals(sent.get(it.id()))).toList();
       var versions = new HashMap<String, Version>();
       objects.forEach(object -> versions.put(object.id(), object.version()));
-      var removed = sent.keySet().stream().filter(id -> !versions.containsKey(id)).sorted().toList();
+      var removed =
+          sent.keySet().stream().filter(id -> !versions.containsKey(id)).sorted().toList();
       sent = versions;
       if (changed.isEmpty() && removed.isEmpty() && !isDue) {
         return Optional.of(List.of());

@@ -1,7 +1,5 @@
 package skep.api.services;
 
-import skep.model.Deployment;
-import skep.deployments.Deployments;
 import java.util.List;
 import java.util.stream.Stream;
 import skep.access.Owners;
@@ -12,6 +10,7 @@ import skep.api.ClusterWrites;
 import skep.api.Route;
 import skep.api.Route.Answerer;
 import skep.client.RevisionInfo;
+import skep.deployments.Deployments;
 import skep.history.ChangeRecorder;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
@@ -19,6 +18,7 @@ import skep.manager.requests.ControlRequest;
 import skep.manager.requests.Rollbacks;
 import skep.manager.requests.StackOrigins;
 import skep.model.ClusterSpec.WorkerAccess;
+import skep.model.Deployment;
 import skep.model.User.UserRole;
 
 /// The revisions of services and stacks. `GET .../rollback?to=N` says what the `POST` would change.

@@ -93,7 +93,10 @@ public final class ServiceEndpoints {
         .thenCompose(
             all ->
                 writes.submit(
-                    call, request, all, id -> {
+                    call,
+                    request,
+                    all,
+                    id -> {
                       var written = writes.manager().state().service(id).map(Service::specVersion);
                       return ApiResponse.json(200, new ServiceUpdated(all, written));
                     }));

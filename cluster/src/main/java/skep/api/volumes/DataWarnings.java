@@ -1,6 +1,5 @@
 package skep.api.volumes;
 
-import skep.revisions.Revisions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,6 +22,7 @@ import skep.model.Service;
 import skep.model.SlotNodes;
 import skep.model.Task.TaskState;
 import skep.model.VolumeBackup;
+import skep.revisions.Revisions;
 import skep.store.ClusterState;
 import skep.view.BackupText;
 import skep.view.VolumeText;
@@ -78,7 +78,9 @@ public final class DataWarnings {
             .toList();
     return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
         .thenApply(
-            _ -> ApiResponse.json(200, asked.stream().flatMap(each -> each.join().stream()).toList()));
+            _ ->
+                ApiResponse.json(
+                    200, asked.stream().flatMap(each -> each.join().stream()).toList()));
   }
 
   /// @param service may have a spec that is not stored yet

@@ -1,13 +1,5 @@
 package skep.manager.requests;
 
-import skep.model.Deployment.DeploymentCause;
-import skep.deployments.Deployments.DeploymentRequest;
-import skep.deployments.Deployments;
-import skep.orchestrator.EarlierRuns;
-import skep.revisions.RevisionHistory;
-import skep.model.RevisionSource;
-import skep.revisions.Revisions;
-import skep.model.StackOrigin;
 import static java.util.stream.Collectors.joining;
 
 import java.time.Instant;
@@ -16,6 +8,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import skep.client.ProjectChange;
 import skep.client.StackDocument;
+import skep.deployments.Deployments;
+import skep.deployments.Deployments.DeploymentRequest;
 import skep.history.AccessRecorder;
 import skep.manager.requests.ControlException.Kind;
 import skep.model.Certificate;
@@ -23,6 +17,7 @@ import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
+import skep.model.Deployment.DeploymentCause;
 import skep.model.Feature;
 import skep.model.HostList;
 import skep.model.Limits;
@@ -32,11 +27,16 @@ import skep.model.Network.NetworkSpec;
 import skep.model.Node;
 import skep.model.NodeDescription.AttachedContainer;
 import skep.model.PushedImage;
+import skep.model.RevisionSource;
 import skep.model.ServiceSpec;
+import skep.model.StackOrigin;
 import skep.model.StoredFile;
 import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
+import skep.orchestrator.EarlierRuns;
+import skep.revisions.RevisionHistory;
+import skep.revisions.Revisions;
 import skep.store.Draft;
 import skep.view.GroupView;
 
@@ -257,7 +257,8 @@ public final class ControlHandler {
     if (request.isStack()) {
       var source = RevisionHistory.ofStack(draft.state(), request.name()).source(request.number());
       var rollback =
-          new DeploymentRequest(request.name(), DeploymentCause.ROLLBACK, source.withRollback(true));
+          new DeploymentRequest(
+              request.name(), DeploymentCause.ROLLBACK, source.withRollback(true));
       changes = Deployments.begin(draft.state(), own, rollback, List.of(), changes, now);
     }
     own.batch().actions().forEach(draft::add);

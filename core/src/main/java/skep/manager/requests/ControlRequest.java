@@ -154,7 +154,17 @@ public sealed interface ControlRequest {
         List<String> spared,
         Optional<ProjectChange> project,
         Optional<StackOrigin> origin) {
-      this(stack, networks, secrets, configs, services, prunes, spared, project, origin, DeployTerms.NONE);
+      this(
+          stack,
+          networks,
+          secrets,
+          configs,
+          services,
+          prunes,
+          spared,
+          project,
+          origin,
+          DeployTerms.NONE);
     }
 
     public DeployStack(

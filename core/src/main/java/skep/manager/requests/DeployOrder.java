@@ -1,14 +1,14 @@
 package skep.manager.requests;
 
-import skep.deployments.Deployments;
 import java.time.Instant;
-import skep.deployments.Rollouts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import skep.client.StackDocument.StackChange;
+import skep.deployments.Deployments;
+import skep.deployments.Rollouts;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
@@ -77,7 +77,9 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
   void updated(String stack) {
     var restarts = new ArrayList<StackChange>();
     while (restarts.addAll(restart(stack, _ -> true, this::isChanged))) {
-      members(stack).stream().filter(service -> isIn(restarts, service)).forEach(service -> hold(service, false));
+      members(stack).stream()
+          .filter(service -> isIn(restarts, service))
+          .forEach(service -> hold(service, false));
     }
     followChanges(stack, false);
   }

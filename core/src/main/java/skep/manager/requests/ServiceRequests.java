@@ -1,6 +1,5 @@
 package skep.manager.requests;
 
-import skep.orchestrator.EarlierRuns;
 import static skep.manager.requests.ControlHandler.inSequence;
 
 import java.time.Instant;
@@ -21,6 +20,7 @@ import skep.model.ServiceSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.orchestrator.Capacity;
+import skep.orchestrator.EarlierRuns;
 import skep.routing.SourceAddresses;
 import skep.spec.CommandChanges;
 import skep.store.Draft;

@@ -13,12 +13,12 @@ import skep.model.ServiceSpec;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
 import skep.project.kit.UserError.FileTrouble;
+import skep.project.rollout.AwaitedService;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.DryRunFlag;
-import skep.shell.rollout.AwaitedService;
 import skep.text.JsonText;
 import skep.text.Value;
 

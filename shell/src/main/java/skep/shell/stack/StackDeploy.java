@@ -16,6 +16,7 @@ import skep.project.files.BindWarnings;
 import skep.project.image.ImagePins.Resolve;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
+import skep.project.rollout.AwaitedService;
 import skep.project.stack.Stacks;
 import skep.project.up.StackUpdate;
 import skep.shell.format.TextTable;
@@ -23,7 +24,6 @@ import skep.shell.ingress.FirewallWarnings;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
-import skep.shell.rollout.AwaitedService;
 import skep.view.ServiceHealth.ServiceState;
 
 /// Brings a stack in line with its compose files: `stack deploy` and `stack diff`. The leader

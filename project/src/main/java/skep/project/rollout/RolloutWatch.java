@@ -1,4 +1,4 @@
-package skep.shell.rollout;
+package skep.project.rollout;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +22,7 @@ import skep.project.kit.Api;
 import skep.project.kit.Exit;
 import skep.project.kit.Pacer;
 import skep.project.kit.UserError;
-import skep.shell.rollout.ProgressFeed.FeedState;
+import skep.project.rollout.ProgressFeed.FeedState;
 import skep.view.ServiceHealth;
 
 /// Follows what a command has written. A deployment is judged by the leader; other changes are

@@ -1,5 +1,5 @@
 /// Follows the rollout of what a command has written, without printing anything.
 @NullMarked
-package skep.shell.rollout;
+package skep.project.rollout;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package skep.shell.rollout;
+package skep.project.rollout;
 
 import java.time.Duration;
 import java.time.Instant;
