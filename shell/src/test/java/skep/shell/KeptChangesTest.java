@@ -116,7 +116,8 @@ final class KeptChangesTest {
   void what_a_rollback_brings_back_is_no_change_by_command() throws IOException {
     write("back", "environment: [OLD=1]");
     up("");
-    skep("service update -d --publish-add back.test:80/https back_web").exits(0);
+    // A rollback returns to the version that serves, so this update has to finish.
+    skep("service update --publish-add back.test:80/https back_web").exits(0);
     write("back", "environment: [NEW=1]");
     up("");
     skep("service rollback -d back_web").exits(0);
