@@ -53,6 +53,7 @@ import skep.model.Volume.VolumeSpec;
 import skep.orchestrator.Capacity;
 import skep.reconcile.World;
 import skep.revisions.RevisionKeeper;
+import skep.store.ClusterState;
 import skep.store.ClusterState.RequestOutcome;
 import skep.store.Draft;
 import skep.store.StoreCodec;
@@ -65,6 +66,9 @@ class CapacityCheckTest {
   private static final String LONG = "x".repeat(30_000);
   private static final List<ObjectKind<?>> TRIMMED =
       List.of(Task.KIND, ServiceRevision.KIND, Deployment.KIND, HistoryEntry.KIND);
+
+  /// Measuring so much text takes a second, so the cases of all kinds share it.
+  private static final ClusterState OVERFULL = overfull();
 
   private final World world = new World().nodes("n1", "n2");
   private int ids;
@@ -127,10 +131,17 @@ class CapacityCheckTest {
   }
 
   /// As an earlier version has allowed: twice the capacity.
-  private void overfill() {
+  private static void overfill(World world) {
     var spec = StoredObjects.spec("old", 0).withLabels(labels(750, LONG));
     world.service(spec);
-    assertThat(capacity().percent()).isGreaterThan(200);
+    assertThat(Capacity.of(world.state()).percent()).isGreaterThan(200);
+  }
+
+  private static ClusterState overfull() {
+    var world = new World().nodes("n1", "n2");
+    world.put(StoredObjects.cluster(), StoredObjects.rootKey());
+    overfill(world);
+    return world.state();
   }
 
   /// @param acceptedMax the requests that may pass
@@ -180,8 +191,7 @@ class CapacityCheckTest {
   @MethodSource("kinds")
   void every_kind_counts_and_only_those_that_the_leader_trims_may_grow_in_a_full_swarm(
       ObjectKind<?> kind) throws ReflectiveOperationException {
-    overfill();
-    var before = world.state();
+    var before = OVERFULL;
     var object = (ClusterObject) sample(kind.type());
     var draft = new Draft(before);
     draft.put(object);
@@ -191,7 +201,8 @@ class CapacityCheckTest {
         .isGreaterThan(3L * LONG.length());
     if (TRIMMED.contains(kind)) {
       CapacityCheck.require(request, before, draft);
-      assertThat(Capacity.of(draft.state()).pastBytes()).isGreaterThan(capacity().pastBytes());
+      assertThat(Capacity.of(draft.state()).pastBytes())
+          .isGreaterThan(Capacity.of(before).pastBytes());
     } else {
       assertThatThrownBy(() -> CapacityCheck.require(request, before, draft))
           .hasMessageContaining(REFUSED);
@@ -260,7 +271,7 @@ class CapacityCheckTest {
     ask(stack(withEnv(StoredObjects.spec("shop_web", 3), "A=2", "B=2")));
     ask(new CreateService(StoredObjects.spec("fresh", 3)));
     world.settle();
-    overfill();
+    overfill(world);
 
     update("fresh", CapacityCheckTest::forced);
     update("fresh", spec -> spec.withMode(ServiceMode.replicated(1)));
@@ -303,7 +314,7 @@ class CapacityCheckTest {
   @Test
   void repeated_updates_of_a_full_swarm_stay_bounded() {
     ask(new CreateService(withEnv(StoredObjects.spec("web", 1), "A=aa" + LONG)));
-    overfill();
+    overfill(world);
     long requested = capacity().requested();
 
     for (int i = 10; i < 40; i++) {
@@ -335,7 +346,7 @@ class CapacityCheckTest {
   @Test
   void a_large_spec_cannot_be_passed_from_service_to_service() {
     ask(new CreateService(withEnv(StoredObjects.spec("a", 0), "A=" + LONG)));
-    overfill();
+    overfill(world);
     long requested = capacity().requested();
 
     update("a", spec -> withEnv(spec));
