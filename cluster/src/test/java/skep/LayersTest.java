@@ -276,18 +276,18 @@ class LayersTest {
   @Test
   void adapters_do_not_know_each_other() {
     for (var adapter : ADAPTER_PACKAGES) {
-      for (var other : ADAPTER_PACKAGES) {
-        if (!adapter.equals(other)) {
-          check(
-              noClasses()
-                  .that()
-                  .resideInAPackage(adapter)
-                  .should()
-                  .dependOnClassesThat()
-                  .resideInAPackage(other)
-                  .because("skep.node wires adapters together"));
-        }
-      }
+      var others =
+          Stream.of(ADAPTER_PACKAGES)
+              .filter(other -> !other.equals(adapter))
+              .toArray(String[]::new);
+      check(
+          noClasses()
+              .that()
+              .resideInAPackage(adapter)
+              .should()
+              .dependOnClassesThat()
+              .resideInAnyPackage(others)
+              .because("skep.node wires adapters together"));
     }
   }
 
