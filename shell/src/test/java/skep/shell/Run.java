@@ -100,7 +100,7 @@ public final class Run implements Pacer, NodeEntry {
       boolean isTerminal,
       FakeKeyboard keyboard,
       Map<String, String> environment) {
-    return of(Commands.table(), api, line, isTerminal, keyboard, environment);
+    return of(CommandsForTests.table(), api, line, isTerminal, keyboard, environment);
   }
 
   private static Run of(

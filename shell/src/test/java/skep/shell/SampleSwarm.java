@@ -267,7 +267,7 @@ public final class SampleSwarm implements CommandRunner, NodeEntry {
   public int run(List<String> words, Console console) {
     var context =
         new CommandContext(console, api, new FakePacer(NOW), () -> {}, this, () -> "1.2.3");
-    return new Shell(Commands.table(), context).run(words);
+    return new Shell(CommandsForTests.table(), context).run(words);
   }
 
   @Override
