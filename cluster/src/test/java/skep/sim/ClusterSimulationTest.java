@@ -18,7 +18,14 @@ class ClusterSimulationTest {
 
   @Test
   void every_seed_keeps_the_invariants_and_converges_once_healed() {
+    runSeeds(10, ClusterSimulationTest::usualWorkload);
+  }
+
+  @Test
+  @Tag("slow")
+  void further_seeds_keep_the_invariants_and_the_order() {
     runSeeds(40, ClusterSimulationTest::usualWorkload);
+    runSeeds(8, _ -> Workload.ORDERED);
   }
 
   @Test
@@ -68,7 +75,7 @@ class ClusterSimulationTest {
 
   @Test
   void no_release_starts_before_its_one_shots_have_completed() {
-    runSeeds(8, _ -> Workload.ORDERED);
+    runSeeds(3, _ -> Workload.ORDERED);
     assertThat(new ClusterRun(1, Workload.ORDERED).run()).contains("old task during a hold");
     var failures = new ArrayList<String>();
     run(1, Workload.UNORDERED, failures);
