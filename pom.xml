@@ -60,6 +60,11 @@
     <skep.test.forks>2</skep.test.forks>
     <!-- C1 only: most tests end before C2 has paid for its work -->
     <skep.test.jit>-XX:TieredStopAtLevel=1</skep.test.jit>
+    <!-- For a module whose tests encrypt much: C2 for the ciphers alone, because C1 lacks their
+         intrinsics. The JVM must not announce these options on Surefire's channel. -->
+    <skep.test.cipher.jit>-XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput
+      "-XX:CompilerDirectivesFile=${maven.multiModuleProjectDirectory}/.mvn/c2-for-ciphers.json"
+      -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.02</skep.test.cipher.jit>
   </properties>
 
   <dependencyManagement>
@@ -554,6 +559,7 @@
         <!-- benchmarks need an idle machine and the whole JIT -->
         <skep.test.forks>1</skep.test.forks>
         <skep.test.jit />
+        <skep.test.cipher.jit />
         <surefire.includes>**/*Test.java,**/*Benchmark.java</surefire.includes>
       </properties>
     </profile>

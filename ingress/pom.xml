@@ -11,6 +11,10 @@
   <artifactId>skep-ingress</artifactId>
   <name>skep ingress</name>
 
+  <properties>
+    <skep.test.jit>${skep.test.cipher.jit}</skep.test.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>skep</groupId>
