@@ -8,17 +8,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What one command costs from the installed launcher, asking a daemon. Only CPU time is checked: a
-/// wall clock on a busy machine measures the machine.
+/// What one command costs from the installed launcher, asking a daemon. Its CPU time is compared
+/// with that of an empty JVM in the same run, because both depend on the machine and its load.
 final class StartUpTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  /// A machine with nothing else to do needs about half of this; a command that opens the jar,
-  /// makes a parser of everything or loads all of the model needs more.
-  private static final long MOST_CPU_MS = 200;
+  private static final int ROUNDS = 7;
+
+  /// The command needs about half of this. One that misses its AOT cache, makes a parser of
+  /// everything or loads all of the model needs more.
+  private static final int EMPTY_JVMS_MAX = 6;
 
   @TempDir Path directory;
 
@@ -35,21 +39,18 @@ final class StartUpTest {
 
       var listed = run("sh", "-c", environment + skep + " node ls");
       Await.within(LIMIT, "the AOT cache is written", () -> archives() == 1);
-      var timed =
-          Result.of(
-              LIMIT,
-              List.of(
-                  "bash",
-                  "-c",
-                  environment
-                      + "TIMEFORMAT='%U %S'; for i in 1 2 3 4 5 6 7; do time "
-                      + skep
-                      + " node ls >/dev/null; done"));
+      var empty = DemoSwarm.java() + " -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --version";
+      var ratios =
+          DoubleStream.generate(
+                  () -> cpuSeconds(environment, skep + " node ls") / cpuSeconds(environment, empty))
+              .limit(ROUNDS)
+              .sorted()
+              .boxed()
+              .toList();
 
       assertThat(listed).contains("node1", "Leader");
-      var milliseconds = timed.stderr().lines().map(StartUpTest::milliseconds).sorted().toList();
-      assertThat(milliseconds).hasSize(7);
-      assertThat(milliseconds.get(3)).as("median of %s", milliseconds).isLessThan(MOST_CPU_MS);
+      System.out.println("CPU time of `node ls`, in empty JVMs: " + ratios);
+      assertThat(ratios.get(ROUNDS / 2)).as("median of %s", ratios).isLessThan(EMPTY_JVMS_MAX);
     }
   }
 
@@ -69,9 +70,11 @@ final class StartUpTest {
     }
   }
 
-  /// `0.081 0.034`: seconds of user and system.
-  private static long milliseconds(String line) {
-    var both = line.split(" ");
-    return Math.round((Double.parseDouble(both[0]) + Double.parseDouble(both[1])) * 1000);
+  /// User and system time together.
+  private static double cpuSeconds(String environment, String command) {
+    var script = environment + "TIMEFORMAT='%U %S'; time " + command;
+    var timed = Result.of(LIMIT, List.of("bash", "-c", script));
+    timed.ok();
+    return Stream.of(timed.stderr().strip().split(" ")).mapToDouble(Double::parseDouble).sum();
   }
 }
