@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `skep up` neither damages a database nor takes a site down, and fails when a deploy is bad.
 @Tag("lab")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @DeletesHosts
 final class SafeDeploysTest {
@@ -30,7 +31,6 @@ final class SafeDeploysTest {
   }
 
   @Test
-  @Tag("slow")
   void postgres_survives_a_slow_import_a_failing_migration_and_a_reboot() throws Exception {
     try (var ledger = swarm.project("ledger", "postgres")) {
       ledger.type("skep up").ok();
