@@ -58,6 +58,8 @@
     <skep.excluded.tags>lab,slow</skep.excluded.tags>
     <!-- test JVMs that run at once -->
     <skep.test.forks>2</skep.test.forks>
+    <!-- the same in a module whose tests mostly wait for a swarm in their process -->
+    <skep.test.waiting.forks>3</skep.test.waiting.forks>
     <!-- C1 only: most tests end before C2 has paid for its work -->
     <skep.test.jit>-XX:TieredStopAtLevel=1</skep.test.jit>
     <!-- For a module whose tests encrypt much: C2 for the ciphers alone, because C1 lacks their
@@ -558,6 +560,7 @@
         <skep.excluded.tags />
         <!-- benchmarks need an idle machine and the whole JIT -->
         <skep.test.forks>1</skep.test.forks>
+        <skep.test.waiting.forks>1</skep.test.waiting.forks>
         <skep.test.jit />
         <skep.test.cipher.jit />
         <surefire.includes>**/*Test.java,**/*Benchmark.java</surefire.includes>

@@ -18,6 +18,20 @@
 
   <dependencies>
     <dependency>
+      <!-- Only for the order of a parallel build: the tests run shell's jar, and need the machine to themselves. -->
+      <groupId>skep</groupId>
+      <artifactId>skep-shell</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>

@@ -11,6 +11,10 @@
   <artifactId>skep-shell</artifactId>
   <name>skep shell</name>
 
+  <properties>
+    <skep.test.forks>${skep.test.waiting.forks}</skep.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>skep</groupId>

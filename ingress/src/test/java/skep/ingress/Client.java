@@ -16,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 final class Client {
   private static final int TIMEOUT_MILLIS = 5000;
 
-  /// The build's two test JVMs take pairs of ports in turn.
+  /// Test JVMs take pairs of ports in turn. A build of two modules at once numbers them up to 4.
   private static final AtomicInteger NEXT_PORT =
       new AtomicInteger(
           20_000
@@ -57,7 +57,7 @@ final class Client {
   /// A free port below the ephemeral ones, which begin at 32768. The next port is the caller's too.
   static int freePort() throws IOException {
     while (true) {
-      int port = NEXT_PORT.getAndAdd(4);
+      int port = NEXT_PORT.getAndAdd(8);
       try (var _ = new ServerSocket(port)) {
         return port;
       } catch (BindException _) {
