@@ -59,8 +59,15 @@
     <skep.excluded.tags>lab,slow</skep.excluded.tags>
     <!-- test JVMs that run at once -->
     <skep.test.forks>2</skep.test.forks>
+    <!-- the same in a module whose tests mostly wait for a swarm in their process -->
+    <skep.test.waiting.forks>3</skep.test.waiting.forks>
     <!-- C1 only: most tests end before C2 has paid for its work -->
     <skep.test.jit>-XX:TieredStopAtLevel=1</skep.test.jit>
+    <!-- For a module whose tests encrypt much: C2 for the ciphers alone, because C1 lacks their
+         intrinsics. The JVM must not announce these options on Surefire's channel. -->
+    <skep.test.cipher.jit>-XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput
+      "-XX:CompilerDirectivesFile=${maven.multiModuleProjectDirectory}/.mvn/c2-for-ciphers.json"
+      -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.02</skep.test.cipher.jit>
   </properties>
 
   <dependencyManagement>
@@ -565,7 +572,9 @@
         <skep.excluded.tags />
         <!-- benchmarks need an idle machine and the whole JIT -->
         <skep.test.forks>1</skep.test.forks>
+        <skep.test.waiting.forks>1</skep.test.waiting.forks>
         <skep.test.jit />
+        <skep.test.cipher.jit />
         <surefire.includes>**/*Test.java,**/*Benchmark.java</surefire.includes>
       </properties>
     </profile>
@@ -621,7 +630,7 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <!-- Generated JSON adapters are excluded. The checks that are off conflict with the style guide. -->
-                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:CustomGeneratedCodeAnnotations=io.avaje.jsonb.spi.Generated -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF</arg>
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/lint/generated-(test-)?sources/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:CustomGeneratedCodeAnnotations=io.avaje.jsonb.spi.Generated -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
