@@ -8,8 +8,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import skep.base.Hashes;
-import skep.client.StackDocument.StackChange;
-import skep.client.StackDocument.StackChanges;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeOrder;
 import skep.model.ComposeOrder.Dependency;
@@ -18,7 +16,6 @@ import skep.model.Deployment.DeploymentCause;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
-import skep.model.Feature;
 import skep.model.HistoryEntry.Author;
 import skep.model.RevisionSource;
 import skep.model.Service;
@@ -98,25 +95,20 @@ public final class Deployments {
   ///
   /// @param draft has the changes of the request
   /// @param named the services of the request's document
-  /// @return `changes` with what a client is to wait for
-  public static StackChanges begin(
+  /// @param changed ids of the services that it has created, updated or removed
+  /// @return the id of the deployment to wait for; empty if there is nothing to wait for
+  public static Optional<String> begin(
       ClusterState before,
       Draft draft,
       DeploymentRequest request,
       Collection<String> named,
-      StackChanges changes,
+      Collection<String> changed,
       Instant now) {
     var state = draft.state();
     var members = Revisions.servicesOf(state, request.stack());
-    if (members.isEmpty() || !state.managersWithout(Feature.DEPLOYMENTS).isEmpty()) {
-      return changes;
+    if (members.isEmpty()) {
+      return Optional.empty();
     }
-    var changed =
-        changes.changes().stream()
-            .filter(change -> change.kind().equals(Service.KIND.word()))
-            .filter(change -> !change.action().equals(StackChange.KEEP))
-            .map(StackChange::id)
-            .toList();
     var given = members.stream().filter(service -> named.contains(service.name())).toList();
     var awaited =
         members.stream()
@@ -131,11 +123,11 @@ public final class Deployments {
             .toList();
     if (changed.isEmpty()) {
       if (awaited.isEmpty()) {
-        return changes.settled();
+        return Optional.empty();
       }
       var same = of(state, request.stack()).stream().filter(it -> awaits(it, awaited)).findFirst();
       if (same.isPresent()) {
-        return changes.withDeployment(same.get().id());
+        return same.map(Deployment::id);
       }
     }
     removeOld(before, draft, request.stack(), now);
@@ -157,7 +149,7 @@ public final class Deployments {
             "",
             0);
     draft.put(deployment);
-    return changes.withDeployment(deployment.id());
+    return Optional.of(deployment.id());
   }
 
   /// What a request deploys.

@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import skep.client.ProjectChange;
 import skep.client.StackDocument;
+import skep.client.StackDocument.StackChange;
+import skep.client.StackDocument.StackChanges;
 import skep.deployments.Deployments;
 import skep.deployments.Deployments.DeploymentRequest;
 import skep.history.AccessRecorder;
@@ -28,6 +30,7 @@ import skep.model.Node;
 import skep.model.NodeDescription.AttachedContainer;
 import skep.model.PushedImage;
 import skep.model.RevisionSource;
+import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.StackOrigin;
 import skep.model.StoredFile;
@@ -245,7 +248,7 @@ public final class ControlHandler {
                 ? DeploymentCause.VARIABLES
                 : DeploymentCause.FILES,
             stack.origin().flatMap(StackOrigin::source).orElse(RevisionSource.NONE));
-    var result = Deployments.begin(draft.state(), own, request, names, changes, now);
+    var result = begin(own, request, names, changes);
     own.batch().actions().forEach(draft::add);
     return ModelJson.write(result);
   }
@@ -259,10 +262,27 @@ public final class ControlHandler {
       var rollback =
           new DeploymentRequest(
               request.name(), DeploymentCause.ROLLBACK, source.withRollback(true));
-      changes = Deployments.begin(draft.state(), own, rollback, List.of(), changes, now);
+      changes = begin(own, rollback, List.of(), changes);
     }
     own.batch().actions().forEach(draft::add);
     return ModelJson.write(changes);
+  }
+
+  /// Stores the request's deployment in `own`, and tells the client what to wait for.
+  private StackChanges begin(
+      Draft own, DeploymentRequest request, List<String> named, StackChanges changes) {
+    if (!own.state().managersWithout(Feature.DEPLOYMENTS).isEmpty()) {
+      return changes;
+    }
+    var changed =
+        changes.changes().stream()
+            .filter(change -> change.kind().equals(Service.KIND.word()))
+            .filter(change -> !change.action().equals(StackChange.KEEP))
+            .map(StackChange::id)
+            .toList();
+    return Deployments.begin(draft.state(), own, request, named, changed, now)
+        .map(changes::withDeployment)
+        .orElseGet(changes::settled);
   }
 
   private BackupRequests backups() {
