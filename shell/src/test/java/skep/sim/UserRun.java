@@ -203,7 +203,7 @@ final class UserRun {
   private Typed nextUp() {
     var release = random.nextInt(6) == 0 ? oneOf(project.releases()) : project.nextRelease();
     var line = oneOf(List.of(UP, UP, UP, COMPOSE_UP, COMPOSE_UP + " --wait"));
-    if (random.nextInt(10) == 0 && line.equals(UP) && mayInterrupt()) {
+    if (random.nextInt(10) == 0 && line.equals(UP)) {
       line += " --interrupt";
     }
     if (random.nextInt(5) > 0) {
@@ -212,10 +212,6 @@ final class UserRun {
     var service = oneOf(List.of(API, WEB));
     line += random.nextBoolean() ? " --no-deps " : " ";
     return new Typed(Kind.UP, release, line + service, List.of(service));
-  }
-
-  private static boolean mayInterrupt() {
-    return TABLE.find(List.of("up")).flatMap(up -> up.option("--interrupt")).isPresent();
   }
 
   /// The nodes are activated again in the end, whatever became of these commands.
