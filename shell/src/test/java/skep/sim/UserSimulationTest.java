@@ -27,7 +27,7 @@ import skep.sim.UserScript.Situation;
 /// from `-Dskep.first=N` on, or as many as fit into `-Dskep.minutes=N`.
 class UserSimulationTest {
   /// Together they reach every [Situation].
-  private static final List<Long> SEEDS = List.of(6L, 7L, 8L, 9L, 15L);
+  private static final List<Long> SEEDS = List.of(21L, 8L, 9L, 15L, 20L);
 
   private static final Optional<Long> ONLY = Optional.ofNullable(Long.getLong("skep.seed"));
 
