@@ -146,7 +146,7 @@ final class ProjectUpgradeTest {
 
     project("RELEASE=3 SKEP_AOT=0 SKEP_JAR=/srv/old/skep.jar /srv/old/skep up").ok();
 
-    assertThat(inside("web", "echo $RELEASE")).isEqualTo("3\n");
+    assertThat(inside("web", "echo $RELEASE")).isEqualTo("3");
     assertThat(skep.ok(1, "stack", "wait", "shop")).contains("succeeded in ");
   }
 
