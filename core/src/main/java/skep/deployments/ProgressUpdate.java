@@ -8,18 +8,19 @@ import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
 
-/// One line of `GET /skep/progress`: what has changed since the line before. The first line has
-/// everything, and the objects after each line are those of one state of the swarm.
+/// One line of `GET /skep/progress`: objects that have changed, and at first all of them.
 ///
 /// @param nodes those that have any of the tasks
 /// @param removed ids of services, tasks and nodes
+/// @param hasMore whether further lines are needed to reach one state of the swarm
 @Json
 public record ProgressUpdate(
     @Json.Property("Deployments") List<Deployment> deployments,
     @Json.Property("Services") List<Service> services,
     @Json.Property("Tasks") List<Task> tasks,
     @Json.Property("Nodes") List<Node> nodes,
-    @Json.Property("Removed") List<String> removed) {
+    @Json.Property("Removed") List<String> removed,
+    @Json.Property("More") boolean hasMore) {
 
   public ProgressUpdate {
     deployments = Objects.requireNonNullElse(deployments, List.of());

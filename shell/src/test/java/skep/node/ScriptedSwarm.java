@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,9 @@ import skep.shell.Run;
 /// Real daemons in this process, on [ScriptedEngine]s. The first node founds the swarm and leads
 /// it. The last one takes the commands and, unless it is alone, serves the published ports.
 public final class ScriptedSwarm implements AutoCloseable {
+  /// The first requests of a JVM load many classes, while other tests share the cores.
+  public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
+
   private final Path directory = Files.createTempDirectory("skep-swarm-");
   private final ScriptedRegistry registry = new ScriptedRegistry();
   private final List<ScriptedHost> hosts = new ArrayList<>();
@@ -97,7 +101,7 @@ public final class ScriptedSwarm implements AutoCloseable {
   }
 
   private ApiClient client(int node) {
-    return ApiClient.unix(socket(node));
+    return ApiClient.unix(socket(node)).withTimeout(REQUEST_TIMEOUT);
   }
 
   public InProcessCopier copier(int node) {

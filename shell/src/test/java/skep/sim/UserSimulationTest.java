@@ -26,8 +26,10 @@ import skep.sim.UserScript.Situation;
 /// `-Dskep.check=ORDER,RAN` checks only these invariants. `more_seeds` runs `-Dskep.seeds=N` seeds
 /// from `-Dskep.first=N` on, or as many as fit into `-Dskep.minutes=N`.
 class UserSimulationTest {
-  /// Together they reach every [Situation].
+  /// They have found faults. Further seeds follow until every [Situation] is reached.
   private static final List<Long> SEEDS = List.of(21L, 8L, 9L, 15L, 20L);
+
+  private static final int FURTHER_SEEDS_MAX = 30;
 
   private static final Optional<Long> ONLY = Optional.ofNullable(Long.getLong("skep.seed"));
 
@@ -42,6 +44,10 @@ class UserSimulationTest {
 
     assertNoFailures();
     if (ONLY.isEmpty()) {
+      for (int i = 0; i < FURTHER_SEEDS_MAX && seen.size() < Situation.values().length; i++) {
+        run(100 + i);
+      }
+      assertNoFailures();
       assertThat(seen).containsExactly(Situation.values());
       assertThat(run(SEEDS.getFirst())).as("a replay").isEqualTo(scripts.getFirst());
     }

@@ -3,7 +3,9 @@ package skep.api.services;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,9 @@ public record ProgressEndpoint(InstantSource clock) {
   /// A line at least this often lets the client notice a dead connection.
   private static final Duration HEARTBEAT = Duration.ofSeconds(5);
 
+  /// Clients limit the length of a line, and a spec may have hundreds of kilobytes.
+  private static final int OBJECTS_PER_LINE = 8;
+
   public Route route() {
     return Route.leader(
         "/skep/progress",
@@ -47,6 +52,9 @@ public record ProgressEndpoint(InstantSource clock) {
     /// What the client has, by id.
     private Map<String, Version> sent = Map.of();
 
+    /// The rest of the state that is being sent.
+    private final Deque<ClusterObject> pending = new ArrayDeque<>();
+
     private long revision = -1;
     private Instant lastLine = Instant.MIN;
     private volatile boolean isClosed;
@@ -59,6 +67,9 @@ public record ProgressEndpoint(InstantSource clock) {
 
     @Override
     public Optional<List<String>> next(Duration atMost) throws InterruptedException {
+      if (!pending.isEmpty()) {
+        return line(List.of());
+      }
       manager.events().awaitNewer(revision, atMost.compareTo(HEARTBEAT) < 0 ? atMost : HEARTBEAT);
       if (isClosed || !manager.group().isLeader()) {
         return Optional.empty();
@@ -79,14 +90,24 @@ public record ProgressEndpoint(InstantSource clock) {
       if (changed.isEmpty() && removed.isEmpty() && !isDue) {
         return Optional.of(List.of());
       }
+      pending.addAll(changed);
+      return line(removed);
+    }
+
+    private Optional<List<String>> line(List<String> removed) {
+      var objects = new ArrayList<ClusterObject>();
+      while (!pending.isEmpty() && objects.size() < OBJECTS_PER_LINE) {
+        objects.add(pending.remove());
+      }
       lastLine = clock.instant();
       var update =
           new ProgressUpdate(
-              only(Deployment.KIND, changed),
-              only(Service.KIND, changed),
-              only(Task.KIND, changed),
-              only(Node.KIND, changed),
-              removed);
+              only(Deployment.KIND, objects),
+              only(Service.KIND, objects),
+              only(Task.KIND, objects),
+              only(Node.KIND, objects),
+              removed,
+              !pending.isEmpty());
       return Optional.of(List.of(ModelJson.write(update)));
     }
 

@@ -28,7 +28,8 @@ final class ProgressFeed implements AutoCloseable {
   /// The leader sends a line every five seconds.
   private static final Duration SILENCE_MAX = Duration.ofSeconds(15);
 
-  private static final Duration FIRST_LINE = Duration.ofSeconds(5);
+  /// For a line that is known to be on its way.
+  private static final Duration NEXT_LINE = Duration.ofSeconds(10);
 
   /// What a refresh has found.
   enum FeedState {
@@ -75,7 +76,7 @@ final class ProgressFeed implements AutoCloseable {
       return FeedState.UNSUPPORTED;
     }
     var lines = stream.get();
-    var line = lines.next(isNew ? FIRST_LINE : Duration.ZERO);
+    var line = lines.next(isNew ? NEXT_LINE : Duration.ZERO);
     if (line.isEmpty()) {
       if (isNew || lines.ended().isPresent() || pacer.now().isAfter(lastLine.plus(SILENCE_MAX))) {
         close();
@@ -86,8 +87,14 @@ final class ProgressFeed implements AutoCloseable {
     if (isNew) {
       List.of(deployments, services, tasks, nodes).forEach(Map::clear);
     }
-    for (; line.isPresent(); line = lines.next(Duration.ZERO)) {
-      apply(ModelJson.read(ProgressUpdate.class, line.get()));
+    while (line.isPresent()) {
+      var update = ModelJson.read(ProgressUpdate.class, line.get());
+      apply(update);
+      line = lines.next(update.hasMore() ? NEXT_LINE : Duration.ZERO);
+      if (line.isEmpty() && update.hasMore()) {
+        close();
+        return FeedState.LOST;
+      }
     }
     lastLine = pacer.now();
     tasksOfService.clear();

@@ -44,6 +44,8 @@ public final class RolloutWatch implements AutoCloseable {
   private final Supplier<List<AwaitedService>> source;
   private Optional<List<AwaitedService>> awaited = Optional.empty();
 
+  private Optional<Deployment> deployment = Optional.empty();
+
   /// By the id of the service.
   private final Map<String, RolloutRow> rows = new LinkedHashMap<>();
 
@@ -88,8 +90,8 @@ public final class RolloutWatch implements AutoCloseable {
       return false;
     }
     if (isDeployment && state != FeedState.UNSUPPORTED) {
-      var deployment = feed.deployment().orElseThrow(RolloutWatch::forgotten);
-      for (var rollout : deployment.services()) {
+      deployment = Optional.of(feed.deployment().orElseThrow(RolloutWatch::forgotten));
+      for (var rollout : deployment.get().services()) {
         rows.put(rollout.id(), new RolloutRow(rollout, feed.judge(rollout.id())));
       }
       return true;
@@ -170,7 +172,7 @@ public final class RolloutWatch implements AutoCloseable {
 
   /// Present if the leader judges.
   public Optional<Deployment> deployment() {
-    return feed.deployment();
+    return deployment;
   }
 
   /// Call it only after a refresh has succeeded.

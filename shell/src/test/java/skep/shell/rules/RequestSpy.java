@@ -18,6 +18,8 @@ import skep.Await;
 import skep.client.ApiClient;
 import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
+import skep.engine.Engine.Connection;
+import skep.node.ScriptedSwarm;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
 import skep.shell.Run;
@@ -89,7 +91,11 @@ final class RequestSpy implements DaemonDialer {
   }
 
   Run run(Map<String, String> environment, String line, String... typed) {
-    return Run.live(environment, ApiClient.over("daemon", "", this), line, typed);
+    return Run.live(
+        environment,
+        ApiClient.over("daemon", "", this).withTimeout(ScriptedSwarm.REQUEST_TIMEOUT),
+        line,
+        typed);
   }
 
   CompletableFuture<Run> inBackground(String line) {
