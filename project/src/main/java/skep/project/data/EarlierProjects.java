@@ -5,30 +5,33 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.compose.ComposeApp;
+import skep.model.ServiceSpec;
 import skep.project.data.VolumeCensus.FormerMount;
+import skep.project.stack.SpecJson;
 import skep.spec.ProjectVolume;
-import skep.text.Value;
 
 /// Finds the projects whose data a new project would mount if it had their name. Pure.
-record EarlierProjects(VolumeCensus swarm, ComposeApp app) {
+record EarlierProjects(
+    VolumeCensus swarm, ComposeApp app, SortedMap<String, ServiceSpec> services) {
+  EarlierProjects(VolumeCensus swarm, ComposeApp app) {
+    this(swarm, app, SpecJson.read(app.specs()));
+  }
 
   /// @return their mounts, by project
   SortedMap<String, List<DataMount>> find() {
     var found = new TreeMap<String, List<DataMount>>();
     for (var former : swarm.formerMounts()) {
-      app.specs()
-          .services()
-          .forEach(
-              (service, spec) -> {
-                var key = service.substring(app.name().length());
-                var old = former.mount();
-                if (old.service().endsWith(key)) {
-                  var project = old.service().substring(0, old.service().length() - key.length());
-                  if (isCandidate(project, former) && matches(project, old, service, spec)) {
-                    found.merge(project, List.of(old), EarlierProjects::both);
-                  }
-                }
-              });
+      services.forEach(
+          (service, spec) -> {
+            var key = service.substring(app.name().length());
+            var old = former.mount();
+            if (old.service().endsWith(key)) {
+              var project = old.service().substring(0, old.service().length() - key.length());
+              if (isCandidate(project, former) && matches(project, old, service, spec)) {
+                found.merge(project, List.of(old), EarlierProjects::both);
+              }
+            }
+          });
     }
     return found;
   }
@@ -36,9 +39,9 @@ record EarlierProjects(VolumeCensus swarm, ComposeApp app) {
   /// The mounts at a path that the new project mounts too, under whatever names, by project.
   SortedMap<String, List<DataMount>> atSamePaths() {
     var targets =
-        app.specs().services().values().stream()
-            .flatMap(spec -> spec.at("TaskTemplate.ContainerSpec.Mounts").items().stream())
-            .map(mount -> new DataMount("", mount.get("Target").text(), "", "", "").target())
+        services.values().stream()
+            .flatMap(spec -> spec.taskTemplate().containerSpec().mounts().stream())
+            .map(mount -> new DataMount("", mount.target(), "", "", "").target())
             .toList();
     var found = new TreeMap<String, List<DataMount>>();
     for (var former : swarm.formerMounts()) {
@@ -52,7 +55,7 @@ record EarlierProjects(VolumeCensus swarm, ComposeApp app) {
   /// Whether the new project has each service that had data, and with the same image where the
   /// mounts match.
   boolean isAlike(String project, List<DataMount> matching) {
-    var services = app.specs().services();
+
     return swarm.formerMounts().stream()
             .filter(former -> former.project().equals(project))
             .map(former -> renamed(project, former.mount().service()))
@@ -66,8 +69,9 @@ record EarlierProjects(VolumeCensus swarm, ComposeApp app) {
 
   /// The name of a built image follows that of its project.
   private boolean mayHaveImageOf(DataMount old, String service) {
-    var spec = app.specs().services().getOrDefault(service, Value.noFields());
-    var image = DataMount.repository(spec.at("TaskTemplate.ContainerSpec.Image").text());
+    var spec = services.get(service);
+    var image =
+        spec == null ? "" : DataMount.repository(spec.taskTemplate().containerSpec().image());
     return old.image().isEmpty() || old.image().equals(image) || app.builds().containsKey(service);
   }
 
@@ -83,8 +87,7 @@ record EarlierProjects(VolumeCensus swarm, ComposeApp app) {
             .noneMatch(volume -> VolumeHistory.of(volume).origin().equals(VolumeHistory.EXPLICIT));
   }
 
-  private boolean matches(String project, DataMount old, String service, Value spec) {
-    var container = spec.at("TaskTemplate.ContainerSpec");
+  private boolean matches(String project, DataMount old, String service, ServiceSpec spec) {
     var names =
         swarm.dataOf(old).stream()
             .map(volume -> VolumeHistory.of(volume).keptAs().split("=", 2)[0])
@@ -92,12 +95,12 @@ record EarlierProjects(VolumeCensus swarm, ComposeApp app) {
             .filter(source -> source.startsWith(project + "_"))
             .map(source -> app.name() + source.substring(project.length()))
             .toList();
-    for (var mount : container.get("Mounts").items()) {
-      var target = new DataMount(service, mount.get("Target").text(), "", "", "").target();
+    for (var mount : spec.taskTemplate().containerSpec().mounts()) {
+      var target = new DataMount(service, mount.target(), "", "", "").target();
       if (old.mayBeAt(target)) {
-        var source = mount.get("Source").text();
+        var source = mount.source();
         boolean isSame =
-            mount.get("Type").text().equals("bind")
+            mount.type().equals("bind")
                 ? !source.startsWith("/") && names.stream().anyMatch(name -> holds(name, source))
                 : names.contains(source);
         if (isSame || old.isAt(target)) {

@@ -20,7 +20,9 @@ import skep.model.User.UserRole;
 import skep.project.kit.Exit;
 import skep.project.kit.ProjectContext;
 import skep.project.kit.UserError;
+import skep.project.stack.SpecJson;
 import skep.spec.BackupOptions;
+import skep.spec.DataMounts;
 import skep.spec.ProjectBackup;
 import skep.text.ImageName;
 import skep.text.ShellWords;
@@ -30,7 +32,6 @@ import skep.text.Value;
 /// refuse. An administrator's command gives the variables that deployers have stored no more than
 /// their rights, on this machine and in the swarm.
 public record DeployRights(ProjectContext context, SwarmVariables variables, ComposeApp app) {
-  private static final String MOUNTS = "TaskTemplate.ContainerSpec.Mounts";
 
   /// Fields whose values stay inside the containers.
   private static final Pattern INNER =
@@ -176,16 +177,15 @@ public record DeployRights(ProjectContext context, SwarmVariables variables, Com
             .map(Map.Entry::getKey)
             .toList();
     return (use.field().endsWith(".content") || !names.isEmpty())
-        && app.specs().services().values().stream()
+        && SpecJson.read(app.specs()).values().stream()
             .flatMap(
                 service ->
                     Stream.concat(
-                        Stream.of(service.get("Labels")),
-                        service.at(MOUNTS).items().stream()
-                            .map(it -> it.at("VolumeOptions.Labels"))))
-            .flatMap(labels -> labels.fields().entrySet().stream())
-            .noneMatch(
-                it -> it.getKey().contains(".backup.") && names.contains(it.getValue().text()));
+                        Stream.of(service.labels()),
+                        service.taskTemplate().containerSpec().mounts().stream()
+                            .map(mount -> DataMounts.spec(mount).labels())))
+            .flatMap(labels -> labels.entrySet().stream())
+            .noneMatch(it -> it.getKey().contains(".backup.") && names.contains(it.getValue()));
   }
 
   private UserError refused(VariableUse use, String why) {
@@ -213,15 +213,15 @@ public record DeployRights(ProjectContext context, SwarmVariables variables, Com
   /// These become trees and volumes of the stack.
   private Value withoutProjectFiles(Value service) {
     var mounts =
-        service.at(MOUNTS).items().stream()
+        SpecJson.mounts(service).stream()
             .filter(
                 mount -> {
-                  var source = mount.get("Source").text();
-                  return !mount.get("Type").text().equals("bind")
+                  var source = mount.source();
+                  return !mount.parsed().type().equals("bind")
                       || (source.startsWith("/")
                           && !(source + "/").startsWith(app.directory() + "/"));
                 })
             .toList();
-    return service.with(MOUNTS, new Value.Items(mounts));
+    return SpecJson.withMounts(service, mounts);
   }
 }

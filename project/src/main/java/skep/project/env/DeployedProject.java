@@ -19,6 +19,7 @@ import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
 import skep.project.kit.NewerManagers;
 import skep.project.kit.ProjectContext;
+import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
 import skep.text.Value;
 
@@ -32,7 +33,6 @@ public record DeployedProject(
     SortedMap<String, Value> specs,
     SortedMap<String, Version> versions,
     List<DeployedPart> parts) {
-  private static final String NETWORKS = "TaskTemplate.Networks";
 
   /// The services that have one source.
   ///
@@ -54,45 +54,36 @@ public record DeployedProject(
     var networks = new TreeMap<String, String>();
     var specs = new TreeMap<String, Value>();
     var versions = new TreeMap<String, Version>();
+    var sources = new TreeMap<String, String>();
     var services = context.get(Stacks.servicesOf(stack)).items();
     for (var network : context.get("networks").items()) {
       networks.put(network.get("Id").text(), network.get("Name").text());
     }
     for (var service : services) {
       var spec = service.get("Spec");
-      var named =
-          Value.list(
-              spec.at(NETWORKS).items(),
-              it -> {
-                var target = it.get("Target").text();
-                return it.with("Target", networks.getOrDefault(target, target));
-              });
-      specs.put(spec.get("Name").text(), spec.withFilled(NETWORKS, named));
-      versions.put(spec.get("Name").text(), new Version(service.at("Version.Index").number()));
+      var parsed = SpecJson.read(spec);
+      var name = parsed.name();
+      specs.put(name, SpecJson.withNetworkTargets(spec, id -> networks.getOrDefault(id, id)));
+      versions.put(name, new Version(service.at("Version.Index").number()));
+      sources.put(name, parsed.labels().getOrDefault(ComposeLabels.SOURCE, ""));
     }
     var parts = new ArrayList<DeployedPart>();
     for (var source :
         context.list(ProjectSource.class, ApiPath.of("skep", "stacks", stack, "sources"))) {
       SourceCodec.decode(source.data())
-          .flatMap(inputs -> part(stack, source.id(), inputs, specs))
+          .flatMap(inputs -> part(stack, source.id(), inputs, sources))
           .ifPresent(parts::add);
     }
     return new DeployedProject(variables, specs, versions, parts);
   }
 
+  /// @param sources the id of each deployed service's source
   private static Optional<DeployedPart> part(
-      String stack, String id, ProjectInputs inputs, SortedMap<String, Value> specs) {
+      String stack, String id, ProjectInputs inputs, SortedMap<String, String> sources) {
     try {
       var app = inputs.read(stack);
       var services = new TreeSet<>(app.specs().services().keySet());
-      services.removeIf(
-          name ->
-              !specs
-                  .getOrDefault(name, Value.nothing())
-                  .get("Labels")
-                  .get(ComposeLabels.SOURCE)
-                  .text()
-                  .equals(id));
+      services.removeIf(name -> !id.equals(sources.get(name)));
       return Optional.of(new DeployedPart(services, inputs, app));
     } catch (ComposeException _) {
       return Optional.empty(); // A newer skep has deployed it; `withoutSource` names its services.

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
 import skep.model.ModelJson;
-import skep.model.ServiceSpec;
+import skep.project.stack.SpecJson;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -24,7 +24,7 @@ final class SpecPatch {
 
   /// With the defaults that the swarm's specs have.
   private static Value asStored(Value spec) {
-    return JsonText.read(ModelJson.write(ModelJson.read(ServiceSpec.class, JsonText.write(spec))));
+    return JsonText.read(ModelJson.write(SpecJson.read(spec)));
   }
 
   private static Value patched(String path, Value before, Value after, Value live) {

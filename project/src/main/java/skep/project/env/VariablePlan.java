@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import skep.client.ProjectChange;
 import skep.client.ProjectChange.ServicesSource;
@@ -19,18 +20,19 @@ import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.StackSpecs;
 import skep.compose.VariableUse;
 import skep.compose.VariableUse.VariableEffect;
+import skep.model.ContainerSpec;
 import skep.model.StoredFile.FileReference;
+import skep.model.StoredFile.SecretReference;
 import skep.project.env.DeployedProject.DeployedPart;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
+import skep.project.stack.SpecJson;
 import skep.text.ImageName;
 import skep.text.Value;
 
 /// What a change of variables means for a deployed project. Each part is read from its source with
 /// the old and the new values, and the difference is applied to the live specs. Pure.
 public final class VariablePlan {
-  private static final String CONTAINER = "TaskTemplate.ContainerSpec.";
-  private static final String IMAGE = CONTAINER + "Image";
   private static final String IMAGE_LABEL = "com.docker.stack.image";
   private static final int NAMES_SHOWN = 20;
 
@@ -134,16 +136,19 @@ public final class VariablePlan {
     var before = part.app().specs();
     var newSecrets = changed(before.secrets(), after.specs().secrets());
     var newConfigs = changed(before.configs(), after.specs().configs());
-    newSecrets.keySet().removeAll(onlyOfOthers(part, "Secret"));
-    newConfigs.keySet().removeAll(onlyOfOthers(part, "Config"));
+    newSecrets.keySet().removeAll(onlyOfOthers(part, ContainerSpec::secrets));
+    newConfigs.keySet().removeAll(onlyOfOthers(part, ContainerSpec::configs));
     secrets.putAll(newSecrets);
     configs.putAll(newConfigs);
     for (var name : part.services()) {
       var live = project.specs().getOrDefault(name, Value.nothing());
       var spec = patched(name, part.app(), after, live);
       spec =
-          withNewest(
-              withNewest(spec, "Secret", newSecrets.keySet()), "Config", newConfigs.keySet());
+          SpecJson.withNewest(
+              spec,
+              file ->
+                  (file instanceof SecretReference ? newSecrets : newConfigs)
+                      .containsKey(file.name()));
       // An unchanged user is waited for, and its failed update is tried again.
       if (users.contains(name) || !spec.equals(live)) {
         services.put(name, spec);
@@ -155,15 +160,13 @@ public final class VariablePlan {
 
   /// The secrets or configs in a part's files whose users have been deployed from other files
   /// since.
-  ///
-  /// @param kind `Secret` or `Config`
-  private static Set<String> onlyOfOthers(DeployedPart part, String kind) {
+  private static Set<String> onlyOfOthers(
+      DeployedPart part, Function<ContainerSpec, List<? extends FileReference>> files) {
     var own = new TreeSet<String>();
     var others = new TreeSet<String>();
     for (var service : part.app().specs().services().entrySet()) {
-      for (var use : service.getValue().at(CONTAINER + kind + "s").items()) {
-        (part.services().contains(service.getKey()) ? own : others)
-            .add(use.get(kind + "Name").text());
+      for (var use : files.apply(SpecJson.container(service.getValue()))) {
+        (part.services().contains(service.getKey()) ? own : others).add(use.name());
       }
     }
     others.removeAll(own);
@@ -185,14 +188,13 @@ public final class VariablePlan {
   private Value patched(String name, ComposeApp before, ComposeApp after, Value live) {
     var old = before.specs().services().getOrDefault(name, Value.nothing());
     var next = after.specs().services().getOrDefault(name, old);
-    var image = old.at(IMAGE).text();
-    if (!image.equals(next.at(IMAGE).text())) {
+    var image = SpecJson.image(old);
+    if (!image.equals(SpecJson.image(next))) {
       if (before.builds().values().stream()
           .anyMatch(it -> ImageName.complete(it.image()).equals(image))) {
         notes.add("%s keeps its image until `skep up` builds the new one".formatted(name));
-        var labels = new TreeMap<>(next.get("Labels").fields());
-        labels.put(IMAGE_LABEL, old.get("Labels").get(IMAGE_LABEL));
-        next = next.with(IMAGE, image).with("Labels", new Value.Fields(labels));
+        var label = SpecJson.read(old).labels().getOrDefault(IMAGE_LABEL, "");
+        next = SpecJson.withLabel(SpecJson.withImage(next, image), IMAGE_LABEL, label);
       } else {
         newImages.add(name);
       }
@@ -208,19 +210,6 @@ public final class VariablePlan {
     var changed = new TreeMap<>(after);
     changed.entrySet().removeIf(each -> each.getValue().equals(before.get(each.getKey())));
     return changed;
-  }
-
-  /// @param kind `Secret` or `Config`
-  private static Value withNewest(Value spec, String kind, Set<String> names) {
-    var path = CONTAINER + kind + "s";
-    return spec.withFilled(
-        path,
-        Value.list(
-            spec.at(path).items(),
-            use ->
-                names.contains(use.get(kind + "Name").text())
-                    ? use.with("SkepVersionID", FileReference.NEWEST)
-                    : use));
   }
 
   private static String joined(Collection<String> names) {

@@ -10,6 +10,7 @@ import skep.compose.StackSpecs;
 import skep.model.ComposeLabels;
 import skep.model.ModelJson;
 import skep.model.Service;
+import skep.project.stack.SpecJson;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -24,10 +25,7 @@ final class EarlierForms {
   private EarlierForms() {}
 
   static Value kept(ServiceMounts service) {
-    var spec = service.earlierSpec();
-    var labels = new TreeMap<>(spec.get("Labels").fields());
-    labels.put(LABEL, Value.of("true"));
-    return spec.with("Labels", new Value.Fields(labels));
+    return SpecJson.withLabel(service.earlierSpec(), LABEL, "true");
   }
 
   /// In a service that this version has made, each difference comes from the project.
@@ -51,8 +49,7 @@ final class EarlierForms {
       if (deployed.isPresent() && !service.earlierSpec().equals(service.spec())) {
         // Only the template may differ: labels, replicas and the like replace no task.
         var spec = JsonText.read(ModelJson.write(deployed.get().spec()));
-        var template = service.earlierSpec().get("TaskTemplate");
-        specs.put(service.name(), spec.with("TaskTemplate", template));
+        specs.put(service.name(), SpecJson.withTemplateOf(spec, service.earlierSpec()));
       }
     }
     if (specs.isEmpty()) {

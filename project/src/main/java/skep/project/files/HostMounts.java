@@ -15,9 +15,9 @@ import skep.model.Node;
 import skep.model.ProjectMount;
 import skep.project.files.MountLayout.VolumePart;
 import skep.project.files.ServiceMounts.BindMount;
+import skep.project.stack.SpecJson.MountJson;
 import skep.spec.DataMounts;
 import skep.spec.ProjectVolume;
-import skep.text.Value;
 import skep.tree.Utf8Paths;
 
 /// Gives writable host directories a home: each becomes a volume that binds the directory. Other
@@ -124,7 +124,7 @@ public final class HostMounts {
     if (isSystemPath(path)
         || bind.service().isGlobal()
         || !List.of("", "private", "rprivate")
-            .contains(bind.mount().at("BindOptions.Propagation").text())) {
+            .contains(bind.mount().parsed().bindOptions().get("Propagation").text())) {
       return false;
     }
     // Services that constraints keep apart have a directory each.
@@ -156,18 +156,15 @@ public final class HostMounts {
     return new TreeMap<>(Map.of("type", "none", "o", "rbind,rslave", "device", path));
   }
 
-  private static Value mount(VolumePart part) {
+  private static MountJson mount(VolumePart part) {
     var path = Utf8Paths.text(part.root());
-    var options = new TreeMap<String, Value>();
-    options(path).forEach((key, value) -> options.put(key, Value.of(value)));
     return ServiceMounts.volume(
             new ProjectVolume(path, false).name(""),
             new ProjectMount(path, part.subpath(), Optional.empty()),
             part.target(),
             part.bind().isWritable(),
             "")
-        .with("VolumeOptions.DriverConfig.Name", "local")
-        .with("VolumeOptions.DriverConfig.Options", new Value.Fields(options));
+        .withLocalDriver(options(path));
   }
 
   /// As exporters of a host's metrics have it.
@@ -196,7 +193,7 @@ public final class HostMounts {
             .anyMatch(mount -> mount.bindOptions().get("CreateMountpoint").isTrue());
     boolean isNew = census.isLackedByAll() && !isSystemPath(source(bind));
     if (wasCreated || isNew) {
-      bind.service().put(bind.mount().with("BindOptions.CreateMountpoint", true));
+      bind.service().put(bind.mount().creatingSource());
       if (!wasCreated) {
         plan.row(census.path(), "bind mount", "on no node yet; created empty for each task");
       }

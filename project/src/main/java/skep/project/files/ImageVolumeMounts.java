@@ -34,6 +34,8 @@ import skep.model.VolumeInfo.CopyRole;
 import skep.project.kit.Exit;
 import skep.project.kit.ProjectContext;
 import skep.project.kit.UserError;
+import skep.project.stack.SpecJson;
+import skep.project.stack.SpecJson.MountJson;
 import skep.spec.DataMounts;
 import skep.text.ImageName;
 import skep.text.JsonText;
@@ -61,7 +63,7 @@ record ImageVolumeMounts(ProjectContext context, SwarmFacts facts, FilePlan plan
         declared.put(image(service), pull(service, declared.size()));
       }
     }
-    var own = new TreeMap<String, SortedMap<Path, Value>>();
+    var own = new TreeMap<String, SortedMap<Path, MountJson>>();
     var images = new TreeMap<String, DeclaredVolumes>();
     for (var service : services) {
       var image = Optional.ofNullable(declared.get(image(service))).flatMap(f -> await(service, f));
@@ -163,8 +165,7 @@ record ImageVolumeMounts(ProjectContext context, SwarmFacts facts, FilePlan plan
     var request = new TransferRequest(node.id(), MountSources.PULL, Map.of());
     try (var stream = context.api().transfer(request)) {
       stream.writeText(
-          JsonText.write(
-              service.spec().get("TaskTemplate").with("ContainerSpec.Image", image(service))));
+          JsonText.write(SpecJson.template(SpecJson.withImage(service.spec(), image(service)))));
       return ModelJson.read(DeclaredVolumes.class, stream.readText());
     }
   }
@@ -211,16 +212,16 @@ record ImageVolumeMounts(ProjectContext context, SwarmFacts facts, FilePlan plan
   }
 
   /// @return the added mounts, by target
-  private SortedMap<Path, Value> add(
+  private SortedMap<Path, MountJson> add(
       ServiceMounts service, List<String> paths, List<VolumesFrom> volumesFrom) {
     boolean isShared = volumesFrom.stream().anyMatch(from -> from.source().equals(service.name()));
-    var added = new TreeMap<Path, Value>();
+    var added = new TreeMap<Path, MountJson>();
     for (var path : paths) {
       var target = Path.of("/").resolve(Utf8Paths.of(path)).normalize();
       if (!service.targets().contains(target)) {
         var mount = mount(facts.stack(), service.name(), target);
         if (service.runsToCompletion() && !isShared && !hasData(service, mount)) {
-          mount = DataMounts.asScratch(mount);
+          mount = MountJson.of(DataMounts.asScratch(mount.json()));
         }
         service.put(mount);
         added.put(target, mount);
@@ -230,8 +231,8 @@ record ImageVolumeMounts(ProjectContext context, SwarmFacts facts, FilePlan plan
   }
 
   /// Whether an earlier deployment has treated the volume as data, which it then remains.
-  private boolean hasData(ServiceMounts service, Value mount) {
-    var name = mount.get("Source").text();
+  private boolean hasData(ServiceMounts service, MountJson mount) {
+    var name = mount.source();
     return facts.mountsOf(service.name()).stream()
             .anyMatch(
                 each ->
@@ -243,15 +244,14 @@ record ImageVolumeMounts(ProjectContext context, SwarmFacts facts, FilePlan plan
   }
 
   /// The mount of a service's own volume for a `VOLUME`.
-  static Value mount(String stack, String service, Path target) {
+  static MountJson mount(String stack, String service, Path target) {
     var name = ComposeApp.anonymousVolume(service, Utf8Paths.text(target));
     var labels = Map.of(ClusterObject.STACK_LABEL, Value.of(stack));
-    return ServiceMounts.mount("volume", name, target, true)
-        .with("VolumeOptions.Labels", new Value.Fields(labels));
+    return MountJson.of("volume", name, target, true).withLabels(labels);
   }
 
-  private void show(ServiceMounts service, Path target, Value mount) {
-    var name = mount.get("Source").text();
+  private void show(ServiceMounts service, Path target, MountJson mount) {
+    var name = mount.source();
     if (service.mountAt(target).equals(Optional.of(mount))
         && !facts.isMounted(service.name(), name)) {
       plan.row(

@@ -7,6 +7,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.compose.ComposeMounts.VolumesFrom;
+import skep.project.stack.SpecJson;
+import skep.project.stack.SpecJson.MountJson;
 import skep.text.Value;
 import skep.tree.Utf8Paths;
 
@@ -20,14 +22,14 @@ final class InheritedVolumes {
   private final Map<String, ServiceMounts> services = new TreeMap<>();
 
   /// Each service's mounts for `VOLUME`s, its own and inherited ones, by target.
-  private final Map<String, SortedMap<Path, Value>> mounts = new TreeMap<>();
+  private final Map<String, SortedMap<Path, MountJson>> mounts = new TreeMap<>();
 
   /// @param own the mounts for the `VOLUME`s of each service's image
   InheritedVolumes(
       SwarmFacts facts,
       FilePlan plan,
       List<ServiceMounts> services,
-      Map<String, SortedMap<Path, Value>> own) {
+      Map<String, SortedMap<Path, MountJson>> own) {
     this.facts = facts;
     this.plan = plan;
     services.forEach(service -> this.services.put(service.name(), service));
@@ -45,29 +47,29 @@ final class InheritedVolumes {
 
   /// Stands in for a service in the middle of a chain that this run leaves out.
   private ServiceMounts asDeployed(String name) {
-    var service = new ServiceMounts(name, Value.noFields());
+    var service = new ServiceMounts(name, SpecJson.withImage(Value.noFields(), ""));
     mountsOf(name).values().forEach(service::put);
     return service;
   }
 
-  private SortedMap<Path, Value> mountsOf(String service) {
+  private SortedMap<Path, MountJson> mountsOf(String service) {
     return mounts.computeIfAbsent(service, this::deployed);
   }
 
   /// For a service that this run leaves out.
-  private SortedMap<Path, Value> deployed(String service) {
-    var found = new TreeMap<Path, Value>();
+  private SortedMap<Path, MountJson> deployed(String service) {
+    var found = new TreeMap<Path, MountJson>();
     for (var mount : facts.mountsOf(service)) {
       var target = Utf8Paths.of(mount.target());
       var own = ImageVolumeMounts.mount(facts.stack(), service, target);
-      if (facts.mounts(mount, own.get("Source").text())) {
+      if (facts.mounts(mount, own.source())) {
         found.put(target, own);
       }
     }
     return found;
   }
 
-  private void inherit(ServiceMounts service, VolumesFrom from, Path target, Value mount) {
+  private void inherit(ServiceMounts service, VolumesFrom from, Path target, MountJson mount) {
     if (service.targets().contains(target) && !mountsOf(service.name()).containsKey(target)) {
       return; // The Compose file mounts something else there.
     }
@@ -77,14 +79,14 @@ final class InheritedVolumes {
         Optional.ofNullable(services.get(from.source()))
             .filter(ServiceMounts::isGlobal)
             .isPresent();
-    var name = mount.get("Source").text().replace(SLOT, isGlobal ? SLOT : "1");
+    var name = mount.source().replace(SLOT, isGlobal ? SLOT : "1");
     if (isGlobal && !service.isGlobal()) {
       plan.warnings.add(
           "%s does not get %s from %s, which has one on each node; make both global"
               .formatted(service.name(), target, from.source()));
       return;
     }
-    var own = ImageVolumeMounts.mount(facts.stack(), service.name(), target).get("Source").text();
+    var own = ImageVolumeMounts.mount(facts.stack(), service.name(), target).source();
     var first = own.replace(SLOT, "1");
     if (mountsOf(service.name()).containsKey(target)
         && !facts.isMounted(service.name(), name)
@@ -96,9 +98,9 @@ final class InheritedVolumes {
       return;
     }
     // Only the image that declares the volume fills it.
-    var inherited = mount.with("Source", name).with("VolumeOptions.NoCopy", true);
+    var inherited = mount.withSource(name).withoutCopy();
     if (from.isReadOnly()) {
-      inherited = inherited.with("ReadOnly", true);
+      inherited = inherited.readOnly();
     }
     service.correct(inherited);
     mountsOf(service.name()).put(target, inherited);

@@ -187,7 +187,7 @@ public final class ProjectFiles {
       } else if (bind.source().startsWith("/")) {
         ofHost.add(bind);
       } else {
-        var mount = bind.mount().with("Source", Utf8Paths.text(absolute(bind)));
+        var mount = bind.mount().withSource(Utf8Paths.text(absolute(bind)));
         bind.service().put(mount);
         ofHost.add(new BindMount(bind.service(), mount));
       }

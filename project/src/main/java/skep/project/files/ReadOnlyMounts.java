@@ -4,6 +4,7 @@ import java.util.List;
 import skep.model.ProjectMount;
 import skep.project.files.FileAccess.Owner;
 import skep.project.files.ServiceMounts.BindMount;
+import skep.project.stack.SpecJson.MountJson;
 import skep.tree.FileTree.TreeEntry;
 
 /// Turns read-only mounts of project files into mounts of a tree.
@@ -25,11 +26,11 @@ record ReadOnlyMounts(LocalFiles local, SwarmFacts facts, FilePlan plan, Contain
     var earlier = copy.tree(_ -> true, entry -> shipped(entry, FileAccess.KEPT));
     var path = ProjectMount.TREES + copy.pathIn(tree);
     var earlierPath = ProjectMount.TREES + copy.pathIn(earlier);
-    var mount = ServiceMounts.mount("bind", path, bind.target(), false);
+    var mount = MountJson.of("bind", path, bind.target(), false);
     plan.add(tree);
     if (facts.isMounted(service.name(), earlierPath)) {
       plan.add(earlier);
-      service.put(mount.with("Source", earlierPath));
+      service.put(mount.withSource(earlierPath));
       service.correct(mount);
     } else {
       service.put(mount);

@@ -17,6 +17,7 @@ import skep.project.files.FileAccess.Owner;
 import skep.project.files.LocalFiles.LocalFile;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
+import skep.project.stack.SpecJson.MountJson;
 import skep.text.ByteSize;
 import skep.tree.FileTree.EntryKind;
 import skep.tree.FileTree.TreeEntry;
@@ -199,7 +200,7 @@ final class SecretFiles {
     var path =
         (isInMemory ? ProjectMount.SECRET_TREES : ProjectMount.TREES) + each.copy().pathIn(tree);
     plan.add(tree);
-    var mount = ServiceMounts.mount("bind", path, target(use), false);
+    var mount = MountJson.of("bind", path, target(use), false);
     if (use.isStored()) {
       service.correct(mount);
       service.correctFile(use.isSecret(), target(use), Optional.empty());

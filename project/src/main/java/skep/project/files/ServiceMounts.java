@@ -6,57 +6,62 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import skep.model.ClusterObject;
 import skep.model.ComposeOrder;
 import skep.model.Constraint;
-import skep.model.ContainerSpec.Mount;
-import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.ProjectMount;
+import skep.model.ServiceSpec;
+import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileTarget;
+import skep.model.StoredFile.SecretReference;
 import skep.model.Volume;
 import skep.project.data.DataMount;
 import skep.project.data.VolumeAliases;
-import skep.text.JsonText;
+import skep.project.stack.SpecJson;
+import skep.project.stack.SpecJson.MountJson;
+import skep.spec.DataMounts;
 import skep.text.Value;
 import skep.tree.Utf8Paths;
 
 /// The mounts of one service of a stack document, while they are being rewritten.
 final class ServiceMounts {
-  private static final String CONTAINER = "TaskTemplate.ContainerSpec.";
 
   private final String name;
-  private Value spec;
-  private final List<Value> mounts;
+  private final List<MountJson> mounts;
+
+  /// The spec with the corrections of {@link #correctFile}, which `uncorrected` lacks.
+  private Value corrected;
+
+  private Value uncorrected;
+  private ServiceSpec parsed;
 
   /// What earlier versions of skep mounted where this one differs, by target; see {@link
   /// EarlierForms}.
-  private final Map<Path, Optional<Value>> earlierMounts = new TreeMap<>();
-
-  /// The lists `Secrets` and `Configs`, where they differ from those of the spec.
-  private final Map<String, List<Value>> correctedFiles = new TreeMap<>();
+  private final Map<Path, Optional<MountJson>> earlierMounts = new TreeMap<>();
 
   /// Targets of mounts that are added later, and whether each is a single file.
   private final Map<Path, Boolean> reserved = new TreeMap<>();
 
   /// A bind mount as the Compose file has it.
-  record BindMount(ServiceMounts service, Value mount) {
+  record BindMount(ServiceMounts service, MountJson mount) {
     String source() {
-      return mount.get("Source").text();
+      return mount.source();
     }
 
     Path target() {
-      return targetOf(mount);
+      return mount.target();
     }
 
     boolean isWritable() {
-      return !mount.get("ReadOnly").isTrue();
+      return !mount.parsed().readOnly();
     }
 
     boolean createsSource() {
-      return mount.at("BindOptions.CreateMountpoint").isTrue();
+      return mount.parsed().bindOptions().get("CreateMountpoint").isTrue();
     }
 
     /// Whether each task may have another source.
@@ -67,8 +72,10 @@ final class ServiceMounts {
 
   ServiceMounts(String name, Value spec) {
     this.name = name;
-    this.spec = spec;
-    this.mounts = new ArrayList<>(spec.at(CONTAINER + "Mounts").items());
+    this.corrected = spec;
+    this.uncorrected = spec;
+    this.parsed = SpecJson.read(spec);
+    this.mounts = new ArrayList<>(SpecJson.mounts(spec));
   }
 
   static List<ServiceMounts> of(Map<String, Value> services) {
@@ -82,79 +89,75 @@ final class ServiceMounts {
   }
 
   Value spec() {
-    var current = with(mounts);
-    for (var files : correctedFiles.entrySet()) {
-      current = current.with(CONTAINER + files.getKey(), new Value.Items(files.getValue()));
-    }
-    return current;
+    return with(corrected, mounts);
   }
 
   /// The spec without the corrections.
   Value earlierSpec() {
     return with(
+        uncorrected,
         mounts.stream()
-            .flatMap(each -> earlierMounts.getOrDefault(targetOf(each), Optional.of(each)).stream())
+            .flatMap(each -> earlierMounts.getOrDefault(each.target(), Optional.of(each)).stream())
             .toList());
   }
 
-  private Value with(List<Value> all) {
-    return all.isEmpty() ? spec : spec.with(CONTAINER + "Mounts", new Value.Items(all));
+  private static Value with(Value spec, List<MountJson> all) {
+    return all.isEmpty() ? spec : SpecJson.withMounts(spec, all);
   }
 
   void setLabel(String label, String value) {
-    var labels = new TreeMap<>(spec.get("Labels").fields());
-    labels.put(label, Value.of(value));
-    spec = spec.with("Labels", new Value.Fields(labels));
+    uncorrected = SpecJson.withLabel(uncorrected, label, value);
+    update(SpecJson.withLabel(corrected, label, value));
+  }
+
+  private void update(Value spec) {
+    corrected = spec;
+    parsed = SpecJson.read(spec);
   }
 
   String user() {
-    return spec.at(CONTAINER + "User").text();
+    return parsed.taskTemplate().containerSpec().user();
   }
 
   String image() {
-    return spec.at(CONTAINER + "Image").text();
+    return parsed.taskTemplate().containerSpec().image();
   }
 
   boolean isGlobal() {
-    var mode = spec.get("Mode").fields();
-    return mode.containsKey("Global") || mode.containsKey("GlobalJob");
+    return !parsed.mode().isReplicated();
   }
 
   /// Whether it is a job, or a one-shot that others wait for.
   boolean runsToCompletion() {
-    var mode = spec.get("Mode").fields();
-    return mode.containsKey("ReplicatedJob")
-        || mode.containsKey("GlobalJob")
-        || spec.get("Labels").fields().containsKey(ComposeOrder.ONE_SHOT);
+    return parsed.mode().isJob() || parsed.labels().containsKey(ComposeOrder.ONE_SHOT);
   }
 
   boolean allows(Node node) {
-    return Constraint.allMet(spec.at("TaskTemplate.Placement.Constraints").texts(), node);
+    return Constraint.allMet(parsed.taskTemplate().placement().constraints(), node);
   }
 
   List<BindMount> binds() {
     return mounts.stream()
-        .filter(mount -> mount.get("Type").text().equals("bind"))
+        .filter(mount -> mount.parsed().type().equals("bind"))
         .map(mount -> new BindMount(this, mount))
         .toList();
   }
 
   List<DataMount> dataMounts() {
     return mounts.stream()
-        .map(mount -> ModelJson.read(Mount.class, JsonText.write(mount)))
-        .flatMap(mount -> DataMount.of(name, image(), mount).stream())
+        .flatMap(mount -> DataMount.of(name, image(), mount.parsed()).stream())
         .toList();
   }
 
   /// Mounts the volumes that were kept under their earlier names.
   void resolve(VolumeAliases aliases) {
-    UnaryOperator<Value> resolved =
+    UnaryOperator<MountJson> resolved =
         mount -> {
-          var source = mount.get("Source").text();
+          var source = mount.source();
           var kept = aliases.resolve(source);
-          return kept.equals(source) || !mount.get("Type").text().equals("volume")
+          return kept.equals(source) || !mount.parsed().type().equals("volume")
               ? mount
-              : mount.with("Source", kept);
+              : mount.withSource(kept);
         };
     mounts.replaceAll(resolved);
     earlierMounts.replaceAll((_, mount) -> mount.map(resolved));
@@ -163,7 +166,7 @@ final class ServiceMounts {
   /// The paths in the container at which something is mounted.
   List<Path> targets() {
     return Stream.of(
-            mounts.stream().map(ServiceMounts::targetOf),
+            mounts.stream().map(MountJson::target),
             fileTargets().stream(),
             reserved.keySet().stream())
         .flatMap(paths -> paths)
@@ -172,67 +175,45 @@ final class ServiceMounts {
 
   /// Those of secrets and configs.
   List<Path> fileTargets() {
-    return Stream.of(
-            files(true).stream().map(file -> fileTarget(true, file)),
-            files(false).stream().map(file -> fileTarget(false, file)),
+    return Stream.concat(
+            parsed.taskTemplate().containerSpec().files().stream().map(ServiceMounts::fileTarget),
             reserved.entrySet().stream().filter(Map.Entry::getValue).map(Map.Entry::getKey))
-        .flatMap(paths -> paths)
         .toList();
   }
 
-  private static String kind(boolean isSecret) {
-    return isSecret ? "Secrets" : "Configs";
-  }
-
-  private List<Value> files(boolean isSecret) {
-    return correctedFiles.getOrDefault(kind(isSecret), spec.at(CONTAINER + kind(isSecret)).items());
-  }
-
-  private static Path fileTarget(boolean isSecret, Value file) {
-    return Path.of(isSecret ? "/run/secrets" : "/")
-        .resolve(Utf8Paths.of(file.at("File.Name").text()))
+  private static Path fileTarget(FileReference file) {
+    return Path.of(file instanceof SecretReference ? "/run/secrets" : "/")
+        .resolve(Utf8Paths.of(file.file().name()))
         .normalize();
   }
 
   /// Sets the owner and mode of a secret or config, or removes it.
   void correctFile(boolean isSecret, Path target, Optional<FileTarget> access) {
-    var corrected = new ArrayList<Value>();
-    for (var file : files(isSecret)) {
-      if (!fileTarget(isSecret, file).equals(target)) {
-        corrected.add(file);
-      } else if (access.isPresent()) {
-        corrected.add(
-            file.with("File.UID", access.get().uid())
-                .with("File.GID", access.get().gid())
-                .with("File.Mode", Value.of(access.get().mode())));
-      }
-    }
-    if (!corrected.equals(files(isSecret))) {
-      correctedFiles.put(kind(isSecret), corrected);
-    }
+    Predicate<FileReference> which =
+        file -> (file instanceof SecretReference) == isSecret && fileTarget(file).equals(target);
+    update(
+        access.isPresent()
+            ? SpecJson.withAccess(corrected, which, access.get())
+            : SpecJson.withoutFiles(corrected, which));
   }
 
   void reserve(Path target, boolean isFile) {
     reserved.put(target, isFile);
   }
 
-  Optional<Value> mountAt(Path target) {
-    return mounts.stream().filter(mount -> targetOf(mount).equals(target)).findFirst();
+  Optional<MountJson> mountAt(Path target) {
+    return mounts.stream().filter(mount -> mount.target().equals(target)).findFirst();
   }
 
   /// Like {@link #put}, for a mount that earlier versions of skep did not make.
-  void correct(Value mount) {
-    earlierMounts.putIfAbsent(targetOf(mount), mountAt(targetOf(mount)));
+  void correct(MountJson mount) {
+    earlierMounts.putIfAbsent(mount.target(), mountAt(mount.target()));
     put(mount);
   }
 
-  private static Path targetOf(Value mount) {
-    return Utf8Paths.of(mount.get("Target").text()).normalize();
-  }
-
   /// Adds a mount, or replaces the one with the same target.
-  void put(Value mount) {
-    int index = mounts.stream().map(ServiceMounts::targetOf).toList().indexOf(targetOf(mount));
+  void put(MountJson mount) {
+    int index = mounts.stream().map(MountJson::target).toList().indexOf(mount.target());
     if (index < 0) {
       mounts.add(mount);
     } else {
@@ -247,27 +228,17 @@ final class ServiceMounts {
         .anyMatch(each -> each.startsWith(outer) && !each.equals(outer) && path.startsWith(each));
   }
 
-  static Value mount(String type, String source, Path target, boolean isWritable) {
-    return Value.noFields()
-        .with("Type", type)
-        .with("Source", source)
-        .with("Target", Utf8Paths.text(target))
-        .withFilled("ReadOnly", Value.of(!isWritable));
-  }
-
-  static boolean isScratch(Value mount) {
-    return mount.at("VolumeOptions.Labels").fields().containsKey(Volume.SCRATCH_LABEL);
+  static boolean isScratch(MountJson mount) {
+    return DataMounts.spec(mount.parsed()).labels().containsKey(Volume.SCRATCH_LABEL);
   }
 
   /// @param stack empty for a volume that belongs to none
-  static Value volume(
+  static MountJson volume(
       String volume, ProjectMount project, Path target, boolean isWritable, String stack) {
     var labels = new TreeMap<>(project.labels().fields());
     if (!stack.isEmpty()) {
       labels.put(ClusterObject.STACK_LABEL, Value.of(stack));
     }
-    return mount("volume", volume, target, isWritable)
-        .with("VolumeOptions.NoCopy", true)
-        .with("VolumeOptions.Labels", new Value.Fields(labels));
+    return MountJson.of("volume", volume, target, isWritable).withoutCopy().withLabels(labels);
   }
 }

@@ -21,6 +21,7 @@ import skep.compose.StackSpecs;
 import skep.project.image.DockerfileImages.ImageSource;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
+import skep.project.stack.SpecJson;
 import skep.text.ImageName;
 
 /// Which builds of a project need the images of which others.
@@ -71,7 +72,7 @@ record BuildGraph(ComposeApp app, SortedMap<String, ComposeBuild> builds) {
   private void visit(String service, Set<String> seen, Set<ComposeBuild> order) {
     var spec = app.specs().services().get(service);
     if (spec != null && seen.add(service)) {
-      spec.get("SkepDependsOn").fields().keySet().forEach(other -> visit(other, seen, order));
+      SpecJson.read(spec).dependsOn().keySet().forEach(other -> visit(other, seen, order));
     }
     Optional.ofNullable(app.builds().get(service)).ifPresent(order::add);
   }

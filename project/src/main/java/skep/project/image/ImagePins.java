@@ -7,6 +7,7 @@ import java.util.TreeSet;
 import skep.compose.StackSpecs;
 import skep.model.Service;
 import skep.project.kit.ProjectContext;
+import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
 import skep.text.ImageName;
 import skep.text.Value;
@@ -16,7 +17,6 @@ import skep.text.Value;
 /// @param sendsLogins whether the specs get the user's registry logins
 /// @param unresolvedFlag the command's flag that asks no registry, for a hint
 public record ImagePins(ProjectContext context, boolean sendsLogins, String unresolvedFlag) {
-  private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
 
   /// For which images registries are asked for a digest.
   public enum Resolve {
@@ -38,7 +38,7 @@ public record ImagePins(ProjectContext context, boolean sendsLogins, String unre
     }
     var images = new TreeSet<String>();
     if (resolve != Resolve.NEVER) {
-      services.values().forEach(service -> images.add(service.at(IMAGE).text()));
+      services.values().forEach(service -> images.add(SpecJson.image(service)));
     }
     if (resolve == Resolve.CHANGED) {
       currentImages(specs.stack()).forEach(image -> images.remove(ImageName.withoutDigest(image)));
@@ -58,9 +58,9 @@ public record ImagePins(ProjectContext context, boolean sendsLogins, String unre
 
   /// @param logins those found so far, by registry
   private Value withCredentials(Value service, Map<String, String> logins) {
-    var image = service.at(IMAGE).text();
-    return service.with(
-        "TaskTemplate.ContainerSpec.PullOptions.RegistryAuth",
+    var image = SpecJson.image(service);
+    return SpecJson.withLogin(
+        service,
         logins.computeIfAbsent(
             RegistryAuth.registry(image), _ -> RegistryAuth.of(image, context.environment())));
   }

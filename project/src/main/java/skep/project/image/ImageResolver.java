@@ -19,7 +19,7 @@ import skep.model.StatusTexts;
 import skep.project.kit.Exit;
 import skep.project.kit.ProjectContext;
 import skep.project.kit.UserError;
-import skep.project.stack.Stacks;
+import skep.project.stack.SpecJson;
 import skep.text.ImageName;
 import skep.text.Value;
 
@@ -27,7 +27,6 @@ import skep.text.Value;
 /// node that is asked has its Docker Engine ask the registries. When a registry gives no response,
 /// a service keeps the digest that it has for the tag, or else the tag is used.
 public final class ImageResolver {
-  private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
   private static final int NOT_FOUND = 404;
 
   private final Map<String, ResolvedImage> resolved = new TreeMap<>();
@@ -62,29 +61,22 @@ public final class ImageResolver {
 
   /// The spec of a service with the digest of its image.
   public Value pinned(Value spec) {
-    var response = resolved.get(spec.at(IMAGE).text());
+    var response = resolved.get(SpecJson.image(spec));
     return response == null || response.digest().isEmpty() ? spec : pinnedTo(spec, response);
   }
 
   /// @param response has a digest
   public static Value pinnedTo(Value spec, ResolvedImage response) {
-    return spec.with(IMAGE, response.image() + "@" + response.digest())
-        .with(
-            "TaskTemplate.Placement.Platforms",
-            Value.list(
-                response.platforms(),
-                platform ->
-                    Value.noFields()
-                        .with("Architecture", platform.architecture())
-                        .with("OS", platform.os())));
+    var pinned = SpecJson.withImage(spec, response.image() + "@" + response.digest());
+    return SpecJson.withPlatforms(pinned, response.platforms());
   }
 
   /// The service's image is the only one.
   ///
   /// @param current its image before the change; none for a new service
   public static Value pinned(ProjectContext context, Value spec, String... current) {
-    var image = spec.at(IMAGE).text();
-    var login = spec.at("TaskTemplate.ContainerSpec.PullOptions.RegistryAuth").text();
+    var image = SpecJson.image(spec);
+    var login = SpecJson.login(spec);
     Map<String, String> logins =
         login.isEmpty() ? Map.of() : Map.of(RegistryAuth.registry(image), login);
     return new ImageResolver(
@@ -98,12 +90,12 @@ public final class ImageResolver {
   ///
   /// @param before the service's spec
   public static Value updated(ProjectContext context, Value before, Value spec, boolean resolves) {
-    var current = before.at(IMAGE).text();
-    var image = spec.at(IMAGE).text();
+    var current = SpecJson.image(before);
+    var image = SpecJson.image(spec);
     if (resolves || ImageName.isPinned(current, image)) {
       return pinned(context, spec, current);
     }
-    return image.equals(current) && !image.contains("@") ? Stacks.restarted(spec) : spec;
+    return image.equals(current) && !image.contains("@") ? SpecJson.restarted(spec) : spec;
   }
 
   /// What the registry says of a service's image, even if a pushed image has its name. A daemon of

@@ -8,7 +8,6 @@ import java.util.TreeMap;
 import skep.client.ApiPath;
 import skep.compose.ComposeApp;
 import skep.compose.StackSpecs;
-import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.PushedImage;
 import skep.model.Service;
@@ -17,15 +16,14 @@ import skep.project.image.ImagePins.Resolve;
 import skep.project.kit.Exit;
 import skep.project.kit.ProjectContext;
 import skep.project.kit.UserError;
+import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
 import skep.text.ImageName;
-import skep.text.JsonText;
 import skep.text.Value;
 import skep.view.ServiceHealth;
 
 /// `up --images-from`: gives a project the images that another stack runs.
 public final class ImagesFrom {
-  private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
 
   private ImagesFrom() {}
 
@@ -45,17 +43,18 @@ public final class ImagesFrom {
     tested.forEach(
         (name, image) -> {
           var spec = services.getOrDefault(name, Value.noFields());
+          var named = SpecJson.image(spec);
           var reference = image.reference();
           var built =
               pushed.stream()
                   .filter(
                       each -> PushedImage.idIn(image.reference()).equals(Optional.of(each.id())))
-                  .filter(_ -> isBuilt(app, spec.at(IMAGE).text()))
+                  .filter(_ -> isBuilt(app, named))
                   .findFirst();
           if (built.isPresent()) {
-            reference = spec.at(IMAGE).text() + "@" + built.get().digest();
+            reference = named + "@" + built.get().digest();
             if (!isDry) {
-              SwarmImages.tag(context, built.get(), spec.at(IMAGE).text());
+              SwarmImages.tag(context, built.get(), named);
             }
           }
           var released = withImage(spec, reference, image.health().service());
@@ -113,13 +112,13 @@ public final class ImagesFrom {
   }
 
   private static Value withImage(Value spec, String reference, Service twin) {
-    var labels = new TreeMap<>(spec.get("Labels").fields());
-    Optional.ofNullable(twin.labels().get(RegistryImages.REPLACES))
-        .ifPresent(id -> labels.put(RegistryImages.REPLACES, Value.of(id)));
-    var placement = JsonText.read(ModelJson.write(twin.spec().taskTemplate().placement()));
-    return spec.with(IMAGE, reference)
-        .withFilled("TaskTemplate.Placement.Platforms", placement.get("Platforms"))
-        .with("Labels", new Value.Fields(labels));
+    var released = SpecJson.withImage(spec, reference);
+    var replaced = twin.labels().get(RegistryImages.REPLACES);
+    if (replaced != null) {
+      released = SpecJson.withLabel(released, RegistryImages.REPLACES, replaced);
+    }
+    var platforms = twin.spec().taskTemplate().placement().platforms();
+    return platforms.isEmpty() ? released : SpecJson.withPlatforms(released, platforms);
   }
 
   /// An image that was loaded on the nodes has no digest, and its id differs between Docker's two
@@ -129,14 +128,15 @@ public final class ImagesFrom {
     context.warn(
         "warning: %1$s has no digest, so each node uses its own image of that name; `skep image push %1$s` pins it"
             .formatted(image.reference()));
+    var name = SpecJson.read(spec).name();
     for (var old : deployed) {
-      if (old.name().equals(spec.get("Name").text())
+      if (old.name().equals(name)
           && old.schedule().isEmpty()
           && image.differsFrom(
               context.list(Task.class, Stacks.tasksOf(old.stack())).stream()
                   .filter(task -> task.serviceId().equals(old.id()))
                   .toList())) {
-        return spec.with("TaskTemplate.ForceUpdate", old.spec().taskTemplate().forceUpdate() + 1);
+        return SpecJson.restarted(spec, old.spec());
       }
     }
     return spec;

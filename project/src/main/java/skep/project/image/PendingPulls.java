@@ -7,14 +7,13 @@ import skep.compose.StackSpecs;
 import skep.model.ComposeLabels;
 import skep.model.Service;
 import skep.project.kit.ProjectContext;
+import skep.project.stack.SpecJson;
 import skep.text.ImageName;
-import skep.text.Value;
 
 /// What `skep compose pull` has found for the next `up`. It waits in a label of the service, which
 /// replaces no task, and which that `up` drops.
 public final class PendingPulls {
   private static final String LABEL = ComposeLabels.MARK + ".pulled";
-  private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
 
   private PendingPulls() {}
 
@@ -24,17 +23,14 @@ public final class PendingPulls {
     boolean isNew = !service.spec().taskTemplate().containerSpec().image().equals(image);
     if (!service.labels().getOrDefault(LABEL, "").equals(isNew ? image : "")) {
       var document = context.get("services", service.id());
-      var labels = new TreeMap<>(document.at("Spec.Labels").fields());
-      if (isNew) {
-        labels.put(LABEL, Value.of(image));
-      } else {
-        labels.remove(LABEL);
-      }
+      var spec = document.get("Spec");
       context.post(
           ApiPath.of("services", service.id(), "update")
               .with("version", document.at("Version.Index").text())
               .with("registryAuthFrom", "spec"),
-          document.get("Spec").with("Labels", new Value.Fields(labels)));
+          isNew
+              ? SpecJson.withLabel(spec, LABEL, image)
+              : SpecJson.withoutLabels(spec, LABEL::equals));
     }
     return isNew;
   }
@@ -47,7 +43,9 @@ public final class PendingPulls {
       services.computeIfPresent(
           service.name(),
           (_, spec) ->
-              ImageName.isPinned(pulled, spec.at(IMAGE).text()) ? spec.with(IMAGE, pulled) : spec);
+              ImageName.isPinned(pulled, SpecJson.image(spec))
+                  ? SpecJson.withImage(spec, pulled)
+                  : spec);
     }
     return specs.withServices(services);
   }

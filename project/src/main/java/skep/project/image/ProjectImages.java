@@ -24,12 +24,12 @@ import skep.project.kit.Exit;
 import skep.project.kit.ProjectContext;
 import skep.project.kit.UserDirectories;
 import skep.project.kit.UserError;
+import skep.project.stack.SpecJson;
 import skep.text.ImageName;
 import skep.text.Value;
 
 /// Builds the images of a Compose project for the nodes' platforms, and pushes them.
 public final class ProjectImages {
-  private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
 
   private final ProjectContext context;
   private final ComposeApp app;
@@ -198,11 +198,12 @@ public final class ProjectImages {
 
   private static void pin(Map<String, Value> services, String name, String reference) {
     services.replaceAll(
-        (_, service) -> imageOf(service).equals(name) ? service.with(IMAGE, reference) : service);
+        (_, service) ->
+            imageOf(service).equals(name) ? SpecJson.withImage(service, reference) : service);
   }
 
   private static String imageOf(Value service) {
-    return ImageName.complete(service.at(IMAGE).text());
+    return ImageName.complete(SpecJson.image(service));
   }
 
   private void describe(Set<String> images) {

@@ -10,11 +10,13 @@ import skep.client.ImageRequests.ResolvedImage;
 import skep.client.PushedImages.ImageUse;
 import skep.compose.StackSpecs;
 import skep.model.ComposeLabels;
+import skep.model.ContainerOption;
 import skep.model.PushedImage;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.project.image.ImagePins.Resolve;
 import skep.project.kit.ProjectContext;
+import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
 import skep.text.ImageName;
 import skep.text.Value;
@@ -26,9 +28,6 @@ public record RegistryImages(
   /// A service label: the id of the pushed image that the registry's has replaced. Without it, the
   /// next `up` would return to that image.
   static final String REPLACES = ComposeLabels.MARK + ".replaces-image";
-
-  private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
-  private static final String LOGIN = "TaskTemplate.ContainerSpec.PullOptions.RegistryAuth";
 
   /// @param isByPolicy whether a service's `pull_policy` counts
   public static StackSpecs pinned(
@@ -55,13 +54,17 @@ public record RegistryImages(
                       name,
                       (_, spec) ->
                           images.chosen(
-                              name, given.at(IMAGE).text(), spec, always.containsKey(name))));
+                              name, SpecJson.image(given), spec, always.containsKey(name))));
     }
     return specs.withServices(services);
   }
 
   private static boolean asksAlways(Value service) {
-    return service.at("TaskTemplate.ContainerSpec.SkepOptions.PullPolicy").text().equals("always");
+    return SpecJson.container(service)
+        .options()
+        .get(ContainerOption.PULL_POLICY)
+        .text()
+        .equals("always");
   }
 
   static List<PushedImage> pushedImages(ProjectContext context) {
@@ -87,15 +90,11 @@ public record RegistryImages(
     var earlier = earlierChoice(service, image, id);
     var found =
         asks
-            ? ask(image, spec.at(LOGIN).text(), earlier.isPresent())
+            ? ask(image, SpecJson.login(spec), earlier.isPresent())
             : Optional.<ResolvedImage>empty();
-    var labels = new TreeMap<>(spec.get("Labels").fields());
-    labels.put(REPLACES, Value.of(id));
     return found
         .or(() -> earlier)
-        .map(
-            registry ->
-                ImageResolver.pinnedTo(spec, registry).with("Labels", new Value.Fields(labels)))
+        .map(registry -> SpecJson.withLabel(ImageResolver.pinnedTo(spec, registry), REPLACES, id))
         .orElse(spec);
   }
 

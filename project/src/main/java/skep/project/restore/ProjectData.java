@@ -1,6 +1,7 @@
 package skep.project.restore;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -10,16 +11,15 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import skep.compose.StackSpecs;
 import skep.model.ContainerSpec.Mount;
-import skep.model.ModelJson;
 import skep.model.ProjectMount;
+import skep.model.ServiceSpec;
 import skep.model.Volume.Storage;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.VolumeType;
+import skep.project.stack.SpecJson;
 import skep.spec.BackupOptions;
 import skep.spec.DataMounts;
 import skep.spec.ProjectBackup;
-import skep.text.JsonText;
-import skep.text.Value;
 
 /// The data of a project, and the backup settings that apply to it. Pure.
 ///
@@ -50,10 +50,11 @@ record ProjectData(Optional<ProjectBackup> settings, List<DataUse> uses, List<St
   static ProjectData of(StackSpecs specs, List<VolumeInfo> known) {
     var types = new TreeMap<String, VolumeType>();
     known.forEach(volume -> types.put(volume.name(), volume.type()));
-    var settings = settings(specs);
+    var services = SpecJson.read(specs);
+    var settings = settings(services.values());
     var uses = new ArrayList<DataUse>();
     var unreachable = new TreeSet<String>();
-    for (var service : specs.services().entrySet()) {
+    for (var service : services.entrySet()) {
       for (var mount : mounts(service.getValue())) {
         var storage = DataMounts.spec(mount).storage();
         var type = types.getOrDefault(mount.source(), VolumeType.LOCAL);
@@ -77,33 +78,31 @@ record ProjectData(Optional<ProjectBackup> settings, List<DataUse> uses, List<St
 
   /// Whether the files say anything about backups.
   static boolean hasSettings(StackSpecs specs) {
-    return settings(specs).isPresent()
-        || specs.services().values().stream()
+    var services = SpecJson.read(specs).values();
+    return settings(services).isPresent()
+        || services.stream()
             .flatMap(spec -> mounts(spec).stream())
             .anyMatch(mount -> BackupOptions.ofLabels(DataMounts.spec(mount).labels()).isPresent());
   }
 
   /// The excluded names that no mount has.
   static List<String> idleExclusions(StackSpecs specs) {
-    var idle = new ArrayList<>(settings(specs).map(ProjectBackup::excluded).orElse(List.of()));
-    specs.services().values().stream()
+    var services = SpecJson.read(specs).values();
+    var idle = new ArrayList<>(settings(services).map(ProjectBackup::excluded).orElse(List.of()));
+    services.stream()
         .flatMap(spec -> mounts(spec).stream())
         .forEach(mount -> idle.removeAll(ProjectBackup.namesOf(mount)));
     return idle;
   }
 
-  private static Optional<ProjectBackup> settings(StackSpecs specs) {
+  private static Optional<ProjectBackup> settings(Collection<ServiceSpec> services) {
     var labels = new TreeMap<String, String>();
-    for (var spec : specs.services().values()) {
-      spec.get("Labels").fields().forEach((label, value) -> labels.put(label, value.text()));
-    }
+    services.forEach(spec -> labels.putAll(spec.labels()));
     return ProjectBackup.of(labels);
   }
 
-  private static List<Mount> mounts(Value spec) {
-    return spec.at("TaskTemplate.ContainerSpec.Mounts").items().stream()
-        .map(mount -> ModelJson.read(Mount.class, JsonText.write(mount)))
-        .toList();
+  private static List<Mount> mounts(ServiceSpec spec) {
+    return spec.taskTemplate().containerSpec().mounts();
   }
 
   private static boolean holdsData(Mount mount) {
@@ -112,14 +111,15 @@ record ProjectData(Optional<ProjectBackup> settings, List<DataUse> uses, List<St
             || (mount.type().equals("bind") && !DataMounts.isSystemPath(mount.source())));
   }
 
-  private static List<DataUse> uses(String service, Value spec, Mount mount) {
-    var constraints = spec.at("TaskTemplate.Placement.Constraints").texts();
+  private static List<DataUse> uses(String service, ServiceSpec spec, Mount mount) {
+    var constraints = spec.taskTemplate().placement().constraints();
     if (!mount.source().contains(SLOT)) {
       return List.of(new DataUse(mount.source(), mount, service, 0, constraints));
     }
     // The tasks of a global service have no slot.
-    int first = spec.at("Mode.Global").isPresent() ? 0 : 1;
-    int last = Math.clamp(spec.at("Mode.Replicated.Replicas").number(), first, Short.MAX_VALUE);
+    int first = spec.mode().global().isPresent() ? 0 : 1;
+    long replicas = spec.mode().replicated().isPresent() ? spec.mode().replicas() : 0;
+    int last = Math.clamp(replicas, first, Short.MAX_VALUE);
     return IntStream.rangeClosed(first, last)
         .mapToObj(
             slot ->

@@ -7,18 +7,17 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import skep.compose.StackSpecs;
 import skep.project.kit.ProjectContext;
+import skep.project.stack.SpecJson;
 
 /// The names of secrets or of configs, in the swarm and in a project.
 enum StoredNames {
-  SECRETS("secret", "Secret"),
-  CONFIGS("config", "Config");
+  SECRETS("secret"),
+  CONFIGS("config");
 
   final String word;
-  private final String field;
 
-  StoredNames(String word, String field) {
+  StoredNames(String word) {
     this.word = word;
-    this.field = field;
   }
 
   List<String> inSwarm(ProjectContext context) {
@@ -29,9 +28,9 @@ enum StoredNames {
   SortedSet<String> missing(ProjectContext context, StackSpecs specs) {
     var names = new TreeSet<String>();
     for (var spec : specs.services().values()) {
-      spec.at("TaskTemplate.ContainerSpec." + field + "s")
-          .items()
-          .forEach(reference -> names.add(reference.get(field + "Name").text()));
+      var container = SpecJson.container(spec);
+      (this == SECRETS ? container.secrets() : container.configs())
+          .forEach(file -> names.add(file.name()));
     }
     names.removeAll((this == SECRETS ? specs.secrets() : specs.configs()).keySet());
     names.removeAll(inSwarm(context));

@@ -15,7 +15,6 @@ import skep.text.Value;
 
 /// Names, requests and specs that all work on stacks shares.
 public final class Stacks {
-  private static final String FORCE_UPDATE = "TaskTemplate.ForceUpdate";
 
   private Stacks() {}
 
@@ -39,7 +38,7 @@ public final class Stacks {
 
   /// Whether other services await the completion of the service with this spec.
   public static boolean isOneShot(Value spec) {
-    return spec.get("Labels").fields().containsKey(ComposeOrder.ONE_SHOT);
+    return SpecJson.read(spec).labels().containsKey(ComposeOrder.ONE_SHOT);
   }
 
   /// Ids by name of the services that were created or updated.
@@ -52,11 +51,6 @@ public final class Stacks {
       }
     }
     return changed;
-  }
-
-  /// The spec with a higher count of restarts, which replaces the tasks.
-  public static Value restarted(Value spec) {
-    return spec.with(FORCE_UPDATE, spec.at(FORCE_UPDATE).number() + 1);
   }
 
   /// Whether the service has this image, with or without a digest.

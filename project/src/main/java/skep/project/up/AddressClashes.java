@@ -15,7 +15,7 @@ import skep.model.RouteLabels;
 import skep.model.RouteSpec;
 import skep.model.RouteSpec.Match;
 import skep.model.Service;
-import skep.spec.CommandChanges;
+import skep.project.stack.SpecJson;
 import skep.text.Value;
 
 /// Finds the ports and routes of a project that other stacks have. Pure.
@@ -39,32 +39,29 @@ final class AddressClashes {
     copies
         .swarm()
         .forEach(each -> each.ports().forEach(port -> usedPorts.add(port.publishedPort())));
-    for (var spec : copies.app().specs().services().values()) {
-      spec.at("EndpointSpec.Ports")
-          .items()
-          .forEach(port -> usedPorts.add((int) port.get("PublishedPort").number()));
+    for (var spec : SpecJson.read(copies.app().specs()).values()) {
+      spec.endpointSpec().ports().forEach(port -> usedPorts.add(port.publishedPort()));
     }
   }
 
-  void check(Value spec) {
+  void check(Value document) {
+    var spec = SpecJson.read(document);
     var at = List.of("services", ComposePatch.serviceKey(stack, spec));
-    ports(spec, at);
-    routes(spec, at);
+    ports(document, spec.endpointSpec().ports(), at);
+    routes(spec.labels(), at);
   }
 
-  private void ports(Value spec, List<String> at) {
-    var ports = CommandChanges.read(spec).endpointSpec().ports();
+  private void ports(Value document, List<PortConfig> ports, List<String> at) {
     if (ports.stream().allMatch(port -> owner(port).isEmpty())) {
       return;
     }
     report.patch.override(path(at, "ports"));
-    var given = spec.at("EndpointSpec.Ports").items();
+
     for (int i = 0; i < ports.size(); i++) {
       var port = ports.get(i);
       var owner = owner(port);
       owner.ifPresent(text -> report.addresses.add("port %s %s".formatted(port.published(), text)));
-      var line =
-          owner.isEmpty() ? given.get(i) : given.get(i).with("PublishedPort", freePort(port));
+      var line = SpecJson.port(document, i, owner.map(_ -> freePort(port)));
       KeptLines.ports(line).forEach(item -> report.patch.add(path(at, "ports"), item));
     }
   }
@@ -95,8 +92,7 @@ final class AddressClashes {
 
   /// The leader refuses only skep's own labels. With Traefik's, a copy would get the requests of
   /// the original.
-  private void routes(Value spec, List<String> at) {
-    var labels = CommandChanges.read(spec).labels();
+  private void routes(SortedMap<String, String> labels, List<String> at) {
     var wanted = matches(labels);
     if (wanted.isEmpty()) {
       return;

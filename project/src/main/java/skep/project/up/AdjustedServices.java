@@ -17,6 +17,8 @@ import skep.project.image.ProjectImages;
 import skep.project.kit.Exit;
 import skep.project.kit.ProjectContext;
 import skep.project.kit.UserError;
+import skep.project.stack.SpecJson;
+import skep.project.stack.SpecJson.MountJson;
 import skep.project.stack.Stacks;
 import skep.project.up.UpOptions.ExitWatch;
 import skep.project.up.UpOptions.ImageOptions;
@@ -28,9 +30,6 @@ import skep.text.Value;
 /// Applies the options by which `compose up` and `compose run` depart from the files. Used for one
 /// attempt.
 final class AdjustedServices {
-  private static final String MOUNTS = "TaskTemplate.ContainerSpec.Mounts";
-
-  private static final String RESTART = "TaskTemplate.RestartPolicy.Condition";
 
   private final ProjectContext context;
   private final ImageOptions images;
@@ -66,7 +65,9 @@ final class AdjustedServices {
             watch ->
                 services.replaceAll(
                     (name, spec) ->
-                        runsOnce(watch, name, spec) ? spec.with(RESTART, "none") : spec));
+                        runsOnce(watch, name, spec)
+                            ? SpecJson.withRestartCondition(spec, RestartCondition.NONE)
+                            : spec));
     var builds = new TreeMap<>(app.builds());
     boolean hasBases =
         builds.values().stream()
@@ -130,25 +131,26 @@ final class AdjustedServices {
   private void scale(Map<String, Value> services, String key, long replicas) {
     var name = name(key);
     var spec = services.get(name);
-    if (spec == null || !spec.at("Mode.Replicated").isPresent() || withholds(name)) {
+    if (spec == null || SpecJson.read(spec).mode().replicated().isEmpty() || withholds(name)) {
       throw new UserError(
           Exit.FAILED,
           "cannot scale %s: it is global, a job, or not deployed by this command".formatted(key),
           "for a deployed service, use `skep scale %s=%d`".formatted(name, replicas));
     }
-    services.put(name, spec.with("Mode.Replicated.Replicas", replicas));
+    services.put(name, SpecJson.withReplicas(spec, replicas));
   }
 
   private Value withMounts(Value spec, List<Value> mounts) {
     var declared = files().complete().get("volumes").fields().keySet();
-    var all = new ArrayList<>(spec.at(MOUNTS).items());
-    for (var mount : mounts) {
-      var source = mount.get("Source").text();
-      boolean isKey = mount.get("Type").text().equals("volume") && declared.contains(source);
-      all.removeIf(other -> other.get("Target").equals(mount.get("Target")));
-      all.add(isKey ? mount.with("Source", files().objectName("volumes", source)) : mount);
+    var all = new ArrayList<>(SpecJson.mounts(spec));
+    for (var given : mounts) {
+      var mount = MountJson.of(given);
+      var source = mount.source();
+      boolean isKey = mount.parsed().type().equals("volume") && declared.contains(source);
+      all.removeIf(other -> other.parsed().target().equals(mount.parsed().target()));
+      all.add(isKey ? mount.withSource(files().objectName("volumes", source)) : mount);
     }
-    return spec.withFilled(MOUNTS, new Value.Items(all));
+    return all.isEmpty() ? spec : SpecJson.withMounts(spec, all);
   }
 
   private String name(String key) {

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import skep.compose.StackSpecs;
+import skep.model.ServiceSpec;
 import skep.text.Value;
 import skep.text.YamlText;
 
@@ -19,10 +20,10 @@ final class ComposePatch {
   private String rest = "";
 
   /// The key of a service in its file. Its name in the swarm has hyphens for dots.
-  static String serviceKey(String stack, Value spec) {
-    var name = spec.get("Name").text();
-    return spec.at("TaskTemplate.Networks").items().stream()
-        .flatMap(network -> network.get("Aliases").texts().reversed().stream())
+  static String serviceKey(String stack, ServiceSpec spec) {
+    var name = spec.name();
+    return spec.taskTemplate().networks().stream()
+        .flatMap(network -> network.aliases().reversed().stream())
         .filter(alias -> StackSpecs.serviceName(stack, alias).equals(name))
         .findFirst()
         .orElse(name.substring(stack.length() + 1));

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ProjectMount;
 import skep.model.Service;
+import skep.model.ServiceSpec;
 import skep.project.files.HostMounts;
-import skep.spec.CommandChanges;
 import skep.spec.DataMounts;
 import skep.text.Value;
 import skep.tree.Utf8Paths;
@@ -72,8 +72,8 @@ final class DataClashes {
     }
   }
 
-  void check(Value spec) {
-    for (var mount : CommandChanges.read(spec).taskTemplate().containerSpec().mounts()) {
+  void check(ServiceSpec spec) {
+    for (var mount : spec.taskTemplate().containerSpec().mounts()) {
       var stores = mount.readOnly() ? List.<DataStore>of() : stores(mount);
       if (stores.isEmpty() || stores.stream().anyMatch(written::contains)) {
         continue;
@@ -83,7 +83,7 @@ final class DataClashes {
         if (owner.isPresent()) {
           report.data.add(
               "%s would write %s, which has the data of %s"
-                  .formatted(spec.get("Name").text(), store, owner.get()));
+                  .formatted(spec.name(), store, owner.get()));
           separate(spec, mount);
           break;
         }
@@ -140,7 +140,7 @@ final class DataClashes {
         : List.of(new DataStore(StoreKind.HOST_PATH, Utf8Paths.text(path)));
   }
 
-  private void separate(Value spec, Mount mount) {
+  private void separate(ServiceSpec spec, Mount mount) {
     var stack = copies.app().name();
     if (mount.type().equals("bind")) {
       var source =

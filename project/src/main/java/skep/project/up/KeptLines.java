@@ -3,6 +3,7 @@ package skep.project.up;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import skep.project.stack.SpecJson;
 import skep.spec.CommandChanges;
 import skep.spec.PortSpec;
 import skep.spec.ServiceSetting;
@@ -26,7 +27,7 @@ final class KeptLines {
   }
 
   private void add(Value spec, ServiceSetting setting) {
-    var at = List.of("services", ComposePatch.serviceKey(stack, spec));
+    var at = List.of("services", ComposePatch.serviceKey(stack, SpecJson.read(spec)));
     var key = setting.key();
     var value = setting.value();
     switch (setting.kind()) {

@@ -10,7 +10,6 @@ import skep.model.Network;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.spec.BackupOptions;
-import skep.spec.CommandChanges;
 import skep.spec.DataMounts;
 import skep.spec.ProjectBackup;
 import skep.text.ImageName;
@@ -45,9 +44,8 @@ record NameClashes(ProjectCopies copies, List<Network> networks, ClashReport rep
     }
   }
 
-  void check(Value document) {
-    var spec = CommandChanges.read(document);
-    var key = ComposePatch.serviceKey(stack(), document);
+  void check(ServiceSpec spec) {
+    var key = ComposePatch.serviceKey(stack(), spec);
     aliases(spec, key);
     image(spec, key);
     repositories(spec);

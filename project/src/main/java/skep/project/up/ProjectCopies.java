@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.compose.ComposeApp;
 import skep.model.Service;
+import skep.project.stack.SpecJson;
 import skep.text.ImageName;
 
 /// The other stacks that were deployed from the same project. Pure.
@@ -59,9 +60,7 @@ record ProjectCopies(
     var ours = new TreeMap<String, String>();
     app.specs()
         .services()
-        .forEach(
-            (name, spec) ->
-                put(ours, app.name(), name, spec.at("TaskTemplate.ContainerSpec.Image").text()));
+        .forEach((name, spec) -> put(ours, app.name(), name, SpecJson.image(spec)));
     long common = ours.keySet().stream().filter(theirs::containsKey).count();
     long same = ours.entrySet().stream().filter(each -> isIn(theirs, each)).count();
     boolean isNamedSo =

@@ -20,6 +20,7 @@ import skep.project.kit.Exit;
 import skep.project.kit.ProjectContext;
 import skep.project.kit.UserError;
 import skep.project.kit.WorkingDirectory;
+import skep.project.stack.SpecJson;
 import skep.text.ShellWords;
 
 /// Stops `up`, before it builds, with everything that the project would take from other stacks.
@@ -44,7 +45,9 @@ final class UpClashes {
         .filter(service -> !isWithheld.test(service.getKey()))
         .forEach(service -> addresses.check(service.getValue()));
     if (!options.sharesData()) {
-      specs.values().forEach(new DataClashes(copies, data.volumeOwners(), report)::check);
+      SpecJson.read(app.specs())
+          .values()
+          .forEach(new DataClashes(copies, data.volumeOwners(), report)::check);
     }
     if (!copies.services().isEmpty()) {
       checkNames(context, copies, report);
@@ -75,7 +78,7 @@ final class UpClashes {
     if (!specs.configs().isEmpty()) {
       names.objects("configs", specs.configs(), context.list(Config.class, ApiPath.of("configs")));
     }
-    specs.services().values().forEach(names::check);
+    SpecJson.read(specs).values().forEach(names::check);
   }
 
   private static String wayOut(

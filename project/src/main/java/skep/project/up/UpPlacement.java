@@ -16,6 +16,7 @@ import skep.model.SoftMemoryLimit;
 import skep.project.kit.Exit;
 import skep.project.kit.ProjectContext;
 import skep.project.kit.UserError;
+import skep.project.stack.SpecJson;
 import skep.text.Value;
 
 /// Fits the placement settings of a project to the swarm that it is deployed to.
@@ -28,7 +29,7 @@ final class UpPlacement {
   }
 
   private static List<String> devices(Value spec) {
-    return DevicePaths.required(spec.at("TaskTemplate.ContainerSpec.SkepOptions")).stream()
+    return DevicePaths.required(SpecJson.container(spec).options()).stream()
         .filter(path -> !DevicePaths.isListed(path))
         .toList();
   }
@@ -62,17 +63,15 @@ final class UpPlacement {
             .map(NodeSources::nodeId)
             .sorted()
             .toList();
-    var labels = new TreeMap<>(spec.get("Labels").fields());
-    labels.put(DevicePaths.LACKING_LABEL, Value.of(String.join(",", lacking)));
-    return lacking.isEmpty() ? spec : spec.with("Labels", new Value.Fields(labels));
+    return lacking.isEmpty()
+        ? spec
+        : SpecJson.withLabel(spec, DevicePaths.LACKING_LABEL, String.join(",", lacking));
   }
 
   /// An earlier leader would run the service without any network, and call that a success.
   static void requireSharedNetworks(ProjectContext context, StackSpecs specs) {
     if (specs.services().values().stream()
-        .noneMatch(
-            spec ->
-                spec.at("TaskTemplate.ContainerSpec.Labels").get(SharedNetwork.LABEL).isTrue())) {
+        .allMatch(spec -> SharedNetwork.owner(SpecJson.container(spec)).orElse("").isEmpty())) {
       return;
     }
     var old =
@@ -100,8 +99,8 @@ final class UpPlacement {
       services.computeIfPresent(
           service.name(),
           (_, spec) ->
-              spec.get("Labels").get(SoftMemoryLimit.LABEL).text().equals(Long.toString(bytes))
-                  ? spec.with("TaskTemplate.Resources.Reservations.MemoryBytes", Value.of(bytes))
+              Long.toString(bytes).equals(SpecJson.read(spec).labels().get(SoftMemoryLimit.LABEL))
+                  ? SpecJson.withReservedMemory(spec, bytes)
                   : spec);
     }
     return specs.withServices(services);

@@ -12,9 +12,9 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.project.kit.ProjectContext;
+import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
 import skep.text.JsonText;
-import skep.text.Value;
 import skep.view.ServiceHealth;
 
 /// The services that a deployment starts again, changed or not. Like Compose, `up` does so with
@@ -71,12 +71,7 @@ public record UpRestarts(SortedMap<String, Service> services) {
     var all = new TreeMap<>(specs.services());
     services.forEach(
         (name, old) ->
-            all.computeIfPresent(
-                name,
-                (_, spec) ->
-                    spec.with(
-                        "TaskTemplate.ForceUpdate",
-                        Value.of(old.spec().taskTemplate().forceUpdate() + 1))));
+            all.computeIfPresent(name, (_, spec) -> SpecJson.restarted(spec, old.spec())));
     return specs.withServices(all);
   }
 
@@ -110,7 +105,7 @@ public record UpRestarts(SortedMap<String, Service> services) {
           ApiPath.of("services", old.id(), "update")
               .with("version", now.at("Version.Index").text())
               .with("registryAuthFrom", "spec"),
-          Stacks.restarted(now.get("Spec")));
+          SpecJson.restarted(now.get("Spec")));
     }
   }
 }

@@ -13,6 +13,8 @@ import skep.client.MountSources.NodeSources;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.project.kit.UserError;
+import skep.project.stack.SpecJson;
+import skep.project.stack.SpecJson.MountJson;
 import skep.text.Value;
 
 final class HostMountsTest {
@@ -52,8 +54,8 @@ final class HostMountsTest {
                       Value.ofTexts(List.of("node.hostname==n1")));
           default -> Value.noFields();
         };
-    var service = new ServiceMounts("web", spec);
-    service.put(ServiceMounts.mount("bind", path, Path.of("/data"), !kind.equals("ro")));
+    var service = new ServiceMounts("web", SpecJson.withImage(spec, "x"));
+    service.put(MountJson.of("bind", path, Path.of("/data"), !kind.equals("ro")));
     var plan = new FilePlan();
     try {
       var homes = new HostMounts(facts(path, states), plan, service.binds()).rewrite();

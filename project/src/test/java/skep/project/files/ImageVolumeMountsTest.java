@@ -63,7 +63,7 @@ final class ImageVolumeMountsTest {
 
   @Test
   void so_does_one_that_has_a_home_after_its_service_was_removed() {
-    var name = planned("{}").mountAt(DATA).orElseThrow().get("Source").text();
+    var name = planned("{}").mountAt(DATA).orElseThrow().source();
     var json =
         "[{'Name':'%s','Type':'local','State':'ok','Copies':[{'NodeID':'n1','Role':'home'}]}]"
             .formatted(name.replace("{{.Task.Slot}}", "1"));

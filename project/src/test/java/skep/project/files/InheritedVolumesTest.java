@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import skep.compose.ComposeMounts.VolumesFrom;
 import skep.model.ModelJson;
 import skep.model.Service;
+import skep.project.stack.SpecJson.MountJson;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -18,7 +19,7 @@ final class InheritedVolumesTest {
   private static final Path DATA = Path.of("/data");
 
   private final Map<String, ServiceMounts> services = new TreeMap<>();
-  private final Map<String, SortedMap<Path, Value>> own = new TreeMap<>();
+  private final Map<String, SortedMap<Path, MountJson>> own = new TreeMap<>();
   private final FilePlan plan = new FilePlan();
 
   private ServiceMounts service(String name) {
@@ -49,15 +50,15 @@ final class InheritedVolumesTest {
 
   private String data(String name) {
     var mount = service(name).mountAt(DATA).orElseThrow();
-    return mount.get("Source").text().replaceFirst("-data-\\w+", "")
-        + (mount.get("ReadOnly").isTrue() ? " ro" : "");
+    return mount.source().replaceFirst("-data-\\w+", "")
+        + (mount.json().get("ReadOnly").isTrue() ? " ro" : "");
   }
 
   @Test
   void a_chain_shares_the_first_replicas_volume_and_stays_read_only() {
     declaresVolume("a");
     declaresVolume("c");
-    service("e").put(ServiceMounts.mount("volume", "named", DATA, true));
+    service("e").put(MountJson.of("volume", "named", DATA, true));
 
     inherit(
         List.of(),

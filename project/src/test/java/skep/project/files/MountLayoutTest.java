@@ -8,6 +8,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.project.stack.SpecJson;
+import skep.project.stack.SpecJson.MountJson;
 import skep.text.Value;
 
 final class MountLayoutTest {
@@ -37,9 +39,9 @@ final class MountLayoutTest {
           """)
   void every_mount_of_a_path_gets_the_volume_that_has_its_data(
       String writable, String existing, String source, String other, String expected) {
-    var service = new ServiceMounts("web", Value.noFields());
-    service.put(ServiceMounts.mount("bind", source, Path.of("/t"), true));
-    service.put(ServiceMounts.mount("volume", "other", Path.of(other), true));
+    var service = new ServiceMounts("web", SpecJson.withImage(Value.noFields(), "x"));
+    service.put(MountJson.of("bind", source, Path.of("/t"), true));
+    service.put(MountJson.of("volume", "other", Path.of(other), true));
 
     var parts =
         new MountLayout(paths(writable), paths(existing))

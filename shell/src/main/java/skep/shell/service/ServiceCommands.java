@@ -30,7 +30,7 @@ import skep.project.image.ImageResolver;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
 import skep.project.rollout.AwaitedService;
-import skep.project.stack.Stacks;
+import skep.project.stack.SpecJson;
 import skep.project.volume.VolumeClient;
 import skep.shell.format.Listing;
 import skep.shell.ingress.FirewallWarnings;
@@ -388,7 +388,7 @@ public final class ServiceCommands {
   }
 
   private static AwaitedService restart(CommandContext context, Value service) {
-    var spec = Stacks.restarted(service.get("Spec"));
+    var spec = SpecJson.restarted(service.get("Spec"));
     return post(context, service, spec, "registryAuthFrom", "spec");
   }
 

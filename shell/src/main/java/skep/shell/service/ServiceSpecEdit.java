@@ -14,7 +14,7 @@ import skep.project.image.RegistryAuth;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
 import skep.project.kit.UserError.FileTrouble;
-import skep.project.stack.Stacks;
+import skep.project.stack.SpecJson;
 import skep.shell.flags.Environment;
 import skep.shell.kit.Arguments;
 import skep.spec.ServiceParts;
@@ -91,7 +91,7 @@ public final class ServiceSpecEdit {
       spec = spec.with(JOB + ".MaxConcurrent", arguments.count("--max-concurrent").orElse(1L));
     }
     if (arguments.isOn("--force")) {
-      spec = Stacks.restarted(spec);
+      spec = SpecJson.restarted(spec);
     }
     for (var list : ListFlag.ALL) {
       var flag = "--" + list.stem() + "-add";
