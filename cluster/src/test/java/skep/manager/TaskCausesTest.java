@@ -66,6 +66,7 @@ class TaskCausesTest {
   void stored_causes_keep_out_no_older_manager_or_worker() {
     data.level(OLD, "n1");
     given(Feature.LEVEL);
+    data.world.lowerLevel(OLD); // The deployment has raised it.
     data.set("n1", NodeState.DOWN);
 
     var tasks = data.world.state().tasks();

@@ -2,10 +2,10 @@ package skep.deployments;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import skep.base.Hashes;
 import skep.model.ClusterObject.Version;
@@ -19,7 +19,7 @@ import skep.model.Deployment.ServiceRollout;
 import skep.model.HistoryEntry.Author;
 import skep.model.RevisionSource;
 import skep.model.Service;
-import skep.revisions.RevisionHistory;
+import skep.model.ServiceRevision;
 import skep.revisions.RevisionKeeper;
 import skep.revisions.Revisions;
 import skep.store.ClusterState;
@@ -50,8 +50,12 @@ public final class Deployments {
 
   /// The stack's current revision; 0 if it has no services.
   public static long revision(ClusterState state, String stack) {
-    var numbers = RevisionHistory.ofStack(state, stack).numbers();
-    return numbers.isEmpty() ? 0 : numbers.getLast();
+    return Revisions.servicesOf(state, stack).stream()
+        .mapToLong(
+            service ->
+                Revisions.lastStored(state, service).map(ServiceRevision::stackNumber).orElse(1L))
+        .max()
+        .orElse(0);
   }
 
   /// See [StackState#basis]. The revision alone would not do: a restart and an automatic rollback
@@ -59,7 +63,7 @@ public final class Deployments {
   public static String basis(ClusterState state, String stack) {
     var text = new StringBuilder();
     for (var service : Revisions.servicesOf(state, stack)) {
-      long number = Revisions.of(state, service).getLast().number();
+      long number = Revisions.lastStored(state, service).map(ServiceRevision::number).orElse(1L);
       text.append("%s %d %d\n".formatted(service.id(), number, service.specVersion().index()));
     }
     return Hashes.sha256Hex(text.toString()).substring(0, BASIS_CHARS);
@@ -80,14 +84,15 @@ public final class Deployments {
 
   /// Whether `service` is a one-shot that the others await only with `required: false`.
   public static boolean isOptional(Service service, List<Service> others) {
+    if (!ComposeOrder.of(service.spec()).isOneShot()) {
+      return false;
+    }
     var needs =
         others.stream()
             .map(other -> ComposeOrder.of(other.spec()).dependencies().get(service.name()))
             .filter(Objects::nonNull)
             .toList();
-    return ComposeOrder.of(service.spec()).isOneShot()
-        && !needs.isEmpty()
-        && needs.stream().noneMatch(Dependency::isRequired);
+    return !needs.isEmpty() && needs.stream().noneMatch(Dependency::isRequired);
   }
 
   /// Stores the deployment of a request. It waits for the services that the request changed, and
@@ -101,8 +106,8 @@ public final class Deployments {
       ClusterState before,
       Draft draft,
       DeploymentRequest request,
-      Collection<String> named,
-      Collection<String> changed,
+      Set<String> named,
+      Set<String> changed,
       Instant now) {
     var state = draft.state();
     var members = Revisions.servicesOf(state, request.stack());

@@ -35,6 +35,12 @@ public final class Revisions {
             .values());
   }
 
+  /// The service's last stored revision. Unlike [#of], this does not read its whole stack.
+  public static Optional<ServiceRevision> lastStored(ClusterState state, Service service) {
+    var stored = stored(state, service.id());
+    return stored.isEmpty() ? Optional.empty() : Optional.of(stored.getLast());
+  }
+
   /// The revision for the service's spec, unless it is stored.
   ///
   /// @param changedAt when it got the spec, if it has ever changed

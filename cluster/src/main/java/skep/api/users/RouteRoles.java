@@ -68,7 +68,6 @@ public final class RouteRoles {
         GET /skep/services/{id}/data-warnings
         GET /skep/services/{id}/last-nodes
         GET /skep/stack-origins
-        GET /skep/stacks/{id}/data-warnings
         GET /skep/stats
         GET /skep/stats/history
         GET /skep/stats/incidents
@@ -87,7 +86,14 @@ public final class RouteRoles {
     add(VIEW, Scopes.object(Task.KIND), "GET /tasks/{id}/logs");
     add(VIEW, Scopes::logs, "GET /skep/logs");
     add(VIEW, Scopes.object(Service.KIND), "GET /skep/services/{id}/revisions");
-    add(VIEW, Scopes::stack, "GET /skep/stacks/{id}\nGET /skep/stacks/{id}/revisions");
+    add(
+        VIEW,
+        Scopes::stack,
+        """
+        GET /skep/stacks/{id}
+        GET /skep/stacks/{id}/data-warnings
+        GET /skep/stacks/{id}/revisions
+        """);
     add(
         DEPLOY,
         Scopes.ANY,

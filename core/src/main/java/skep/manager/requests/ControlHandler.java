@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import skep.client.ProjectChange;
 import skep.client.StackDocument;
@@ -280,7 +281,8 @@ public final class ControlHandler {
             .filter(change -> !change.action().equals(StackChange.KEEP))
             .map(StackChange::id)
             .toList();
-    return Deployments.begin(draft.state(), own, request, named, changed, now)
+    return Deployments.begin(
+            draft.state(), own, request, new TreeSet<>(named), new TreeSet<>(changed), now)
         .map(changes::withDeployment)
         .orElseGet(changes::settled);
   }
