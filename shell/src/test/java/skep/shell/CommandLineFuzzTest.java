@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,12 +96,20 @@ class CommandLineFuzzTest {
       List.of("root@127.0.0.1:1", "127.0.0.1:1", "no-such-host", "@", "root@", "a b", "\u001b[2J");
 
   private final List<Command> commands = Commands.table().commands();
+  private final InputStream input = System.in;
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
   @TempDir Path directory;
 
+  /// A command that is told to read `-` rightly waits for its input.
+  @BeforeEach
+  void closeInput() {
+    System.setIn(InputStream.nullInputStream());
+  }
+
   @AfterEach
   void stop() {
+    System.setIn(input);
     threads.shutdownNow();
   }
 
