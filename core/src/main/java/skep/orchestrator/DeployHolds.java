@@ -22,11 +22,16 @@ import skep.model.TaskSpec;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler.Inputs;
 import skep.routing.AuthServices;
+import skep.spec.ServiceSetting;
+import skep.spec.ServiceSetting.SettingKind;
 import skep.store.ClusterState;
+import skep.text.Value;
 
 /// Removes each [DeployHold] when the current versions of the service's dependencies are ready, and
 /// until then records which one is awaited.
 public final class DeployHolds implements Reconciler {
+  private static final String REPLICAS =
+      new ServiceSetting(SettingKind.REPLICAS, "", Value.nothing()).name();
 
   @Override
   public Plan reconcile(Inputs inputs) {
@@ -68,13 +73,14 @@ public final class DeployHolds implements Reconciler {
     return service.updateStatus().filter(UpdateStatus::isRollback).isPresent();
   }
 
-  /// Whether `other` lost its replicas during the hold. Nothing waits for a service that was
+  /// Whether a command has taken the replicas of `other`. Nothing waits for a service that was
   /// deployed without any, as in Compose.
   private static boolean isStopped(Service other, DeployHold hold) {
     var mode = other.spec().mode();
     return mode.isReplicated()
         && mode.replicas() == 0
         && (other.labels().containsKey(ServiceMode.STOPPED_LABEL)
+            || other.spec().setByCommand().contains(REPLICAS)
             || hold.awaited().map(Awaited::service).equals(Optional.of(other.name())));
   }
 

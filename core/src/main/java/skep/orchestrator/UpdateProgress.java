@@ -143,7 +143,10 @@ final class UpdateProgress {
     boolean isTakenBack =
         service.updateRules().failureAction().equals("rollback")
             && !status.isRollback()
-            && service.previousSpec().isPresent()
+            && service
+                .previousSpec()
+                .filter(previous -> !previous.equals(service.spec()))
+                .isPresent()
             && slots.stream()
                 .flatMap(slot -> slot.newest().stream())
                 .noneMatch(newest -> StartTimeout.protects(service, newest));

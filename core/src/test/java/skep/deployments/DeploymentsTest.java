@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.client.ProjectChange;
+import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlRequest;
@@ -333,6 +334,46 @@ final class DeploymentsTest {
     later();
     assertThat(images("web")).containsExactly("web:3");
     assertThat(of(fixed).verdict()).isEqualTo(DeploymentVerdict.SUCCEEDED);
+  }
+
+  @Test
+  void a_deployment_without_the_dependencies_waits_for_the_version_that_it_releases() {
+    apiIsRolledBack();
+
+    var alone = up(web(2));
+
+    assertThat(alone.changes()).extracting(StackChange::name).containsExactly("web");
+    assertThat(of(alone).isRunning()).isTrue();
+    later();
+    assertThat(images("web")).containsExactly("web:2");
+  }
+
+  @Test
+  void scaling_a_dependency_to_nothing_releases_no_service() {
+    var migratedApi = needs(api(1), "migrate", SERVICE_COMPLETED_SUCCESSFULLY);
+    up(migrate(1), migratedApi, web(1));
+    later();
+
+    scale("api", 0);
+    end("migrate", TaskState.COMPLETE);
+
+    assertThat(images("web")).isEmpty();
+  }
+
+  @Test
+  void no_automatic_rollback_leads_to_a_version_that_was_never_released() {
+    up(migrate(1), needs(api(1), "migrate", SERVICE_COMPLETED_SUCCESSFULLY));
+    later();
+    end("migrate", TaskState.FAILED);
+    var second = up(migrate(2), needs(api(2), "migrate", SERVICE_COMPLETED_SUCCESSFULLY));
+    later();
+    world.report(live("migrate").getLast().id(), TaskState.COMPLETE, "");
+    world.run();
+
+    end("api", TaskState.FAILED);
+
+    assertThat(images("api")).doesNotContain("api:1");
+    assertThat(of(second).verdict()).isEqualTo(DeploymentVerdict.FAILED);
   }
 
   @ParameterizedTest

@@ -3,9 +3,11 @@ package skep.sim;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import skep.api.ApiRequest;
 import skep.sim.SimContainers.Code;
 import skep.sim.SimProject.Release;
@@ -23,6 +25,9 @@ final class UserCommand {
 
   /// The version that it gave to each service that it deployed.
   final SortedMap<String, Code> deployed = new TreeMap<>();
+
+  /// The services that it gave another version. The others have run theirs already.
+  final Set<String> changed = new TreeSet<>();
 
   /// When it had first read the deployed services.
   Optional<Instant> readAt = Optional.empty();

@@ -159,6 +159,18 @@ final class UserInvariants implements SimContainers.Listener {
           script.saw(Situation.AUTOMATIC_ROLLBACK);
         }
       }
+      if (action.kind().equals(Service.KIND)) {
+        noteFewerReplicas(action.id(), before, after);
+      }
+      // The leader may not have heard yet that a container has become healthy.
+      if (action.kind().equals(Task.KIND)
+          && after.task(action.id()).filter(Task::isLive).isEmpty()
+          && before
+              .task(action.id())
+              .filter(old -> old.isLive() && old.state() != TaskState.RUNNING)
+              .isPresent()) {
+        expendable.add(action.id());
+      }
       // The leader cannot protect a container of which it has not heard yet.
       if (action.kind().equals(Task.KIND)
           && after.task(action.id()).filter(Task::isLive).isEmpty()
@@ -181,6 +193,19 @@ final class UserInvariants implements SimContainers.Listener {
             }
           }
         }
+      }
+    }
+  }
+
+  /// A rollback, also an automatic one, brings back the earlier number of replicas. `compose down`
+  /// removes the dependents of a service too.
+  private void noteFewerReplicas(String id, ClusterState before, ClusterState after) {
+    long now = after.service(id).map(it -> replicas(it)).orElse(0L);
+    if (before.service(id).filter(old -> replicas(old) > now).isPresent()) {
+      var tasks = before.tasksOfService(id).keySet();
+      expendable.addAll(tasks);
+      if (now == 0) {
+        interruptible.addAll(tasks);
       }
     }
   }
@@ -250,7 +275,7 @@ final class UserInvariants implements SimContainers.Listener {
     var own = waiting.deployed.get(name);
     boolean isBack =
         service(after, name).filter(it -> replicas(it) > 0 && code(it).equals(own)).isPresent();
-    if (own != null && !isBack && notRun(waiting).isPresent()) {
+    if (own != null && waiting.changed.contains(name) && !isBack && notRun(waiting).isPresent()) {
       script.saw(Situation.REPLACED_WHILE_WAITING);
       waiting.replacement = Optional.of(writer + " replaced, stopped or removed " + name);
     }
@@ -272,6 +297,9 @@ final class UserInvariants implements SimContainers.Listener {
       }
       if ((isChanged || command.kind == Kind.UP) && replicas(service.get()) > 0) {
         command.deployed.put(name, code);
+      }
+      if (isChanged) {
+        command.changed.add(name);
       }
     }
   }
@@ -302,9 +330,6 @@ final class UserInvariants implements SimContainers.Listener {
       var tasks = before.tasksOfService(old.get().id()).keySet();
       if (now.isEmpty()) {
         permits.forEach(permit -> permit.awaited().remove(name));
-      }
-      if (now.isEmpty() || replicas(now.get()) < replicas(old.get())) {
-        expendable.addAll(tasks);
       }
       if (name.equals(MIGRATE) && interrupts) {
         interruptible.addAll(tasks);

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,7 +25,7 @@ import skep.sim.UserScript.Situation;
 ///
 /// `-Dskep.seed=N` replays one seed, and `-Dskep.verbose=true` adds details to its script.
 /// `-Dskep.check=ORDER,RAN` checks only these invariants. `more_seeds` runs `-Dskep.seeds=N` seeds
-/// from `-Dskep.first=N` on, or as many as fit into `-Dskep.minutes=N`.
+/// from `-Dskep.first=N` on, as many as fit into `-Dskep.minutes=N`, or those of `-Dskep.list=N,N`.
 class UserSimulationTest {
   /// They have found faults. Further seeds follow until every [Situation] is reached.
   private static final List<Long> SEEDS = List.of(21L, 8L, 9L, 15L, 20L);
@@ -60,10 +61,13 @@ class UserSimulationTest {
   void more_seeds() {
     long minutes = Long.getLong("skep.minutes", 0);
     long end = System.nanoTime() + Duration.ofMinutes(minutes).toNanos();
+    var listed = System.getProperty("skep.list", "");
     var seeds =
-        LongStream.iterate(Long.getLong("skep.first", 1), seed -> seed + 1)
-            .limit(Long.getLong("skep.seeds", minutes > 0 ? Long.MAX_VALUE : 200))
-            .iterator();
+        listed.isEmpty()
+            ? LongStream.iterate(Long.getLong("skep.first", 1), seed -> seed + 1)
+                .limit(Long.getLong("skep.seeds", minutes > 0 ? Long.MAX_VALUE : 200))
+                .iterator()
+            : Stream.of(listed.split(",")).mapToLong(Long::parseLong).iterator();
     int count = 0;
     for (; seeds.hasNext() && (minutes == 0 || System.nanoTime() - end < 0); count++) {
       run(seeds.nextLong());

@@ -36,7 +36,7 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
   /// dependencies (`--no-deps`) does not wait for them.
   ///
   /// @param changesVariables whether it only gives the deployed versions other variables
-  /// @return the restarts
+  /// @return the restarts, and the releases of services that were held
   List<StackChange> deployed(String stack, Collection<String> names, boolean changesVariables) {
     members(stack).forEach(this::keepPause);
     var restarts = restart(stack, service -> names.contains(service.name()), this::isUpdated);
@@ -49,6 +49,9 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
         hold(service, !changesVariables);
       } else if (service.hold().isPresent() || (!dependencies.isEmpty() && isChanged(service))) {
         release(service);
+        if (service.hold().isPresent() && !isChanged(service) && !isIn(restarts, service)) {
+          restarts.add(update(service, "no longer waits for its dependencies"));
+        }
       }
     }
     followChanges(stack, changesVariables);
@@ -164,16 +167,15 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
                     .spec()
                     .withTaskTemplate(template.withForceUpdate(template.forceUpdate() + 1)),
                 false);
-        restarts.add(
-            new StackChange(
-                StackChange.UPDATE,
-                Service.KIND.word(),
-                service.id(),
-                service.name(),
-                List.of("restarts after " + cause.get().name())));
+        restarts.add(update(service, "restarts after " + cause.get().name()));
       }
     }
     return restarts;
+  }
+
+  private static StackChange update(Service service, String detail) {
+    return new StackChange(
+        StackChange.UPDATE, Service.KIND.word(), service.id(), service.name(), List.of(detail));
   }
 
   private void release(Service service) {

@@ -12,6 +12,7 @@ import skep.data.volumes.VolumeFacts;
 import skep.manager.requests.ControlException.Kind;
 import skep.manager.requests.FileRules.VersionChoice;
 import skep.model.ComposeLabels;
+import skep.model.ComposeOrder;
 import skep.model.Feature;
 import skep.model.Network;
 import skep.model.Service;
@@ -136,6 +137,7 @@ final class ServiceRequests {
             .withPreviousSpec(
                 service
                     .servingSpec()
+                    .or(() -> beforeHold(service, given))
                     .or(() -> surviving)
                     .or(() -> Optional.of(rollbackTarget(service, given))))
             .withSpec(given)
@@ -144,6 +146,18 @@ final class ServiceRequests {
     var next = isTemplateChanged ? changed.withSpecVersion(draft.nextVersion()) : changed;
     draft.put(SourceAddresses.changed(draft.state(), service, next));
     new ImageRules(draft, now).deployed(given);
+  }
+
+  /// The previous spec for a held service of which nothing runs. Its held spec was never released,
+  /// so no rollback may lead to it; a service that has never run gets `given` itself.
+  private static Optional<ServiceSpec> beforeHold(Service service, ServiceSpec given) {
+    if (service.spec().mode().isJob() || ComposeOrder.of(service.spec()).isOneShot()) {
+      return Optional.empty();
+    }
+    return service
+        .hold()
+        .flatMap(
+            hold -> hold.released().index() == 0 ? Optional.of(given) : service.previousSpec());
   }
 
   /// Begins a paused update again. With a new version, its failed tasks count no more.

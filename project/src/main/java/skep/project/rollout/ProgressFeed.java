@@ -24,6 +24,7 @@ import skep.project.kit.Pacer;
 /// leader. It reconnects by itself, and polls a daemon that has no such stream. Not thread-safe.
 final class ProgressFeed implements AutoCloseable {
   private static final int NOT_FOUND = 404;
+  private static final int SERVER_ERROR = 500;
 
   /// The leader sends a line every five seconds.
   private static final Duration SILENCE_MAX = Duration.ofSeconds(15);
@@ -69,6 +70,9 @@ final class ProgressFeed implements AutoCloseable {
     try {
       stream = Optional.of(stream.orElseGet(() -> api.stream(path)));
     } catch (ApiException e) {
+      if (e.status() >= SERVER_ERROR) {
+        return FeedState.LOST; // For example, the leader died while it was asked.
+      }
       if (e.status() != NOT_FOUND) {
         throw e;
       }

@@ -14,8 +14,10 @@ import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
+import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
 import skep.model.Service;
+import skep.model.ServiceRolloutBuilder;
 import skep.model.StatusTexts;
 import skep.model.TaskCause.CauseKind;
 import skep.project.kit.Api;
@@ -126,14 +128,13 @@ public final class RolloutWatch implements AutoCloseable {
   }
 
   private RolloutRow judged(AwaitedService awaited) {
-    var judge =
-        feed.judge(awaited.id())
-            .orElseThrow(
-                () ->
-                    new UserError(
-                        Exit.NOT_FOUND, "service %s was removed".formatted(awaited.name()), ""));
-    var service = judge.health().service();
     var last = Optional.ofNullable(rows.get(awaited.id()));
+    var found = feed.judge(awaited.id());
+    if (found.isEmpty()) {
+      return removed(awaited);
+    }
+    var judge = found.get();
+    var service = judge.health().service();
     var rollout = last.map(RolloutRow::rollout).orElseGet(() -> first(awaited, judge));
     if (awaited.isTied()) {
       var before = last.flatMap(RolloutRow::health).map(ServiceHealth::service);
@@ -147,6 +148,21 @@ public final class RolloutWatch implements AutoCloseable {
     boolean awaitsHold = awaited.isTied() && goal == RolloutGoal.REPLICAS;
     return new RolloutRow(
         judge.judge(rollout, awaitsHold ? RolloutGoal.VERSION : goal), Optional.of(judge));
+  }
+
+  /// "Not found" would tell a command that has written that it had changed nothing.
+  private RolloutRow removed(AwaitedService awaited) {
+    if (goal == RolloutGoal.ALL_TASKS && !awaited.isTied()) {
+      throw new UserError(Exit.NOT_FOUND, "service %s was removed".formatted(awaited.name()), "");
+    }
+    var rollout =
+        ServiceRolloutBuilder.builder()
+            .id(awaited.id())
+            .name(awaited.name())
+            .phase(RolloutPhase.STARTING)
+            .build();
+    return new RolloutRow(
+        Rollouts.followed(rollout, Optional.empty(), Optional.empty()), Optional.empty());
   }
 
   private static ServiceRollout first(AwaitedService awaited, RolloutJudge judge) {

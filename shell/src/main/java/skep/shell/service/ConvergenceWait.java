@@ -109,6 +109,14 @@ public final class ConvergenceWait {
     }
     var row = watch.rows().getFirst();
     var rollout = row.rollout();
+    if (rollout.phase() == RolloutPhase.REPLACED) {
+      throw new UserError(
+          Exit.FAILED,
+          "this change of %s was replaced before it had succeeded: %s"
+              .formatted(name, rollout.reason()),
+          "`skep changes %s` shows by whom"
+              .formatted(row.health().map(ServiceHealth::name).orElse(name)));
+    }
     var health = row.health().orElseThrow();
     var update = health.service().updateStatus();
     if (!isRollbackShown && update.filter(it -> it.isRollback() && it.isActive()).isPresent()) {
@@ -116,13 +124,6 @@ public final class ConvergenceWait {
       isRollbackShown = true;
     }
     text.warnOfOrder(health);
-    if (rollout.phase() == RolloutPhase.REPLACED) {
-      throw new UserError(
-          Exit.FAILED,
-          "this change of %s was replaced before it had succeeded: %s"
-              .formatted(name, rollout.reason()),
-          "`skep changes %s` shows by whom".formatted(health.name()));
-    }
     if (rollout.phase().isFailure()) {
       text.explainFailure(row);
       throw new UserError(Exit.FAILED, rollout.reason(), rollout.hint());
