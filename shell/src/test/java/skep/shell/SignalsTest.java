@@ -165,7 +165,8 @@ final class SignalsTest {
 
           @Override
           public LineFeed stream(ApiPath path) {
-            if (losesConnection) {
+            // The connection is lost after the deployment, for which a command would wait again.
+            if (losesConnection && !path.toString().startsWith("/skep/progress")) {
               throw new ApiException(503, "no manager answers", "NO_MANAGER", "");
             }
             return daemon.stream(path);
