@@ -25,10 +25,19 @@ public final class ComposeLabels {
   /// Of a volume: the name that means it in its project's files since a rename.
   public static final String KEPT_AS = MARK + ".kept-as";
 
+  /// The service runs in place: its project's directory, which is the value, is bound from the
+  /// node.
+  public static final String IN_PLACE = MARK + ".in-place";
+
   private ComposeLabels() {}
 
   /// @param labels of a service
   public static boolean isMarked(Map<String, String> labels) {
     return "true".equals(labels.get(MARK));
+  }
+
+  /// @param labels of a service
+  public static boolean isInPlace(Map<String, String> labels) {
+    return isMarked(labels) && labels.containsKey(IN_PLACE);
   }
 }
