@@ -91,7 +91,7 @@ _skep() {
     choices='create inspect ls rm update'
     ;;
   context)
-    choices='create ls rm show use'
+    choices='create disconnect ls rm show update use'
     ;;
   env)
     choices='import ls rm set'
@@ -290,6 +290,9 @@ _skep() {
     flags='--host --identity --keep-connection --ssh-config --jump --help'
     takes=' --host --identity --ssh-config --jump --description --docker --from '
     ;;
+  'context disconnect')
+    flags='--help'
+    ;;
   'context ls')
     flags='--format --quiet -q --help'
     takes=' --format '
@@ -299,6 +302,10 @@ _skep() {
     ;;
   'context show')
     flags='--help'
+    ;;
+  'context update')
+    flags='--keep-connection --help'
+    takes=' --description --docker '
     ;;
   'context use')
     flags='--help'

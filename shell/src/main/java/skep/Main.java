@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import skep.bootstrap.relay.RelayProcess;
 import skep.node.DaemonMain;
 import skep.node.process.CopierProcess;
 import skep.node.process.ResolverProcess;
@@ -23,6 +24,7 @@ import skep.shell.Program;
 import skep.shell.SystemKeyboard;
 import skep.shell.Utf8Arguments;
 import skep.shell.context.DaemonEndpoint;
+import skep.shell.context.KeeperProcess;
 import skep.shell.kit.Console;
 import skep.shell.kit.Terminals;
 import skep.view.SafeText;
@@ -42,6 +44,12 @@ public final class Main {
     }
     if (words.length == 3 && words[0].equals("__copier")) {
       System.exit(CopierProcess.run(words[1], words[2]));
+    }
+    if ((words.length == 2 || words.length == 3) && words[0].equals("__relay")) {
+      Runtime.getRuntime().halt(RelayProcess.run(List.of(words).subList(1, words.length)));
+    }
+    if (words.length == 1 && words[0].equals("__keeper")) {
+      System.exit(KeeperProcess.run(System.getenv()));
     }
     var environment = WorkingDirectory.verified(Utf8Arguments.environment(System.getenv()));
     var out = new ProcessOutput(FileDescriptor.out);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.ConnectException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -113,6 +114,29 @@ public final class ApiClient {
     return call(new Request("GET", pathAndQuery, "", "", registryAuth));
   }
 
+  /// A GET whose response is read later, so that several share one round trip. It is sent now if
+  /// the dialer is [multiplexed][DaemonDialer#isMultiplexed], and otherwise when the response is
+  /// wanted.
+  ///
+  /// @return to be called at most once
+  /// @throws UnreachableException if it cannot connect
+  public Supplier<ApiAnswer> begin(String pathAndQuery) {
+    if (!dialer.isMultiplexed()) {
+      return () -> get(pathAndQuery);
+    }
+    var call = new Call(new Request("GET", pathAndQuery, "", ""));
+    try {
+      call.send();
+    } catch (IOException e) {
+      call.close();
+      throw call.unreachable(e);
+    }
+    return () -> {
+      call.watchdog.extend(timeout);
+      return response(call);
+    };
+  }
+
   /// @param requestId the same for every retry of this request, so that it is done once
   public ApiAnswer post(String pathAndQuery, String json, String requestId) {
     return call(new Request("POST", pathAndQuery, json, requestId));
@@ -176,7 +200,11 @@ public final class ApiClient {
   }
 
   private ApiAnswer call(Request request) {
-    try (var call = new Call(request)) {
+    return response(new Call(request));
+  }
+
+  private static ApiAnswer response(Call call) {
+    try (call) {
       try {
         var reader = call.open();
         var response = new ApiAnswer(reader.status(), reader.headers(), reader.body());
@@ -235,6 +263,7 @@ public final class ApiClient {
     private final Watchdog watchdog = new Watchdog(connectTimeout, this::giveUp);
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile DaemonDialer.Connection connection = NOT_YET;
+    private volatile Optional<IOException> writeFailure = Optional.empty();
     private volatile boolean sent;
     private volatile boolean interrupted;
 
@@ -247,7 +276,17 @@ public final class ApiClient {
       this.responseTimeout = responseTimeout;
     }
 
+    /// Sends the request unless that was done, and reads the head of the response.
     HttpReader open() throws IOException {
+      if (!sent) {
+        send();
+      }
+      return writeFailure.isPresent()
+          ? earlyResponse(writeFailure.get())
+          : new HttpReader(connection.in());
+    }
+
+    void send() throws IOException {
       connection = dialer.dial();
       watchdog.extend(responseTimeout);
       if (watchdog.hasBitten()) {
@@ -260,9 +299,8 @@ public final class ApiClient {
         out.write(request.bytes());
         out.flush();
       } catch (IOException e) {
-        return earlyResponse(e);
+        writeFailure = Optional.of(e);
       }
-      return new HttpReader(connection.in());
     }
 
     /// A daemon that refuses a long request may answer and close the connection before it has read
@@ -287,7 +325,12 @@ public final class ApiClient {
       }
       boolean isChange = !request.method().equals("GET");
       return new UnreachableException(
-          why(cause), nextStep(cause), sent && isChange, isSlow(), cause);
+          why(cause), nextStep(cause), sent && isChange && !isRefused(cause), isSlow(), cause);
+    }
+
+    /// A multiplexed connection learns only later that the far end could not connect.
+    private static boolean isRefused(IOException cause) {
+      return cause instanceof ConnectException;
     }
 
     /// A socket without a daemon refuses at once, and a dialer connects only to a daemon.
@@ -305,7 +348,7 @@ public final class ApiClient {
     }
 
     String why(IOException cause) {
-      if (connection == NOT_YET) {
+      if (connection == NOT_YET || isRefused(cause)) {
         return "cannot connect to the skep daemon at " + name + ": " + reason(cause);
       }
       return watchdog.hasBitten()

@@ -16,6 +16,12 @@ public interface DaemonDialer {
   /// Opens a connection. May block; the thread is interrupted after the time limit.
   Connection dial() throws IOException;
 
+  /// Whether its connections share one link to a distant daemon, where requests gain from being
+  /// sent together.
+  default boolean isMultiplexed() {
+    return false;
+  }
+
   /// Dials the daemon on this machine.
   static DaemonDialer unix(Path socket) {
     return () -> {

@@ -3,13 +3,18 @@ package skep.watch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import skep.base.Backoff;
 import skep.client.ApiClient;
+import skep.client.ApiClient.ApiAnswer;
 import skep.client.ApiClient.LineHandler;
 import skep.client.ApiClient.LineStream;
 import skep.client.ApiException;
@@ -122,38 +127,58 @@ public final class SwarmWatch implements AutoCloseable {
   /// All objects that users may see, with the revision of the oldest response: changes in between
   /// arrive again, which does no harm.
   public static SwarmObjects objects(ApiClient client) {
-    var objects = new ArrayList<ClusterObject>();
-    long revision = Long.MAX_VALUE;
+    return beginObjects(client).apply(Long.MAX_VALUE);
+  }
+
+  /// @return reads the responses, given the revision of any other response that belongs to them
+  private static LongFunction<SwarmObjects> beginObjects(ApiClient client) {
+    var responses = new LinkedHashMap<ObjectKind<?>, Supplier<ApiAnswer>>();
     for (var kind : ObjectKind.all()) {
       if (kind.isReadable()) {
         // `/networks` is in Docker's own form, without versions.
-        var response = client.get(kind.equals(Network.KIND) ? "/skep/networks" : kind.path());
-        // Tasks are the last kind.
-        var known = SwarmObjects.of(revision, objects);
-        objects.addAll(ModelJson.readList(kind.type(), response.bytes(), known::sharing));
-        revision =
-            Math.min(revision, response.header("Skep-Revision").map(Long::parseLong).orElse(1L));
+        responses.put(
+            kind, client.begin(kind.equals(Network.KIND) ? "/skep/networks" : kind.path()));
       }
     }
-    objects.addAll(volumes(client));
-    return SwarmObjects.of(revision, objects);
+    var homes = client.begin("/skep/volume-homes");
+    return revision -> readObjects(responses, homes, revision);
   }
 
-  /// None from a daemon of a version without volumes.
-  private static List<Volume> volumes(ApiClient client) {
+  private static SwarmObjects readObjects(
+      Map<ObjectKind<?>, Supplier<ApiAnswer>> responses, Supplier<ApiAnswer> homes, long newest) {
+    var objects = new ArrayList<ClusterObject>();
+    long revision = newest;
+    for (var pending : responses.entrySet()) {
+      var response = pending.getValue().get();
+      // Tasks are the last kind.
+      var known = SwarmObjects.of(revision, objects);
+      objects.addAll(ModelJson.readList(pending.getKey().type(), response.bytes(), known::sharing));
+      revision = Math.min(revision, revision(response).orElse(1L));
+    }
     try {
-      return ModelJson.readList(Volume.class, client.get("/skep/volume-homes").bytes());
+      var response = homes.get();
+      objects.addAll(ModelJson.readList(Volume.class, response.bytes()));
+      revision = Math.min(revision, revision(response).orElse(revision));
     } catch (ApiException e) {
+      // A daemon of a version without volumes has none.
       if (e.status() != NOT_FOUND) {
         throw e;
       }
-      return List.of();
     }
+    return SwarmObjects.of(revision, objects);
   }
 
-  /// Adds the swarm itself, for its name.
-  private SwarmObjects withCluster(SwarmObjects objects) {
-    var cluster = ModelJson.read(Cluster.class, client.get("/swarm").body());
+  private static Optional<Long> revision(ApiAnswer response) {
+    return response.header("Skep-Revision").map(Long::parseLong);
+  }
+
+  /// With the swarm itself, for its name.
+  private SwarmObjects objectsWithCluster() {
+    var swarm = client.begin("/swarm");
+    var pending = beginObjects(client);
+    var response = swarm.get();
+    var cluster = ModelJson.read(Cluster.class, response.body());
+    var objects = pending.apply(revision(response).orElse(Long.MAX_VALUE));
     return objects.with(
         new ObjectChange(objects.revision(), cluster.updatedAt(), false, cluster, ""));
   }
@@ -204,7 +229,7 @@ public final class SwarmWatch implements AutoCloseable {
   private void follow() throws InterruptedException {
     SwarmObjects objects;
     try {
-      objects = withCluster(objects(client));
+      objects = objectsWithCluster();
     } catch (ApiException e) {
       if (e.kind().filter("NOT_A_MANAGER"::equals).isEmpty()) {
         throw e;
@@ -249,26 +274,31 @@ public final class SwarmWatch implements AutoCloseable {
 
   private void observe(String withheld) throws InterruptedException {
     long begun = System.nanoTime();
-    var status = status(client);
+    var own = client.begin("/skep/status");
+    var ports = client.begin("/skep/ingress");
+    var routes = client.begin("/skep/routes");
+    var networks = client.begin("/skep/networks/problems");
+    var status = ModelJson.read(SwarmStatus.class, own.get().body());
     var latency = Duration.ofNanos(System.nanoTime() - begun);
     var via = status.source().isEmpty() ? "this node" : status.source();
     news.put(
         new SwarmNews.Observed(
             status,
-            ofLeader(IngressPort.class, "/skep/ingress", status),
-            ofLeader(RouteInfo.class, "/skep/routes", status),
-            ofLeader(NetworkProblem.class, "/skep/networks/problems", status),
+            ofLeader(IngressPort.class, ports, status),
+            ofLeader(RouteInfo.class, routes, status),
+            ofLeader(NetworkProblem.class, networks, status),
             new DaemonConnection.Live(via, latency, withheld)));
     lastResponse = Instant.now();
   }
 
   /// What only the leader knows: counters of ports, problems of networks.
-  private <T> List<T> ofLeader(Class<T> type, String path, SwarmStatus status) {
+  private static <T> List<T> ofLeader(
+      Class<T> type, Supplier<ApiAnswer> response, SwarmStatus status) {
     if (!status.writable()) {
       return List.of();
     }
     try {
-      return ModelJson.readList(type, client.get(path).bytes());
+      return ModelJson.readList(type, response.get().bytes());
     } catch (ApiException _) {
       return List.of();
     }

@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import skep.client.ApiClient;
+import skep.client.ApiClient.ApiAnswer;
 import skep.client.ApiException;
 import skep.client.DataWarning;
 import skep.client.PushedImages;
@@ -35,27 +37,27 @@ final class VolumePoller {
 
   /// Empty if the daemon refuses, or is of a version without volumes.
   Optional<SwarmData> poll() {
+    var all = client.begin("/skep/volumes");
+    var warnings = client.begin("/skep/data-warnings");
+    var images = client.begin(PushedImages.PATH);
     try {
       var volumes =
-          list(VolumeInfo.class, "/skep/volumes").stream()
-              .map(volume -> volume.withSizes(sizes))
-              .toList();
+          list(VolumeInfo.class, all).stream().map(volume -> volume.withSizes(sizes)).toList();
       var interval = volumes.stream().allMatch(this::isMeasured) ? SIZE_INTERVAL : RETRY_INTERVAL;
       if (wantsSizes && !volumes.isEmpty() && Instant.now().isAfter(measuredAt.plus(interval))) {
         measuredAt = Instant.now();
         Thread.ofPlatform().daemon(true).name("skep-volume-sizes").start(this::measure);
       }
-      return Optional.of(
-          new SwarmData(volumes, list(DataWarning.class, "/skep/data-warnings"), images()));
+      return Optional.of(new SwarmData(volumes, list(DataWarning.class, warnings), images(images)));
     } catch (ApiException _) {
       return Optional.empty();
     }
   }
 
   /// None from a daemon of a version without pushed images.
-  private List<ImageUse> images() {
+  private static List<ImageUse> images(Supplier<ApiAnswer> response) {
     try {
-      return list(ImageUse.class, PushedImages.PATH);
+      return list(ImageUse.class, response);
     } catch (ApiException e) {
       if (e.status() != 404) {
         throw e;
@@ -72,13 +74,13 @@ final class VolumePoller {
 
   private void measure() {
     try {
-      sizes = list(CopySize.class, "/skep/volume-sizes");
+      sizes = list(CopySize.class, client.begin("/skep/volume-sizes"));
     } catch (ApiException | UnreachableException | IllegalArgumentException _) {
       // The last sizes stay; the watch itself reports a lost daemon.
     }
   }
 
-  private <T> List<T> list(Class<T> type, String path) {
-    return ModelJson.readList(type, client.get(path).bytes());
+  private static <T> List<T> list(Class<T> type, Supplier<ApiAnswer> response) {
+    return ModelJson.readList(type, response.get().bytes());
   }
 }

@@ -50,6 +50,7 @@ public final class Program {
 
   private final Console console;
   private final DaemonEndpoint endpoint;
+  private final Optional<RemoteDaemon> remote;
   private final ApiClient client;
   private final ConnectionNotes notes;
   private final Supplier<String> version;
@@ -75,17 +76,19 @@ public final class Program {
     this.console = console;
     this.endpoint = endpoint;
     this.notes = new ConnectionNotes(console::warn);
+    var socket = endpoint.socket();
+    this.remote =
+        socket.isPresent()
+            ? Optional.empty()
+            : Optional.of(new RemoteDaemon(endpoint, console, notes));
     this.client =
-        endpoint
-            .socket()
-            .map(
-                socket ->
-                    ApiClient.unix(
-                        socket,
-                        () ->
-                            DaemonService.hint(
-                                socket, console.environment(), BootUnit.ofThisHost())))
-            .orElseGet(() -> RemoteDaemon.client(endpoint, console, notes));
+        remote.isPresent()
+            ? remote.get().client()
+            : ApiClient.unix(
+                socket.orElseThrow(),
+                () ->
+                    DaemonService.hint(
+                        socket.orElseThrow(), console.environment(), BootUnit.ofThisHost()));
     this.version = version;
   }
 
@@ -93,7 +96,9 @@ public final class Program {
   /// @return exit code
   public int run(List<String> words) {
     var first = words.isEmpty() ? "" : words.getFirst();
+    remote.ifPresent(RemoteDaemon::prepare);
     if (first.equals(COMPLETE)) {
+      remote.ifPresent(RemoteDaemon::stayInBackground);
       var names = new DaemonNames(client(), console.environment(), startedNanos);
       return new ShellCompletion(
               table(),

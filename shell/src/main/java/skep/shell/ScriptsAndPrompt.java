@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import skep.client.ApiException;
@@ -14,6 +15,7 @@ import skep.client.UnreachableException;
 import skep.project.kit.Exit;
 import skep.project.kit.Pacer;
 import skep.project.kit.UserError;
+import skep.project.kit.WorkingDirectory;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.context.DockerOverSsh;
 import skep.shell.kit.Console;
@@ -23,6 +25,7 @@ import skep.shell.kit.SystemPacer;
 import skep.shell.kit.SystemPacer.InterruptiblePacer;
 import skep.shell.kit.Terminals;
 import skep.shell.line.Builtins.Builtin;
+import skep.shell.line.LastKnown;
 import skep.shell.line.LineShell;
 import skep.shell.line.LineShell.CommandRunner;
 import skep.shell.line.Names;
@@ -116,6 +119,11 @@ final class ScriptsAndPrompt {
     }
 
     @Override
+    public boolean canAskSecret() {
+      return keyboard.canAskSecret();
+    }
+
+    @Override
     public String line(String prompt) {
       return keyboard.line(prompt);
     }
@@ -142,6 +150,8 @@ final class ScriptsAndPrompt {
 
     /// Each with its own connection, which stays.
     private final Map<DaemonEndpoint, Program> all = new HashMap<>();
+
+    private final Map<ProjectPlace, LastKnown<Optional<String>>> stacks = new ConcurrentHashMap<>();
 
     private DaemonEndpoint endpoint;
     private Program faces;
@@ -197,9 +207,18 @@ final class ScriptsAndPrompt {
     @Override
     public Names inProject(Names names) {
       var program = now();
-      return ShellCompletion.inProject(
-          names, program.context(here(program.console()), pacers.get()));
+      var context = program.context(here(program.console()), pacers.get());
+      if (program.endpoint().socket().isPresent()) {
+        return ShellCompletion.inProject(names, context);
+      }
+      var stack =
+          stacks.computeIfAbsent(
+              new ProjectPlace(program, WorkingDirectory.of(environment)),
+              _ -> new LastKnown<>(Optional.empty(), () -> ShellCompletion.stack(context)));
+      return ShellCompletion.inProject(names, environment, stack);
     }
+
+    private record ProjectPlace(Program swarm, Path directory) {}
 
     /// The console in the directory that `cd` has chosen.
     private Console here(Console console) {

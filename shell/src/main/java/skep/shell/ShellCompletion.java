@@ -3,6 +3,7 @@ package skep.shell;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -149,18 +150,28 @@ final class ShellCompletion {
 
   /// These names, with the project of the command's directory.
   static Names inProject(Names names, CommandContext context) {
+    return inProject(names, context.console().environment(), () -> stack(context));
+  }
+
+  /// @param stack asked only if no stack has the project's name, as after a rename
+  static Names inProject(
+      Names names, Map<String, String> environment, Supplier<Optional<String>> stack) {
     return names.withProject(
         () -> {
-          var name = CurrentProject.name(context.console().environment());
-          if (name.isEmpty() || names.of(Names.Kind.STACK).containsKey(name.get())) {
-            return name;
-          }
-          try {
-            return CurrentProject.stack(context);
-          } catch (ApiException | UnreachableException | UserError _) {
-            return name;
-          }
+          var name = CurrentProject.name(environment);
+          return name.isEmpty() || names.of(Names.Kind.STACK).containsKey(name.get())
+              ? name
+              : stack.get().or(() -> name);
         });
+  }
+
+  /// Empty if the daemon does not tell.
+  static Optional<String> stack(CommandContext context) {
+    try {
+      return CurrentProject.stack(context);
+    } catch (ApiException | UnreachableException | UserError _) {
+      return Optional.empty();
+    }
   }
 
   /// Names as they are now.
@@ -169,6 +180,7 @@ final class ShellCompletion {
   /// @throws ApiException when the daemon refuses
   /// @throws UnreachableException when none answers
   static Names names(ApiClient client, SequencedMap<String, String> contexts) {
-    return UserNames.added(LiveNames.of(SwarmWatch.objects(client), contexts), client);
+    return UserNames.added(
+        LiveNames.of(SwarmWatch.objects(client), contexts), () -> UserNames.read(client));
   }
 }

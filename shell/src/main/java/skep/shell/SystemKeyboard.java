@@ -8,6 +8,8 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 import skep.shell.kit.Console.Keyboard;
+import skep.shell.kit.RawTerminal;
+import skep.shell.kit.Terminals;
 import skep.view.SafeText;
 
 /// The process's own terminal.
@@ -30,7 +32,15 @@ public final class SystemKeyboard implements Keyboard {
   public char[] secret(String prompt) {
     return console()
         .map(terminal -> terminal.readPassword("%s", SafeText.of(prompt)))
+        .or(() -> RawTerminal.readSecret(SafeText.of(prompt)))
         .orElse(new char[0]);
+  }
+
+  /// Standard error tells a person at a terminal from a script that was only started at one.
+  @Override
+  public boolean canAskSecret() {
+    return isAttended()
+        || (Terminals.isTerminal(2) && Terminals.isForeground() && RawTerminal.exists());
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -260,17 +261,31 @@ class LauncherTest {
     }
   }
 
-  /// A symbolic link stands for the socket that OpenSSH forwards.
+  /// The link leads to the daemon itself, in place of the keeper of a login.
   @Test
   void a_manager_afar_answers_where_a_context_keeps_a_connection() throws Exception {
     var copy = Files.copy(jar, directory.resolve("copy.jar"));
+    var contexts = Files.createDirectories(directory.resolve("config/skep/contexts"));
+    var prod = Files.writeString(contexts.resolve("prod.json"), "{}");
+    Files.writeString(contexts.resolve("test.json"), "{}");
+    var link =
+        "%s-%d.sock"
+            .formatted(
+                Files.getAttribute(prod, "unix:ino"),
+                Files.getLastModifiedTime(prod).toInstant().getEpochSecond());
     var sockets = Files.createDirectories(directory.resolve("run/skep"));
-    Files.createSymbolicLink(sockets.resolve("prod.sock"), swarm.socket());
-    var environment =
-        Map.of("XDG_RUNTIME_DIR", directory.resolve("run").toString(), "SKEP_JAR", copy.toString());
+    Files.createSymbolicLink(sockets.resolve(link), swarm.socket());
+    var environment = new HashMap<String, String>();
+    environment.put("XDG_RUNTIME_DIR", directory.resolve("run").toString());
+    environment.put("XDG_CONFIG_HOME", directory.resolve("config").toString());
+    environment.put("SKEP_JAR", copy.toString());
 
     assertThat(run("sh", environment, "--context", "prod", "node", "ls").out()).contains("node5");
     assertThat(run("sh", environment, "--context", "test", "node", "ls").exit()).isEqualTo(JAVA);
+
+    environment.put("SKEP_KEEP_CONNECTION", "0");
+    assertThat(run("sh", environment, "--context", "prod", "node", "ls").exit()).isEqualTo(JAVA);
+    environment.remove("SKEP_KEEP_CONNECTION");
 
     Files.write(copy, new byte[100]);
     assertThat(run("sh", environment, "--context", "prod", "node", "ls").exit()).isEqualTo(JAVA);

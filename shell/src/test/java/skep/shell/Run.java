@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import skep.client.ApiClient;
 import skep.project.kit.Api;
 import skep.project.kit.Pacer;
+import skep.shell.context.DaemonApi;
 import skep.shell.kit.Command;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.CommandContext.NodeEntry;
@@ -75,6 +76,11 @@ public final class Run implements Pacer, NodeEntry {
     return of(new ClientApi(client), line, false, keyboard, environment);
   }
 
+  /// The same through the program's own client, which sends independent requests together.
+  public static Run live(Map<String, String> environment, DaemonApi api, String line) {
+    return of(api, line, false, FakeKeyboard.NOBODY, environment);
+  }
+
   /// The same without a terminal, for a test that watches the writes or acts between them.
   public static Run watched(
       Map<String, String> environment,
@@ -111,7 +117,7 @@ public final class Run implements Pacer, NodeEntry {
       FakeKeyboard keyboard,
       Map<String, String> environment) {
     var run = new Run();
-    run.isRealTime = api instanceof ClientApi;
+    run.isRealTime = api instanceof ClientApi || api instanceof DaemonApi;
     var console =
         new Console(run.stream(run.out), run.stream(run.err), isTerminal, environment, keyboard);
     var context =

@@ -12,10 +12,10 @@ if [ -z "${SKEP_JAR-}" ] && [ -r /opt/skep/current/skep.jar ]; then
 fi
 
 # What only reads, this machine's daemon runs: it is warm and answers before a JVM has begun. So does a
-# manager of another swarm, where a context keeps a connection (KeptConnection.java). It takes no line of
+# manager of another swarm, whose login is kept (KeptConnection.java). It takes no line of
 # another jar than its own, and tells by the status or the first frame what it does not run. That is run
 # below, and so is everything where there is no Perl, or where SKEP_WARM=0.
-socket= context=${SKEP_CONTEXT-} host=${SKEP_HOST-} first=${1-}
+socket= saved= context=${SKEP_CONTEXT-} host=${SKEP_HOST-} first=${1-}
 if [ "$first" = --context ]; then context=${2-} host='' first=${3-}; fi
 case $first in
 certificate | changes | completion | config | events | image | info | ingress | job | logs | \
@@ -28,19 +28,21 @@ certificate | changes | completion | config | events | image | info | ingress | 
   : | :default) socket=/run/skep/skep.sock context= ;;
   :*/*) ;;
   :*)
-    socket=${XDG_RUNTIME_DIR:-${HOME-}/.cache}/skep/$context.sock
-    if [ ! -O "$socket" ]; then socket=; fi # nobody else answers for a swarm
+    socket=${XDG_RUNTIME_DIR:-${HOME-}/.cache}/skep
+    # nobody else answers for a swarm
+    if [ -O "$socket" ] && [ "${SKEP_KEEP_CONNECTION-}" != 0 ]; then saved=${used}s/$context.json; fi
     ;;
   esac
   ;;
 esac
-if [ -S "$socket" ] && [ "${SKEP_WARM:-1}" != 0 ] && command -v perl >/dev/null; then
+if { [ -S "$socket" ] || [ -f "$saved" ]; } && [ "${SKEP_WARM:-1}" != 0 ] && command -v perl >/dev/null; then
   code=0
   # On Linux without modules, which take as long as all the rest. The BSDs and macOS have another
   # layout of socket addresses and another number for TIOCGWINSZ.
   PWD=$PWD perl -e '
     $SIG{PIPE} = "IGNORE"; $SIG{ALRM} = sub { exit 99 }; alarm 2; $| = 1;
-    ($socket, $jar, $context) = splice @ARGV, 0, 3;
+    ($socket, $jar, $context, $saved) = splice @ARGV, 0, 4;
+    $socket .= "/" . join("-", (stat $saved)[1, 9]) . ".sock" if $saved ne "";
     splice @ARGV, 0, 2 if $ARGV[0] eq "--context";
     $linux = $^O eq "linux";
     length($socket) < ($linux ? 108 : 104) or exit 99;
@@ -80,6 +82,10 @@ if [ -S "$socket" ] && [ "${SKEP_WARM:-1}" != 0 ] && command -v perl >/dev/null;
       qw(COLUMNS LINES TERM SKEP_PAGER PAGER NO_COLOR COLORFGBG LANG LC_ALL LC_CTYPE TZ);
     $line = join "", map "$_\0", @set, "", @ARGV;
     syswrite S, "POST /skep/line HTTP/1.0\r\nHost: skep\r\nContent-Length: " . length($line) . "\r\n\r\n$line";
+    if ($saved ne "" && $ARGV[0] eq "__complete") { # a Tab does not wait for a slow line
+      vec($ready, fileno S, 1) = 1;
+      select $ready, undef, undef, ($ENV{SKEP_COMPLETION_MS} || 380) / 1000 or exit 98;
+    }
     { local $/ = "\r\n\r\n"; <S> =~ /^HTTP\S+ 200 / or exit 99 }
     $SIG{ALRM} = sub { print STDERR "error: lost the skep daemon at $socket\n"; exit 7 };
     while (alarm 15, read(S, $head, 5) == 5) {
@@ -92,8 +98,12 @@ if [ -S "$socket" ] && [ "${SKEP_WARM:-1}" != 0 ] && command -v perl >/dev/null;
       exit 0 if $! == 32; # nobody reads on
       print STDERR "error: cannot write to standard output: $!\n"; exit 1;
     }
-    $SIG{ALRM}->()' "$socket" "$jar" "$context" "$@" || code=$?
-  if [ "$code" != 99 ]; then exit "$code"; fi
+    $SIG{ALRM}->()' "$socket" "$jar" "$context" "$saved" "$@" || code=$?
+  case $code in
+  98) export SKEP_COMPLETION_MS=0 ;;
+  99) ;;
+  *) exit "$code" ;;
+  esac
 fi
 
 # is_usable JAVA: it is executable, and the `release` file of its home names no version below 25
@@ -222,6 +232,21 @@ __copier)
   exec "$java" -XX:+UseSerialGC -Xms16m -Xmn8m -Xmx512m -XX:TieredStopAtLevel=1 -XX:-UsePerfData \
     -XX:+ExitOnOutOfMemoryError -XX:-CreateCoredumpOnCrash -XX:+ErrorFileToStderr \
     --enable-native-access=ALL-UNNAMED -cp "$jar" skep.Main "$@"
+  ;;
+__relay)
+  # Started by sshd for a login. It only copies bytes, and its heap is for those that are not yet read.
+  export MALLOC_ARENA_MAX=1
+  exec "$java" -XX:+UseSerialGC -Xms4m -Xmn2m -Xmx128m -Xss256k -XX:TieredStopAtLevel=1 $in_place \
+    -XX:ReservedCodeCacheSize=8m -XX:-UsePerfData -XX:+UseCompactObjectHeaders -XX:+ExitOnOutOfMemoryError \
+    -XX:-CreateCoredumpOnCrash -XX:+ErrorFileToStderr -XX:+DisplayVMOutputToStderr -Xlog:disable \
+    -cp "$jar" skep.Main "$@"
+  ;;
+__keeper)
+  # Started by a command, for its SSH login. It encrypts the bulk data of later commands.
+  export MALLOC_ARENA_MAX=2
+  exec "$java" -XX:+UseSerialGC -Xms16m -Xmn8m -Xmx512m $fast_ciphers -XX:-UsePerfData \
+    -XX:+ExitOnOutOfMemoryError -XX:-CreateCoredumpOnCrash -XX:+ErrorFileToStderr \
+    -XX:+DisplayVMOutputToStderr -Xlog:disable --enable-native-access=ALL-UNNAMED -cp "$jar" skep.Main "$@"
   ;;
 demo)
   # five daemons in one process

@@ -3,6 +3,9 @@
 # fingerprint, then copies bytes both ways. Written by the daemon.
 case ${SSH_ORIGINAL_COMMAND-} in
 *dial-stdio) ;;
+*__relay) # many connections on one channel, each of which begins with the fingerprint
+  PATH=/usr/local/bin:/usr/bin:/bin exec skep __relay "$1" "$2"
+  ;;
 true) exit 0 ;;
 *)
   echo "skep-access has no shell: use SKEP_HOST=ssh://skep-access@HOST, or DOCKER_HOST" >&2

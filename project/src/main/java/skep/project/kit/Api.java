@@ -13,6 +13,10 @@ import skep.client.TransferStream;
 public interface Api {
   String get(ApiPath path);
 
+  /// Announces reads that are about to follow, so that a distant daemon gets them in one round
+  /// trip. Each response serves one [#get] in the next moments, unless a write comes first.
+  default void prefetch(ApiPath... paths) {}
+
   /// @param json the body; empty: none
   String post(ApiPath path, String json);
 

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.TransferRequest;
@@ -90,6 +91,14 @@ public final class SwarmSnapshot implements Api, Pacer {
   @Override
   public String get(ApiPath path) {
     return remembered(path.toString(), () -> api.get(path));
+  }
+
+  @Override
+  public void prefetch(ApiPath... paths) {
+    api.prefetch(
+        Stream.of(paths)
+            .filter(it -> !responses.containsKey(it.toString()))
+            .toArray(ApiPath[]::new));
   }
 
   @Override

@@ -46,7 +46,7 @@ record HostStore(Api api) {
     var client =
         socket.isPresent()
             ? ApiClient.unix(socket.get())
-            : RemoteDaemon.client(endpoint, context.console(), notes);
+            : new RemoteDaemon(endpoint, context.console(), notes).client();
     return new HostStore(new DaemonApi(client, endpoint, context::warn, notes));
   }
 

@@ -159,8 +159,8 @@ final class SavedSwarm {
               pin(host, before),
               bootstrap.sshConfig()));
     }
-    boolean isKept = before.filter(Contexts.Context::isKept).isPresent();
-    return new Contexts.Context(inventory.cluster(), ways, isKept);
+    return new Contexts.Context(
+        inventory.cluster(), ways, before.flatMap(Contexts.Context::keepsConnection));
   }
 
   /// A context refuses unknown keys, so it pins a confirmed key that `known_hosts` cannot keep.

@@ -29,13 +29,13 @@ public final class AskedSecrets implements Secrets {
 
   /// Whether a password can be had when a host wants one.
   public boolean canAnswer() {
-    return given.isPresent() || keyboard.isAttended();
+    return given.isPresent() || keyboard.canAskSecret();
   }
 
   @Override
   public synchronized Optional<char[]> passphrase(Path key, Check check) {
     var kept = Optional.ofNullable(known.get("key " + key));
-    if (kept.isPresent() || !keyboard.isAttended()) {
+    if (kept.isPresent() || !keyboard.canAskSecret()) {
       return kept;
     }
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
@@ -55,7 +55,7 @@ public final class AskedSecrets implements Secrets {
     if (attempt == 0 && kept.isPresent()) {
       return kept;
     }
-    if (!keyboard.isAttended()) {
+    if (!keyboard.canAskSecret()) {
       return Optional.empty();
     }
     var secret = keyboard.secret(question.endsWith(":") ? question + " " : question + ": ");
@@ -79,7 +79,7 @@ public final class AskedSecrets implements Secrets {
 
   @Override
   public synchronized Optional<char[]> once(String prompt) {
-    return keyboard.isAttended()
+    return keyboard.canAskSecret()
         ? Optional.of(keyboard.secret(prompt + " ")).filter(secret -> secret.length > 0)
         : Optional.empty();
   }
@@ -96,7 +96,7 @@ public final class AskedSecrets implements Secrets {
     if (host.isEmpty() && kept.isPresent()) {
       return kept;
     }
-    if (!keyboard.isAttended()) {
+    if (!keyboard.canAskSecret()) {
       return Optional.empty();
     }
     var secret =

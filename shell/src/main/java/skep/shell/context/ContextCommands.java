@@ -7,8 +7,6 @@ import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
@@ -16,7 +14,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import skep.base.ProcessDirectory;
+import skep.bootstrap.relay.ConnectionBridge;
 import skep.project.kit.Exit;
 import skep.project.kit.UserDirectories;
 import skep.project.kit.UserError;
@@ -33,6 +33,10 @@ public final class ContextCommands {
 
   public static final Option SSH_CONFIG = value("--ssh-config", "path", "Instead of ~/.ssh/config");
 
+  private static final Option KEEP =
+      flag(
+          "--keep-connection", "", "Let commands share one SSH login (the default); =false: don't");
+
   private ContextCommands() {}
 
   public static List<Command> all() {
@@ -42,10 +46,7 @@ public final class ContextCommands {
             .flags(
                 Option.many("--host", "How to reach a manager, ssh://user@host or unix:///path"),
                 value("--identity", "path", "Private key to log in with"),
-                flag(
-                    "--keep-connection",
-                    "",
-                    "Keep an SSH connection to the first host, for fast commands"),
+                KEEP,
                 SSH_CONFIG,
                 value("--jump", "string", "Hosts to go through, user@host[:port],..."))
             .lacks("--description --docker --from")
@@ -53,6 +54,12 @@ public final class ContextCommands {
             .runs(
                 (context, arguments) ->
                     with(context, contexts -> runCreate(context, arguments, contexts))),
+        Command.of("context disconnect", "End kept SSH logins; without a name, all of them")
+            .takes(Positionals.any("[CONTEXT...]"))
+            .examples("skep context disconnect", "skep context disconnect prod")
+            .runs(
+                (context, arguments) ->
+                    with(context, contexts -> runDisconnect(arguments, contexts))),
         Command.of("context ls", "List contexts")
             .flags(
                 value(
@@ -98,6 +105,14 @@ public final class ContextCommands {
                                   : JsonText.write(Contexts.json(known(contexts, name))));
                           return Exit.OK;
                         })),
+        Command.of("context update", "Change a context")
+            .takes(Positionals.one("CONTEXT"))
+            .flags(KEEP)
+            .lacks("--description --docker")
+            .examples("skep context update prod --keep-connection=false")
+            .runs(
+                (context, arguments) ->
+                    with(context, contexts -> runUpdate(context, arguments, contexts))),
         Command.of("context use", "Set the context that commands are for")
             .takes(Positionals.one("CONTEXT"))
             .examples("skep context use prod", "skep context use default")
@@ -166,26 +181,56 @@ public final class ContextCommands {
     if (ways.isEmpty()) {
       throw UserError.usage("no --host is given", "use --host ssh://user@host for each manager");
     }
-    var saved = new Contexts.Context(name, ways, arguments.isOn("--keep-connection"));
-    if (saved.isKept() && !ways.getFirst().url().startsWith("ssh://")) {
-      throw UserError.usage(
-          "there is no SSH connection to " + ways.getFirst().url(), "leave --keep-connection out");
-    }
-    if (saved.isKept() && ways.getFirst().isOfUser()) {
-      throw UserError.usage(
-          "a kept connection needs forwarding, which users do not have",
-          "leave --keep-connection out");
-    }
-    contexts.write(saved);
-    if (saved.isKept()) {
+    contexts.write(new Contexts.Context(name, ways, keepsConnection(arguments, ways)));
+    if (arguments.isOn(KEEP.name())) {
       try {
-        new KeptConnection(saved, context.console().environment()).open();
-      } catch (UserError | IOException e) {
+        var endpoint = new DaemonEndpoint(name, ways, List.of());
+        new RemoteDaemon(endpoint, context.console(), new ConnectionNotes(context::warn))
+            .dial()
+            .close();
+      } catch (IOException e) {
         contexts.remove(name);
-        throw e;
+        throw new UserError(
+            Exit.UNREACHABLE,
+            "cannot keep a connection: " + e.getMessage(),
+            "without --keep-connection, the first command logs in");
       }
     }
     context.line(name);
+    return Exit.OK;
+  }
+
+  private static Optional<Boolean> keepsConnection(Arguments arguments, List<Contexts.Way> ways) {
+    if (arguments.isOn(KEEP.name()) && !ways.getFirst().url().startsWith("ssh://")) {
+      throw UserError.usage(
+          "there is no SSH connection to " + ways.getFirst().url(), "leave --keep-connection out");
+    }
+    return arguments.has(KEEP.name()) ? Optional.of(arguments.isOn(KEEP.name())) : Optional.empty();
+  }
+
+  private static Exit runUpdate(CommandContext context, Arguments arguments, Contexts contexts)
+      throws IOException {
+    var before = known(contexts, arguments.positional(0));
+    var keeps = keepsConnection(arguments, before.managers());
+    if (keeps.isEmpty()) {
+      throw UserError.usage(
+          "nothing to change", "use --keep-connection or --keep-connection=false");
+    }
+    contexts.write(new Contexts.Context(before.name(), before.managers(), keeps));
+    if (!keeps.get()) {
+      KeptConnection.end(contexts.places(), before);
+    }
+    context.line(before.name());
+    return Exit.OK;
+  }
+
+  private static Exit runDisconnect(Arguments arguments, Contexts contexts) throws IOException {
+    if (arguments.positionals().isEmpty()) {
+      KeptConnection.endAll(contexts.places());
+    }
+    for (var name : arguments.positionals()) {
+      KeptConnection.end(contexts.places(), known(contexts, name));
+    }
     return Exit.OK;
   }
 
@@ -240,25 +285,18 @@ public final class ContextCommands {
           .start(
               () -> {
                 try {
-                  copy(in, Channels.newOutputStream(channel));
+                  ConnectionBridge.copy(in, Channels.newOutputStream(channel));
                   channel.shutdownOutput();
                 } catch (IOException _) {
                   // the daemon has hung up: its response is what counts
                 }
               });
-      copy(Channels.newInputStream(channel), new FileOutputStream(FileDescriptor.out));
+      ConnectionBridge.copy(
+          Channels.newInputStream(channel), new FileOutputStream(FileDescriptor.out));
       return Exit.OK;
     } catch (IOException e) {
       throw new UserError(
           Exit.UNREACHABLE, "no daemon at " + socket + ": " + e.getMessage(), "is it running?");
-    }
-  }
-
-  private static void copy(InputStream from, OutputStream to) throws IOException {
-    var buffer = new byte[64 << 10];
-    for (int n = from.read(buffer); n >= 0; n = from.read(buffer)) {
-      to.write(buffer, 0, n);
-      to.flush();
     }
   }
 }

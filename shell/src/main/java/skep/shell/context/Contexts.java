@@ -23,14 +23,18 @@ public record Contexts(UserDirectories places) {
   /// A swarm and its ways in.
   ///
   /// @param managers tried in order
-  /// @param isKept whether an SSH connection to the first one outlives a command
-  public record Context(String name, List<Way> managers, boolean isKept) {
+  /// @param keepsConnection whether an SSH login outlives a command; empty: the default
+  public record Context(String name, List<Way> managers, Optional<Boolean> keepsConnection) {
     public Context {
       managers = List.copyOf(managers);
     }
 
     public Context(String name, List<Way> managers) {
-      this(name, managers, false);
+      this(name, managers, Optional.empty());
+    }
+
+    boolean isKept() {
+      return keepsConnection.orElse(true);
     }
   }
 
@@ -93,7 +97,7 @@ public record Contexts(UserDirectories places) {
     return places.config().resolve("contexts");
   }
 
-  private Path file(String name) {
+  Path file(String name) {
     return directory().resolve(name + ".json");
   }
 
@@ -143,22 +147,20 @@ public record Contexts(UserDirectories places) {
                         way.get("HostKey").text(),
                         way.get("SshConfig").text()))
             .toList();
-    return Optional.of(new Context(name, ways, json.get("KeepConnection").isTrue()));
+    var keeps = Optional.of(json.get("KeepConnection")).filter(Value::isPresent).map(Value::isTrue);
+    return Optional.of(new Context(name, ways, keeps));
   }
 
   public void write(Context context) throws IOException {
-    disconnect(context.name());
     Files.createDirectories(directory());
     AtomicFile.atTargetOf(file(context.name())).write(JsonText.write(json(context)) + "\n");
   }
 
-  /// A connection that is still open could lead to another swarm than the context does from now on.
-  private void disconnect(String name) throws IOException {
-    Files.deleteIfExists(places.runtime().resolve(name + KeptConnection.SOCKET));
-  }
-
   public void remove(String name) throws IOException {
-    disconnect(name);
+    var saved = read(name);
+    if (saved.isPresent()) {
+      KeptConnection.end(places, saved.get());
+    }
     Files.deleteIfExists(file(name));
     if (inUse().filter(name::equals).isPresent()) {
       Files.deleteIfExists(current());
@@ -167,7 +169,10 @@ public record Contexts(UserDirectories places) {
 
   static Value json(Context context) {
     var json = managers(context);
-    return context.isKept() ? json.with("KeepConnection", Value.of(true)) : json;
+    return context
+        .keepsConnection()
+        .map(keeps -> json.with("KeepConnection", Value.of(keeps)))
+        .orElse(json);
   }
 
   private static Value managers(Context context) {

@@ -3,14 +3,18 @@ package skep.shell.context;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import skep.client.ApiClient;
+import skep.client.ApiClient.ApiAnswer;
 import skep.client.ApiClient.LineHandler;
 import skep.client.ApiClient.LineStream;
 import skep.client.ApiException;
@@ -32,6 +36,9 @@ public final class DaemonApi implements Api {
   private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration RECONNECT_PAUSE = Duration.ofMillis(500);
 
+  /// Keeps a response from outlasting a question to the user.
+  private static final Duration PREFETCH_AGE_MAX = Duration.ofSeconds(3);
+
   /// Refusals that say nothing about an earlier attempt of the same request.
   private static final List<String> NO_ANSWER_KINDS =
       List.of("NO_LEADER", "NO_QUORUM", "NO_MANAGER", "OUTCOME_UNKNOWN");
@@ -42,6 +49,7 @@ public final class DaemonApi implements Api {
   private final String title;
   private final Consumer<String> warnings;
   private final ConnectionNotes notes;
+  private final Map<String, Prefetched> prefetched = new ConcurrentHashMap<>();
   private boolean hasWarned;
 
   /// @param endpoint where `client` leads to
@@ -108,8 +116,27 @@ public final class DaemonApi implements Api {
   }
 
   @Override
+  public void prefetch(ApiPath... paths) {
+    for (var path : paths) {
+      var known = prefetched.get(path.toString());
+      if (known == null || !known.isFresh()) {
+        var response = client.begin(path.toString());
+        prefetched.put(path.toString(), new Prefetched(response, System.nanoTime()));
+      }
+    }
+  }
+
+  private record Prefetched(Supplier<ApiAnswer> response, long sentNanos) {
+    boolean isFresh() {
+      return System.nanoTime() - sentNanos < PREFETCH_AGE_MAX.toNanos();
+    }
+  }
+
+  @Override
   public String get(ApiPath path) {
-    var response = client.get(path.toString());
+    var early = prefetched.remove(path.toString());
+    var response =
+        early != null && early.isFresh() ? early.response().get() : client.get(path.toString());
     if (!hasWarned) {
       Freshness.of(response)
           .ifPresent(
@@ -123,6 +150,7 @@ public final class DaemonApi implements Api {
 
   @Override
   public String post(ApiPath path, String json) {
+    prefetched.clear();
     var text = path.toString();
     boolean isLong =
         text.startsWith("/swarm/")
@@ -167,11 +195,13 @@ public final class DaemonApi implements Api {
 
   @Override
   public TransferStream transfer(TransferRequest request) {
+    prefetched.clear();
     return client.transfer(request);
   }
 
   @Override
   public String delete(ApiPath path) {
+    prefetched.clear();
     return client.delete(path.toString(), UUID.randomUUID().toString()).body();
   }
 

@@ -2,139 +2,239 @@ package skep.shell.context;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.File;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import skep.base.Subprocess;
-import skep.client.ApiClient;
-import skep.client.ApiException;
+import java.util.function.Predicate;
+import skep.base.Closeables;
+import skep.base.Hashes;
+import skep.base.ProcessDirectory;
+import skep.bootstrap.host.HostException;
+import skep.bootstrap.relay.Multiplexer;
+import skep.bootstrap.ssh.Secrets;
 import skep.client.DaemonDialer;
-import skep.client.UnreachableException;
-import skep.project.kit.Exit;
+import skep.client.DaemonDialer.Connection;
 import skep.project.kit.UserDirectories;
-import skep.project.kit.UserError;
-import skep.shell.context.Contexts.Context;
-import skep.text.JsonText;
+import skep.shell.context.DaemonChannel.Probed;
 
-/// An SSH connection to a manager that outlives the command that opened it. OpenSSH keeps it and
-/// forwards the daemon's socket to one of the operator, where `launch.sh` and later commands find
-/// it. It ends ten minutes after its last use.
+/// A command's side of the [LoginKeeper] for one manager.
+///
+/// Its socket is named by a hash of all that decides where ssh logs in and as whom, so a command
+/// never gets a login that it could not have made itself.
 final class KeptConnection {
-  /// What the name of its socket ends with, behind that of the context.
-  static final String SOCKET = ".sock";
+  /// `SKEP_KEEP_CONNECTION=0` switches keeping off.
+  static final String VARIABLE = "SKEP_KEEP_CONNECTION";
 
-  /// The kernel allows one more, for a NUL.
-  private static final int SOCKET_BYTES_MAX = 107;
+  private static final String LINK = ".sock";
+  private static final String SOCKET = ".login";
 
-  private static final int OPENING_SECONDS = 20;
-  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+  /// What macOS allows.
+  private static final int SOCKET_BYTES_MAX = 103;
 
-  private final Context context;
+  private static final Duration ALIVE_TIMEOUT = Duration.ofMillis(1900);
+
+  private final Contexts.Way way;
+  private final Map<String, String> environment;
+  private final boolean asksMembership;
   private final Path directory;
   private final Path socket;
-  private final Map<String, String> environment;
+  private Optional<Connection> prepared = Optional.empty();
 
-  /// @param environment of the operator
-  KeptConnection(Context context, Map<String, String> environment) {
-    this.context = context;
-    this.directory = UserDirectories.of(environment).runtime();
-    this.socket = directory.resolve(context.name() + SOCKET);
+  /// @param asksMembership whether there are other managers to choose from
+  KeptConnection(Contexts.Way way, Map<String, String> environment, boolean asksMembership) {
+    this.way = way;
     this.environment = environment;
+    this.asksMembership = asksMembership;
+    this.directory = ProcessDirectory.absolute(UserDirectories.of(environment).runtime());
+    this.socket = directory.resolve(prefix(way) + hash(surroundings()) + SOCKET);
   }
 
-  /// Connects through it, if it is there and leads to a member of a swarm.
-  Optional<DaemonDialer> dialer() {
+  private static String prefix(Contexts.Way way) {
+    return hash(
+            String.join("\0", way.url(), way.identity(), way.jump(), way.hostKey(), way.config()))
+        + "-";
+  }
+
+  private String surroundings() {
+    var jar = new File(System.getProperty("java.class.path", ""));
+    return String.join(
+        "\0",
+        jar.length() + " " + jar.lastModified(),
+        way.identity().isEmpty() || way.identity().startsWith("~")
+            ? ""
+            : ProcessDirectory.absolute(Path.of(way.identity())).toString(),
+        way.configFile(environment).map(ProcessDirectory::absolute).map(Path::toString).orElse(""),
+        environment.getOrDefault("HOME", ""),
+        environment.getOrDefault("SSH_AUTH_SOCK", ""),
+        environment.getOrDefault("SKEP_OPENSSH", ""));
+  }
+
+  private static String hash(String text) {
+    return Hashes.sha256Hex(text).substring(0, 10);
+  }
+
+  Path socket() {
+    return socket;
+  }
+
+  /// Whether a keeper seems to run.
+  boolean exists() {
+    return Files.exists(socket) && isOwn(directory) && isOwn(socket);
+  }
+
+  private static boolean isOwn(Path path) {
     try {
-      if (!Files.exists(socket)
-          || !Files.getOwner(socket).getName().equals(System.getProperty("user.name"))) {
+      return Files.getOwner(path).getName().equals(System.getProperty("user.name"));
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /// Has a running keeper check its login now, while the command still reads its files.
+  void prepare() {
+    if (prepared.isPresent() || !exists()) {
+      return;
+    }
+    try {
+      var connection = DaemonDialer.unix(socket).dial();
+      prepared = Optional.of(connection);
+      connection
+          .out()
+          .write(asksMembership ? LoginKeeper.COMMAND_ASKING_MEMBERSHIP : LoginKeeper.COMMAND);
+    } catch (IOException _) {
+      // It has just ended, or was killed.
+    }
+  }
+
+  /// Uses the running keeper.
+  ///
+  /// @param secrets for sudo's password
+  /// @return empty if there is none, or its host is silent
+  /// @throws HostException if its login works, but does not lead to a daemon
+  Optional<Probed> join(Secrets secrets) throws HostException {
+    prepare();
+    if (prepared.isEmpty()) {
+      return Optional.empty();
+    }
+    var connection = prepared.get();
+    prepared = Optional.empty();
+    Optional<Probed> joined = Optional.empty();
+    try {
+      var dialog = new KeeperDialog(connection.in(), connection.out());
+      awaitAlive(dialog, connection);
+      var ready = dialog.awaitReady(secrets).words().stream().map(Boolean::valueOf).toList();
+      var multiplexer = Multiplexer.client(connection);
+      var channel = new DaemonChannel(multiplexer, ready.get(1), ready.get(2), multiplexer);
+      joined = Optional.of(new Probed(channel, ready.get(0)));
+    } catch (IOException _) {
+      // No request has been sent, so a new login can take over.
+    } finally {
+      if (joined.isEmpty()) {
+        Closeables.closeQuietly(connection);
+      }
+    }
+    return joined;
+  }
+
+  /// The timeout covers a keeper that is itself stuck.
+  private static void awaitAlive(KeeperDialog dialog, Connection connection) throws IOException {
+    var responded = new CountDownLatch(1);
+    Runnable watchdog =
+        () -> {
+          try {
+            if (!responded.await(ALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+              connection.close();
+            }
+          } catch (IOException | InterruptedException _) {
+            // The read ends either way.
+          }
+        };
+    Thread.ofPlatform().daemon().name("skep-watchdog").start(watchdog);
+    try {
+      if (dialog.read().topic() != KeeperDialog.Topic.ALIVE) {
+        throw new IOException("the login has ended");
+      }
+    } finally {
+      responded.countDown();
+    }
+  }
+
+  /// Starts a keeper, which logs in, and uses it.
+  ///
+  /// @return empty if no login can be kept on this machine
+  Optional<Probed> start(Secrets secrets) throws HostException {
+    try {
+      if (socket.toString().getBytes(UTF_8).length > SOCKET_BYTES_MAX || !makeDirectory()) {
         return Optional.empty();
       }
-      var dialer = DaemonDialer.unix(socket);
-      var info = ApiClient.over("", "", dialer).withTimeout(PROBE_TIMEOUT).get("/info").body();
-      var state = JsonText.read(info).at("Swarm.LocalNodeState").text();
-      return Optional.of(dialer).filter(_ -> state.equals("active"));
-    } catch (ApiException | UnreachableException | IOException _) {
-      return Optional.empty(); // it has ended, or its network is gone
-    }
-  }
-
-  /// Opens it and waits until it is open.
-  ///
-  /// @throws UserError with the reason of ssh when it cannot be opened without a question
-  void open() throws IOException {
-    var errors = Files.createTempFile("skep-ssh-", ".txt");
-    try {
-      var process = start(Redirect.to(errors.toFile()));
-      boolean isDone = process.waitFor(OPENING_SECONDS, TimeUnit.SECONDS);
-      if (!isDone || process.exitValue() != 0) {
-        process.destroy();
-        var stderr = Files.readString(errors, UTF_8).strip();
-        throw new UserError(
-            Exit.UNREACHABLE,
-            "ssh cannot keep a connection to %s: %s"
-                .formatted(
-                    context.managers().getFirst().url(),
-                    stderr.isEmpty() ? "no answer within " + OPENING_SECONDS + " s" : stderr),
-            "it has to log in without a question; or leave --keep-connection out");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
-    } finally {
-      Files.deleteIfExists(errors);
-    }
-  }
-
-  /// Opens it again in the background. Without it the next command connects by itself.
-  void reopen() {
-    try {
-      start(Redirect.DISCARD);
+      KeeperProcess.start(way, socket, environment, secrets);
     } catch (IOException _) {
-      // no ssh, or no directory: `context create` has reported it
+      return Optional.empty();
     }
+    return join(secrets);
   }
 
-  private Process start(Redirect errors) throws IOException {
+  /// @return false if it would lie in another user's directory, as under `sudo -E`
+  private boolean makeDirectory() throws IOException {
+    var existing = directory;
+    while (!Files.exists(existing) && existing.getParent() != null) {
+      existing = existing.getParent();
+    }
+    if (!isOwn(existing)) {
+      return false;
+    }
     Files.createDirectories(directory);
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-    return Subprocess.of(command())
-        .stdin(Subprocess.NO_INPUT)
-        .stdout(Redirect.DISCARD)
-        .stderr(errors)
-        .start();
+    return true;
   }
 
-  /// Ends at once; the connection stays. With `-N` in place of a command its time would never begin
-  /// to run.
-  List<String> command() {
-    if (socket.toString().getBytes(UTF_8).length > SOCKET_BYTES_MAX) {
-      throw UserError.usage(
-          "the path of a socket is too long: " + socket, "set XDG_RUNTIME_DIR to a shorter one");
+  /// Makes this the connection that `launch.sh` uses for a context. The link is named after the
+  /// inode and time of the context's file, so it is not found for another file of the same name.
+  void link(Path contextFile) {
+    try {
+      var link =
+          directory.resolve(
+              Files.getAttribute(contextFile, "unix:ino")
+                  + "-"
+                  + Files.getLastModifiedTime(contextFile).to(TimeUnit.SECONDS)
+                  + LINK);
+      if (!Files.isSymbolicLink(link) || !Files.readSymbolicLink(link).equals(socket)) {
+        delete(directory, "*" + LINK, old -> old.equals(link) || !Files.exists(old));
+        Files.createSymbolicLink(link, socket);
+      }
+    } catch (IOException _) {
+      // Another command has just made it; or else the launcher starts Java, which is only slower.
     }
-    var way = context.managers().getFirst();
-    var words = new ArrayList<String>();
-    words.add("ssh");
-    for (var option :
-        List.of(
-            "ControlMaster=auto",
-            "ControlPath=" + directory.resolve("%C"),
-            "ControlPersist=10m",
-            "BatchMode=yes",
-            "ExitOnForwardFailure=yes",
-            "StreamLocalBindUnlink=yes",
-            "ServerAliveInterval=5")) {
-      words.addAll(List.of("-o", option));
+  }
+
+  /// Retires the keepers of a context: one notices within a second that its socket is gone.
+  static void end(UserDirectories places, Contexts.Context context) throws IOException {
+    for (var way : context.managers()) {
+      delete(places.runtime(), prefix(way) + "*" + SOCKET, _ -> true);
     }
-    words.addAll(way.sshOptions(environment));
-    words.addAll(List.of("-L", socket + ":" + RemoteDaemon.ApiOverSsh.SOCKET, way.url(), "true"));
-    return words;
+  }
+
+  static void endAll(UserDirectories places) throws IOException {
+    delete(places.runtime(), "*" + SOCKET, _ -> true);
+  }
+
+  private static void delete(Path directory, String glob, Predicate<Path> isMeant)
+      throws IOException {
+    if (Files.isDirectory(directory)) {
+      try (var files = Files.newDirectoryStream(directory, glob)) {
+        for (var file : files) {
+          if (isMeant.test(file)) {
+            Files.deleteIfExists(file);
+          }
+        }
+      }
+    }
   }
 }

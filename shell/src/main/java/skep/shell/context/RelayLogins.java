@@ -6,16 +6,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import skep.bootstrap.host.HostException;
-import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.ssh.SshHost;
-import skep.client.ApiClient;
-import skep.client.ApiException;
 import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
-import skep.client.UnreachableException;
 
-/// A user's SSH connections to one manager. Each call takes a session, and sshd allows ten on a
-/// connection, so a client with many open calls logs in again. Thread-safe.
+/// A user's SSH connections to a manager whose version has no [RelayProcess]. Each call takes a
+/// session, and sshd allows ten on a connection, so a client with many open calls logs in again.
+/// Thread-safe.
 final class RelayLogins implements DaemonDialer {
   /// sshd counts a closed session a little longer.
   private static final int SESSIONS_MAX = 6;
@@ -30,19 +27,9 @@ final class RelayLogins implements DaemonDialer {
 
   private record RelayLogin(SshHost host, Semaphore sessions) {}
 
-  /// @throws HostException unless a manager there takes the key
-  RelayLogins(SshHost first, Opener opener) throws HostException {
+  RelayLogins(SshHost first, Opener opener) {
     this.opener = opener;
     logins.add(new RelayLogin(first, new Semaphore(SESSIONS_MAX)));
-    try {
-      var _ = ApiClient.over("", "", this).get("/_ping");
-    } catch (ApiException e) {
-      close();
-      throw new HostException(Reason.FAILED, ApiException.reason(e), "");
-    } catch (UnreachableException _) {
-      close();
-      throw new HostException(Reason.FAILED, "its daemon does not answer", "");
-    }
   }
 
   @Override

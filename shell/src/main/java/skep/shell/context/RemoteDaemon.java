@@ -1,144 +1,126 @@
 package skep.shell.context;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import skep.bootstrap.host.HostException;
+import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.RemoteHost;
-import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
-import skep.bootstrap.ssh.SshConfig;
-import skep.bootstrap.ssh.SshConnector;
-import skep.bootstrap.ssh.SshHost;
-import skep.bootstrap.ssh.SshTarget;
+import skep.bootstrap.ssh.Secrets;
 import skep.client.ApiClient;
-import skep.client.ApiException;
 import skep.client.DaemonDialer;
-import skep.client.UnreachableException;
+import skep.client.StreamConnection;
 import skep.project.kit.UserDirectories;
+import skep.shell.context.DaemonChannel.Probed;
 import skep.shell.kit.Console;
-import skep.text.JsonText;
 
 /// The daemon of the first manager of an endpoint that can be logged in to over SSH, whose daemon
 /// answers and belongs to a swarm. Connects when it is first asked something, and again when that
-/// link has broken or that host has left its swarm. Hosts whose keys are not known are refused: a
-/// fingerprint cannot be confirmed in the middle of a command.
+/// link has broken or that host has left its swarm. It prefers a login that is kept.
 public final class RemoteDaemon implements DaemonDialer {
   /// The user may have to type a passphrase.
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(60);
 
-  private static final Duration INFO_TIMEOUT = Duration.ofSeconds(5);
-
   /// How long a host is taken to be in the swarm without being asked again.
   private static final Duration MEMBERSHIP_KNOWN = Duration.ofSeconds(1);
 
+  /// Until then, requests do not wait while it is asked again.
+  private static final Duration MEMBERSHIP_LIKELY = Duration.ofSeconds(10);
+
   private final DaemonEndpoint endpoint;
-  private final Console console;
+  private final Map<String, String> environment;
   private final ConnectionNotes notes;
-  private final AskedSecrets secrets;
+  private final Map<Contexts.Way, KeptConnection> kept = new HashMap<>();
 
   /// Begins with the one that answered last, because a dead host costs a timeout.
   private final List<Contexts.Way> ways;
 
-  private Optional<Entrance> connected = Optional.empty();
+  private Secrets secrets;
+  private boolean startsKeepers = true;
+  private volatile Optional<DaemonChannel> connected = Optional.empty();
   private long askedNanos;
 
-  RemoteDaemon(DaemonEndpoint endpoint, Console console, ConnectionNotes notes) {
+  public RemoteDaemon(DaemonEndpoint endpoint, Console console, ConnectionNotes notes) {
     this.endpoint = endpoint;
     this.notes = notes;
     this.ways = new ArrayList<>(endpoint.ways());
-    this.console = console;
+    this.environment = console.environment();
     this.secrets = new AskedSecrets(console, Optional.empty());
   }
 
   /// A client that connects when it is used.
-  public static ApiClient client(DaemonEndpoint endpoint, Console console, ConnectionNotes notes) {
+  public ApiClient client() {
     var name = endpoint.context().isEmpty() ? endpoint.ways().getFirst().url() : endpoint.context();
     return ApiClient.over(
             name,
             endpoint.ways().getFirst().isOfUser()
                 ? "an administrator sees keys with `skep user ls`, and logins with `skep doctor`"
                 : "see `skep bootstrap status`, or name another swarm: --context",
-            new RemoteDaemon(endpoint, console, notes))
+            this)
         .withConnectTimeout(CONNECT_TIMEOUT);
   }
 
-  /// A manager that has answered.
-  private sealed interface Entrance {
-    Connection dial() throws IOException;
-
-    void close();
-
-    record Ssh(SshHost host) implements Entrance {
-      @Override
-      public Connection dial() throws IOException {
-        try {
-          return ApiOverSsh.connection(host.dial(ApiOverSsh.SOCKET));
-        } catch (HostException e) {
-          throw new IOException(e.text(), e);
-        }
+  /// Has a kept login checked now, so that the first request need not wait for that. Does not
+  /// block, and never logs in.
+  public synchronized void prepare() {
+    try {
+      if (connected.isEmpty() && keeps()) {
+        keptFirst().stream().findFirst().flatMap(this::kept).ifPresent(KeptConnection::prepare);
       }
-
-      @Override
-      public void close() {
-        host.close();
-      }
+    } catch (IOException _) {
+      // The first request reports it.
     }
+  }
 
-    record Relay(RelayLogins logins) implements Entrance {
-      @Override
-      public Connection dial() throws IOException {
-        return logins.dial();
-      }
-
-      @Override
-      public void close() {
-        logins.close();
-      }
-    }
-
-    record Unix(DaemonDialer dialer) implements Entrance {
-      @Override
-      public Connection dial() throws IOException {
-        return dialer.dial();
-      }
-
-      @Override
-      public void close() {}
-    }
+  /// For a Tab: asks nobody for a secret, and uses up none of the logins that a firewall allows.
+  /// Where no logins are kept, it still logs in.
+  public synchronized void stayInBackground() {
+    secrets = Secrets.NONE;
+    startsKeepers = false;
   }
 
   @Override
   public Connection dial() throws IOException {
-    var entrance = entrance();
+    var channel = channel();
     try {
-      return entrance.dial();
+      return channel.dial();
     } catch (IOException e) {
       // A cancelled request says nothing about the connection, which other requests share.
       if (!Thread.currentThread().isInterrupted()) {
-        forget(entrance);
+        forget(channel);
       }
       throw e;
     }
   }
 
-  private synchronized void forget(Entrance entrance) {
-    entrance.close();
-    connected = connected.filter(current -> !current.equals(entrance));
+  /// Before the first connection it is assumed.
+  @Override
+  public boolean isMultiplexed() {
+    return connected.map(DaemonChannel::isMultiplexed).orElse(true);
   }
 
-  private synchronized Entrance entrance() throws IOException {
-    boolean hasOthers = endpoint.ways().size() > 1;
+  private synchronized void forget(DaemonChannel channel) {
+    channel.close();
+    connected = connected.filter(current -> !current.equals(channel));
+  }
+
+  private synchronized DaemonChannel channel() throws IOException {
+    connected.filter(DaemonChannel::isBroken).ifPresent(this::forget);
     long known = System.nanoTime() - askedNanos;
-    if (connected.isPresent() && hasOthers && known > MEMBERSHIP_KNOWN.toNanos()) {
+    if (connected.isPresent() && hasChoice() && known > MEMBERSHIP_KNOWN.toNanos()) {
       askedNanos = System.nanoTime();
-      if (isOutsider(connected.get())) {
-        forget(connected.get());
+      var channel = connected.get();
+      if (channel.isMultiplexed() && known < MEMBERSHIP_LIKELY.toNanos()) {
+        Thread.ofPlatform().daemon().name("skep-membership").start(() -> recheck(channel));
+      } else {
+        recheck(channel);
       }
     }
     if (connected.isEmpty()) {
@@ -148,34 +130,48 @@ public final class RemoteDaemon implements DaemonDialer {
     return connected.get();
   }
 
+  private boolean hasChoice() {
+    return endpoint.ways().size() > 1;
+  }
+
+  private void recheck(DaemonChannel channel) {
+    try {
+      if (channel.probe(true).result().isOutsider()) {
+        forget(channel);
+      }
+    } catch (HostException e) {
+      // Another manager would refuse the key too, and the request itself says why.
+      if (e.reason() != Reason.AUTHENTICATION && !Thread.currentThread().isInterrupted()) {
+        forget(channel);
+      }
+    }
+  }
+
   /// Tries one manager after the other; says so when it is not the first that answers. A host that
   /// is in no swarm serves only if no other host answers.
-  private Entrance connect() throws IOException {
-    var kept = kept();
-    var open = kept.flatMap(KeptConnection::dialer);
-    if (open.isPresent()) {
-      return new Entrance.Unix(open.get());
-    }
+  private DaemonChannel connect() throws IOException {
+    boolean keeps = keeps();
     var passed = new StringBuilder();
-    var outsider = Optional.<Entrance>empty();
-    for (var way : List.copyOf(ways)) {
+    var outsider = Optional.<DaemonChannel>empty();
+    for (var way : keeps ? keptFirst() : List.copyOf(ways)) {
       try {
-        var entrance = way.url().startsWith(DaemonEndpoint.UNIX) ? unix(way) : ssh(way);
-        if (endpoint.ways().size() == 1 || !isOutsider(entrance)) {
-          outsider.ifPresent(Entrance::close);
+        var probed = open(way, keeps);
+        if (!probed.isOutsider()) {
+          outsider.ifPresent(DaemonChannel::close);
           if (!passed.isEmpty()) {
             notes.print(way.url() + " answers, not" + passed);
-          } else if (way.equals(endpoint.ways().getFirst())) {
-            kept.ifPresent(KeptConnection::reopen);
+          }
+          if (keeps && !probed.channel().isOfUser()) {
+            linkForLauncher(way);
           }
           Collections.rotate(ways, -ways.indexOf(way));
-          return entrance;
+          return probed.channel();
         }
         passed.append("\n      ").append(way.url()).append(": it is in no swarm");
         if (outsider.isEmpty()) {
-          outsider = Optional.of(entrance);
+          outsider = Optional.of(probed.channel());
         } else {
-          entrance.close();
+          probed.channel().close();
         }
       } catch (HostException e) {
         passed.append("\n      ").append(way.url()).append(": ").append(e.text());
@@ -188,76 +184,83 @@ public final class RemoteDaemon implements DaemonDialer {
     throw new IOException("no manager can be reached" + passed);
   }
 
-  /// The connection that this context keeps, open or not; empty when it keeps none.
-  private Optional<KeptConnection> kept() throws IOException {
-    if (endpoint.context().isEmpty()) {
-      return Optional.empty();
-    }
-    var environment = console.environment();
-    return new Contexts(UserDirectories.of(environment))
-        .read(endpoint.context())
-        .filter(Contexts.Context::isKept)
-        .map(context -> new KeptConnection(context, environment));
+  private Contexts contexts() {
+    return new Contexts(UserDirectories.of(environment));
   }
 
-  /// Whether the host's daemon says that it is in no swarm, or serves users no more.
-  private static boolean isOutsider(Entrance entrance) {
+  private Optional<Contexts.Context> context() throws IOException {
+    return endpoint.context().isEmpty() ? Optional.empty() : contexts().read(endpoint.context());
+  }
+
+  private boolean keeps() throws IOException {
+    return !environment.getOrDefault(KeptConnection.VARIABLE, "").equals("0")
+        && context().map(Contexts.Context::isKept).orElse(true);
+  }
+
+  private Optional<KeptConnection> kept(Contexts.Way way) {
+    return way.url().startsWith(DaemonEndpoint.UNIX)
+        ? Optional.empty()
+        : Optional.of(
+            kept.computeIfAbsent(way, _ -> new KeptConnection(way, environment, hasChoice())));
+  }
+
+  private List<Contexts.Way> keptFirst() {
+    var first = ways.stream().filter(way -> kept(way).filter(KeptConnection::exists).isPresent());
+    return Stream.concat(first, ways.stream()).distinct().toList();
+  }
+
+  /// Not if the context has changed since this process read it, or a variable takes part in
+  /// choosing the host.
+  private void linkForLauncher(Contexts.Way way) throws IOException {
+    boolean isCurrent = context().filter(saved -> saved.managers().contains(way)).isPresent();
+    if (isCurrent && way.configFile(environment).equals(way.configFile(Map.of()))) {
+      kept(way)
+          .filter(KeptConnection::exists)
+          .ifPresent(connection -> connection.link(contexts().file(endpoint.context())));
+    }
+  }
+
+  private Probed open(Contexts.Way way, boolean keeps) throws HostException {
+    var connection = kept(way);
+    if (connection.isEmpty()) {
+      return unix(way);
+    }
+    if (keeps) {
+      var probed = connection.get().join(secrets);
+      if (probed.isEmpty()) {
+        requireLoginWanted();
+        probed = connection.get().start(secrets);
+      }
+      if (probed.isPresent()) {
+        return probed.get();
+      }
+      requireLoginWanted();
+    }
+    var login = SshLogin.connect(way, environment, secrets);
     try {
-      var info =
-          ApiClient.over("", "", entrance::dial).withTimeout(INFO_TIMEOUT).get("/info").body();
-      return JsonText.read(info).at("Swarm.LocalNodeState").text().equals("inactive");
-    } catch (ApiException e) {
-      // A demoted manager refuses users.
-      return e.kind().filter("NOT_A_MANAGER"::equals).isPresent();
-    } catch (UnreachableException e) {
-      // A relay starts even without a daemon. Otherwise the command itself will say what is wrong.
-      return entrance instanceof Entrance.Relay && !e.isSlow();
+      return login.open(secrets).closing(login).probe(hasChoice()).result();
+    } catch (HostException e) {
+      login.close();
+      throw e;
     }
   }
 
-  private static Entrance unix(Contexts.Way way) throws HostException {
+  private void requireLoginWanted() throws HostException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new HostException(Reason.FAILED, "interrupted", "");
+    }
+    if (!startsKeepers) {
+      throw new HostException(Reason.UNREACHABLE, "no login is kept", "");
+    }
+  }
+
+  private Probed unix(Contexts.Way way) throws HostException {
     var dialer = DaemonDialer.unix(Path.of(way.url().substring(DaemonEndpoint.UNIX.length())));
+    var channel = new DaemonChannel(dialer, false, false, () -> {});
     try (var _ = dialer.dial()) {
-      return new Entrance.Unix(dialer);
+      return hasChoice() ? channel.probe(true).result() : new Probed(channel, false);
     } catch (IOException e) {
-      throw new HostException(HostException.Reason.UNREACHABLE, String.valueOf(e.getMessage()), "");
-    }
-  }
-
-  private Entrance ssh(Contexts.Way way) throws HostException {
-    var environment = console.environment();
-    var home = UserDirectories.of(environment).home();
-    var path = environment.getOrDefault("PATH", "");
-    var config = SshConfig.ofSystem(home, way.configFile(environment), path);
-    var connector = new SshConnector(config, secrets, environment);
-    var host = connect(way, connector);
-    // refused at once where no daemon answers, so that the next manager is tried
-    if (host.target().user().equals(SshHost.RELAY_ACCOUNT)) {
-      return new Entrance.Relay(new RelayLogins(host, () -> connect(way, connector)));
-    }
-    try {
-      host.requireDaemon(ApiOverSsh.SOCKET);
-      return new Entrance.Ssh(host);
-    } catch (HostException e) {
-      host.close();
-      throw e;
-    }
-  }
-
-  private static SshHost connect(Contexts.Way way, SshConnector connector) throws HostException {
-    try {
-      return connector.connect(
-          way.host(), way.login(), new SshTarget.Trust(HostKeyPolicy.STRICT, way.hostKey()));
-    } catch (HostException e) {
-      if (e.reason() == HostException.Reason.AUTHENTICATION && way.isOfUser()) {
-        var why = "; the key is unknown, removed or expired, or the host is no manager";
-        throw new HostException(e.reason(), e.text() + why, e.hint());
-      }
-      if (e.reason() == HostException.Reason.KEY_UNKNOWN) {
-        var fix = "; check this host key, then add it to your known_hosts file (ssh-keyscan)";
-        throw new HostException(e.reason(), e.text() + fix, e.hint());
-      }
-      throw e;
+      throw new HostException(Reason.UNREACHABLE, String.valueOf(e.getMessage()), "");
     }
   }
 
@@ -270,35 +273,17 @@ public final class RemoteDaemon implements DaemonDialer {
 
     public static ApiClient client(String name, RemoteHost host) {
       return ApiClient.over(
-              name,
-              "is its daemon running? see `skep bootstrap status`",
-              () -> {
-                try {
-                  return connection(host.dial(SOCKET));
-                } catch (HostException e) {
-                  throw new IOException(e.text(), e);
-                }
-              })
+              name, "is its daemon running? see `skep bootstrap status`", () -> dial(host))
           .withConnectTimeout(CONNECT_TIMEOUT);
     }
 
-    static DaemonDialer.Connection connection(RemoteHost.Stream stream) {
-      return new DaemonDialer.Connection() {
-        @Override
-        public InputStream in() {
-          return stream.in();
-        }
-
-        @Override
-        public OutputStream out() {
-          return stream.out();
-        }
-
-        @Override
-        public void close() throws IOException {
-          stream.close();
-        }
-      };
+    static DaemonDialer.Connection dial(RemoteHost host) throws IOException {
+      try {
+        var stream = host.dial(SOCKET);
+        return new StreamConnection(stream.in(), stream.out(), stream::close);
+      } catch (HostException e) {
+        throw new IOException(e.text(), e);
+      }
     }
   }
 }

@@ -78,6 +78,11 @@ public record Console(
       return false;
     }
 
+    /// Whether a user can type a password. That also works while input or output is redirected.
+    default boolean canAskSecret() {
+      return isAttended();
+    }
+
     /// Asks and waits.
     ///
     /// @return the line typed, without its end; empty at the end of input

@@ -1,6 +1,12 @@
 package skep.shell.kit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
 import java.io.File;
+import java.io.FileOutputStream;
+import java.io.FileReader;
+import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,8 +32,34 @@ public final class RawTerminal implements AutoCloseable {
 
   /// Empty when there is no terminal to have.
   public static Optional<RawTerminal> open() {
+    return open("raw", "-echo");
+  }
+
+  public static boolean exists() {
+    return stty("-g").isPresent();
+  }
+
+  /// Asks at the terminal whatever the standard streams are, and does not show what is typed.
+  ///
+  /// @return empty without a terminal
+  public static Optional<char[]> readSecret(String prompt) {
+    var quiet = open("-echo", "echonl");
+    if (quiet.isEmpty()) {
+      return Optional.empty();
+    }
+    try (var _ = quiet.get();
+        var out = new FileOutputStream(TERMINAL);
+        var in = new BufferedReader(new FileReader(TERMINAL, UTF_8))) {
+      out.write(prompt.getBytes(UTF_8));
+      return Optional.ofNullable(in.readLine()).map(String::toCharArray);
+    } catch (IOException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<RawTerminal> open(String... settings) {
     var before = stty("-g");
-    if (before.isEmpty() || stty("raw", "-echo").isEmpty()) {
+    if (before.isEmpty() || stty(settings).isEmpty()) {
       return Optional.empty();
     }
     var terminal = new RawTerminal(before.get().strip());

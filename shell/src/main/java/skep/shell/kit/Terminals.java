@@ -3,23 +3,28 @@ package skep.shell.kit;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import skep.base.Subprocess;
 
 /// Checks whether standard input and output are terminals.
 public final class Terminals {
   private Terminals() {}
 
-  /// @param descriptor 0: standard input, 1: standard output
+  /// @param descriptor 0: standard input, 1: standard output, 2: standard error
   public static boolean isTerminal(int descriptor) {
     try {
       var target = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor)).toString();
       return target.startsWith("/dev/pts/") || target.startsWith("/dev/tty");
     } catch (IOException | UnsupportedOperationException _) {
+      if (descriptor == 2) {
+        return Subprocess.system("sh", "-c", "test -t 2").stderr(Redirect.INHERIT).run().isOk();
+      }
       // no /proc: ask Java, which checks both ends
       return Optional.ofNullable(System.console()).map(java.io.Console::isTerminal).orElse(false);
     }

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
@@ -20,14 +21,15 @@ public final class UserNames {
   private UserNames() {}
 
   /// `names` with those of users, which are asked for only where one may stand.
-  public static Names added(Names names, ApiClient client) {
+  public static Names added(Names names, Supplier<SequencedMap<String, String>> users) {
     return new Names(
-        kind -> kind == Names.Kind.USER ? read(client) : names.of(kind),
+        kind -> kind == Names.Kind.USER ? users.get() : names.of(kind),
         names.project(),
         names.user());
   }
 
-  private static SequencedMap<String, String> read(ApiClient client) {
+  /// None if the daemon does not tell them.
+  public static SequencedMap<String, String> read(ApiClient client) {
     try {
       var json = client.withTimeout(TIMEOUT).get(UserRequests.PATH).body();
       return of(ModelJson.readList(User.class, json));

@@ -11,20 +11,24 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SequencedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jline.terminal.Terminal;
 import org.jline.utils.AttributedString;
 import org.jline.utils.AttributedStringBuilder;
 import org.jline.utils.AttributedStyle;
-import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.client.UserRequests;
 import skep.model.User;
+import skep.model.User.UserRole;
 import skep.shell.kit.Console;
 import skep.shell.kit.Console.Keyboard;
+import skep.shell.line.LastKnown;
 import skep.shell.line.LineShell.CommandRunner;
 import skep.shell.line.LiveNames;
 import skep.shell.line.Names;
@@ -65,6 +69,7 @@ final class PromptScreen implements AutoCloseable {
   private SwarmView view;
   private User user = UserRequests.OPERATOR;
   private Instant userReadAt = Instant.MIN;
+  private LastKnown<SequencedMap<String, String>> users;
   private boolean isBusy;
   private boolean hasWelcomed;
   private int lastExit;
@@ -82,6 +87,18 @@ final class PromptScreen implements AutoCloseable {
     this.reach = parts.swarms().current();
     this.view = SwarmView.UNKNOWN;
     this.watch = watch(reach);
+    this.users = users(reach);
+  }
+
+  private static LastKnown<SequencedMap<String, String>> users(SwarmConnection of) {
+    return new LastKnown<>(new TreeMap<>(), () -> UserNames.read(of.client()));
+  }
+
+  /// Has the names of a distant swarm's users at hand before a Tab wants them.
+  private synchronized void refreshUsers() {
+    if (userReadAt.isAfter(Instant.MIN) && user.role() == UserRole.ADMIN) {
+      users.refresh();
+    }
   }
 
   private SwarmWatch watch(SwarmConnection of) {
@@ -103,6 +120,7 @@ final class PromptScreen implements AutoCloseable {
       reach = now;
       user = UserRequests.OPERATOR;
       userReadAt = Instant.MIN;
+      users = users(now);
       view = SwarmView.UNKNOWN;
       watch = watch(now);
       watch.start();
@@ -182,6 +200,7 @@ final class PromptScreen implements AutoCloseable {
       user = found;
       userReadAt = found.name().isEmpty() ? Instant.MAX.minus(USER_KNOWN) : Instant.now();
     }
+    refreshUsers();
     if (isNews) {
       tell("You are %s: %s.".formatted(found.name(), UserCommands.rights(found)));
     }
@@ -198,16 +217,16 @@ final class PromptScreen implements AutoCloseable {
     Welcome.of(now, of).forEach(this::tell);
   }
 
-  /// Names for Tab. Of a swarm that was just connected none are known: then waits a little.
+  /// Names for Tab. It waits a little for those of this machine's daemon, but never for a network.
   Names names() {
     SwarmView now;
-    ApiClient client;
+    Supplier<SequencedMap<String, String>> userNames;
     User caller;
     synchronized (this) {
       long deadline = System.nanoTime() + FIRST_NAMES.toNanos();
       long left = FIRST_NAMES.toMillis();
       try {
-        while (isUnread(view) && left > 0) {
+        while (reach.isLocal() && isUnread(view) && left > 0) {
           wait(left);
           left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
         }
@@ -215,11 +234,12 @@ final class PromptScreen implements AutoCloseable {
         Thread.currentThread().interrupt();
       }
       now = view;
-      client = reach.client();
+      var client = reach.client();
+      userNames = reach.isLocal() ? () -> UserNames.read(client) : users;
       caller = user;
     }
     var live = LiveNames.of(now.objects(), parts.swarms().contexts());
-    return parts.swarms().inProject(UserNames.added(live, client).withUser(caller));
+    return parts.swarms().inProject(UserNames.added(live, userNames).withUser(caller));
   }
 
   private static boolean isUnread(SwarmView view) {
@@ -309,6 +329,7 @@ final class PromptScreen implements AutoCloseable {
   void beforePrompt(int exit) {
     List<AttributedString> lines;
     var name = parts.swarms().project();
+    refreshUsers();
     synchronized (this) {
       project = name.map(it -> ":" + it).orElse("");
       lastExit = exit;

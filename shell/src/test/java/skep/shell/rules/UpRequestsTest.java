@@ -1,15 +1,19 @@
 package skep.shell.rules;
 
+import skep.Await;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,7 +27,10 @@ import skep.client.ApiException;
 import skep.client.DaemonDialer;
 import skep.deployments.StackRead;
 import skep.node.ScriptedSwarm;
+import skep.shell.Run;
+import skep.shell.context.DaemonApi;
 import skep.shell.user.SampleKeys;
+import skep.watch.SwarmWatch;
 
 /// Over SSH each request costs a round trip, so their number must not follow the project's size.
 final class UpRequestsTest {
@@ -66,6 +73,69 @@ final class UpRequestsTest {
     assertThat(requests(project.line("compose up -d"))).hasSizeLessThanOrEqualTo(4);
     assertThat(requests(project(name, services, "v2").line("up"))).hasSizeLessThanOrEqualTo(8);
     assertThat(requests(project.line("up --force-recreate"))).hasSizeLessThanOrEqualTo(8);
+  }
+
+  /// `exec` needs one more for its command, which goes over the connection that the last one opens.
+  @Test
+  void daily_commands_wait_for_few_round_trips() throws IOException {
+    project("daily", 5, "v1");
+    var environment = Map.of("HOME", "/nowhere", "PWD", directory.resolve("daily").toString());
+    swarm.skep(environment, "up").exits(0);
+    var limits =
+        """
+        1 ps
+        1 service ls
+        1 logs -n 5 web0
+        1 exec web0 hostname
+        1 restart web0
+        1 scale web0=2
+        1 why web0
+        1 changes
+        1 env ls
+        1 up
+        1 compose up -d
+        1 compose ps
+        1 compose logs -n 5 web0
+        1 compose exec -T web0 hostname
+        1 compose restart web0
+        """;
+
+    assertSoftly(
+        softly -> {
+          for (var row : limits.lines().map(line -> line.split(" ", 2)).toList()) {
+            var trips = new RoundTrips(swarm.socket(1));
+            var client = ApiClient.over("", "", trips).withTimeout(ScriptedSwarm.REQUEST_TIMEOUT);
+            Run.live(environment, new DaemonApi(client, _ -> {}), row[1]).exits(0);
+            softly
+                .assertThat(trips.count())
+                .as("%s%n%s%n", row[1], trips)
+                .isBetween(1, Integer.parseInt(row[0]));
+          }
+        });
+  }
+
+  /// The events are followed from the third round on, when the first picture is complete.
+  @Test
+  void the_dashboard_has_its_objects_and_status_after_two_round_trips() throws Exception {
+    var trips = new RoundTrips(swarm.socket(1));
+    var shown = new CompletableFuture<Void>();
+    try (var watch =
+        SwarmWatch.of(
+            ApiClient.over("", "", trips),
+            true,
+            view -> {
+              if (!view.objects().isEmpty()) {
+                shown.complete(null);
+              }
+            })) {
+      watch.start();
+      shown.get(Await.LIMIT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    var rounds = trips.toString().lines().toList();
+    assertThat(rounds).contains("1 GET /swarm", "1 GET /tasks", "2 GET /skep/status");
+    assertThat(rounds.subList(0, rounds.indexOf("2 GET /skep/networks/problems")))
+        .allMatch(line -> line.matches("[12] .*"));
   }
 
   @Test

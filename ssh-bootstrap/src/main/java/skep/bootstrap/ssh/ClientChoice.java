@@ -26,12 +26,17 @@ final class ClientChoice {
           "bindinterface",
           "addressfamily");
 
+  /// With these, ssh asks for a key's passphrase only once.
+  private static final List<String> STORES_PASSPHRASE = List.of("addkeystoagent", "usekeychain");
+
   private ClientChoice() {}
 
   static boolean needsOpenSsh(SshTarget target) throws IOException {
     return KEYWORDS.stream().anyMatch(target.client()::isSet)
         || target.client().value("identityagent").startsWith("$")
         || target.identities().stream().anyMatch(ClientChoice::isSpecialIdentity)
+        || (STORES_PASSPHRASE.stream().anyMatch(target.client()::isSet)
+            && Identities.hasLockedKey(target))
         || KnownHosts.lines(target).stream().anyMatch(line -> isSpecialHostKey(line, target))
         || keyTypes(target).stream()
             .anyMatch(type -> type.startsWith("sk-") || type.contains("-cert-"));

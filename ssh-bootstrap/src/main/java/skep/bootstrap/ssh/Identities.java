@@ -58,6 +58,11 @@ final class Identities implements IdentityRepository {
     return new Identities(agent);
   }
 
+  /// Whether a key is encrypted, and not in the agent.
+  static boolean hasLockedKey(SshTarget target) {
+    return of(target, Secrets.NONE).all.stream().anyMatch(Locked.class::isInstance);
+  }
+
   private static Optional<Identity> file(Path path, Secrets secrets) {
     var jsch = new JSch();
     try {

@@ -6,6 +6,24 @@ import java.util.Optional;
 /// Source of passwords and passphrases: the operator, or the input of a script. Answers are kept in
 /// memory until the process ends. Thread-safe: people are asked one question at a time.
 public interface Secrets {
+  /// For work that nobody attends.
+  Secrets NONE =
+      new Secrets() {
+        @Override
+        public Optional<char[]> passphrase(Path key, Check check) {
+          return Optional.empty();
+        }
+
+        @Override
+        public Optional<char[]> password(String login, String question, int attempt) {
+          return Optional.empty();
+        }
+
+        @Override
+        public Optional<char[]> sudo(String user, String host) {
+          return Optional.empty();
+        }
+      };
 
   /// The passphrase of an encrypted private key; only one that opens the key is returned.
   ///

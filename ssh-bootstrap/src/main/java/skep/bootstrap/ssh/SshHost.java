@@ -2,19 +2,28 @@ package skep.bootstrap.ssh;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.host.Script;
 import skep.bootstrap.host.Script.Outcome;
+import skep.bootstrap.relay.Multiplexer;
+import skep.bootstrap.relay.RelayProcess;
+import skep.client.StreamConnection;
 
 /// A host with an SSH connection.
 public final class SshHost implements RemoteHost {
@@ -31,6 +40,8 @@ public final class SshHost implements RemoteHost {
   /// The account of the swarm's users. Its only command leads to the daemon.
   public static final String RELAY_ACCOUNT = "skep-access";
 
+  private static final String NEEDS_PASSWORD = "skep-sudo-needs-password";
+
   private final SshTarget target;
   private final Transport transport;
   private final Secrets secrets;
@@ -38,6 +49,9 @@ public final class SshHost implements RemoteHost {
   private final Object becoming = new Object();
   private Optional<Root> root = Optional.empty();
   private volatile boolean hasForwarded;
+
+  /// By socket; empty if the host has no relay.
+  private final Map<String, Optional<Multiplexer>> relays = new ConcurrentHashMap<>();
 
   /// Way to run commands as root on this host.
   ///
@@ -99,6 +113,32 @@ public final class SshHost implements RemoteHost {
 
   public SshTarget target() {
     return target;
+  }
+
+  /// The same connection, without the password of sudo that this object remembers.
+  public SshHost withSecrets(Secrets others) {
+    return new SshHost(target, transport, others, connectMillis);
+  }
+
+  public boolean isConnected() {
+    return transport.isConnected();
+  }
+
+  /// Whether a command that does nothing ends in time.
+  public boolean responds(Duration timeout) throws InterruptedException {
+    // Opening the channel cannot be cancelled, so that happens on another thread.
+    var ended = new CountDownLatch(1);
+    Runnable probe =
+        () -> {
+          try (var command = transport.exec("true")) {
+            var _ = command.awaitExit();
+            ended.countDown();
+          } catch (IOException | InterruptedException _) {
+            // The caller's time runs out.
+          }
+        };
+    Thread.ofPlatform().daemon().name("skep-ssh-probe").start(probe);
+    return ended.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   public long connectMillis() {
@@ -219,24 +259,117 @@ public final class SshHost implements RemoteHost {
     return outcome.isOk() ? failure : Optional.of(outcome.complaint());
   }
 
-  /// Falls back to `skep dial-stdio` as root where the login may not open the socket, or the server
-  /// forbids forwarding. That path succeeds even without a daemon; see {@link #requireDaemon}.
+  /// Falls back to a relay where the login may not open the socket, or the server forbids
+  /// forwarding. That path succeeds even without a daemon; see {@link #requireDaemon}.
   @Override
   public Stream dial(String socket) throws HostException {
     try {
-      var forwarded = transport.forward(socket);
+      boolean isRelayed = relays.getOrDefault(socket, Optional.empty()).isPresent();
+      var forwarded = isRelayed ? Optional.<Stream>empty() : transport.forward(socket);
       if (forwarded.isPresent()) {
         hasForwarded = true;
         return forwarded.get();
       }
+      if (hasForwarded) {
+        throw noDaemon(socket);
+      }
+      var multiplexer = multiplexer(socket);
+      if (multiplexer.isPresent()) {
+        var connection = multiplexer.get().dial();
+        return new Relayed(connection.in(), connection.out(), connection);
+      }
     } catch (IOException e) {
       throw broken(e);
     }
-    if (hasForwarded) {
-      throw noDaemon(socket);
-    }
     var address = Script.quoted("SKEP_HOST=unix://" + socket);
     return started(root(), "exec env " + address + " /usr/local/bin/skep dial-stdio");
+  }
+
+  private record Relayed(InputStream in, OutputStream out, Closeable connection) implements Stream {
+    @Override
+    public void close() throws IOException {
+      connection.close();
+    }
+  }
+
+  /// A connection to `skep __relay`, which carries all connections to the daemon over one channel.
+  /// It runs as root unless the login may open the socket itself.
+  ///
+  /// @return empty if the host cannot run it, as with an earlier version of skep
+  public Optional<Multiplexer> multiplexer(String socket) throws HostException {
+    synchronized (relays) {
+      var known = relays.get(socket);
+      if (known == null || known.filter(it -> !it.isOpen()).isPresent()) {
+        known =
+            startRelay(socket)
+                .map(it -> Multiplexer.client(new StreamConnection(it.in(), it.out(), it::close)));
+        relays.put(socket, known);
+      }
+      return known;
+    }
+  }
+
+  private Optional<Stream> startRelay(String socket) throws HostException {
+    var find = "skep=/usr/local/bin/skep; [ -x $skep ] || skep=$(command -v skep) || exit; ";
+    var relay = "\"$skep\" __relay " + Script.quoted(socket);
+    // With -k, a password that the user has typed elsewhere on the host does not count.
+    var script =
+        """
+        if [ -w %s ] || [ "$(id -u)" = 0 ]; then exec %s; \
+        elif sudo -n -k true 2>/dev/null; then exec sudo -n %2$s; else echo %s; fi\
+        """
+            .formatted(Script.quoted(socket), relay, NEEDS_PASSWORD);
+    var command =
+        exec(
+            target.user().equals(RELAY_ACCOUNT)
+                ? "skep __relay"
+                : "sh -c " + Script.quoted(find + script));
+    var greeting = greeting(command);
+    if (greeting.equals(Optional.of(NEEDS_PASSWORD))) {
+      command = started(root(), find + "exec " + relay);
+      greeting = greeting(command);
+    }
+    return greeting.equals(Optional.of(RelayProcess.GREETING))
+        ? Optional.of(command)
+        : Optional.empty();
+  }
+
+  /// Closes the command unless the relay runs.
+  private Optional<String> greeting(Transport.Command command) throws HostException {
+    Optional<String> greeting = Optional.empty();
+    try {
+      greeting =
+          within(
+              CHECK_LIMIT,
+              command,
+              () -> readUntil(command, new StringBuilder(), RelayProcess.GREETING, NEEDS_PASSWORD));
+      return greeting;
+    } finally {
+      if (!greeting.equals(Optional.of(RelayProcess.GREETING))) {
+        command.close();
+      }
+    }
+  }
+
+  /// Reads up to the end of a line that ends with one of the marks.
+  ///
+  /// @param text receives all that was read
+  /// @return that mark; empty if the output ends first, or is too long
+  private static Optional<String> readUntil(Stream command, StringBuilder text, String... marks)
+      throws IOException {
+    while (text.length() <= PREAMBLE_MAX) {
+      int next = command.in().read();
+      if (next < 0) {
+        break;
+      }
+      for (var mark : marks) {
+        if (next == '\n' && text.indexOf(mark, text.length() - mark.length()) >= 0) {
+          return Optional.of(mark);
+        }
+      }
+      text.append((char) next);
+    }
+    return Optional.empty();
   }
 
   /// Connects to the daemon as {@link #RELAY_ACCOUNT}, which has no shell and no forwarding.
@@ -286,19 +419,14 @@ public final class SshHost implements RemoteHost {
       command.out().write(become.password().getBytes(UTF_8));
       command.out().flush();
     }
-    var mark = READY + "\n";
     var preamble = new StringBuilder();
-    while (preamble.indexOf(mark, preamble.length() - mark.length()) < 0) {
-      int next = command.in().read();
-      if (next < 0 || preamble.length() > PREAMBLE_MAX) {
-        int exit = next < 0 ? command.awaitExit() : -1;
-        throw new HostException(
-            Reason.FAILED,
-            "the login cannot run commands: "
-                + new Outcome(exit, preamble.toString(), command.errors()).complaint(),
-            "try: " + target.testCommand());
-      }
-      preamble.append((char) next);
+    if (readUntil(command, preamble, READY).isEmpty()) {
+      int exit = preamble.length() > PREAMBLE_MAX ? -1 : command.awaitExit();
+      throw new HostException(
+          Reason.FAILED,
+          "the login cannot run commands: "
+              + new Outcome(exit, preamble.toString(), command.errors()).complaint(),
+          "try: " + target.testCommand());
     }
   }
 
