@@ -143,6 +143,11 @@ write_ssh_config() {
   local host
   : >"$dir/known_hosts"
   {
+    for host in $(all_hosts); do
+      is_rough "$host" || continue
+      echo "Host $host $(hostname_of "$host") $(address_of "$host") $(public_address_of "$host")"
+      echo "  User ubuntu"
+    done
     echo "Host h* docker-node* $net.*"
     echo "  User root"
     echo "  IdentityFile $dir/key"

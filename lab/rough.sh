@@ -10,9 +10,9 @@ public_address_of() { # HOST
 
 require_rough_tools() {
   local tool
-  for tool in /lib/systemd/systemd ufw nft openssl pebble pebble-challtestsrv; do
+  for tool in /lib/systemd/systemd sudo ufw nft openssl pebble pebble-challtestsrv; do
     PATH=$PATH:/usr/sbin:/sbin command -v "$tool" >/dev/null ||
-      die "--rough needs $tool: apt install systemd ufw nftables openssl pebble"
+      die "--rough needs $tool: apt install systemd sudo ufw nftables openssl pebble"
   done
 }
 
@@ -51,7 +51,8 @@ ensure_nat() {
   done
   in_switch sysctl -q net.ipv4.ip_forward=1 net.ipv4.conf.{all,br0}.send_redirects=0
   in_switch nft -f - <<END
-flush ruleset
+table ip cloud
+delete table ip cloud
 table ip cloud {
   chain inbound { type nat hook prerouting priority -100; $inbound }
   chain own { type nat hook output priority -100; $inbound }
