@@ -28,7 +28,13 @@ public record VolumeCensus(List<VolumeInfo> volumes, List<Service> services, Lis
     }
   }
 
+  /// Requests what [#read] always needs.
+  public static void prefetch(ProjectContext context) {
+    context.api().prefetch(ApiPath.of("skep", "volumes"), ApiPath.of("services"));
+  }
+
   public static VolumeCensus read(ProjectContext context) {
+    prefetch(context);
     var volumes = volumes(context);
 
     return new VolumeCensus(

@@ -25,7 +25,7 @@ public final class SwarmVariables implements StoredVariables {
     this.context = context;
   }
 
-  static ApiPath path(String project) {
+  public static ApiPath path(String project) {
     return ApiPath.of("skep", "stacks", project, "variables");
   }
 

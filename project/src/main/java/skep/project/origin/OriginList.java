@@ -22,10 +22,14 @@ public final class OriginList {
 
   private OriginList() {}
 
+  public static ApiPath path() {
+    return ApiPath.of("skep", "stack-origins");
+  }
+
   /// Empty if the swarm's version keeps none.
   public static Optional<List<StackOrigin>> read(ProjectContext context) {
     try {
-      return Optional.of(context.list(StackOrigin.class, ApiPath.of("skep", "stack-origins")));
+      return Optional.of(context.list(StackOrigin.class, path()));
     } catch (ApiException e) {
       if (e.status() != NOT_FOUND) {
         throw e;

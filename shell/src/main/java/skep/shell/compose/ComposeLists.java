@@ -115,6 +115,7 @@ final class ComposeLists {
     if (isAll) {
       services.addAll(OneOffs.of(stack.context(), stack.name()));
     }
+    stack.prefetchTasks(services);
     var rows = new ArrayList<ContainerRow>();
     for (var service : services) {
       var key = stack.keyOf(service.labels().getOrDefault(OneOffs.SERVICE, service.name()));

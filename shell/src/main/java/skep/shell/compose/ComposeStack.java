@@ -204,9 +204,18 @@ record ComposeStack(
 
   /// The tasks of a service now, the newest first.
   List<Task> tasks(Service service) {
-    return context.list(Task.class, ApiPath.of("tasks").filter("service", service.id())).stream()
+    return context.list(Task.class, tasksOf(service)).stream()
         .sorted(Comparator.comparing(Task::createdAt).reversed())
         .toList();
+  }
+
+  /// For [#tasks] of each, in one round trip.
+  void prefetchTasks(List<Service> services) {
+    context.api().prefetch(services.stream().map(ComposeStack::tasksOf).toArray(ApiPath[]::new));
+  }
+
+  private static ApiPath tasksOf(Service service) {
+    return ApiPath.of("tasks").filter("service", service.id());
   }
 
   List<Service> dependencies(Service service) {

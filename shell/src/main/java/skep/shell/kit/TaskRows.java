@@ -72,6 +72,7 @@ public final class TaskRows {
       Function<String, List<String>> ids) {
     var known = filter.equals("node") ? NODE_FILTERS : SERVICE_FILTERS;
     var tasks = new LinkedHashMap<String, Task>();
+    prefetch(context);
     var exit =
         ForEachName.run(
             context.console(),
@@ -89,6 +90,15 @@ public final class TaskRows {
       print(context, arguments, List.copyOf(tasks.values()));
     }
     return exit;
+  }
+
+  /// Requests what [#print] needs beside the tasks.
+  public static void prefetch(CommandContext context) {
+    context.api().prefetch(ApiPath.of("nodes"), markedServices());
+  }
+
+  private static ApiPath markedServices() {
+    return ApiPath.of("services").filter("label", ComposeLabels.MARK);
   }
 
   public static void print(CommandContext context, Arguments arguments, List<Task> tasks) {
@@ -112,9 +122,7 @@ public final class TaskRows {
     }
     var ids = tasks.stream().map(Task::serviceId).collect(Collectors.toSet());
     try {
-      return context
-          .list(Service.class, ApiPath.of("services").filter("label", ComposeLabels.MARK))
-          .stream()
+      return context.list(Service.class, markedServices()).stream()
           .filter(service -> ids.contains(service.id()))
           .toList();
     } catch (ApiException _) {

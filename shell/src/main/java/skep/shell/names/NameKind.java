@@ -2,8 +2,9 @@ package skep.shell.names;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import skep.client.ApiPath;
-import skep.model.ClusterObject;
+import skep.project.stack.Stacks;
 import skep.shell.kit.CommandContext;
 import skep.text.Value;
 
@@ -38,20 +39,36 @@ enum NameKind {
 
   /// Includes all that start with `prefix`.
   List<String> names(CommandContext context, String prefix) {
+    return listPath(prefix).map(path -> texts(context.get(path), nameField())).orElse(List.of());
+  }
+
+  private Optional<ApiPath> listPath(String prefix) {
     var path = ApiPath.of(word() + "s");
     return switch (this) {
-      case SERVICE, SECRET, CONFIG -> texts(context.get(path.filter("name", prefix)), "Spec.Name");
-      case NETWORK -> texts(context.get(path), "Name");
-      case VOLUME -> texts(context.get("skep", "volumes"), "Name");
-      case NODE -> texts(context.get(path), "Description.Hostname");
-      case TASK, STACK -> List.of();
+      case SERVICE, SECRET, CONFIG -> Optional.of(path.filter("name", prefix));
+      case NETWORK, NODE -> Optional.of(path);
+      case VOLUME -> Optional.of(ApiPath.of("skep", "volumes"));
+      case TASK, STACK -> Optional.empty();
     };
+  }
+
+  private String nameField() {
+    return switch (this) {
+      case SERVICE, SECRET, CONFIG, TASK, STACK -> "Spec.Name";
+      case NETWORK, VOLUME -> "Name";
+      case NODE -> "Description.Hostname";
+    };
+  }
+
+  /// Requests what [#exists] reads.
+  void prefetch(CommandContext context, String name) {
+    var path = this == STACK ? Optional.of(Stacks.servicesOf(name)) : listPath(name);
+    path.ifPresent(context.api()::prefetch);
   }
 
   /// The names of a stack's services.
   static List<String> servicesOf(CommandContext context, String stack) {
-    var path = ApiPath.of("services").filter("label", ClusterObject.STACK_LABEL + "=" + stack);
-    return texts(context.get(path), "Spec.Name");
+    return texts(context.get(Stacks.servicesOf(stack)), "Spec.Name");
   }
 
   private static List<String> texts(Value list, String field) {

@@ -18,10 +18,22 @@ public interface ProjectFinder {
         public Optional<String> stack(CommandContext context) {
           return CurrentProject.stack(context);
         }
+
+        @Override
+        public Optional<String> likelyStack(CommandContext context) {
+          return context.api().isLocal()
+              ? Optional.empty()
+              : CurrentProject.name(context.console().environment());
+        }
       };
 
   /// Asks no daemon.
   boolean mayExist(CommandContext context);
+
+  /// A guess at [#stack] that asks no daemon; empty where guessing would save no time.
+  default Optional<String> likelyStack(CommandContext context) {
+    return Optional.empty();
+  }
 
   /// See [CurrentProject#stack].
   Optional<String> stack(CommandContext context);

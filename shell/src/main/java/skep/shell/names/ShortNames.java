@@ -7,10 +7,13 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import skep.client.ApiException;
+import skep.client.ApiPath;
 import skep.compose.StackSpecs;
+import skep.project.data.VolumeCensus;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
 import skep.project.origin.OriginGuard;
+import skep.project.origin.OriginList;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
@@ -82,12 +85,32 @@ public final class ShortNames {
     if (!mayHaveProject || !word.matches("\\w[\\w.-]*")) {
       return word;
     }
+    finder.likelyStack(context).ifPresent(likely -> prefetch(likely, word, kinds));
     try {
       return kinds.stream().anyMatch(kind -> kind.exists(context, word))
           ? word
           : inProject(word, kinds).orElse(word);
     } catch (ApiException _) {
       return word; // The command meets the same refusal, or does without the list.
+    }
+  }
+
+  /// Requests in one round trip what resolving a short name reads, and the service itself.
+  private void prefetch(String likelyStack, String word, List<NameKind> kinds) {
+    kinds.forEach(kind -> kind.prefetch(context, word));
+    if (word.startsWith(likelyStack + "_")) {
+      return;
+    }
+    if (stack.isEmpty()) {
+      VolumeCensus.prefetch(context);
+    }
+    if (kinds.contains(NameKind.SERVICE)) {
+      var service = StackSpecs.serviceName(likelyStack, word);
+      NameKind.SERVICE.prefetch(context, service);
+      context.api().prefetch(ApiPath.of("services", service));
+    }
+    if (arguments.command().projectUse().writes()) {
+      context.api().prefetch(OriginList.path());
     }
   }
 

@@ -8,6 +8,8 @@ import skep.project.data.ProjectName;
 import skep.project.env.DeployRights;
 import skep.project.env.SwarmVariables;
 import skep.project.origin.OriginGuard;
+import skep.project.origin.OriginList;
+import skep.project.stack.Stacks;
 import skep.project.up.UpTarget;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
@@ -28,6 +30,7 @@ public record CommandProject(ProjectOptions given, ProjectName name, Optional<Or
       CommandContext context, Arguments arguments, List<String> services) throws ComposeException {
     var given = options(context, arguments, services);
     var use = arguments.command().projectUse();
+    prefetch(context, new ProjectName(context, given).stack(), use);
     var name = ProjectName.find(context, given);
     boolean isNamed = !given.name().isEmpty();
     if (!use.writes() || (use == ProjectUse.CHANGES && isNamed)) {
@@ -42,7 +45,15 @@ public record CommandProject(ProjectOptions given, ProjectName name, Optional<Or
         OriginGuard.check(context, Confirmation.ofOrigin(arguments), name.stack(), given));
   }
 
-  /// The same for a command that goes on with [UpRun].
+  /// Requests what most commands read of a project that has not been renamed.
+  private static void prefetch(CommandContext context, String stack, ProjectUse use) {
+    context.api().prefetch(Stacks.servicesOf(Stacks.checked(stack)), SwarmVariables.path(stack));
+    if (use.writes()) {
+      context.api().prefetch(OriginList.path());
+    }
+  }
+
+  /// [#open] for a command that goes on with [UpRun].
   public static UpTarget target(CommandContext context, Arguments arguments, ProjectOptions given)
       throws ComposeException {
     return new UpTarget(

@@ -300,6 +300,7 @@ public final class ServiceCommands {
   private static Exit runPs(CommandContext context, Arguments arguments) {
     if (arguments.positionals().isEmpty()) {
       var all = OutputFlags.filtered(ApiPath.of("tasks"), arguments, TaskRows.SERVICE_FILTERS);
+      TaskRows.prefetch(context);
       var tasks = context.list(Task.class, all.filter("desired-state", "running"));
       TaskRows.print(context, arguments, tasks);
       return Exit.OK;

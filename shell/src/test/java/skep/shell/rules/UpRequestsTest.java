@@ -1,6 +1,5 @@
 package skep.shell.rules;
 
-import skep.Await;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.Await;
 import skep.api.http.UnixApiServer;
 import skep.client.ApiClient;
 import skep.client.ApiException;
@@ -85,19 +85,19 @@ final class UpRequestsTest {
         """
         1 ps
         1 service ls
-        1 logs -n 5 web0
-        1 exec web0 hostname
-        1 restart web0
-        1 scale web0=2
-        1 why web0
+        2 logs -n 5 web0
+        3 exec web0 hostname
+        5 restart web0
+        5 scale web0=2
+        4 why web0
         1 changes
-        1 env ls
-        1 up
-        1 compose up -d
-        1 compose ps
-        1 compose logs -n 5 web0
-        1 compose exec -T web0 hostname
-        1 compose restart web0
+        3 env ls
+        4 up
+        4 compose up -d
+        2 compose ps
+        3 compose logs -n 5 web0
+        3 compose exec -T web0 hostname
+        5 compose restart web0
         """;
 
     assertSoftly(

@@ -136,6 +136,36 @@ class SshSetupsTest implements Secrets {
     }
   }
 
+  @Test
+  void a_passphrase_is_asked_once_if_ssh_adds_keys_to_the_agent() throws Exception {
+    key = sshd.key("ed25519", "open sesame");
+    var asked = new ArrayList<String>();
+    var secrets =
+        new SshSetupsTest() {
+          @Override
+          public Optional<char[]> once(String prompt) {
+            asked.add(prompt);
+            return Optional.of("open sesame".toCharArray());
+          }
+        };
+    var agent = new ProcessBuilder("ssh-agent", "-D", "-a" + path("agent")).start();
+    try {
+      while (!Files.exists(path("agent"))) {
+        assertThat(agent.waitFor(20, TimeUnit.MILLISECONDS)).isFalse();
+      }
+      var config = config("IdentityAgent " + path("agent"), "AddKeysToAgent yes");
+      for (int command = 0; command < 2; command++) {
+        try (var connector = new SshConnector(config, secrets)) {
+          connect(connector, HostKeyPolicy.STRICT).close();
+        }
+      }
+    } finally {
+      agent.destroy();
+    }
+
+    assertThat(asked).singleElement().asString().contains("passphrase");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {".pub", ""})
   void a_public_file_selects_a_key_of_the_agent(String suffix) throws Exception {
