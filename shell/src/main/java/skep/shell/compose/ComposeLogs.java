@@ -100,6 +100,7 @@ final class ComposeLogs implements MergedLog.Lines {
     boolean isTail = arguments.text("--tail").matches("\\d+");
     var saved = MergedLog.isSearch(arguments) && !isTail ? savedNames(stack) : List.<String>of();
     var hidden = new TreeSet<String>();
+    stack.prefetchTasks(services);
     for (var service : services) {
       var tasks = stack.tasks(service);
       if (index.isPresent() && tasks.stream().noneMatch(task -> task.number() == index.get())) {

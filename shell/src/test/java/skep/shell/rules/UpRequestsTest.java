@@ -95,7 +95,7 @@ final class UpRequestsTest {
         4 up
         4 compose up -d
         2 compose ps
-        3 compose logs -n 5 web0
+        3 compose logs -n 5
         3 compose exec -T web0 hostname
         5 compose restart web0
         """;
