@@ -12,6 +12,7 @@ final class AcmeSchedule {
   /// for its DNS record would wait a day after its first refusal.
   private static final int MAX_TRANSIENT_FAILURES = 8;
 
+  private static final int QUICK_RETRIES = 4;
   private static final int HOURLY_FAILURES = 12;
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final Duration HOUR = Duration.ofHours(1);
@@ -48,6 +49,18 @@ final class AcmeSchedule {
         };
     var delay = clamp(retryAfter.orElse(backoff), backoff, Duration.ofDays(7));
     return certificate.withFailures(failures + 1).withNextTry(Optional.of(now.plus(delay)));
+  }
+
+  /// After the CA could not connect, while only some addresses of the name are silent. It may pick
+  /// another one next time, so the first attempts follow after 1, 2, 4 and 8 minutes. That makes
+  /// the five failures that Let's Encrypt allows in an hour.
+  static Certificate afterSilentAddress(
+      Certificate certificate, Optional<Duration> retryAfter, Instant now) {
+    int failures = certificate.failures();
+    var usual = afterRefusal(certificate, retryAfter, now);
+    return failures < QUICK_RETRIES && retryAfter.isEmpty()
+        ? usual.withNextTry(Optional.of(now.plus(MINUTE.multipliedBy(1L << failures))))
+        : usual;
   }
 
   /// Between two reads of an order that is being processed.

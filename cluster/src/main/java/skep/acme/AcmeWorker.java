@@ -192,11 +192,24 @@ public final class AcmeWorker implements CertificateWorker {
     }
 
     /// The CA refused, which ends the order.
-    private Certificate refused(Certificate certificate, AcmeException refusal) {
-      var ended =
-          withProblem(certificate, String.valueOf(refusal.getMessage()))
-              .withOrder(Optional.empty());
-      return AcmeSchedule.afterRefusal(ended, refusal.retryAfter(), clock.instant());
+    private Certificate refused(Certificate certificate, AcmeException refusal)
+        throws InterruptedException {
+      var problem = String.valueOf(refusal.getMessage());
+      var ended = certificate.withOrder(Optional.empty());
+      if (refusal.is("connection") && checkName() instanceof NameResult.Partly(var text)) {
+        var explained =
+            "%s: repair that host or remove its record. The CA says: %s".formatted(text, problem);
+        return AcmeSchedule.afterSilentAddress(
+            withProblem(ended, explained), refusal.retryAfter(), clock.instant());
+      }
+      return AcmeSchedule.afterRefusal(
+          withProblem(ended, problem), refusal.retryAfter(), clock.instant());
+    }
+
+    private NameResult checkName() throws InterruptedException {
+      return config.skipsHostCheck()
+          ? new NameResult.Ours()
+          : check.find(host, state.cluster().map(Cluster::id).orElse(""));
     }
 
     private Certificate withProblem(Certificate certificate, String problem) {
@@ -241,10 +254,10 @@ public final class AcmeWorker implements CertificateWorker {
 
     private Certificate ordered(Certificate certificate)
         throws IOException, InterruptedException, CaException {
-      var swarmId = state.cluster().map(Cluster::id).orElse("");
       boolean isSilent = false;
-      switch (config.skipsHostCheck() ? new NameResult.Ours() : check.find(host, swarmId)) {
-        case NameResult.Ours _ -> {}
+      switch (checkName()) {
+        // The silent address may be one that only the leader cannot reach.
+        case NameResult.Ours _, NameResult.Partly _ -> {}
         case NameResult.Elsewhere(var text) -> {
           // Behind split DNS or a CDN's bot filter the CA may see something else than a manager,
           // and a certificate in use must not expire over that.

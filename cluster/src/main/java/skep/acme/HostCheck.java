@@ -92,15 +92,14 @@ record HostCheck(SecureRandom random, HttpPorts ports) implements NameProbe {
             .<Callable<Boolean>>map(address -> () -> isOurs(address, host, swarmId))
             .toList();
     var foreign = new ArrayList<InetSocketAddress>();
-    boolean hasResponse = false;
+    var silent = new ArrayList<InetSocketAddress>();
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       var results = threads.invokeAll(probes, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       for (int i = 0; i < results.size(); i++) {
-        if (results.get(i).state() == Future.State.SUCCESS) {
-          hasResponse = true;
-          if (!results.get(i).resultNow()) {
-            foreign.add(addresses.get(i));
-          }
+        if (results.get(i).state() != Future.State.SUCCESS) {
+          silent.add(addresses.get(i));
+        } else if (!results.get(i).resultNow()) {
+          foreign.add(addresses.get(i));
         }
       }
     }
@@ -109,10 +108,15 @@ record HostCheck(SecureRandom random, HttpPorts ports) implements NameProbe {
           "DNS of %s leads to %s, which is not a node of this swarm"
               .formatted(host, text(foreign)));
     }
-    return hasResponse
+    if (silent.size() == addresses.size()) {
+      return new NameResult.Silent(
+          "nobody answers at http://%s (%s)".formatted(host, text(addresses)));
+    }
+    return silent.isEmpty()
         ? new NameResult.Ours()
-        : new NameResult.Silent(
-            "nobody answers at http://%s (%s)".formatted(host, text(addresses)));
+        : new NameResult.Partly(
+            "DNS of %s also leads to %s, where the leader gets no response"
+                .formatted(host, text(silent)));
   }
 
   /// Follows redirects as Let's Encrypt does, because a CDN in front may send every client to

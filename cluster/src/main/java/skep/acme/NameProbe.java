@@ -11,6 +11,11 @@ interface NameProbe {
     /// A node of the swarm answers.
     record Ours() implements NameResult {}
 
+    /// Nodes of the swarm answer at some of the name's addresses, and nobody at the others.
+    ///
+    /// @param text for people
+    record Partly(String text) implements NameResult {}
+
     /// The name leads elsewhere, or nowhere.
     ///
     /// @param text for people

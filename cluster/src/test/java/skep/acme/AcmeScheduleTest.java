@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,20 @@ class AcmeScheduleTest {
     var after = AcmeSchedule.afterRefusal(before, Optional.ofNullable(retryAfter), NOW);
     assertThat(after.nextTry()).contains(NOW.plus(delay));
     assertThat(after.failures()).isEqualTo(failures + 1);
+  }
+
+  @Test
+  void a_silent_address_gets_five_attempts_in_the_first_hour() {
+    var minutes = new ArrayList<Long>();
+    var certificate = NEW;
+    for (var now = NOW; minutes.size() < 7; now = certificate.nextTry().orElseThrow()) {
+      minutes.add(Duration.between(NOW, now).toMinutes());
+      certificate = AcmeSchedule.afterSilentAddress(certificate, Optional.empty(), now);
+    }
+    assertThat(minutes).containsExactly(0L, 1L, 3L, 7L, 15L, 75L, 135L);
+    assertThat(
+            AcmeSchedule.afterSilentAddress(NEW, Optional.of(Duration.ofHours(2)), NOW).nextTry())
+        .contains(NOW.plusSeconds(7200));
   }
 
   @Test

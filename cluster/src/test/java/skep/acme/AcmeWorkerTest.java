@@ -52,6 +52,9 @@ import skep.text.Value;
 class AcmeWorkerTest {
   private static final String HOST = "app.example.com";
 
+  /// The CA gets no response for this name.
+  private static final String DEAD_HOST = "dead.example.com";
+
   @TempDir private static Path directory;
   private static Pebble pebble;
   private static HttpServer node;
@@ -70,6 +73,10 @@ class AcmeWorkerTest {
     node.createContext(
         "/",
         exchange -> {
+          if (exchange.getRequestHeaders().getFirst("Host").startsWith(DEAD_HOST)) {
+            exchange.close();
+            return;
+          }
           var body =
               CHALLENGES.answer(exchange.getRequestURI().getPath()).orElse("").getBytes(US_ASCII);
           exchange.sendResponseHeaders(body.length == 0 ? 404 : 200, body.length);
@@ -229,6 +236,20 @@ class AcmeWorkerTest {
     assertThat(failed.order()).isEmpty();
     assertThat(Duration.between(InstantSource.system().instant(), failed.nextTry().orElseThrow()))
         .isBetween(Duration.ofSeconds(50), Duration.ofSeconds(60));
+  }
+
+  @Test
+  void a_silent_address_is_named_when_the_ca_cannot_connect_and_is_tried_sooner() throws Exception {
+    finding = new NameResult.Partly("DNS also leads to 192.0.2.3");
+    var ordered = step(new CertificateStep.PlaceOrder(DEAD_HOST, Optional.empty()));
+
+    var failed = step(new CertificateStep.Ask(ordered.withFailures(1)));
+
+    assertThat(failed.status(Instant.now()))
+        .startsWith("DNS also leads to 192.0.2.3: repair that host")
+        .contains("The CA says: ", DEAD_HOST);
+    assertThat(Duration.between(Instant.now(), failed.nextTry().orElseThrow()))
+        .isBetween(Duration.ofSeconds(100), Duration.ofMinutes(2));
   }
 
   /// The steps make the account, the order and the certificate.

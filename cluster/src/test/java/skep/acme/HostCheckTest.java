@@ -46,11 +46,14 @@ class HostCheckTest {
   }
 
   @Test
-  void an_address_that_never_responds_does_not() throws Exception {
+  void an_address_that_never_responds_is_named() throws Exception {
     InetSocketAddress address;
     try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       address = new InetSocketAddress(silent.getInetAddress(), silent.getLocalPort());
-      assertThat(check(address, nodeOf("ours"))).isEqualTo(new NameResult.Ours());
+      assertThat(check(address, nodeOf("ours")))
+          .isEqualTo(
+              new NameResult.Partly(
+                  "DNS of app.test also leads to 127.0.0.1, where the leader gets no response"));
     }
     assertThat(check(address)).isInstanceOf(NameResult.Silent.class);
   }
