@@ -22,6 +22,16 @@ final class BalancersTest {
   private static final String NAME = "shop.apps.example.com";
   private static final String HEALTH = "/.well-known/skep/health";
 
+  /// The recipe is for lego 5, and Debian has lego 4. This translates the one command that it uses.
+  private static final String LEGO_5 =
+      """
+      #!/bin/sh
+      [ "$1 $2 $3" = "run --accept-tos --no-random-sleep" ] || exit 2
+      shift 3
+      [ -e .lego/certificates/_.apps.example.com.crt ] || exec /usr/bin/lego --accept-tos "$@" run
+      exec /usr/bin/lego "$@" renew --days 30 --no-random-sleep
+      """;
+
   private final Skep skep = Skep.onFreshHosts();
   private final String floating = skep.host(1).address().replaceFirst("\\d+$", "200");
 
@@ -101,6 +111,7 @@ final class BalancersTest {
             "swarm update --acme-url https://acme.test:%d/dir --acme-ca /etc/lego/pebble.pem"
                 .formatted(LabCa.PORT))
         .ok();
+    write(2, "/usr/local/bin/lego", LEGO_5);
     install(2, "/etc/cron.daily/wildcard");
     skep.host(2).exec(LIMIT, "/etc/cron.daily/wildcard").ok();
     skep.typed(
