@@ -171,7 +171,7 @@ final class ComposeLoader {
     var baseReading = reading;
     var file = Optional.of(within);
     if (!extending.get().text("file").isEmpty()) {
-      var path = resolve(reading.directory(), extending.get().text("file"));
+      var path = files.locate(reading.directory(), extending.get().text("file"));
       baseReading = new Reading(path, parent(path), reading.variables());
       file = checked(baseReading);
     }
@@ -223,9 +223,9 @@ final class ComposeLoader {
     return whole;
   }
 
-  private static List<String> absolute(Reading reading, List<String> paths) {
+  private List<String> absolute(Reading reading, List<String> paths) {
     var absolute = new ArrayList<String>();
-    paths.forEach(path -> absolute.add(resolve(reading.directory(), path)));
+    paths.forEach(path -> absolute.add(files.locate(reading.directory(), path)));
     return absolute;
   }
 

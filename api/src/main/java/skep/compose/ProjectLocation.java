@@ -39,7 +39,7 @@ record ProjectLocation(
   static ProjectLocation find(
       ProjectOptions options, Dialect dialect, SourceFiles files, ComposeFaults faults) {
     var current = options.source().directory();
-    var paths = absolute(current, options.source().composeFiles());
+    var paths = located(current, options.source().composeFiles(), files);
     var variables = new Variables(options.source().environment(), dialect, "");
     var envFiles =
         options.envFiles().isEmpty() && dialect == Dialect.COMPOSE
@@ -53,7 +53,7 @@ record ProjectLocation(
             : files.withEnvFiles(variables, absolute(current, envFiles));
     if (paths.isEmpty()) {
       var separator = variables.value("COMPOSE_PATH_SEPARATOR").orElse(":");
-      paths = absolute(current, split(variables, "COMPOSE_FILE", separator));
+      paths = located(current, split(variables, "COMPOSE_FILE", separator), files);
       paths = paths.isEmpty() ? nearest(directory, files, faults) : paths;
       directory = directory(options, paths);
       variables = envFiles.isEmpty() ? files.withDotEnv(variables, directory) : variables;
@@ -113,6 +113,12 @@ record ProjectLocation(
 
   private static List<String> absolute(String directory, List<String> paths) {
     return paths.stream().map(path -> path.equals("-") ? path : resolve(directory, path)).toList();
+  }
+
+  private static List<String> located(String directory, List<String> names, SourceFiles files) {
+    return names.stream()
+        .map(name -> name.equals("-") ? name : files.locate(directory, name))
+        .toList();
   }
 
   private static List<String> split(Variables variables, String name, String separator) {

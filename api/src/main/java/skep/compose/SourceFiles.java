@@ -1,19 +1,29 @@
 package skep.compose;
 
+import static skep.compose.ComposePaths.resolve;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import skep.compose.ComposeNode.Mapping;
 import skep.compose.ComposeProject.Source;
 
 /// The files of one reading. Each is read and parsed once. Not thread-safe.
 final class SourceFiles {
+  /// What Docker Compose fetches from a registry or with git.
+  private static final Pattern REMOTE =
+      Pattern.compile("(oci|https?|git|ssh)://|[\\w.-]+@[\\w.-]+:|github\\.com/");
+
   private final Source source;
   private final ComposeFaults faults;
   private final SortedMap<String, Optional<byte[]>> contents = new TreeMap<>();
   private final SortedMap<String, Optional<Mapping>> documents = new TreeMap<>();
+
+  /// The references that look remote, by the path that they would have as local files.
+  private final SortedMap<String, String> remote = new TreeMap<>();
 
   final VariableLog log = new VariableLog();
 
@@ -50,6 +60,16 @@ final class SourceFiles {
     return documents.keySet();
   }
 
+  /// The path of the Compose file that `reference` names from `directory`.
+  String locate(String directory, String reference) {
+    var path = resolve(directory, reference);
+    if (REMOTE.matcher(reference).lookingAt()) {
+      // A URL may hold a token.
+      remote.put(path, reference.replaceFirst("://[^/]*@", "://"));
+    }
+    return path;
+  }
+
   /// A Compose file as it is written; empty after a fault.
   Optional<Mapping> yaml(String path) {
     return documents.computeIfAbsent(path, this::parse);
@@ -59,7 +79,13 @@ final class SourceFiles {
     try {
       var bytes = read(path);
       if (bytes.isEmpty()) {
-        faults.fault(ComposeNode.Place.NOWHERE, "", shown(path) + ": there is no such file");
+        faults.fault(
+            ComposeNode.Place.NOWHERE,
+            "",
+            remote.containsKey(path)
+                ? remote.get(path)
+                    + ": remote Compose files are not supported; download or clone it, and name the local file"
+                : shown(path) + ": there is no such file");
       }
       return bytes.flatMap(read -> ComposeYaml.read(shown(path), read, faults));
     } catch (IllegalArgumentException e) {

@@ -420,6 +420,26 @@ class ComposeProjectTest {
   }
 
   @Test
+  void remote_files_are_refused_with_the_reason() {
+    for (var name :
+        List.of(
+            "oci://r.test/a:1",
+            "https://g.test/a.git#main",
+            "git@g.test:a/b.git",
+            "github.com/a/b")) {
+      var reason = name + ": remote Compose files are not supported";
+      assertThat(faults("include: ['%s']".formatted(name))).contains(reason);
+      assertThat(faults("include: [{path: ['%s']}]".formatted(name))).contains(reason);
+      assertThat(faults("services: {a: {extends: {file: '%s', service: b}}}".formatted(name)))
+          .contains(reason);
+    }
+    assertThat(faults("include: ['https://me:token@g.test/a.git']")).doesNotContain("token");
+
+    files.put("/work/github.com/a/b", "services: {b: {image: x}}");
+    assertThat(faults("include: [github.com/a/b]")).doesNotContain("remote");
+  }
+
+  @Test
   void files_that_include_or_extend_themselves_are_refused() {
     assertThat(faults("include: [stack.yml]\nservices: {a: {image: x}}"))
         .contains("stack.yml includes or extends itself");
