@@ -206,65 +206,65 @@ _skep() {
     flags='--help'
     ;;
   'compose build')
-    flags='--all-resources --ansi --build-arg --builder --compatibility --confirm --dry-run --env-file --file -f --force-rm --no-cache --parallel --profile --progress --project-directory --project-name -p --pull --quiet -q --ssh --with-dependencies --help'
+    flags='--all-resources --ansi --build-arg --builder --compatibility --compress --confirm --dry-run --env-file --file -f --force-rm --no-ansi --no-cache --no-rm --parallel --profile --progress --project-directory --project-name -p --pull --quiet -q --ssh --verbose --with-dependencies --help'
     takes=' --ansi --build-arg --builder --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --ssh --memory -m --provenance --sbom '
     ;;
   'compose config')
-    flags='--all-resources --ansi --compatibility --dry-run --env-file --environment --file -f --format --images --networks --output -o --parallel --profile --profiles --progress --project-directory --project-name -p --quiet -q --services --volumes --help'
+    flags='--all-resources --ansi --compatibility --dry-run --env-file --environment --file -f --format --images --networks --no-ansi --output -o --parallel --profile --profiles --progress --project-directory --project-name -p --quiet -q --services --verbose --volumes --help'
     takes=' --ansi --env-file --file -f --format --output -o --parallel --profile --progress --project-directory --project-name -p --hash '
     ;;
   'compose cp')
-    flags='--all --all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --follow-link -L --index --parallel --profile --progress --project-directory --project-name -p --help'
+    flags='--all --all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --follow-link -L --index --no-ansi --parallel --profile --progress --project-directory --project-name -p --verbose --help'
     takes=' --ansi --confirm --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose down')
-    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --purge --remove-orphans --rmi --timeout -t --volumes -v --yes -y --help'
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --purge --remove-orphans --rmi --timeout -t --verbose --volumes -v --yes -y --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --rmi --timeout -t '
     ;;
   'compose exec')
-    flags='--all-resources --ansi --compatibility --confirm --detach -d --dry-run --env -e --env-file --file -f --index --interactive -i --no-TTY --no-tty -T --parallel --profile --progress --project-directory --project-name -p --tty -t --user -u --workdir -w --help'
+    flags='--all-resources --ansi --compatibility --confirm --detach -d --dry-run --env -e --env-file --file -f --index --interactive -i --no-TTY --no-ansi --no-tty -T --parallel --profile --progress --project-directory --project-name -p --tty -t --user -u --verbose --workdir -w --help'
     takes=' --ansi --confirm --env -e --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p --user -u --workdir -w '
     stops='1'
     ;;
   'compose logs')
-    flags='--all-resources --ansi --compatibility --dry-run --env-file --file --follow -f --grep --index --no-color --no-log-prefix --parallel --pretty --profile --progress --project-directory --project-name -p --since --tail -n --timestamps -t --until --help'
+    flags='--all-resources --ansi --compatibility --dry-run --env-file --file --follow -f --grep --index --no-ansi --no-color --no-log-prefix --parallel --pretty --profile --progress --project-directory --project-name -p --since --tail -n --timestamps -t --until --verbose --help'
     takes=' --ansi --env-file --file --grep --index --parallel --profile --progress --project-directory --project-name -p --since --tail -n --until '
     ;;
   'compose ls')
-    flags='--all -a --all-resources --ansi --compatibility --dry-run --env-file --file -f --filter --format --parallel --profile --progress --project-directory --project-name -p --quiet -q --help'
+    flags='--all -a --all-resources --ansi --compatibility --dry-run --env-file --file -f --filter --format --no-ansi --parallel --profile --progress --project-directory --project-name -p --quiet -q --verbose --help'
     takes=' --ansi --env-file --file -f --filter --format --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose ps')
-    flags='--all -a --all-resources --ansi --compatibility --dry-run --env-file --file -f --filter --format --no-trunc --orphans --parallel --profile --progress --project-directory --project-name -p --quiet -q --services --status --help'
+    flags='--all -a --all-resources --ansi --compatibility --dry-run --env-file --file -f --filter --format --no-ansi --no-trunc --orphans --parallel --profile --progress --project-directory --project-name -p --quiet -q --services --status --verbose --help'
     takes=' --ansi --env-file --file -f --filter --format --parallel --profile --progress --project-directory --project-name -p --status '
     ;;
   'compose pull')
-    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --ignore-buildable --ignore-pull-failures --include-deps --parallel --policy --profile --progress --project-directory --project-name -p --quiet -q --help'
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --ignore-buildable --ignore-pull-failures --include-deps --no-ansi --no-parallel --parallel --policy --profile --progress --project-directory --project-name -p --quiet -q --verbose --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --policy --profile --progress --project-directory --project-name -p '
     ;;
   'compose restart')
-    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-deps --parallel --profile --progress --project-directory --project-name -p --timeout -t --help'
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --no-deps --parallel --profile --progress --project-directory --project-name -p --timeout -t --verbose --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --timeout -t '
     ;;
   'compose run')
-    flags='--all-resources --ansi --build --cap-add --cap-drop --compatibility --confirm --detach -d --dry-run --entrypoint --env -e --env-file --env-from-file --file -f --interactive -i --keep-data --label -l --name --no-TTY --no-backups --no-deps --no-tty -T --parallel --profile --progress --project-directory --project-name --publish -p --pull --quiet -q --quiet-build --quiet-pull --remove-orphans --rm --send --service-ports -P --start-empty --tty -t --use-aliases --user -u --volume -v --with-registry-auth --workdir -w --yes -y --help'
+    flags='--all-resources --ansi --build --cap-add --cap-drop --compatibility --confirm --detach -d --dry-run --entrypoint --env -e --env-file --env-from-file --file -f --interactive -i --keep-data --label -l --name --no-TTY --no-ansi --no-backups --no-deps --no-tty -T --parallel --profile --progress --project-directory --project-name --publish -p --pull --quiet -q --quiet-build --quiet-pull --remove-orphans --rm --send --service-ports -P --start-empty --tty -t --use-aliases --user -u --verbose --volume -v --with-registry-auth --workdir -w --yes -y --help'
     takes=' --ansi --cap-add --cap-drop --confirm --entrypoint --env -e --env-file --env-from-file --file -f --label -l --name --parallel --profile --progress --project-directory --project-name --publish -p --pull --send --user -u --volume -v --workdir -w '
     stops='1'
     ;;
   'compose start')
-    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --wait --wait-timeout --help'
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --verbose --wait --wait-timeout --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --wait-timeout '
     ;;
   'compose stop')
-    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --timeout -t --help'
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --timeout -t --verbose --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --timeout -t '
     ;;
   'compose up')
-    flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --compatibility --confirm --detach -d --dry-run --env-file --exit-code-from --file -f --force-recreate --images-from --interrupt --keep-data --menu --no-attach --no-backups --no-build --no-color --no-deps --no-log-prefix --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --reset --restore --restore-from --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --wait --wait-timeout --with-registry-auth --yes -y --help'
+    flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --compatibility --confirm --detach -d --dry-run --env-file --exit-code-from --file -f --force-recreate --images-from --interrupt --keep-data --menu --no-ansi --no-attach --no-backups --no-build --no-color --no-deps --no-log-prefix --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --reset --restore --restore-from --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --verbose --wait --wait-timeout --with-registry-auth --yes -y --help'
     takes=' --ansi --attach --confirm --env-file --exit-code-from --file -f --images-from --no-attach --parallel --profile --progress --project-directory --project-name -p --pull --restore-from --restore-skip --scale --send --timeout -t --wait-timeout '
     ;;
   'compose version')
-    flags='--all-resources --ansi --compatibility --dry-run --env-file --file --format -f --parallel --profile --progress --project-directory --project-name -p --short --help'
+    flags='--all-resources --ansi --compatibility --dry-run --env-file --file --format -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --short --verbose --help'
     takes=' --ansi --env-file --file --format -f --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'config create')

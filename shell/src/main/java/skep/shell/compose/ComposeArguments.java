@@ -26,7 +26,7 @@ final class ComposeArguments {
 
   static void checkGlobals(Arguments arguments) {
     var _ = choice(arguments, "--ansi", "auto", "never", "always");
-    var _ = choice(arguments, "--progress", "auto", "tty", "plain", "quiet");
+    var _ = choice(arguments, "--progress", "auto", "tty", "plain", "quiet", "json");
     var _ = arguments.parsed("--parallel", Integer::parseInt);
     var _ = arguments.parsed(STOP_TIMEOUT.name(), Integer::parseInt);
   }
@@ -74,7 +74,12 @@ final class ComposeArguments {
     var console = context.console();
     var kind = arguments.text("--progress");
     boolean isQuiet = kind.equals("quiet") || arguments.isOn("--quiet");
-    boolean isPlain = isQuiet || kind.equals("plain") || arguments.text("--ansi").equals("never");
+    boolean isPlain =
+        isQuiet
+            || kind.equals("plain")
+            || kind.equals("json")
+            || arguments.isOn("--no-ansi")
+            || arguments.text("--ansi").equals("never");
     return context.with(
         new Console(
             isQuiet

@@ -42,11 +42,14 @@ public final class ComposeCommands {
           flag("--dry-run", "", "Show what would be done, and change nothing"),
           ComposeFlags.ENV_FILE,
           ProjectFlags.FILE,
+          flag("--no-ansi", "", "The same as --ansi never"),
           value("--parallel", "int", "No effect: images are built one at a time"),
           ComposeFlags.PROFILE,
-          value("--progress", "string", "Kind of progress (auto, tty, plain, quiet)"),
+          value(
+              "--progress", "string", "Kind of progress (auto, tty, plain, quiet; json is plain)"),
           ProjectFlags.DIRECTORY,
-          ProjectFlags.NAME);
+          ProjectFlags.NAME,
+          flag("--verbose", "", "No effect"));
 
   private ComposeCommands() {}
 
@@ -56,6 +59,7 @@ public final class ComposeCommands {
         "build an image with `skep compose build`, or copy files with `skep compose cp`";
     return new NounGrammar(
         GLOBALS,
+        Map.of("build", "--parallel", "pull", "--parallel"),
         Map.ofEntries(
             entry("attach", "use `skep compose logs -f`, or `skep compose exec SERVICE sh`"),
             entry("bridge", "`skep compose config` prints the project"),

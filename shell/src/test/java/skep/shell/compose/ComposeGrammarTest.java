@@ -19,7 +19,7 @@ import skep.text.ShellWords;
 
 /// What `skep compose` does without a swarm: its words, and `config`.
 final class ComposeGrammarTest {
-  /// From the help of Docker Compose 5.5.1.
+  /// From the help of Docker Compose 5.5.1, and its hidden switches in the last lines.
   private static final String FLAGS =
       """
           up --abort-on-container-exit --abort-on-container-failure --always-recreate-deps --attach --attach-dependencies --attach-dependencies --build -d --detach --exit-code-from --abort-on-container-exit --force-recreate --menu --detach --no-attach --no-build --no-color --no-deps --no-log-prefix --no-recreate --force-recreate --no-start --pull --quiet-build --quiet-pull --remove-orphans -V --renew-anon-volumes --scale -t --timeout --timestamps --wait --wait-timeout -w --watch -y --yes
@@ -37,6 +37,8 @@ final class ComposeGrammarTest {
           cp --all -a --archive -L --follow-link --index
           ls -a --all --filter --format -q --quiet
           version -f --format --short
+          build --compress --force-rm --no-rm --parallel --no-ansi --verbose
+          pull --parallel --no-parallel
           """;
 
   private static final String VERBS =
@@ -80,6 +82,11 @@ final class ComposeGrammarTest {
           --profile up --profile=b up | up --profile up --profile=b
           --env-file a --help | --help --env-file a
           up -f a | up -f a
+          --no-ansi --verbose up | up --no-ansi=true --verbose=true
+          build --parallel web | build --parallel=1 web
+          --parallel 2 pull --parallel | pull --parallel 2 --parallel=1
+          build --parallel 2 web | build --parallel 2 web
+          up --parallel web | up --parallel web
           """)
   void global_flags_move_behind_the_verb(String typed, String meant) {
     assertThat(Commands.table().verbFirst(ShellWords.split("compose " + typed)))
@@ -93,7 +100,7 @@ final class ComposeGrammarTest {
           """
           up -dV | up never deletes data
           up -d --exit-code-from a | exclude each other
-          --progress json up | valid: auto, tty, plain, quiet
+          --progress xml up | valid: auto, tty, plain, quiet, json
           --nosuch up | unknown flag: --nosuch
           -f | flag needs an argument: --file
           stop -t soon | invalid argument "soon"
@@ -103,6 +110,13 @@ final class ComposeGrammarTest {
           """)
   void a_wrong_line_is_refused_before_the_swarm_is_asked(String line, String message) {
     assertThat(Run.of(new FakeApi(), "compose " + line).exits(2).err()).contains(message);
+  }
+
+  @Test
+  void a_remote_file_is_refused_with_the_reason(@TempDir Path directory) {
+    var environment = Map.of("PWD", directory.toString());
+    assertThat(Run.in(environment, new FakeApi(), "compose -f oci://r.test/app:1 config").err())
+        .contains("oci://r.test/app:1: remote Compose files are not supported");
   }
 
   @Test
@@ -128,6 +142,7 @@ final class ComposeGrammarTest {
             "--all-resources config --volumes", "data\nunused\n",
             "config --networks db", "back\n",
             "--profile full config --images", "postgres:7\nshop-web\n",
+            "--progress json --no-ansi --verbose config -q", "",
             "config -q", "")
         .forEach(
             (line, out) ->
