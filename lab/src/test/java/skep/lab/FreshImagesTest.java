@@ -26,7 +26,7 @@ final class FreshImagesTest {
       """
       #!/bin/sh
       echo "$*" >>"${0%/*}/calls"
-      [ "$*" != "buildx inspect" ] || exec echo "Driver: docker-container"
+      [ "$* $BUILDX_BUILDER" != "buildx inspect default" ] || exec printf 'Name: default\\nDriver: remote\\n'
       PATH=${PATH#*:} exec docker "$@"
       """;
 

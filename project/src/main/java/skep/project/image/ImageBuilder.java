@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import skep.compose.ComposeBuild;
 import skep.project.image.BuildGraph.BuildInputs;
 import skep.project.kit.Exit;
@@ -16,6 +18,8 @@ import skep.project.kit.UserError;
 
 /// Runs the builds of a project, each on the bases that this run has built. Used for one run.
 final class ImageBuilder {
+  private static final Pattern BUILDER = Pattern.compile("(?m)^Name: +(\\S+)\\RDriver: +(\\S+)");
+
   private final ProjectContext context;
   private final DockerCli docker;
   private final LocalNames names;
@@ -25,6 +29,9 @@ final class ImageBuilder {
   /// A builder outside the Engine keeps the result to itself without `--load`; the legacy builder
   /// refuses the flag.
   private final boolean hasLoadFlag;
+
+  /// The name of the selected builder if it is outside the Engine, and so cannot see its images.
+  private final Optional<String> outsideBuilder;
 
   /// The platform for which each build was last made.
   private final Map<ComposeBuild, String> built = new HashMap<>();
@@ -39,6 +46,7 @@ final class ImageBuilder {
     this.graph = graph;
     this.isShown = isShown;
     this.hasLoadFlag = docker.run("build", "--help").output().contains("--load");
+    this.outsideBuilder = hasLoadFlag ? outsideBuilder(docker) : Optional.empty();
   }
 
   /// Afterwards the build's name means its image for this platform.
@@ -74,7 +82,7 @@ final class ImageBuilder {
 
   private void run(ComposeBuild build, String platform, BuildInputs inputs) throws IOException {
     context.line("building %s for %s".formatted(build.image(), platform));
-    boolean isOutside = inputs.hasBuilt() && hasLoadFlag && isBuilderOutsideEngine();
+    boolean isOutside = inputs.hasBuilt() && outsideBuilder.isPresent();
     var contexts = new TreeMap<>(build.additionalContexts());
     var named = new TreeMap<>(inputs.contexts());
     if (isOutside) {
@@ -112,7 +120,10 @@ final class ImageBuilder {
       arguments.add(1, "--load");
     }
     names.building(build.image(), platform);
-    require(arguments, line.variables(), "building %s for %s".formatted(build.image(), platform));
+    var variables = new TreeMap<>(line.variables());
+    // Without the variable, `docker build` ignores what `docker buildx use` has selected.
+    outsideBuilder.ifPresent(name -> variables.put("BUILDX_BUILDER", name));
+    require(arguments, variables, "building %s for %s".formatted(build.image(), platform));
   }
 
   private void require(List<String> arguments, Map<String, String> variables, String what)
@@ -125,19 +136,12 @@ final class ImageBuilder {
     }
   }
 
-  /// Such a builder cannot see the Engine's images. `docker build` uses the Engine's own unless the
-  /// variable names another, or `docker buildx install` has made it follow `docker buildx use`.
-  private boolean isBuilderOutsideEngine() throws IOException {
-    var environment = context.environment();
-    boolean isChosen =
-        !environment.getOrDefault("BUILDX_BUILDER", "").isEmpty()
-            || RegistryAuth.config(environment).at("aliases.builder").isTrue();
-    return isChosen
-        && docker
-            .run("buildx", "inspect")
-            .output()
-            .lines()
-            .anyMatch(line -> line.matches("Driver:\\s+(?!docker$)\\S+"));
+  /// `docker buildx inspect` describes the builder in `BUILDX_BUILDER`, or else the selected one.
+  private static Optional<String> outsideBuilder(DockerCli docker) throws IOException {
+    var found = BUILDER.matcher(docker.run("buildx", "inspect").output());
+    return found.find() && !found.group(2).equals("docker")
+        ? Optional.of(found.group(1))
+        : Optional.empty();
   }
 
   /// Docker looks for `--file` from the current directory, and Compose from the context.

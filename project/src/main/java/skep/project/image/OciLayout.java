@@ -29,7 +29,7 @@ final class OciLayout {
             .items();
     if (manifests.isEmpty()) {
       throw new IOException(
-          "this builder needs Docker Engine 25 or later to build on %s; unset BUILDX_BUILDER"
+          "this builder needs Docker Engine 25 or later to build on %s; set BUILDX_BUILDER to the name of your Docker context"
               .formatted(image));
     }
     return "oci-layout://%s@%s".formatted(directory, manifests.getFirst().get("digest").text());

@@ -34,10 +34,11 @@ final class ImageCommandsTest {
       #!/bin/sh
       here=${0%/*}
       case "$1 $2" in
-        "build --help") ;;
+        "build --help") [ ! -e "$here/builder" ] || echo --load ;;
+        "buildx inspect") cat "$here/builder" ;;
         "version --format") cat "$here/engine" ;;
         tag*|rmi*|pull*) echo "$*" >>"$here/log" ;;
-        build*) echo "$*" >>"$here/log"; echo "$* TOKEN=$TOKEN" >"$here/call"; echo "step 1 says hello"; [ ! -e "$here/broken" ] ;;
+        build*) echo "$*" >>"$here/log"; printf %s "$BUILDX_BUILDER" >"$here/used"; echo "$* TOKEN=$TOKEN" >"$here/call"; echo "step 1 says hello"; [ ! -e "$here/broken" ] ;;
         "image inspect") echo sha256:unknown ;;
         save*) cat "$here/built.tar" ;;
       esac
@@ -286,6 +287,25 @@ final class ImageCommandsTest {
 
     SampleImages.write(directory.resolve("built.tar"), "built by hand since");
     assertThat(skep(up).exits(0).out()).contains("again is up to date");
+  }
+
+  @Test
+  void a_build_uses_the_builder_that_buildx_has_selected() throws IOException {
+    Files.writeString(directory.resolve("far.yaml"), "{name: far, services: {web: {build: .}}}");
+    SampleImages.write(directory.resolve("built.tar"), "built far away");
+    var builder = directory.resolve("builder");
+    try {
+      Files.writeString(
+          builder, "Name:          far\nDriver:        remote\n\nNodes:\nName: far0\n");
+      skep("compose -f DIR/far.yaml build").exits(0);
+      assertThat(directory.resolve("used")).hasContent("far");
+
+      Files.writeString(builder, "Name:   default\nDriver: docker\n");
+      skep("compose -f DIR/far.yaml build --parallel --compress --no-rm web").exits(0);
+      assertThat(directory.resolve("used")).isEmptyFile();
+    } finally {
+      Files.delete(builder);
+    }
   }
 
   @Test
