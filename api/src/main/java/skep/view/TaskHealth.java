@@ -149,8 +149,8 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
     return isStranded() || (isWaiting() && task.isLive() && cause() == CauseKind.VOLUME_BLOCKED);
   }
 
-  /// How far its node is with the image: `downloading 12.3 of 45 MB (27%)`; empty when it downloads
-  /// nothing.
+  /// How far its node is with the image: `downloading 12 MB of 45 MB, 4.1 MB/s`; empty when it
+  /// downloads nothing.
   public String download() {
     var message = task.status().message();
     return task.state() == TaskState.PREPARING && message.startsWith(DOWNLOADING)

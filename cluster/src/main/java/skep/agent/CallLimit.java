@@ -5,7 +5,7 @@ import java.util.LinkedHashSet;
 /// Limit of concurrent engine calls of one kind. Each kind has its own limit, so slow pulls and
 /// stops do not keep other tasks from starting.
 final class CallLimit {
-  /// The engine limits downloads itself, and waiting pulls cost nothing.
+  /// The engine limits downloads itself, and queues the other pulls.
   static final int MAX_PULLS = 64;
 
   /// A stop mostly waits for its grace period.

@@ -131,8 +131,12 @@ final class ImageStore {
     }
     exchange.want(wanted);
     for (int i = 0; i < wanted.size(); i++) {
-      progress.accept("copying layer %d of %d from another node".formatted(i + 1, wanted.size()));
-      files.put(wanted.get(i), cache.putLayer(wanted.get(i), exchange.nextLayer()));
+      var text = "copying layer %d of %d from another node".formatted(i + 1, wanted.size());
+      progress.accept(text);
+      var layer =
+          new MegabyteCounter(
+              exchange.nextLayer(), count -> progress.accept("%s: %d MB".formatted(text, count)));
+      files.put(wanted.get(i), cache.putLayer(wanted.get(i), layer));
     }
     progress.accept("loading the image");
     load(reference, config, files, isContainerd);

@@ -37,7 +37,7 @@ public interface Engine {
   /// policy says otherwise. If a tag cannot be pulled, the node's cached image is used, and {@link
   /// TaskContainer#image} says so. Fails with the registry's own message.
   ///
-  /// @param progress called now and then with a short text, `downloading 3.1 of 12 MB`
+  /// @param progress called now and then with a short text, `downloading 3.1 MB of 12 MB, 1.2 MB/s`
   CompletableFuture<Void> pull(Task task, Consumer<String> progress);
 
   /// Creates the container of `task`, with Swarm's names and labels. If it already exists,

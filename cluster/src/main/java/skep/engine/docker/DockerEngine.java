@@ -10,6 +10,7 @@ import com.github.dockerjava.core.DockerClientImpl;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,9 @@ import java.util.stream.Collectors;
 import skep.base.Closeables;
 import skep.engine.ContainerAccess;
 import skep.engine.Engine;
+import skep.engine.Engine.Connection;
+import skep.engine.Engine.EngineListener;
+import skep.engine.Engine.PlainContainer;
 import skep.engine.EngineData;
 import skep.engine.EngineDialer;
 import skep.engine.EngineDisks;
@@ -54,7 +58,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   private static final Path FILES = RUNTIME.resolve("files");
 
-  /// Longest time without a byte; the progress of a pull counts.
+  /// Longest time without a byte of a response. Pulls have their own rule, [PullPace].
   static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(60);
 
   /// Time that a stop may take beyond its grace period.
@@ -100,10 +104,12 @@ public final class DockerEngine implements Engine, AutoCloseable {
     this.untimedClient =
         DockerClientImpl.getInstance(config, new EngineHttp(config, Optional.empty()));
     this.store = new DockerImageStore(client, config, clusterId);
-    this.images = new DockerImages(client, threads, store::supply);
+    this.images = new DockerImages(client, config, threads, store::supply, System::nanoTime);
     this.disks = new DockerDisks(config, threads);
     this.registries = new DockerRegistries(() -> DockerWire.dial(config));
-    this.exits = new DockerExits(client);
+    this.exits =
+        new DockerExits(
+            client, new KernelOomKills(Path.of("/proc/vmstat")), InstantSource.system());
     this.networks = new DockerNetworks(client, clusterId);
     this.volumes = new DockerVolumes(config, clusterId, threads, Path.of("/"), isShared);
     this.mounts =

@@ -4,13 +4,13 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.model.PullResponseItem;
+import com.github.dockerjava.core.DockerClientConfig;
+import com.github.dockerjava.core.DockerClientImpl;
 import com.github.dockerjava.core.NameParser;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +23,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import skep.engine.Engine.EngineException;
@@ -39,7 +40,11 @@ import skep.text.ImageName;
 /// have moved, so it is pulled for each task; if that fails, the cached image is used and the
 /// container's labels say why. Calls block; any thread may make them.
 final class DockerImages {
+  private static final Duration CHECK_PERIOD = Duration.ofMillis(250);
+
   private final DockerClient client;
+  private final DockerClientConfig config;
+  private final LongSupplier nanoTime;
   private final Executor threads;
   private final Supplier<Optional<ImageSupply>> supply;
   private final RegistryLimits limits = new RegistryLimits();
@@ -52,7 +57,18 @@ final class DockerImages {
   /// containerd store gives a digest to every image, so there nothing else shows a local build.
   private final Set<String> builtHere = ConcurrentHashMap.newKeySet();
 
-  DockerImages(DockerClient client, Executor threads, Supplier<Optional<ImageSupply>> supply) {
+  /// When any pull last got data.
+  private volatile long lastDataAt;
+
+  DockerImages(
+      DockerClient client,
+      DockerClientConfig config,
+      Executor threads,
+      Supplier<Optional<ImageSupply>> supply,
+      LongSupplier nanoTime) {
+    this.config = config;
+    this.nanoTime = nanoTime;
+    this.lastDataAt = nanoTime.getAsLong();
     this.supply = supply;
     this.client = client;
     this.threads = threads;
@@ -227,29 +243,52 @@ final class DockerImages {
     }
   }
 
+  /// Closing the connection makes the Engine cancel the pull.
   private void download(String image, String auth, DockerPull pull) throws InterruptedException {
     var reference = NameParser.parseRepositoryTag(image);
-    var command = client.pullImageCmd(reference.repos);
-    if (!image.contains("@")) {
-      command.withTag(reference.tag.isEmpty() ? "latest" : reference.tag);
-    }
-    if (!auth.isEmpty()) {
-      command.withAuthConfig(DockerResponses.auth(auth));
-    }
-    try (var responses = new ResponseStream<>(pull::onProgress)) {
-      command.exec(responses).awaitEnd();
-    } catch (IOException unclosed) {
-      throw new UncheckedIOException(unclosed);
-    } catch (RuntimeException error) { // docker-java wraps every transport error in one
-      if (error.getCause() instanceof SocketTimeoutException) {
-        throw EngineException.refused(
-            "pulling %s: nothing arrived for %d s"
-                .formatted(image, DockerEngine.SILENCE_TIMEOUT.toSeconds()));
+    var progress = new PullProgress(nanoTime.getAsLong());
+    try (var wire = DockerWire.dial(config);
+        var own = DockerClientImpl.getInstance(config, EngineHttp.over(wire));
+        var responses =
+            new ResponseStream<PullResponseItem>(item -> onItem(item, pull, progress))) {
+      var command = own.pullImageCmd(reference.repos);
+      if (!image.contains("@")) {
+        command.withTag(reference.tag.isEmpty() ? "latest" : reference.tag);
       }
-      throw error;
+      if (!auth.isEmpty()) {
+        command.withAuthConfig(DockerResponses.auth(auth));
+      }
+      var _ = command.exec(responses);
+      while (!responses.awaitEnd(CHECK_PERIOD)) {
+        long now = nanoTime.getAsLong();
+        var silence = progress.silence(now);
+        var pace = PullPace.of(silence, Duration.ofNanos(now - lastDataAt));
+        if (pace == PullPace.STALLED) {
+          throw EngineException.refused(
+              "pulling %s: nothing arrived for %d s".formatted(image, silence.toSeconds()));
+        }
+        progress.describe(pace, now).ifPresent(pull::tell);
+      }
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
     }
     if (pull.error().isPresent()) {
       throw EngineException.refused(pull.error().get());
+    }
+  }
+
+  private void onItem(PullResponseItem item, DockerPull pull, PullProgress progress) {
+    pull.onResponse(item);
+    var detail = item.getProgressDetail();
+    var line =
+        new PullProgress.PullLine(
+            Fields.text(item.getId()),
+            Fields.text(item.getStatus()),
+            detail == null ? 0 : Fields.or(detail.getCurrent(), 0L),
+            detail == null ? 0 : Fields.or(detail.getTotal(), 0L));
+    long now = nanoTime.getAsLong();
+    if (progress.add(line, now)) {
+      lastDataAt = now;
     }
   }
 
@@ -261,15 +300,10 @@ final class DockerImages {
   /// A running pull, shared by all tasks that wait for the image. Called by docker-java's thread;
   /// listeners may join from any thread.
   private static final class DockerPull {
-    private static final double MEGABYTE = 1e6;
-
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private final CompletableFuture<Boolean> responded = new CompletableFuture<>();
     private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
-    private final Map<String, Layer> layers = new TreeMap<>();
     private volatile Optional<String> error = Optional.empty();
-
-    private record Layer(long current, long total) {}
 
     void join(Consumer<String> progress) {
       listeners.add(progress);
@@ -293,34 +327,15 @@ final class DockerImages {
       return error;
     }
 
-    void onProgress(PullResponseItem item) {
+    void onResponse(PullResponseItem item) {
       responded.complete(true);
       var errorDetail = item.getErrorDetail();
       if (errorDetail != null && errorDetail.getMessage() != null) {
         error = Optional.of(errorDetail.getMessage());
       }
-      var detail = item.getProgressDetail();
-      if (detail == null || item.getId() == null || !"Downloading".equals(item.getStatus())) {
-        return;
-      }
-      var current = detail.getCurrent();
-      var total = detail.getTotal();
-      if (current != null && total != null) {
-        layers.put(item.getId(), new Layer(current, total));
-        tell();
-      }
     }
 
-    private void tell() {
-      long current = layers.values().stream().mapToLong(Layer::current).sum();
-      long total = layers.values().stream().mapToLong(Layer::total).sum();
-      var text =
-          String.format(
-              Locale.ROOT,
-              "downloading %.1f of %.0f MB (%d%%)",
-              current / MEGABYTE,
-              total / MEGABYTE,
-              total == 0 ? 0 : 100 * current / total);
+    void tell(String text) {
       listeners.forEach(listener -> listener.accept(text));
     }
   }

@@ -23,6 +23,8 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
 import skep.base.Closeables;
 import skep.client.ApiException.ErrorBody;
 import skep.client.HttpReader;
@@ -54,6 +56,27 @@ record EngineHttp(DockerClientConfig config, Optional<Duration> silence)
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
+  }
+
+  /// A transport for one request, without a timeout. Closing `wire` ends the request, even before
+  /// the Engine has begun to respond.
+  static DockerHttpClient over(DockerWire wire) {
+    return new DockerHttpClient() {
+      @Override
+      public Response execute(Request request) {
+        try {
+          send(request, wire);
+          return new EngineResponse(wire, new HttpReader(wire.in()));
+        } catch (IOException failed) {
+          throw new UncheckedIOException(failed);
+        }
+      }
+
+      @Override
+      public void close() {
+        // The caller closes the connection.
+      }
+    };
   }
 
   /// A GET request for fields that docker-java's classes lack. Fails with docker-java's exceptions.

@@ -4,8 +4,11 @@ import com.github.dockerjava.api.async.ResultCallback;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /// Collects the items of a streamed answer from Docker. Unlike docker-java's own callbacks, it
@@ -30,14 +33,30 @@ final class ResponseStream<T> implements ResultCallback<T> {
     await(ended);
   }
 
+  /// Like [#awaitEnd()], but returns false if the response goes on after `timeout`.
+  boolean awaitEnd(Duration timeout) throws InterruptedException {
+    try {
+      var _ = ended.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      return true;
+    } catch (TimeoutException _) {
+      return false;
+    } catch (ExecutionException failed) {
+      throw cause(failed);
+    }
+  }
+
   private static void await(CompletableFuture<?> event) throws InterruptedException {
     try {
       var _ = event.get();
     } catch (ExecutionException failed) {
-      throw failed.getCause() instanceof RuntimeException known
-          ? known
-          : new UncheckedIOException(new IOException(failed.getCause()));
+      throw cause(failed);
     }
+  }
+
+  private static RuntimeException cause(ExecutionException failed) {
+    return failed.getCause() instanceof RuntimeException known
+        ? known
+        : new UncheckedIOException(new IOException(failed.getCause()));
   }
 
   @Override

@@ -1,0 +1,82 @@
+package skep.engine.docker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.github.dockerjava.core.DockerClientImpl;
+import com.sun.net.httpserver.HttpExchange;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import skep.model.ContainerSpec;
+import skep.model.ModelJson;
+
+/// Pulls from an Engine whose responses the test writes, with a clock that the test moves.
+class DockerImagesTest {
+  private static final Executor THREADS = Thread::startVirtualThread;
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+
+  private final AtomicLong clock = new AtomicLong();
+
+  @Test
+  void a_pull_without_a_response_waits_while_another_gets_data() throws Exception {
+    var requests = new LinkedBlockingQueue<HttpExchange>();
+    try (var engine = MockEngine.of(Map.of())) {
+      engine.server().createContext("/images/create", requests::add);
+      var config = new EngineConfig(engine.config());
+      var client = DockerClientImpl.getInstance(config, new EngineHttp(config, Optional.empty()));
+      var images = new DockerImages(client, config, THREADS, Optional::empty, clock::get);
+      var ofLarge = new LinkedBlockingQueue<String>();
+      var ofQueued = new LinkedBlockingQueue<String>();
+      var large = pull(images, "r.test/large:1", ofLarge::add);
+      var response = next(requests);
+      response.sendResponseHeaders(200, 0);
+      var queued = pull(images, "r.test/queued:1", ofQueued::add);
+      var _ = next(requests);
+
+      for (int megabytes = 100; megabytes <= 200; megabytes += 100) {
+        clock.addAndGet(SECONDS.toNanos(35));
+        var line =
+            "{'id':'a','status':'Downloading','progressDetail':{'current':%d000000,'total':800000000}}\n"
+                .formatted(megabytes);
+        response.getResponseBody().write(line.replace('\'', '"').getBytes(UTF_8));
+        response.getResponseBody().flush();
+        while (!next(ofLarge).startsWith("downloading " + megabytes + " MB of 800 MB")) {
+          // The rate needs some time since the last text.
+          clock.addAndGet(SECONDS.toNanos(1));
+        }
+      }
+      while (!next(ofQueued).startsWith("downloading: queued behind other images for")) {
+        assertThat(queued).isNotDone();
+      }
+      response.close();
+      assertThat(large).succeedsWithin(LIMIT);
+      assertThat(queued).isNotDone();
+
+      clock.addAndGet(SECONDS.toNanos(60));
+      assertThat(queued)
+          .failsWithin(LIMIT)
+          .withThrowableOfType(ExecutionException.class)
+          .withMessageContaining("pulling r.test/queued:1: nothing arrived for");
+    }
+  }
+
+  private static CompletableFuture<Void> pull(
+      DockerImages images, String image, Consumer<String> progress) {
+    var spec = ModelJson.read(ContainerSpec.class, "{\"Image\": \"%s\"}".formatted(image));
+    return CompletableFuture.runAsync(() -> images.pull(spec, progress), THREADS);
+  }
+
+  private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
+    return Optional.ofNullable(queue.poll(LIMIT.toSeconds(), SECONDS)).orElseThrow();
+  }
+}
