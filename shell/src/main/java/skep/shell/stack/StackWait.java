@@ -1,5 +1,7 @@
 package skep.shell.stack;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,6 +36,7 @@ import skep.shell.service.ProgressScreen;
 import skep.shell.service.RolloutText;
 import skep.shell.service.TaskStart;
 import skep.text.GoDuration;
+import skep.view.SafeText;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 import skep.view.TaskHealth;
@@ -43,6 +46,9 @@ import skep.view.TaskHealth;
 public final class StackWait {
   /// What is shown of one service. It stays as it is once the wait for the service has ended.
   private record ShownRow(RolloutRow row, String state, boolean isDone, boolean hasFailed) {}
+
+  /// Without a terminal each change is a new line, so downloads are reported less often.
+  private static final Duration DOWNLOAD_PERIOD = Duration.ofSeconds(15);
 
   private final CommandContext context;
   private final Arguments arguments;
@@ -55,6 +61,9 @@ public final class StackWait {
   private final StartDeadline starts;
   private final SortedMap<String, ShownRow> rows = new TreeMap<>();
   private final Map<String, String> printed = new HashMap<>();
+
+  /// When the download of each service may be printed again.
+  private final Map<String, Instant> downloadsDue = new HashMap<>();
 
   private StackWait(
       CommandContext context,
@@ -275,15 +284,40 @@ public final class StackWait {
             .noneMatch(task -> TaskStart.isUp(task) && !ids.contains(task.id()));
   }
 
+  private static Optional<String> download(ShownRow shown) {
+    if (shown.isDone()) {
+      return Optional.empty();
+    }
+    return shown.row().health().stream()
+        .flatMap(health -> health.tasks().stream())
+        .filter(row -> row.task().isLive() && !row.isLost() && !row.download().isEmpty())
+        .findFirst()
+        .map(row -> SafeText.line(row.node() + ": " + row.download()));
+  }
+
+  private boolean takeDownloadTurn(String name) {
+    var now = context.pacer().now();
+    if (now.isBefore(downloadsDue.getOrDefault(name, now))) {
+      return false;
+    }
+    downloadsDue.put(name, now.plus(DOWNLOAD_PERIOD));
+    return true;
+  }
+
   private void draw() {
     int width = rows.keySet().stream().mapToInt(String::length).max().orElse(0);
     var lines = new ArrayList<String>();
     rows.forEach(
         (name, shown) -> {
           var line = name + " ".repeat(width - name.length() + 2) + shown.state();
-          lines.add(line);
-          if (!context.console().isTerminal() && !line.equals(printed.put(name, line))) {
-            context.line(line);
+          var download = download(shown);
+          var whole = line + download.map(said -> "  " + said).orElse("");
+          lines.add(whole);
+          if (!context.console().isTerminal()) {
+            boolean isDownloadDue = download.isPresent() && takeDownloadTurn(name);
+            if (!line.equals(printed.put(name, line)) || isDownloadDue) {
+              context.line(whole);
+            }
           }
         });
     if (context.console().isTerminal()) {

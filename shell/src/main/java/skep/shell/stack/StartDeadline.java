@@ -12,11 +12,15 @@ import skep.view.ServiceHealth;
 import skep.view.TaskHealth;
 
 /// When `up` without `--timeout` stops waiting: not while a task is within its [StartTimeout]. When
-/// that task runs, the usual time begins again, for the services that waited for it. A crash loop
-/// gains nothing: each slot renews the time once, and tasks that start too late do not count.
+/// that task runs, the usual time begins again, for the services that waited for it. It also begins
+/// again whenever the download of an image advances. A crash loop gains nothing: each slot renews
+/// the time for one start and a few downloads, and tasks that start too late do not count.
 final class StartDeadline {
   /// Time for a node to report that the timeout has passed. Earlier versions never do.
   private static final Duration REPORT_MARGIN = Duration.ofMinutes(1);
+
+  /// A download that always fails near its end must not extend the wait for ever.
+  private static final int DOWNLOADS_PER_SLOT = 3;
 
   private final Duration usual;
   private Instant deadline;
@@ -29,6 +33,12 @@ final class StartDeadline {
 
   private final Set<String> renewedSlots = new HashSet<>();
 
+  /// The last message of each task that was seen preparing, by its id.
+  private final Map<String, String> messages = new HashMap<>();
+
+  /// The ids of the tasks whose downloads count, by slot.
+  private final Map<String, Set<String>> downloads = new HashMap<>();
+
   StartDeadline(Instant now, Duration usual) {
     this.usual = usual;
     this.deadline = now.plus(usual);
@@ -36,6 +46,11 @@ final class StartDeadline {
 
   void observe(ServiceHealth health, Instant now) {
     awaited.remove(health.service().id());
+    for (var row : health.tasks()) {
+      if (hasAdvanced(row)) {
+        deadline = now.plus(usual);
+      }
+    }
     StartTimeout.of(health.service().labels())
         .ifPresent(timeout -> health.tasks().forEach(row -> observe(row, timeout, now)));
   }
@@ -54,6 +69,23 @@ final class StartDeadline {
         awaited.merge(task.serviceId(), end, (one, other) -> one.isAfter(other) ? one : other);
       }
     }
+  }
+
+  /// A node changes the message of a preparing task only when it gets further.
+  private boolean hasAdvanced(TaskHealth row) {
+    var task = row.task();
+    if (task.state() != TaskState.PREPARING || !task.isLive()) {
+      return false;
+    }
+    var before = messages.put(task.id(), task.status().message());
+    if (before == null || before.equals(task.status().message())) {
+      return false;
+    }
+    var counted = downloads.computeIfAbsent(row.name(), _ -> new HashSet<>());
+    if (counted.size() < DOWNLOADS_PER_SLOT) {
+      counted.add(task.id());
+    }
+    return counted.contains(task.id());
   }
 
   /// Stops waiting for a service that has failed.

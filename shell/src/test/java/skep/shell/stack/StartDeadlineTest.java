@@ -19,7 +19,7 @@ class StartDeadlineTest {
 
   /// The minute in which the wait ends.
   ///
-  /// @param taskAt id and state of the slot's task in each minute
+  /// @param taskAt id, state and perhaps message of the slot's task in each minute
   private static int end(String labels, IntFunction<String> taskAt) {
     var service =
         read(
@@ -33,8 +33,8 @@ class StartDeadlineTest {
       var task =
           read(
               Task.class,
-              "{'ID': '%s', 'ServiceID': 's', 'Slot': 1, 'Status': {'State': '%s'}, 'Spec': {'ContainerSpec': {'Image': 'a'}}}"
-                  .formatted(words[0], words[1]));
+              "{'ID': '%s', 'ServiceID': 's', 'Slot': 1, 'Status': {'State': '%s', 'Message': '%s'}, 'Spec': {'ContainerSpec': {'Image': 'a'}}}"
+                  .formatted(words[0], words[1], words.length > 2 ? words[2] : ""));
       var rows = TaskHealth.of(List.of(task), _ -> Optional.empty());
       deadline.observe(ServiceHealth.of(service, rows, _ -> Optional.empty(), now), now);
       if (!deadline.isAhead(now)) {
@@ -58,6 +58,13 @@ class StartDeadlineTest {
   @Test
   void dependents_get_the_usual_time_after_a_slow_start() {
     assertThat(end(UP, minute -> minute < 12 ? "a starting" : "a running")).isEqualTo(17);
+  }
+
+  @Test
+  void a_download_extends_it_for_as_long_as_it_advances() {
+    assertThat(end("", minute -> "a preparing " + Math.min(minute, 40))).isEqualTo(45);
+    assertThat(end(UP, _ -> "a preparing 1")).isEqualTo(5);
+    assertThat(end(UP, minute -> "t" + minute / 10 + " preparing " + minute)).isEqualTo(34);
   }
 
   @Test
