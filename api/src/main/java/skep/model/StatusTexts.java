@@ -40,7 +40,7 @@ public final class StatusTexts {
       Pattern.compile("^not (?:healthy|ready) within ([^\\s:]+)");
   private static final Pattern EXIT =
       Pattern.compile(
-          "^task: non-zero exit \\((-?\\d+)\\)(?:$|(: dockerexec: unhealthy)|(: out of memory \\())");
+          "^task: non-zero exit \\((-?\\d+)\\)(?:$|: probably out of memory |(: dockerexec: unhealthy)|(: out of memory \\())");
 
   private StatusTexts() {}
 

@@ -272,7 +272,11 @@ public final class AgentReconciler {
       return to(TaskState.COMPLETE, "finished", seen, now);
     }
     var cause =
-        isOom ? OomText.cause(task) : seen.isUnhealthy() ? unhealthy(container) : container.error();
+        isOom
+            ? OomText.cause(task)
+            : seen.isUnhealthy()
+                ? unhealthy(container)
+                : OomRules.errorOrSuspicion(task, container);
     var error =
         "task: non-zero exit (%d)%s"
             .formatted(container.exitCode(), cause.isEmpty() ? "" : ": " + cause);

@@ -5,7 +5,9 @@ import java.time.Instant;
 import java.util.Optional;
 import skep.engine.TaskContainer;
 import skep.model.OomKills;
+import skep.model.Task;
 import skep.model.Task.TaskStatus;
+import skep.view.OomText;
 
 /// Decides what the Engine's evidence of kills for lack of memory means for a task. Exit code 137
 /// alone is no evidence: every SIGKILL causes it.
@@ -40,6 +42,14 @@ final class OomRules {
         && kills(seen)
             .filter(kills -> !kills.last().plus(EXIT_WINDOW).isBefore(container.changedAt()))
             .isPresent();
+  }
+
+  /// The cause of an exit that no known kill explains; empty if there is none. The task's typed
+  /// cause stays an ordinary exit, so that nothing presents the suspicion as a fact.
+  static String errorOrSuspicion(Task task, TaskContainer container) {
+    return container.error().isEmpty() && container.isOomSuspected()
+        ? "probably " + OomText.cause(task)
+        : container.error();
   }
 
   /// The status of a task that runs on, if it has kills to report now.

@@ -23,6 +23,8 @@ import skep.model.TaskImage;
 /// @param isInterrupted whether it was stopped from outside, for example by a restart of the engine
 ///   or the host; known only for the exit codes that such a stop causes
 /// @param isOomKilled whether the kernel has ever killed one of its processes for lack of memory
+/// @param isOomSuspected whether it ended of a SIGKILL that the engine did not send, at about the
+///   time when the kernel killed some process for lack of memory
 /// @param owner from its labels; may have only the task's id until the container is inspected
 @RecordBuilder
 public record TaskContainer(
@@ -41,6 +43,7 @@ public record TaskContainer(
     Optional<TaskImage> image,
     boolean isInterrupted,
     boolean isOomKilled,
+    boolean isOomSuspected,
     LogOwner owner)
     implements TaskContainerBuilder.With {
 
@@ -78,6 +81,7 @@ public record TaskContainer(
         List.of(),
         "",
         Optional.empty(),
+        false,
         false,
         false,
         LogOwner.ofTask(taskId));

@@ -81,6 +81,19 @@ class AgentReconcilerTest {
   }
 
   @Test
+  void a_suspected_lack_of_memory_is_not_stated_as_a_fact() {
+    var seen =
+        Observation.of(TaskStatus.of(Tasks.NOW, TaskState.RUNNING, ""))
+            .withContainer(container(Phase.EXITED, Health.NONE, 137).withIsOomSuspected(true));
+
+    var status = AgentReconciler.next(TASK, seen, Tasks.NOW).report().orElseThrow();
+
+    CauseChecks.checkProduced(status);
+    assertThat(status.err()).startsWith("task: non-zero exit (137): probably out of memory (");
+    assertThat(status.cause().kind()).isEqualTo(CauseKind.EXITED);
+  }
+
+  @Test
   void a_task_desired_running_goes_all_the_way() {
     assertThat(table(TaskState.RUNNING, true))
         .isEqualTo(

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
@@ -34,19 +35,30 @@ final class DockerExits {
   /// SIGKILL and SIGTERM from an Engine that shuts down, and what it reports after a power cut.
   private static final Set<Integer> SHUTDOWN_CODES = Set.of(137, 143, 255);
 
+  private static final int SIGKILL_EXIT = 137;
+
   private final DockerClient client;
+  private final KernelOomKills oomKills;
+  private final InstantSource clock;
+
+  /// By container id: whether the kernel has probably killed it for lack of memory.
+  private final Map<String, Boolean> suspicions = new ConcurrentHashMap<>();
 
   /// By container id. The first verdict stays: a later restart of the Engine changes the evidence.
   private final Map<String, Boolean> verdicts = new ConcurrentHashMap<>();
 
-  DockerExits(DockerClient client) {
+  DockerExits(DockerClient client, KernelOomKills oomKills, InstantSource clock) {
+    this.oomKills = oomKills;
+    this.clock = clock;
     this.client = client;
   }
 
-  /// `container`, marked if it exited with 0 because it was stopped, or ended with the Engine.
+  /// `container`, marked if it exited with 0 because it was stopped, ended with the Engine, or
+  /// probably ran out of memory.
   ///
   /// @param startedAt when it started
   TaskContainer explained(TaskContainer container, Instant startedAt) {
+    oomKills.read(clock.instant());
     int code = container.exitCode();
     if (container.phase() != TaskContainer.Phase.EXITED
         || (code != 0 && !SHUTDOWN_CODES.contains(code))) {
@@ -61,7 +73,28 @@ final class DockerExits {
                   && engineStart().filter(startedAt::isBefore).isPresent();
       verdicts.put(container.containerId(), verdict);
     }
-    return verdict ? container.interrupted() : container;
+    return verdict
+        ? container.interrupted()
+        : container.withIsOomSuspected(isOomSuspected(container));
+  }
+
+  /// On cgroup v2 the Engine can miss such a kill, because systemd removes the emptied cgroup
+  /// first.
+  private boolean isOomSuspected(TaskContainer container) {
+    if (container.exitCode() != SIGKILL_EXIT) {
+      return false;
+    }
+    var isSuspected = suspicions.get(container.containerId());
+    if (isSuspected == null) {
+      isSuspected =
+          oomKills.roseAround(container.changedAt())
+              && events().stream()
+                  .noneMatch(
+                      event ->
+                          isOf(container, event) && isStopSignal(event, container.changedAt()));
+      suspicions.put(container.containerId(), isSuspected);
+    }
+    return isSuspected;
   }
 
   /// The agent has stopped the container itself, so the Engine need not be asked.
@@ -71,6 +104,7 @@ final class DockerExits {
 
   void forget(String containerId) {
     verdicts.remove(containerId);
+    suspicions.remove(containerId);
   }
 
   private boolean isInterrupted(TaskContainer container) {

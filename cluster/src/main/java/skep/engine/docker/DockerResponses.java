@@ -76,6 +76,7 @@ final class DockerResponses {
         DockerImages.ofContainer(text(detail.getImageId()), labels),
         false,
         Boolean.TRUE.equals(state.getOOMKilled()),
+        false,
         owner(labels));
   }
 
