@@ -10,8 +10,10 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
-/// A proxy before the lab's registry with a tag that moves. It can be slow, or rate-limit.
+/// A proxy before the lab's registry with a tag that moves. It can be slow, throttle or rate-limit.
 final class RegistryProxy implements AutoCloseable {
   /// The first byte of a TLS handshake. The Engine tries HTTPS first and must learn at once that
   /// there is none.
@@ -26,6 +28,7 @@ final class RegistryProxy implements AutoCloseable {
   private final URI upstream;
   private volatile String version = "1";
   private volatile Duration delay = Duration.ZERO;
+  private volatile long bytesPerSecond = Long.MAX_VALUE;
   private volatile long limitedUntil = System.nanoTime();
 
   RegistryProxy(Lab lab) throws IOException {
@@ -36,8 +39,13 @@ final class RegistryProxy implements AutoCloseable {
 
   /// The image with the tag that moves.
   String image() {
-    return "%s:%d/test/nginx:moving"
-        .formatted(server.getInetAddress().getHostAddress(), server.getLocalPort());
+    return image("nginx:moving");
+  }
+
+  /// An image of the lab's registry, through this proxy.
+  String image(String name) {
+    return "%s:%d/test/%s"
+        .formatted(server.getInetAddress().getHostAddress(), server.getLocalPort(), name);
   }
 
   /// @param version a tag of the lab's `nginx`
@@ -47,6 +55,10 @@ final class RegistryProxy implements AutoCloseable {
 
   void delayEachRequest(Duration delay) {
     this.delay = delay;
+  }
+
+  void throttleEachResponse(long bytesPerSecond) {
+    this.bytesPerSecond = bytesPerSecond;
   }
 
   void rateLimitFor(Duration time) {
@@ -85,7 +97,12 @@ final class RegistryProxy implements AutoCloseable {
         registry
             .getOutputStream()
             .write((head + "\r\nConnection: close\r\n\r\n").getBytes(ISO_8859_1));
-        registry.getInputStream().transferTo(client.getOutputStream());
+        var response = registry.getInputStream();
+        var buffer = new byte[8192];
+        for (int count = response.read(buffer); count >= 0; count = response.read(buffer)) {
+          client.getOutputStream().write(buffer, 0, count);
+          LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(count) / bytesPerSecond);
+        }
       }
     } catch (IOException | InterruptedException gone) {
       // The Engine reports the broken connection.
