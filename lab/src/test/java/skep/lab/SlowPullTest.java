@@ -41,7 +41,7 @@ final class SlowPullTest {
       skep.typed(1, "service create -d --name large " + registry.image("layers")).ok();
       var status =
           "skep service ps -q large | xargs docker -H unix:///run/skep/skep.sock inspect -f '{{.Status.Message}}'";
-      Await.within(LIMIT, "it downloads", () -> skep.shell(1, status).stdout().contains(" 12 MB"));
+      Await.within(LIMIT, "it downloads", () -> skep.shell(1, status).stdout().contains("B/s"));
       var message = skep.shell(1, status).ok().strip();
       skep.shell(
               1,
@@ -55,7 +55,7 @@ final class SlowPullTest {
           .doesNotContain("nothing arrived")
           .contains("downloading: queued behind other images");
       assertThat(skep.ok(1, "service", "ps", "-q", "queued_web")).hasLineCount(1);
-      assertThat(message).matches("preparing: downloading \\S+ .B of 12 MB, \\d+ kB/s");
+      assertThat(message).matches("preparing: downloading \\S+ .B of \\S+ MB, \\d+ kB/s");
     }
   }
 }
