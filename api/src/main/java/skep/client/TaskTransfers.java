@@ -1,6 +1,7 @@
 package skep.client;
 
 import io.avaje.jsonb.Json;
+import java.util.List;
 import skep.model.Fields;
 
 /// Kinds of transfers into a task's container. Each has the parameter {@link #TASK}.
@@ -26,6 +27,9 @@ public final class TaskTransfers {
   /// complete, and sends an empty text.
   public static final String WRITE = "task.write";
 
+  /// The node sends the container's {@link UnsavedFiles} as text.
+  public static final String UNSAVED = "task.unsaved";
+
   public static final String TASK = "task";
   public static final String PORT = "port";
 
@@ -43,6 +47,18 @@ public final class TaskTransfers {
   public static final String WITH_INPUT = "input";
 
   private TaskTransfers() {}
+
+  /// The files that were changed outside a container's mounts, and are lost with it. Scratch files
+  /// do not count.
+  ///
+  /// @param paths the first few
+  @Json
+  public record UnsavedFiles(
+      @Json.Property("Count") int count, @Json.Property("Paths") List<String> paths) {
+    public UnsavedFiles {
+      paths = Fields.list(paths);
+    }
+  }
 
   /// What is at a path in a container.
   ///

@@ -5,9 +5,10 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import skep.compose.ComposeNode.Mapping;
+import skep.model.ComposeLabels;
 import skep.model.RolloutLabels;
 
-/// Puts what a service's spec cannot say about its updates into {@link RolloutLabels}.
+/// Puts what a service's spec cannot say about its updates and its address into labels.
 final class RolloutRules {
   /// Of a range, the first port counts.
   private static final Pattern EXPOSED = Pattern.compile("(\\d{1,5})(?:-\\d+)?(?:/(tcp|udp))?");
@@ -21,6 +22,9 @@ final class RolloutRules {
     var auto = ComposeNode.text(RolloutLabels.AUTO, service.place());
     markOpenOrder(deploy, "update_config", RolloutLabels.UPDATE_ORDER, auto, labels);
     markOpenOrder(deploy, "rollback_config", RolloutLabels.ROLLBACK_ORDER, auto, labels);
+    if (deploy.text("endpoint_mode").equals("vip")) {
+      labels.put(ComposeLabels.ASKS_VIP, ComposeNode.text("true", service.place()));
+    }
     var exposed =
         service.texts("expose").stream()
             .map(EXPOSED::matcher)

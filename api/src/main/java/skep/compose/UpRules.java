@@ -63,6 +63,9 @@ final class UpRules {
               changed = withServiceLabel(name, changed, StartTimeout.LABEL, StartTimeout::problem);
               changed =
                   withServiceLabel(name, changed, ErrorThreshold.LABEL, ErrorThreshold::problem);
+              changed =
+                  withServiceLabel(
+                      name, changed, ComposeLabels.UNHEALTHY, ComposeLabels::unhealthyProblem);
               changed = withRouteLabels(name, withMark(withRestartPolicy(changed)));
               changed = RolloutRules.withLabels(changed);
               return withLiteralTexts(withEntrypoint(withoutHostPorts(name, changed)));

@@ -203,6 +203,7 @@ final class KnownKinds {
           ProjectSource.KIND,
           ServiceRevision.KIND,
           StackOrigin.KIND,
+          KeptImages.KIND,
           Deployment.KIND,
           HistoryEntry.KIND,
           Service.KIND,

@@ -2,6 +2,7 @@ package skep.model;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// The service label by which `skep up` asks for Docker Compose's rules in place of Swarm's. It is
 /// a label because Docker's clients drop unknown fields, earlier versions store it, and adding it
@@ -29,7 +30,38 @@ public final class ComposeLabels {
   /// node.
   public static final String IN_PLACE = MARK + ".in-place";
 
+  /// The image that `compose pull` has found for the next `up`.
+  public static final String PULLED = MARK + ".pulled";
+
+  /// The id of the pushed image that the registry's has replaced. Without it, the next `up` would
+  /// return to that image.
+  public static final String REPLACES_IMAGE = MARK + ".replaces-image";
+
+  /// What becomes of a task that turns unhealthy: `keep` or `replace`.
+  public static final String UNHEALTHY = MARK + ".unhealthy";
+
+  /// The file says `endpoint_mode: vip`, which a spec cannot tell from the default.
+  public static final String ASKS_VIP = MARK + ".asks-vip";
+
   private ComposeLabels() {}
+
+  /// Whether a task that turns unhealthy is never replaced for that.
+  ///
+  /// @param labels of a service
+  public static boolean keepsUnhealthy(Map<String, String> labels) {
+    var value = labels.get(UNHEALTHY);
+    return "keep".equals(value) || (isInPlace(labels) && !"replace".equals(value));
+  }
+
+  /// What is wrong with the label [#UNHEALTHY], if there is one.
+  public static Optional<String> unhealthyProblem(Map<String, String> labels) {
+    return Optional.ofNullable(labels.get(UNHEALTHY))
+        .filter(value -> !List.of("keep", "replace").contains(value))
+        .map(
+            value ->
+                "invalid value \"%s\" for the label %s: use keep or replace"
+                    .formatted(value, UNHEALTHY));
+  }
 
   /// @param labels of a service
   public static boolean isMarked(Map<String, String> labels) {

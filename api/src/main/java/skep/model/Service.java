@@ -358,9 +358,18 @@ public record Service(
         .and(spec.dependsOn().isEmpty() ? Feature.NONE : Feature.DEPENDS_ON)
         .and(hold.isEmpty() ? Feature.NONE : Feature.ORDERED_DEPLOYS)
         .and(confinedAuthServers.isEmpty() ? Feature.NONE : Feature.CONFINED_AUTH)
+        .and(taskAddresses().isEmpty() ? Feature.NONE : Feature.OWN_ADDRESSES)
         .and(PortConfig.feature(spec.endpointSpec().ports()))
         .and(RouteLabels.feature(spec.labels()))
         .and(spec.taskTemplate().feature());
+  }
+
+  /// The addresses that its only task has as its own, see [VirtualIp#isOfTask].
+  public List<VirtualIp> taskAddresses() {
+    return endpoint.stream()
+        .flatMap(known -> known.virtualIps().stream())
+        .filter(VirtualIp::isOfTask)
+        .toList();
   }
 
   @Override
@@ -515,9 +524,23 @@ public record Service(
   /// @param address with the length of its subnet: `10.0.1.2/24`
   @Json
   public record VirtualIp(
-      @Json.Property("NetworkID") String networkId, @Json.Property("Addr") String address) {
+      @Json.Property("NetworkID") String networkId,
+      @Json.Property("Addr") String address,
+      @Json.Property("SkepOfTask") Optional<Boolean> ofTask) {
 
+    /// An address that the nodes balance.
+    public VirtualIp(String networkId, String address) {
+      this(networkId, address, Optional.empty());
+    }
+
+    /// Whether the service's only task has this address as its own, so that no node balances it.
+    public boolean isOfTask() {
+      return ofTask.orElse(false);
+    }
+
+    @Json.Creator
     public VirtualIp {
+      ofTask = Fields.option(ofTask);
       networkId = Fields.need(networkId, "NetworkID");
       address = Fields.text(address);
     }

@@ -269,6 +269,12 @@ public record Task(
     return status.oomKills();
   }
 
+  /// The result of its health check, if it was healthy and now runs on although it is not. Only
+  /// tasks of `skep up` do that.
+  public Optional<String> unhealthy() {
+    return status.unhealthy();
+  }
+
   /// The slot for people, from 1; 0 for a task that belongs to its node.
   public int number() {
     return jobIteration.map(JobIteration::slot).orElse(slot);
@@ -377,6 +383,13 @@ public record Task(
       return containerStatus.flatMap(ContainerStatus::oomKills);
     }
 
+    /// See [Task#unhealthy].
+    public Optional<String> unhealthy() {
+      return state == TaskState.RUNNING
+          ? containerStatus.flatMap(ContainerStatus::unhealthy)
+          : Optional.empty();
+    }
+
     /// The status with this probe in its container's status.
     public TaskStatus withProbe(TaskProbe probe) {
       var known = containerStatus.orElse(new ContainerStatus("", 0, 0));
@@ -415,6 +428,8 @@ public record Task(
   ///   without it, so it does not raise the log's level
   /// @param oomKills see [Task#oomKills] (skep's field). It only informs, so it does not raise the
   ///   log's level
+  /// @param unhealthy see [Task#unhealthy] (skep's field). Under an earlier leader the node stops
+  ///   such a task, so it does not raise the log's level
   @Json
   public record ContainerStatus(
       @Json.Property("ContainerID") String containerId,
@@ -422,7 +437,8 @@ public record Task(
       @Json.Property("ExitCode") int exitCode,
       @Json.Property("SkepImage") Optional<TaskImage> image,
       @Json.Property("SkepProbe") Optional<TaskProbe> probe,
-      @Json.Property("SkepOomKills") Optional<OomKills> oomKills) {
+      @Json.Property("SkepOomKills") Optional<OomKills> oomKills,
+      @Json.Property("SkepUnhealthy") Optional<String> unhealthy) {
 
     @Json.Creator
     public ContainerStatus {
@@ -430,6 +446,22 @@ public record Task(
       image = Fields.option(image);
       probe = Fields.option(probe);
       oomKills = Fields.option(oomKills);
+      unhealthy = Fields.option(unhealthy);
+    }
+
+    /// Of a container that is not unhealthy.
+    public ContainerStatus(
+        String containerId,
+        int pid,
+        int exitCode,
+        Optional<TaskImage> image,
+        Optional<TaskProbe> probe,
+        Optional<OomKills> oomKills) {
+      this(containerId, pid, exitCode, image, probe, oomKills, Optional.empty());
+    }
+
+    public ContainerStatus withUnhealthy(Optional<String> check) {
+      return new ContainerStatus(containerId, pid, exitCode, image, probe, oomKills, check);
     }
 
     /// Without kills.
@@ -448,11 +480,11 @@ public record Task(
     }
 
     public ContainerStatus withProbe(Optional<TaskProbe> probe) {
-      return new ContainerStatus(containerId, pid, exitCode, image, probe, oomKills);
+      return new ContainerStatus(containerId, pid, exitCode, image, probe, oomKills, unhealthy);
     }
 
     public ContainerStatus withOomKills(Optional<OomKills> kills) {
-      return new ContainerStatus(containerId, pid, exitCode, image, probe, kills);
+      return new ContainerStatus(containerId, pid, exitCode, image, probe, kills, unhealthy);
     }
 
     /// Without its image.
@@ -492,7 +524,7 @@ public record Task(
     READY,
     /// Started; the health check has not passed yet.
     STARTING,
-    /// Running, and healthy if it has a health check.
+    /// Running, and has passed its health check, if it has one. See [Task#unhealthy].
     RUNNING,
     /// Ended by itself with exit code 0.
     COMPLETE,

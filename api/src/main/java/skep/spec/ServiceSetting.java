@@ -165,7 +165,8 @@ public record ServiceSetting(SettingKind kind, String key, Value value) {
     return label.startsWith("com.docker.stack.")
         || label.equals(ServiceMode.STOPPED_LABEL)
         || (label.startsWith(ComposeLabels.MARK)
-            && !List.of(StartTimeout.LABEL, RolloutLabels.READY).contains(label));
+            && !List.of(StartTimeout.LABEL, RolloutLabels.READY, ComposeLabels.UNHEALTHY)
+                .contains(label));
   }
 
   /// In one spelling. The leader refuses a place that is not valid.

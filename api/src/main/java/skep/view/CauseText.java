@@ -25,6 +25,9 @@ public final class CauseText {
     if (task.isWaiting() || task.isHeld()) {
       return waiting(row, task);
     }
+    if (task.isUnhealthy()) {
+      return error;
+    }
     if (task.awaitsHealth()) {
       boolean isKept =
           StartTimeout.isExceeded(row.service(), task.task())

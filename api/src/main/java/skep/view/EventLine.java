@@ -258,6 +258,15 @@ public record EventLine(
     if (hasNewKill && !change.isRemoval()) {
       return Optional.of(new Summary(OomText.withError(task), Tone.WARNING));
     }
+    boolean wasUnhealthy = before.flatMap(Task::unhealthy).isPresent();
+    if (task.state() == TaskState.RUNNING
+        && task.unhealthy().isPresent() != wasUnhealthy
+        && !change.isRemoval()) {
+      return Optional.of(
+          task.unhealthy()
+              .map(check -> new Summary(because("UNHEALTHY", check), Tone.BAD))
+              .orElse(new Summary("healthy again", Tone.GOOD)));
+    }
     boolean isNews =
         before.isEmpty()
             || before.get().state() != task.state()

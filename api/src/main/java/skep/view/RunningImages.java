@@ -25,7 +25,8 @@ public record RunningImages(List<String> lines, boolean isDoubtful) {
     boolean hasError = false;
     for (var row : health.tasks()) {
       var task = row.task();
-      boolean counts = row.isRunning() || (row.isCurrent() && task.state() == TaskState.COMPLETE);
+      boolean counts =
+          row.hasRunningContainer() || (row.isCurrent() && task.state() == TaskState.COMPLETE);
       if (counts && task.image().isPresent() && task.spec().containerSpec().image().equals(tag)) {
         var image = task.image().get();
         versions.add(version(image));

@@ -154,6 +154,7 @@ public record ServiceHealth(
     }
     var failed =
         overdue(service, idle)
+            .or(() -> unhealthy(idle))
             .or(() -> idle.stream().flatMap(slot -> failure(slot).stream()).findFirst());
     var waiting =
         idle.stream()
@@ -187,6 +188,10 @@ public record ServiceHealth(
         .findFirst();
   }
 
+  private static Optional<TaskHealth> unhealthy(List<List<TaskHealth>> idle) {
+    return idle.stream().map(List::getFirst).filter(TaskHealth::isUnhealthy).findFirst();
+  }
+
   /// A held task explains its slot better than earlier failures or an update do. A global service
   /// wants no task on a node that is Down.
   private static Optional<TaskHealth> held(Service service, List<List<TaskHealth>> idle) {
@@ -212,6 +217,7 @@ public record ServiceHealth(
     var idle = left.stream().filter(slot -> !slot.getFirst().isRunning()).toList();
     var failed =
         overdue(service, idle)
+            .or(() -> unhealthy(idle))
             .or(() -> idle.stream().flatMap(slot -> failure(slot).stream()).findFirst());
     var waiting =
         idle.stream()
@@ -272,7 +278,12 @@ public record ServiceHealth(
 
   private static long starting(List<TaskHealth> tasks) {
     return tasks.stream()
-        .filter(row -> row.isCurrent() && row.task().isLive() && !row.isRunning() && !row.isLost())
+        .filter(
+            row ->
+                row.isCurrent()
+                    && row.task().isLive()
+                    && !row.hasRunningContainer()
+                    && !row.isLost())
         .count();
   }
 
@@ -492,7 +503,7 @@ public record ServiceHealth(
   /// Names of the nodes that run it, in order.
   public List<String> nodes() {
     return tasks.stream()
-        .filter(TaskHealth::isRunning)
+        .filter(TaskHealth::hasRunningContainer)
         .map(TaskHealth::node)
         .distinct()
         .sorted(NaturalOrder.ORDER)

@@ -170,7 +170,8 @@ public record SwarmHealth(
     for (var row : tasks) {
       var task = row.task();
       if (row.isCurrent() && task.nodeId().isPresent() && !task.state().isTerminal()) {
-        (row.isRunning() ? running : others).merge(task.nodeId().get(), sign, Integer::sum);
+        (row.hasRunningContainer() ? running : others)
+            .merge(task.nodeId().get(), sign, Integer::sum);
       }
     }
   }

@@ -84,8 +84,18 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
         && (task.number() > 0 || task.nodeId().equals(other.nodeId()));
   }
 
-  /// Whether the task runs, should run, and its node answers.
+  /// Whether the task runs, should run, has not turned unhealthy, and its node answers.
   public boolean isRunning() {
+    return hasRunningContainer() && task.unhealthy().isEmpty();
+  }
+
+  /// Whether the task is left running although it has turned unhealthy.
+  public boolean isUnhealthy() {
+    return hasRunningContainer() && task.unhealthy().isPresent();
+  }
+
+  /// Whether it [#isRunning] or [#isUnhealthy].
+  public boolean hasRunningContainer() {
     return task.state() == TaskState.RUNNING && task.isLive() && !isLost;
   }
 
@@ -112,6 +122,9 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
     if (isWaiting()) {
       return "PENDING";
     }
+    if (isUnhealthy()) {
+      return "UNHEALTHY";
+    }
     if (isStopping()) {
       return "stopping";
     }
@@ -119,7 +132,7 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
   }
 
   public Tone tone() {
-    if (isLost) {
+    if (isLost || isUnhealthy()) {
       return Tone.BAD;
     }
     return switch (task.state()) {
@@ -136,7 +149,8 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
 
   /// Why the task failed or waits, on one line; empty if all is well.
   public String error() {
-    return task.status().err().strip().replace('\n', ' ');
+    var text = isUnhealthy() ? "unhealthy: " + task.unhealthy().orElseThrow() : task.status().err();
+    return text.strip().replace('\n', ' ');
   }
 
   /// Whether the task's node is Down and no other task replaces it, because it cannot move.

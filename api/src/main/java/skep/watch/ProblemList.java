@@ -201,7 +201,10 @@ public final class ProblemList {
     var count =
         health.service().spec().mode().isJob()
             ? "%d/%d tasks completed".formatted(health.completed(), health.desired())
-            : health.count() + " tasks run";
+            : health.count()
+                + (health.trouble().filter(TaskHealth::isUnhealthy).isPresent()
+                    ? " tasks are healthy"
+                    : " tasks run");
     var affected = new ArrayList<>(List.of(name));
     services.stream()
         .filter(other -> awaitedServices(other).contains(name))

@@ -379,6 +379,7 @@ public final class Agent {
     public void searching(String reason) {
       if (!isSearching) {
         isSearching = true;
+        runner.leaderLost();
         listener.session(new SessionState.Searching(reason, loop.now()));
       }
     }

@@ -35,6 +35,7 @@ final class AssignedTask {
 
   private final String id;
   private final RetryDelays backoff;
+  private final LaterHealth health = new LaterHealth();
   private Optional<Task> task = Optional.empty();
   private Observation seen = Observation.of(TaskStatus.of(Instant.EPOCH, TaskState.NEW, ""));
   private Duration grace = ContainerSpec.DEFAULT_STOP_GRACE;
@@ -66,6 +67,10 @@ final class AssignedTask {
 
   Observation seen() {
     return seen;
+  }
+
+  LaterHealth health() {
+    return health;
   }
 
   void see(Observation seen) {
@@ -182,6 +187,7 @@ final class AssignedTask {
       stack = Optional.of(stackOf(assigned));
     }
     mounts = TaskMounts.of(assigned, node);
+    health.assigned(assigned);
     task = Optional.of(furtherOf(assigned));
     grace = assigned.spec().containerSpec().stopGrace();
     // The leader's note has replaced what the health check said, which must be reported again.
@@ -249,7 +255,9 @@ final class AssignedTask {
           : TaskStep.WAIT;
     }
     if (task.isPresent()) {
-      return AgentReconciler.next(task.get(), ProbeRunner.withReadiness(task.get(), seen), now);
+      var report = health.report(seen, now);
+      var shown = health.shown(ProbeRunner.withReadiness(task.get(), seen));
+      return report.map(TaskStep::report).orElse(AgentReconciler.next(task.get(), shown, now));
     }
     return mayClear ? AgentReconciler.clear(seen, grace) : TaskStep.WAIT;
   }

@@ -57,6 +57,7 @@ final class TaskRunner {
   private final MountPreparer files;
   private final LogKeeper logs;
   private final ProbeRunner probes;
+  private final UnhealthyWatch unhealthy;
   private final RandomGenerator random;
   private final Outcome outcome;
   private final TreeMap<String, AssignedTask> tasks = new TreeMap<>();
@@ -110,6 +111,7 @@ final class TaskRunner {
     this.logs = logs;
     this.volumes = volumes;
     this.probes = new ProbeRunner(loop, engine, this::probed);
+    this.unhealthy = new UnhealthyWatch(loop, engine, this::advance);
     this.random = random;
     this.outcome = outcome;
   }
@@ -293,6 +295,10 @@ final class TaskRunner {
     }
   }
 
+  void leaderLost() {
+    tasks.values().forEach(task -> task.health().leaderLost());
+  }
+
   TaskTally.TallyReading takeTally() {
     return tally.take(tasks.values());
   }
@@ -369,6 +375,7 @@ final class TaskRunner {
         step.operation().ifPresent(operation -> begin(task, operation));
         planHealthCheck(task);
         probes.check(task);
+        unhealthy.check(task);
         forget(task);
         return;
       }
@@ -555,7 +562,7 @@ final class TaskRunner {
       case UNREACHABLE -> retry(task, operation, error);
       case NOT_FOUND, REFUSED -> {
         if (isOnce) {
-          var words = String.valueOf(error.getMessage());
+          var words = DroppedDigest.explained(operation, String.valueOf(error.getMessage()));
           task.see(task.seen().withFailure(Optional.of(new Observation.Failure(operation, words))));
         } else if (error.kind() == EngineException.Kind.NOT_FOUND) {
           task.see(task.seen().withContainer(Optional.empty()));

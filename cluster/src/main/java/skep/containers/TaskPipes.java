@@ -16,6 +16,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,7 @@ import skep.client.ExecChannel.Packet;
 import skep.client.ExecSpec;
 import skep.client.SocketBridge;
 import skep.client.TaskTransfers;
+import skep.client.TaskTransfers.UnsavedFiles;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.engine.ContainerAccess;
@@ -50,6 +52,7 @@ public record TaskPipes(
     Path spool,
     Function<String, CompletableFuture<Optional<TaskContainer>>> containerOf) {
   private static final Duration POLL = Duration.ofSeconds(1);
+  private static final int UNSAVED_PATHS_MAX = 3;
   private static final int CONNECT_MILLIS = 5_000;
   private static final int BUFFER_BYTES = 256 << 10;
 
@@ -63,12 +66,28 @@ public record TaskPipes(
   }
 
   public void register(BiConsumer<String, TransferHandler> transfers) {
-    transfers.accept(TaskTransfers.EXEC, handler((task, _, stream) -> exec(task, stream)));
+    transfers.accept(TaskTransfers.EXEC, handler(asUse((task, _, stream) -> exec(task, stream))));
     transfers.accept(TaskTransfers.OUTPUT, handler((task, _, stream) -> output(task, stream)));
     transfers.accept(TaskTransfers.CONNECT, handler(this::connect));
     transfers.accept(TaskTransfers.STAT, handler(this::stat));
-    transfers.accept(TaskTransfers.READ, handler(this::read));
-    transfers.accept(TaskTransfers.WRITE, handler(this::write));
+    transfers.accept(TaskTransfers.READ, handler(asUse(this::read)));
+    transfers.accept(TaskTransfers.WRITE, handler(asUse(this::write)));
+    transfers.accept(TaskTransfers.UNSAVED, handler((task, _, stream) -> unsaved(task, stream)));
+  }
+
+  /// An unhealthy task is not replaced while it is in use.
+  private Pipe asUse(Pipe pipe) {
+    return (taskId, request, stream) -> {
+      try (var _ = access.map(containers -> containers.beginUse(taskId)).orElse(() -> {})) {
+        pipe.serve(taskId, request, stream);
+      }
+    };
+  }
+
+  private void unsaved(String taskId, TransferStream stream) throws IOException {
+    var paths = access.isPresent() ? access.get().unsavedFiles(taskId) : List.<String>of();
+    var first = paths.stream().limit(UNSAVED_PATHS_MAX).toList();
+    stream.writeText(ModelJson.write(new UnsavedFiles(paths.size(), first)));
   }
 
   private static TransferHandler handler(Pipe pipe) {

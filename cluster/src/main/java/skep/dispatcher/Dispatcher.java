@@ -34,6 +34,7 @@ import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Volume;
 import skep.model.VolumeMove;
+import skep.orchestrator.HealthOrder;
 import skep.routing.SourceAddresses;
 import skep.session.AgentMessage;
 import skep.session.AgentMessage.FromAgent;
@@ -227,6 +228,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     for (var task : handovers.affected(before, after, batch)) {
       task.nodeId().ifPresent(node -> touch(node, task.id()));
     }
+    HealthOrder.changed(before, after, batch).forEach(service -> touchTasks(after, service.id()));
     for (var action : batch.actions()) {
       switch (after.subject(action, before).orElse(null)) {
         case Task task -> task.nodeId().ifPresent(node -> touch(node, task.id()));
@@ -361,7 +363,8 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     var complete =
         RegistryLogins.forNode(state, NodeOrders.withVolumeSettings(state, tables.shown(task)))
             .withServiceLabels(state.socketAccess().labelsFor(service.get().spec()));
-    return handovers.shown(state, service.get(), SourceAddresses.forNode(service.get(), complete));
+    var ordered = HealthOrder.applied(state, service.get(), complete);
+    return handovers.shown(state, service.get(), SourceAddresses.forNode(service.get(), ordered));
   }
 
   private AgentMessage.Welcome welcome() {

@@ -1,10 +1,12 @@
 package skep.engine;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import skep.client.TaskTransfers.PathStat;
@@ -29,6 +31,12 @@ public interface ContainerAccess {
 
   /// Connects to a TCP port of the container, published or not.
   Socket connect(String taskId, int port, NamespaceDialer namespaces) throws IOException;
+
+  /// Counts the container as in use until the result is closed, see {@link Engine#use}.
+  Closeable beginUse(String taskId);
+
+  /// The sorted paths that were changed outside its mounts, without scratch files.
+  List<String> unsavedFiles(String taskId) throws IOException;
 
   PathStat stat(String taskId, String path) throws IOException;
 

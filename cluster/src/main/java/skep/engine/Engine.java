@@ -121,6 +121,11 @@ public interface Engine {
     return CompletableFuture.completedFuture(TaskProbe.NONE);
   }
 
+  /// Whether a command or a copy is open in a running container. Health checks do not count.
+  default CompletableFuture<ContainerUse> use(TaskContainer container) {
+    return CompletableFuture.completedFuture(ContainerUse.NONE);
+  }
+
   /// Calls `listener` with the task id of each changed container (started, died, became healthy or
   /// unhealthy, was removed), and {@link EngineListener#reachable} when the engine comes or goes.
   /// Reconnects by itself until closed.

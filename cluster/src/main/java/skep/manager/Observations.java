@@ -119,10 +119,16 @@ final class Observations {
     return time.isAfter(Instant.EPOCH) && time.isBefore(LATEST);
   }
 
-  /// Without the image, the probe and the kills until all managers know these fields.
+  /// Without the image, the probe, the kills and the failed check until all managers know these
+  /// fields.
   private ContainerStatus known(ContainerStatus given) {
     var reported =
         given
+            .withUnhealthy(
+                given
+                    .unhealthy()
+                    .map(check -> Limits.shortened(check, Limits.TASK_TEXT_MAX))
+                    .filter(_ -> draft.state().managersWithout(Feature.UNHEALTHY_TASKS).isEmpty()))
             .withOomKills(
                 given
                     .oomKills()

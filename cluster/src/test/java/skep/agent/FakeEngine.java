@@ -6,11 +6,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import skep.engine.ContainerUse;
 import skep.engine.Engine;
 import skep.engine.Engine.EngineException;
+import skep.engine.Engine.EngineListener;
 import skep.engine.EngineVolumes;
 import skep.engine.MemoryVolumes;
 import skep.engine.TaskContainer;
@@ -44,6 +47,9 @@ final class FakeEngine implements Engine {
   private final SimScheduler world;
   private final TreeMap<String, TaskContainer> containers = new TreeMap<>();
   private final List<EngineListener> listeners = new ArrayList<>();
+
+  /// Tasks in which a command is open.
+  final TreeSet<String> used = new TreeSet<>();
 
   /// How long the next starts take.
   final List<Duration> startTimes = new ArrayList<>();
@@ -263,6 +269,16 @@ final class FakeEngine implements Engine {
           put(with(found, Phase.RUNNING, isChecked ? Health.STARTING : Health.NONE, 0));
           return null;
         });
+  }
+
+  @Override
+  public CompletableFuture<ContainerUse> use(TaskContainer container) {
+    return after(
+        LATENCY,
+        () ->
+            used.contains(container.taskId())
+                ? new ContainerUse(Optional.of(Duration.ZERO), Optional.empty())
+                : ContainerUse.NONE);
   }
 
   @Override

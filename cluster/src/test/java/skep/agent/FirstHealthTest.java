@@ -24,6 +24,7 @@ import skep.model.Task.TaskStatus;
 import skep.model.TaskCause.CauseKind;
 import skep.model.TaskSpec;
 import skep.orchestrator.AwaitedPorts;
+import skep.orchestrator.HealthOrder;
 import skep.overlay.Overlay;
 import skep.reconcile.CauseChecks;
 import skep.session.AgentMessage;
@@ -32,7 +33,7 @@ import skep.sim.SimLoop;
 import skep.sim.SimScheduler;
 import skep.spec.StartTimeout;
 
-/// A task of `skep up` whose health check fails from the start, in virtual time.
+/// A task of `skep up` whose health check fails, from the start or later, in virtual time.
 class FirstHealthTest implements AgentListener {
   private static final String ID = "checked1";
 
@@ -155,6 +156,124 @@ class FirstHealthTest implements AgentListener {
     world.runFor(ofSeconds(5));
 
     assertThat(status().cause().kind()).isEqualTo(CauseKind.UNHEALTHY);
+  }
+
+  /// As the leader does, which knows the task's status.
+  private void order(HealthOrder order) {
+    managers.assign(order.in(task().withStatus(status())));
+    world.runFor(ofSeconds(5));
+  }
+
+  private void turnUnhealthy(HealthOrder order) {
+    startFailing(order.in(task()));
+    check(Health.HEALTHY);
+    check(Health.UNHEALTHY);
+    assertThat(status().unhealthy()).contains("health check failed");
+  }
+
+  private void check(Health result) {
+    engine.health(ID, result);
+    world.runFor(ofSeconds(2));
+  }
+
+  /// The default check needs three minutes to fail three times by its timeout.
+  private void assertReplacedAfterTimeToRecover() {
+    world.runFor(ofSeconds(160));
+    assertThat(engine.phase(ID)).contains(Phase.RUNNING);
+    world.runFor(ofSeconds(40));
+    assertThat(status().cause().kind()).isEqualTo(CauseKind.UNHEALTHY);
+  }
+
+  @Test
+  void an_unhealthy_task_waits_for_the_leader_and_then_fails_as_in_swarm() {
+    turnUnhealthy(HealthOrder.REPORT);
+    world.runFor(ofMinutes(30));
+    assertStatus(TaskState.RUNNING, "");
+
+    order(HealthOrder.REPLACE);
+    assertStatus(TaskState.FAILED, "task: non-zero exit (137): dockerexec: unhealthy container");
+  }
+
+  @Test
+  void a_kept_task_comes_back_and_its_own_exit_counts() {
+    turnUnhealthy(HealthOrder.KEEP);
+    var started = status().timestamp();
+    check(Health.HEALTHY);
+    assertThat(status().unhealthy()).isEmpty();
+    assertThat(status().timestamp()).isEqualTo(started);
+
+    check(Health.UNHEALTHY);
+    engine.exit(ID, 0);
+    world.runFor(ofSeconds(5));
+    assertStatus(TaskState.COMPLETE, "");
+  }
+
+  @Test
+  void it_gets_time_to_recover_when_its_dependency_is_back() {
+    turnUnhealthy(HealthOrder.KEEP);
+    world.runFor(ofMinutes(30));
+    order(HealthOrder.REPLACE);
+    assertReplacedAfterTimeToRecover();
+  }
+
+  @Test
+  void it_stays_while_a_command_is_open_and_gets_time_to_recover() {
+    engine.used.add(ID);
+    turnUnhealthy(HealthOrder.REPORT);
+    order(HealthOrder.REPLACE);
+    world.runFor(ofMinutes(30));
+    engine.used.clear();
+    assertReplacedAfterTimeToRecover();
+  }
+
+  @Test
+  void a_restarted_agent_gives_it_time_to_recover() {
+    engine.used.add(ID);
+    turnUnhealthy(HealthOrder.REPORT);
+    order(HealthOrder.REPLACE);
+    world.runFor(ofMinutes(30));
+    engine.used.clear();
+    restartAgent();
+    assertReplacedAfterTimeToRecover();
+  }
+
+  @Test
+  void an_order_to_replace_it_ends_with_the_session() {
+    engine.used.add(ID);
+    turnUnhealthy(HealthOrder.REPORT);
+    order(HealthOrder.REPLACE);
+    managers.down.addAll(FakeManagers.ADDRESSES);
+    managers.cut();
+    engine.used.clear();
+    world.runFor(ofMinutes(30));
+    assertThat(engine.phase(ID)).contains(Phase.RUNNING);
+  }
+
+  @Test
+  void a_check_that_flaps_causes_few_reports() {
+    turnUnhealthy(HealthOrder.KEEP);
+    int changes = 0;
+    for (int i = 0; i < 900; i++) {
+      var before = status();
+      check(i % 2 == 0 ? Health.HEALTHY : Health.UNHEALTHY);
+      changes += status().equals(before) ? 0 : 1;
+    }
+    assertThat(changes).as("in half an hour").isBetween(10, 50);
+
+    check(Health.HEALTHY);
+    world.runFor(ofMinutes(2));
+    assertThat(status().unhealthy()).isEmpty();
+  }
+
+  @Test
+  void a_digest_that_the_registry_has_dropped_names_the_way_out() {
+    var pinned = Tasks.assigned(ID, "db:17@sha256:" + "a".repeat(64));
+    var ofUp = new EngineOperation.Pull(pinned.withServiceLabels(task().serviceLabels()));
+
+    assertThat(DroppedDigest.explained(ofUp, "manifest unknown")).contains("`skep compose pull`");
+    assertThat(DroppedDigest.explained(ofUp, "disk full")).isEqualTo("disk full");
+    assertThat(DroppedDigest.explained(new EngineOperation.Pull(pinned), "manifest unknown"))
+        .isEqualTo("manifest unknown");
   }
 
   @Test

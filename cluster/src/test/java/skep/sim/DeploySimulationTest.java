@@ -12,8 +12,11 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import skep.engine.TaskContainer.Health;
 import skep.manager.requests.ControlRequest;
+import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
+import skep.model.ComposeOrder;
 import skep.model.ContainerSpec;
 import skep.model.PortConfig;
 import skep.model.RolloutLabels;
@@ -41,6 +44,11 @@ class DeploySimulationTest {
   @Test
   void deploys_keep_the_invariants_under_all_faults() {
     runSeeds(3, true);
+  }
+
+  @Test
+  void an_unhealthy_task_outlasts_its_dependency_through_changes_of_leader() {
+    LongStream.rangeClosed(1, 3).forEach(seed -> new Run(seed, false).loseDependency());
   }
 
   @Test
@@ -121,6 +129,54 @@ class DeploySimulationTest {
       return seen;
     }
 
+    void loseDependency() {
+      world.afterEveryEvent(this::check);
+      converge();
+      label("single", ComposeLabels.UNHEALTHY, "keep");
+      label("web", ComposeOrder.AFTER, "single");
+      setHealth("single", Health.UNHEALTHY);
+      world.runFor(Duration.ofSeconds(5));
+      setHealth("web", Health.UNHEALTHY);
+      var kept = live("web").stream().map(Task::id).toList();
+      for (int i = 0; i < 8; i++) {
+        world.runFor(Duration.ofMillis(random.nextInt(240_000)));
+        cluster.group().depose();
+      }
+      world.runFor(Duration.ofMinutes(4));
+      setHealth("single", Health.HEALTHY);
+      world.runFor(Duration.ofMinutes(2));
+      assertThat(live("web")).allMatch(task -> task.unhealthy().isPresent());
+      assertThat(live("web")).map(Task::id).isEqualTo(kept);
+
+      world.runFor(Duration.ofMinutes(3));
+      assertThat(isConverged(service("web").orElseThrow())).isTrue();
+      assertThat(live("web")).map(Task::id).doesNotContainAnyElementsOf(kept);
+    }
+
+    private void label(String name, String key, String value) {
+      var old = service(name).orElseThrow();
+      var labels = new TreeMap<>(old.labels());
+      labels.put(ClusterObject.STACK_LABEL, "shop");
+      labels.put(key, value);
+      submit(
+          new ControlRequest.UpdateService(
+              old.id(), old.version().index(), old.spec().withLabels(labels)));
+      world.runFor(Duration.ofSeconds(30));
+    }
+
+    private List<Task> live(String name) {
+      return cluster.committed().tasksOfService(service(name).orElseThrow().id()).values().stream()
+          .filter(Task::isLive)
+          .toList();
+    }
+
+    private void setHealth(String name, Health health) {
+      for (var task : live(name)) {
+        var id = task.status().containerStatus().orElseThrow().containerId();
+        cluster.hosts().values().forEach(host -> host.engine.setHealth(id, health));
+      }
+    }
+
     private Optional<Service> service(String name) {
       var state = cluster.committed();
       return Optional.ofNullable(state.serviceIds().get(name)).flatMap(state::service);
@@ -193,10 +249,7 @@ class DeploySimulationTest {
     }
 
     private boolean isConverged(Service service) {
-      var live =
-          cluster.committed().tasksOfService(service.id()).values().stream()
-              .filter(Task::isLive)
-              .toList();
+      var live = live(service.name());
       return service.updateStatus().filter(UpdateStatus::isActive).isEmpty()
           && live.size() == service.spec().mode().replicas()
           && live.stream()

@@ -17,6 +17,7 @@ import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.Deployment;
+import skep.model.KeptImages;
 import skep.model.Network;
 import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
@@ -218,7 +219,7 @@ public final class AccessRules {
       case Certificate certificate when now.isEmpty() && isLeftOver(certificate) -> {}
       case ProjectVariables _ -> isGranted(subject, object.get().stack());
       // Any deployment removes those that nothing needs.
-      case ProjectSource _, StackOrigin _, Deployment _ ->
+      case ProjectSource _, StackOrigin _, Deployment _, KeptImages _ ->
           now.ifPresent(it -> isGranted("stack " + it.name(), it.name()));
       default -> forAdmins(subject);
     }

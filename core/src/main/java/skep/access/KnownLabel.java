@@ -34,6 +34,8 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
           new KnownLabel("skep.volume-writers", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.compose.ready", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.compose.start-timeout", HARMLESS, SetBy.USERS),
+          new KnownLabel("skep.compose.unhealthy", HARMLESS, SetBy.USERS),
+          new KnownLabel("skep.compose.asks-vip", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.discovery", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.stopped.replicas", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.run.attach", HARMLESS, SetBy.SKEP),
@@ -92,6 +94,7 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
           new KnownLabel("skep.marker.volume", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.marker.created-by", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.marker.created-at", RESERVED, SetBy.SKEP),
+          new KnownLabel("skep.health-order", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.handover.probe-for", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.handover.awaited-ports", RESERVED, SetBy.SKEP));
 

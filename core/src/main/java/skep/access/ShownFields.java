@@ -223,7 +223,9 @@ public final class ShownFields {
                               : each.replaceFirst("(?s)=.*", "="))
                   .toList());
       case Value.Text _ when name.equals("Command") && value.isTrue() -> Value.of("***");
-      case Value.Text(var text) when name.equals("Message") && audience == Audience.CONTAINER ->
+      case Value.Text(var text)
+          when List.of("Message", "SkepUnhealthy").contains(name)
+              && audience == Audience.CONTAINER ->
           Value.of(FailureCause.withoutCheckOutput(text));
       case Value.Fields _ when name.equals("Backup") && audience == Audience.USER ->
           withoutErrors(value);

@@ -47,7 +47,7 @@ public final class Allocator implements Reconciler {
       }
       for (var task : inputs.state().tasksOfService(id).values()) {
         if (task.state() == TaskState.NEW && task.isLive() && !plan.isFull(id, inputs.now())) {
-          tasks(task, lacking.apply(task), inputs, addresses, plan);
+          tasks(task, draft.state().service(id), lacking.apply(task), inputs, addresses, plan);
         }
       }
     }
@@ -115,12 +115,17 @@ public final class Allocator implements Reconciler {
   }
 
   private static void tasks(
-      Task task, TaskReason missing, Inputs inputs, NetworkAddresses addresses, PlanBuilder plan) {
+      Task task,
+      Optional<Service> service,
+      TaskReason missing,
+      Inputs inputs,
+      NetworkAddresses addresses,
+      PlanBuilder plan) {
     var lacking = missing;
     var networks = task.networks();
     if (lacking.equals(TaskReason.NONE) && networks.isEmpty()) {
       try {
-        networks = addresses.attachments(task);
+        networks = addresses.attachments(task, service);
       } catch (NoneFree e) {
         lacking = TaskReason.of(CauseKind.ALLOCATION, String.valueOf(e.getMessage()));
       }

@@ -6,9 +6,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.model.ClusterObject.Version;
+import skep.model.ComposeLabels;
+import skep.model.Feature;
 import skep.model.IpRange;
 import skep.model.Network;
 import skep.model.Network.IpamConfig;
@@ -17,6 +20,7 @@ import skep.model.Service;
 import skep.model.Service.VirtualIp;
 import skep.model.Task;
 import skep.model.Task.NetworkAttachment;
+import skep.orchestrator.UpdateOrder;
 import skep.overlay.table.ReachedNetworks;
 import skep.store.ClusterState;
 
@@ -136,16 +140,31 @@ public final class NetworkAddresses {
   /// One virtual address for each network of the service; existing ones are kept, also in the
   /// [ReachedNetworks] of an earlier version.
   ///
+  /// An address never changes between being a task's own and being balanced, because the ARP caches
+  /// of clients would lead to the wrong interface for up to a minute. So a balanced one stays
+  /// balanced, and a service that outgrows its task's address gets a new one.
+  ///
   /// @throws NoneFree when a network is full
   List<VirtualIp> virtualIps(Service service) throws NoneFree {
     var ips = new ArrayList<VirtualIp>();
     if (!service.spec().endpointSpec().mode().equals("vip")) {
       return ips;
     }
-    var known = service.endpoint().map(Service.Endpoint::virtualIps).orElse(List.of());
+    boolean isSingle = isSingle(service);
+    var known =
+        service.endpoint().map(Service.Endpoint::virtualIps).orElse(List.of()).stream()
+            .filter(ip -> isSingle || !ip.isOfTask())
+            .toList();
+    Optional<Boolean> ofTask =
+        isSingle && state.managersWithout(Feature.OWN_ADDRESSES).isEmpty()
+            ? Optional.of(true)
+            : Optional.empty();
     for (var id : service.spec().taskTemplate().networkIds()) {
       var old = known.stream().filter(ip -> ip.networkId().equals(id)).findFirst();
-      ips.add(old.isPresent() ? old.get() : new VirtualIp(id, next(id).getFirst()));
+      ips.add(
+          old.isPresent()
+              ? old.get()
+              : new VirtualIp(id, next(id, Optional.empty()).getFirst(), ofTask));
     }
     var reached = ReachedNetworks.of(state, service).ids();
     for (var ip : known) {
@@ -156,11 +175,30 @@ public final class NetworkAddresses {
     return ips;
   }
 
+  /// Whether the service never runs two containers at once. In place it also stays on one node,
+  /// whose Engine would refuse to start a second container with the same address.
+  private static boolean isSingle(Service service) {
+    var mode = service.spec().mode();
+    return ComposeLabels.isInPlace(service.labels())
+        && !service.labels().containsKey(ComposeLabels.ASKS_VIP)
+        && mode.isReplicated()
+        && !mode.isJob()
+        && mode.replicas() <= 1
+        && UpdateOrder.alwaysStopsFirst(service);
+  }
+
+  /// @param service of the task, with the addresses that this pass has given it
   /// @throws NoneFree when a network is full
-  List<NetworkAttachment> attachments(Task task) throws NoneFree {
+  List<NetworkAttachment> attachments(Task task, Optional<Service> service) throws NoneFree {
+    var lent = service.filter(NetworkAddresses::isSingle).map(Service::taskAddresses);
     var attachments = new ArrayList<NetworkAttachment>();
     for (var id : task.spec().networkIds()) {
-      attachments.add(NetworkAttachment.of(id, next(id)));
+      var own =
+          lent.orElse(List.of()).stream()
+              .filter(ip -> task.slot() == 1 && ip.networkId().equals(id))
+              .map(VirtualIp::address)
+              .findFirst();
+      attachments.add(NetworkAttachment.of(id, next(id, own)));
     }
     return attachments;
   }
@@ -179,14 +217,17 @@ public final class NetworkAddresses {
     return legs.isEmpty() ? Optional.empty() : Optional.of(new NetworkMember(legs, ranges));
   }
 
-  private List<String> next(String networkId) throws NoneFree {
+  /// One address in each subnet of the network.
+  ///
+  /// @param first the address in the first subnet, if that is given
+  private List<String> next(String networkId, Optional<String> first) throws NoneFree {
     var network = state.object(Network.KIND, networkId);
     if (network.isEmpty()) {
       throw new NoneFree("network " + networkId + " does not exist any more");
     }
     var addresses = new ArrayList<String>();
     for (var pool : pools(networkId)) {
-      var next = pool.next();
+      var next = addresses.isEmpty() ? first.or(pool::next) : pool.next();
       if (next.isEmpty()) {
         throw new NoneFree(
             "network %s has no free address in %s"
@@ -215,7 +256,7 @@ public final class NetworkAddresses {
     own.tasks.sort(
         Comparator.comparing(Task::createdAt)
             .thenComparing(Task::version, Comparator.comparingLong(Version::index)));
-    own.tasks.forEach(task -> take(task, networkId, found));
+    own.tasks.forEach(task -> take(task, networkId, found, own.lent));
     return found;
   }
 
@@ -223,6 +264,9 @@ public final class NetworkAddresses {
   private static final class Users {
     /// The addresses of services, and of containers that are not tasks.
     private final List<String> addresses = new ArrayList<>();
+
+    /// Those of services that their tasks have. They say nothing about where the search stands.
+    private final Set<String> lent = new TreeSet<>();
 
     private final List<Task> tasks = new ArrayList<>();
   }
@@ -241,6 +285,7 @@ public final class NetworkAddresses {
       for (var ip : service.endpoint().map(Service.Endpoint::virtualIps).orElse(List.of())) {
         usersOf(ip.networkId()).addresses.add(ip.address());
       }
+      service.taskAddresses().forEach(ip -> usersOf(ip.networkId()).lent.add(ip.address()));
     }
     for (var task : state.tasks().values()) {
       for (var attachment : task.networks()) {
@@ -254,7 +299,7 @@ public final class NetworkAddresses {
     return users.computeIfAbsent(networkId, _ -> new Users());
   }
 
-  private static void take(Task task, String networkId, List<Pool> pools) {
+  private static void take(Task task, String networkId, List<Pool> pools, Set<String> lent) {
     for (var attachment : task.networks()) {
       if (!attachment.network().id().equals(networkId)) {
         continue;
@@ -262,7 +307,7 @@ public final class NetworkAddresses {
       for (var address : attachment.addresses()) {
         for (var pool : pools) {
           var number = pool.subnet.offsetIfInside(IpRange.withoutLength(address));
-          if (number.isPresent()) {
+          if (number.isPresent() && !lent.contains(address)) {
             pool.latest = number.getAsLong();
             if (!task.state().isTerminal()) {
               pool.taken.add(pool.latest);

@@ -157,7 +157,8 @@ public final class Dependencies implements Reconciler {
     boolean hasEnded = tasks.stream().allMatch(task -> task.state().isTerminal());
     return switch (condition) {
       case SERVICE_STARTED -> running > 0 || wanted == 0 || (completed > 0 && (isJob || hasEnded));
-      case SERVICE_HEALTHY -> running >= wanted;
+      case SERVICE_HEALTHY ->
+          tasks.stream().filter(task -> NodeFitness.isHealthy(state, task)).count() >= wanted;
       case SERVICE_COMPLETED_SUCCESSFULLY -> completed >= (isJob ? wanted : 1);
     };
   }

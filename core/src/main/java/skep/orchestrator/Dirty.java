@@ -191,6 +191,7 @@ public record Dirty(
   private static boolean isStep(Task before, Task after) {
     return before.desiredState() == after.desiredState()
         && !LostContact.isNoted(after)
+        && before.unhealthy().equals(after.unhealthy())
         && (before.state() == after.state()
             || (before.state().compareTo(TaskState.ASSIGNED) >= 0
                 && after.state().compareTo(TaskState.RUNNING) < 0));

@@ -65,7 +65,7 @@ public record Handover(ClusterState state, Service service, Task old, Task succe
     }
     return slot.tasks().stream()
         .filter(task -> !task.specVersion().equals(service.specVersion()))
-        .filter(task -> isHealthy(state, task))
+        .filter(task -> staysRunning(state, task))
         .min(Comparator.comparing(Task::createdAt));
   }
 
@@ -89,7 +89,7 @@ public record Handover(ClusterState state, Service service, Task old, Task succe
         && task.nodeId().flatMap(state::node).filter(NodeFitness::isOpen).isEmpty();
   }
 
-  private static boolean isHealthy(ClusterState state, Task task) {
+  private static boolean staysRunning(ClusterState state, Task task) {
     return NodeFitness.isRunning(state, task) && NodeFitness.evictionReason(state, task).isEmpty();
   }
 
@@ -140,7 +140,9 @@ public record Handover(ClusterState state, Service service, Task old, Task succe
 
   /// When the successor will have been RUNNING for `time`; empty while it is not.
   Optional<Instant> lastedAt(Duration time, Instant now) {
-    return isHealthy(state, successor) && isSuccessorConnected()
+    return staysRunning(state, successor)
+            && successor.unhealthy().isEmpty()
+            && isSuccessorConnected()
         ? Optional.of(afterLastChange(time, now))
         : Optional.empty();
   }

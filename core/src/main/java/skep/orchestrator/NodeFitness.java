@@ -78,6 +78,11 @@ final class NodeFitness {
     return task.isLive() && task.state() == TaskState.RUNNING && mayBeRunning(state, task);
   }
 
+  /// The same, if it has not turned unhealthy.
+  static boolean isHealthy(ClusterState state, Task task) {
+    return isRunning(state, task) && task.unhealthy().isEmpty();
+  }
+
   /// Whether a container of `task` may run, now or later: the task was assigned, has not ended, and
   /// its node can still report.
   static boolean mayBeRunning(ClusterState state, Task task) {

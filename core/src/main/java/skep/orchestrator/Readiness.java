@@ -52,7 +52,7 @@ enum Readiness {
           case SERVICE_STARTED ->
               wanted == 0 || slots.stream().anyMatch(slot -> hasStarted(state, slot, isDeploy));
           case SERVICE_HEALTHY ->
-              count(slots, slot -> NodeFitness.isRunning(state, newest(slot))) >= wanted;
+              count(slots, slot -> NodeFitness.isHealthy(state, newest(slot))) >= wanted;
           case SERVICE_COMPLETED_SUCCESSFULLY ->
               count(slots, slot -> hasEnded(slot, TaskState.COMPLETE)) >= wanted;
         };
@@ -107,6 +107,7 @@ enum Readiness {
     var task = newest(slot);
     var cause = task.status().cause().kind();
     return Slot.lacksNode(task)
+        || task.unhealthy().isPresent()
         || (cause == CauseKind.NOT_HEALTHY_YET
             && task.status().cause().subjects().contains(TaskCause.RETRIES_USED))
         || (cause == CauseKind.CONTACT_LOST && !task.status().err().isEmpty())

@@ -109,7 +109,7 @@ public final class ReplicatedReconciler implements Reconciler {
       int index = node.isEmpty() ? 0 : onNode.merge(node.get(), 1, Integer::sum);
       boolean isAtHome = index == 1 && node.filter(homes::contains).isPresent();
       boolean isRunning =
-          slot.newest().filter(task -> NodeFitness.isRunning(state, task)).isPresent();
+          slot.newest().filter(task -> NodeFitness.isHealthy(state, task)).isPresent();
       ranked.add(new Ranked(slot, isAtHome, isRunning, index));
     }
     ranked.sort(

@@ -53,6 +53,17 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
     return asked.isPresent() ? new UpdateOrder(true, "its file says so") : byClients(service);
   }
 
+  /// Whether the service's spec alone makes its tasks stop first, whatever they replace.
+  public static boolean alwaysStopsFirst(Service service) {
+    return asked(service)
+        .map(config -> !config.isStartFirst())
+        .orElseGet(
+            () ->
+                exclusive(service.taskSpec()).isPresent()
+                    || hasHostPort(service)
+                    || !byClients(service).isStartFirst());
+  }
+
   /// Why `successor`, which has a node, cannot start beside `old`; empty if it can.
   static Optional<String> lackOfRoom(
       ClusterState state, Service service, Task old, Task successor) {

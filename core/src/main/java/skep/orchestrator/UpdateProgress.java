@@ -81,6 +81,10 @@ final class UpdateProgress {
         .isPresent()) {
       return Optional.of(": %s exited with 0 instead of serving".formatted(failure.get().name()));
     }
+    if (failure.flatMap(Task::unhealthy).isPresent()) {
+      // Unlike a task, this message is also shown to users who may not read the check's output.
+      return Optional.of(": %s turned unhealthy".formatted(failure.get().name()));
+    }
     if (failure.isPresent()) {
       return Optional.of(" due to failure or early termination of task " + failure.get().id());
     }
@@ -166,10 +170,11 @@ final class UpdateProgress {
     return slot.newest().filter(task -> service.isOutdated(task, inputs.state()::node)).isPresent();
   }
 
-  /// A failed task of the new template; empty if the slot has none.
+  /// A failed or unhealthy task of the new template; empty if the slot has none.
   static Optional<Task> failure(ClusterState state, Service service, Slot slot) {
     for (var task : slot.tasks()) {
-      if (task.specVersion().equals(service.specVersion()) && hasFailed(task) && !isRetried(task)) {
+      boolean isBad = (hasFailed(task) && !isRetried(task)) || task.unhealthy().isPresent();
+      if (task.specVersion().equals(service.specVersion()) && isBad) {
         return Optional.of(task);
       }
     }

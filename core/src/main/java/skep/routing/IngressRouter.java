@@ -226,11 +226,15 @@ public final class IngressRouter {
         && task.endpoint().ports().stream().anyMatch(port -> !port.isHostMode());
   }
 
+  /// Like a name, a port leads to unhealthy tasks while there is no healthy one: refusing the
+  /// connection helps nobody, and a restore may have to come through it.
   private static List<PortRoute> routes(ClusterState state, Service service) {
-    var tasks =
+    var running =
         state.tasksOfService(service.id()).values().stream()
-            .filter(task -> isServing(state, task))
+            .filter(task -> staysRunning(state, task))
             .toList();
+    var healthy = running.stream().filter(task -> task.unhealthy().isEmpty()).toList();
+    var tasks = healthy.isEmpty() ? running : healthy;
     return service.ports().stream()
         .filter(port -> !port.isHostMode() && port.publishedPort() != 0)
         .map(port -> route(state, service, port, tasks))
@@ -270,6 +274,10 @@ public final class IngressRouter {
   /// Whether new connections may go to `task`: it runs, is healthy and is to stay, on a node that
   /// is not Down.
   public static boolean isServing(ClusterState state, Task task) {
+    return staysRunning(state, task) && task.unhealthy().isEmpty();
+  }
+
+  private static boolean staysRunning(ClusterState state, Task task) {
     return task.state() == TaskState.RUNNING
         && task.isLive()
         && task.nodeId()

@@ -28,6 +28,7 @@ import skep.model.Service;
 import skep.model.ServiceMode;
 import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task;
+import skep.model.Task.ContainerStatus;
 import skep.model.Task.PortStatus;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
@@ -82,6 +83,19 @@ class IngressRouterTest {
   private void address(String node, String address) {
     var found = world.state().node(node).orElseThrow();
     world.put(found.withStatus(new NodeStatus(NodeState.READY, "", address)));
+  }
+
+  private void turnsUnhealthy(String id) {
+    var container = new ContainerStatus("c", 1, 0).withUnhealthy(Optional.of("no response"));
+    world.put(task(id).withStatus(task(id).status().withContainerStatus(Optional.of(container))));
+  }
+
+  @Test
+  void a_port_leads_to_unhealthy_tasks_only_while_none_is_healthy() {
+    turnsUnhealthy("t1");
+    assertThat(tasks()).containsExactly("t2");
+    turnsUnhealthy("t2");
+    assertThat(tasks()).containsExactly("t1", "t2");
   }
 
   @Test

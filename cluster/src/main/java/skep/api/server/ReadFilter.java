@@ -88,10 +88,14 @@ record ReadFilter(Caller caller, Audience audience) {
       case "service" ->
           ShownFields.SWARM_SERVICE.of(
               masked(object, "UpdateStatus.Message", kind, object), audience);
-      case "task" ->
-          ShownFields.SWARM_TASK.of(
-              masked(masked(object, "Status.Err", kind, object), "Status.Message", kind, object),
-              audience);
+      case "task" -> {
+        var shown = object;
+        for (var path :
+            List.of("Status.Err", "Status.Message", "Status.ContainerStatus.SkepUnhealthy")) {
+          shown = masked(shown, path, kind, object);
+        }
+        yield ShownFields.SWARM_TASK.of(shown, audience);
+      }
       case "secret", "config" -> ShownFields.FILE.of(object, audience);
       case "network", "volume" -> ShownFields.ALL.of(object, audience);
       case "cluster", "node", "certificate" -> object;

@@ -18,6 +18,7 @@ import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlRequest;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.ComposeLabels;
+import skep.model.KeptImages;
 import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
 import skep.revisions.Revisions;
@@ -37,6 +38,8 @@ public final class StackEndpoints {
             PATH + "{id}/access",
             WorkerAccess.FULL,
             new Route.Answerer.Leader(StackEndpoints::foresee)),
+        Route.write("DELETE", PATH + "{id}/kept-images", StackEndpoints::forgetImages),
+        secret("kept-images", StackEndpoints::keptImages),
         secret("variables", StackEndpoints::variables),
         secret("sources", StackEndpoints::sources));
   }
@@ -44,6 +47,17 @@ public final class StackEndpoints {
   private static Route secret(String part, Route.ReadHandler handler) {
     return Route.of(
         "GET", PATH + "{id}/" + part, WorkerAccess.FULL, new Route.Answerer.Read(handler));
+  }
+
+  private static ApiResponse keptImages(ClusterReads reads, Call call) {
+    var stored = reads.state().object(KeptImages.KIND, call.id());
+    return ApiResponse.json(200, stored.map(KeptImages::images).orElse(List.of()));
+  }
+
+  private static CompletableFuture<ApiResponse> forgetImages(ClusterWrites writes, Call call) {
+    var services = call.request().query("services").map(names -> List.of(names.split(",", -1)));
+    var request = new ControlRequest.ForgetImages(call.id(), services.orElse(List.of()));
+    return writes.submit(call, request, _ -> ApiResponse.empty(200));
   }
 
   private static ApiResponse variables(ClusterReads reads, Call call) {

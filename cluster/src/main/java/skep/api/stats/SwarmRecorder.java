@@ -150,7 +150,7 @@ final class SwarmRecorder {
     var id = state.serviceIds().getOrDefault(problem.name(), "");
     var specs =
         state.tasksOfService(id).values().stream()
-            .filter(task -> !task.status().err().isEmpty())
+            .filter(task -> !task.status().err().isEmpty() || task.unhealthy().isPresent())
             .map(task -> task.spec().containerSpec())
             .distinct();
     var cause = problem.cause();

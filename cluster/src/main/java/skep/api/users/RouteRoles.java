@@ -116,6 +116,8 @@ public final class RouteRoles {
         POST /skep/stacks/{id}/access
         GET /skep/stacks/{id}/rollback
         POST /skep/stacks/{id}/rollback
+        GET /skep/stacks/{id}/kept-images
+        DELETE /skep/stacks/{id}/kept-images
         GET /skep/stacks/{id}/sources
         GET /skep/stacks/{id}/variables
         """);

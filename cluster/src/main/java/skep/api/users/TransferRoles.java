@@ -40,7 +40,12 @@ public final class TransferRoles {
 
   static {
     add(TransferRoles::ownTask, TaskTransfers.EXEC, TaskTransfers.OUTPUT, TaskTransfers.CONNECT);
-    add(TransferRoles::ownFiles, TaskTransfers.STAT, TaskTransfers.READ, TaskTransfers.WRITE);
+    add(
+        TransferRoles::ownFiles,
+        TaskTransfers.STAT,
+        TaskTransfers.READ,
+        TaskTransfers.WRITE,
+        TaskTransfers.UNSAVED);
     add(TransferRoles::scopedPull, MountSources.PULL);
     add(TransferRoles::genuineImage, PushedImages.RECEIVE);
     add(TransferRoles::ownTree, TreeExchange.GET);

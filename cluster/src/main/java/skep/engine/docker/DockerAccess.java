@@ -1,9 +1,12 @@
 package skep.engine.docker;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.avaje.jsonb.Json;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -25,12 +28,14 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import skep.client.ApiPath;
 import skep.client.TaskTransfers.PathStat;
 import skep.engine.ContainerAccess;
+import skep.engine.ContainerAccess.NamespaceDialer;
 import skep.engine.TaskStreams.ExecProcess;
 import skep.model.Fields;
 import skep.model.ModelJson;
 
 /// Output, ports and files of containers on a Docker Engine.
-record DockerAccess(DockerStreams streams, HeldOutputs outputs) implements ContainerAccess {
+record DockerAccess(DockerStreams streams, HeldOutputs outputs, DockerUses uses)
+    implements ContainerAccess {
   private static final int CONNECT_MILLIS = 5_000;
   private static final Duration SILENCE = Duration.ofMinutes(5);
   private static final Duration EXTRACT_TIMEOUT = Duration.ofHours(6);
@@ -122,11 +127,34 @@ record DockerAccess(DockerStreams streams, HeldOutputs outputs) implements Conta
     return engineStat(id, path);
   }
 
-  private BlindSpots blindSpots(String id) throws IOException {
+  @Override
+  public Closeable beginUse(String taskId) {
+    return uses.begin(taskId);
+  }
+
+  @Override
+  public List<String> unsavedFiles(String taskId) throws IOException {
+    var id = containerOf(taskId);
+    var inspected = inspected(id);
+    var mounts = new ArrayList<String>();
+    inspected.mounts().forEach(mount -> mounts.add(mount.destination()));
+    inspected.host().ifPresent(host -> mounts.addAll(host.tmpfs().keySet()));
+    try (var response = request("GET", ApiPath.of("containers", id, "changes"))) {
+      if (response.getStatusCode() != 200) {
+        throw new IOException(EngineHttp.message(response.getBody()));
+      }
+      var changes = LayerChanges.parse(new String(response.getBody().readAllBytes(), UTF_8));
+      return LayerChanges.unsaved(changes, mounts, path -> engineStat(id, path).isDirectory());
+    }
+  }
+
+  private BlindSpots.Inspected inspected(String id) {
     var path = ApiPath.of("containers", id, "json").toString();
-    return new BlindSpots(
-        typed(() -> http().get(path, BlindSpots.Inspected.class)),
-        link -> engineStat(id, link).linkTarget());
+    return typed(() -> http().get(path, BlindSpots.Inspected.class));
+  }
+
+  private BlindSpots blindSpots(String id) throws IOException {
+    return new BlindSpots(inspected(id), link -> engineStat(id, link).linkTarget());
   }
 
   private PathStat engineStat(String id, String path) throws IOException {

@@ -26,7 +26,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import skep.base.Closeables;
 import skep.engine.ContainerAccess;
+import skep.engine.ContainerUse;
 import skep.engine.Engine;
+import skep.engine.Engine.Connection;
+import skep.engine.Engine.EngineListener;
+import skep.engine.Engine.PlainContainer;
 import skep.engine.EngineData;
 import skep.engine.EngineDialer;
 import skep.engine.EngineDisks;
@@ -69,6 +73,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   private final DockerStreams streams;
   private final HeldOutputs outputs;
+  private final DockerUses uses = new DockerUses();
   private final DockerNetworks networks;
   private final DockerVolumes volumes;
   private final DockerMounts mounts;
@@ -340,7 +345,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   @Override
   public Optional<ContainerAccess> access() {
-    return Optional.of(new DockerAccess(streams, outputs));
+    return Optional.of(new DockerAccess(streams, outputs, uses));
   }
 
   @Override
@@ -390,6 +395,12 @@ public final class DockerEngine implements Engine, AutoCloseable {
   public CompletableFuture<TaskProbe> probe(TaskContainer container) {
     return async(
         () -> new ProcProbe(Path.of("/proc")).read(container.containerId(), container.pid()));
+  }
+
+  @Override
+  public CompletableFuture<ContainerUse> use(TaskContainer container) {
+    return async(
+        () -> uses.of(new EngineHttp(streams.config(), Optional.of(SILENCE_TIMEOUT)), container));
   }
 
   @Override

@@ -41,7 +41,8 @@ final class CheckOutputTest {
           var task = draft.state().task("t1").orElseThrow();
           var status =
               """
-              {"State":"starting","Message":"starting: %1$s: hush",
+              {"State":"starting","ContainerStatus":{"SkepUnhealthy":"%1$s: hush"},
+               "Message":"starting: %1$s: hush",
                "Err":"not healthy yet: %1$s: hush (unhealthy)"}
               """
                   .formatted(CHECK);

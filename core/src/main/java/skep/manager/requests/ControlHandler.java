@@ -109,6 +109,8 @@ public final class ControlHandler {
           new ImageRules(draft, now).untag(name, force);
       case ControlRequest.ReportImages(var node, var held) ->
           new ImageRules(draft, now).report(node, held);
+      case ControlRequest.ForgetImages(var stack, var services) ->
+          new KeptImageRules(draft, now).forget(stack, services);
       case ControlRequest.Remove(var kind, var name) -> remove(kind, name);
       case ControlRequest.AddNode(var node) -> clusterRequests().addNode(node);
       case ControlRequest.AppointManager(var id, var manager) -> roles().appoint(id, manager, now);
@@ -351,6 +353,9 @@ public final class ControlHandler {
       draft.put(network.withIsLeaving(true).withUpdatedAt(now));
     } else {
       draft.remove(kind, object.id());
+    }
+    if (object instanceof Service service) {
+      new KeptImageRules(draft, now).removed(service);
     }
     return object.id();
   }

@@ -268,6 +268,11 @@ public sealed interface ControlRequest {
     }
   }
 
+  /// Lets the next `up` resolve the tags of removed services again.
+  ///
+  /// @param services names; none: all of the stack
+  record ForgetImages(String stack, List<String> services) implements ControlRequest {}
+
   /// Removes a name of a pushed image.
   ///
   /// @param isForced even if a service runs the image

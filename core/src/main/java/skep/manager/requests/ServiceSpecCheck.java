@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import skep.model.ClientAddress;
+import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.Constraint;
 import skep.model.ContainerOption;
@@ -96,6 +97,7 @@ final class ServiceSpecCheck {
         .or(() -> ErrorThreshold.problem(spec.labels()))
         .or(() -> SharedNetwork.problem(spec))
         .or(() -> StartTimeout.problem(spec.labels()))
+        .or(() -> ComposeLabels.unhealthyProblem(spec.labels()))
         .or(() -> ComposeOrder.problem(spec))
         .or(() -> RolloutLabels.fault(spec.labels()))
         .ifPresent(

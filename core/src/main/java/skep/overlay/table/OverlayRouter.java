@@ -208,15 +208,29 @@ public final class OverlayRouter {
         aliases,
         service.endpoint().stream()
             .flatMap(endpoint -> endpoint.virtualIps().stream())
-            .filter(ip -> ip.networkId().equals(network))
+            .filter(ip -> ip.networkId().equals(network) && !ip.isOfTask())
             .map(VirtualIp::address)
             .map(IpRange::withoutLength)
             .toList(),
         tasks(tasks.serving(), network),
         service.stack(),
-        tasks(tasks.starting(), network),
+        starting(network, service, tasks),
         tasks(tasks.stopping(), network),
         ComposeLabels.isMarked(service.labels()));
+  }
+
+  /// Between two containers, a stand-in has the address that the next one gets. So the name always
+  /// resolves, as with a virtual address, and clients that look it up only once can start.
+  private static List<OverlayTask> starting(String network, Service service, Tasks tasks) {
+    var starting = tasks(tasks.starting(), network);
+    if (!starting.isEmpty() || !tasks(tasks.serving(), network).isEmpty()) {
+      return starting;
+    }
+    return service.taskAddresses().stream()
+        .filter(ip -> ip.networkId().equals(network))
+        .map(ip -> List.of(IpRange.withoutLength(ip.address())))
+        .map(ips -> new OverlayTask(service.id(), "1", "", ips))
+        .toList();
   }
 
   /// See {@link OverlayTask#slot}.

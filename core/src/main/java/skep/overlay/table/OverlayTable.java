@@ -213,7 +213,8 @@ public record OverlayTable(
   /// @param virtualIps empty: its name leads to the tasks themselves (`dnsrr`)
   /// @param tasks that run, are healthy and are to stay, on nodes that are not Down
   /// @param stack empty: none
-  /// @param starting tasks that are not healthy yet, and those of jobs; see {@link #backends}
+  /// @param starting tasks that are not healthy yet or any more, and those of jobs; see {@link
+  ///   #backends}
   /// @param stopping tasks that were told to stop and still run; they get no traffic
   /// @param isCompose whether `skep up` made it, so that its names work as under Docker Compose
   @Json

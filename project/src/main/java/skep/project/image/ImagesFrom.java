@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import skep.client.ApiPath;
 import skep.compose.ComposeApp;
 import skep.compose.StackSpecs;
+import skep.model.ComposeLabels;
 import skep.model.Node;
 import skep.model.PushedImage;
 import skep.model.Service;
@@ -113,9 +114,9 @@ public final class ImagesFrom {
 
   private static Value withImage(Value spec, String reference, Service twin) {
     var released = SpecJson.withImage(spec, reference);
-    var replaced = twin.labels().get(RegistryImages.REPLACES);
+    var replaced = twin.labels().get(ComposeLabels.REPLACES_IMAGE);
     if (replaced != null) {
-      released = SpecJson.withLabel(released, RegistryImages.REPLACES, replaced);
+      released = SpecJson.withLabel(released, ComposeLabels.REPLACES_IMAGE, replaced);
     }
     var platforms = twin.spec().taskTemplate().placement().platforms();
     return platforms.isEmpty() ? released : SpecJson.withPlatforms(released, platforms);

@@ -13,7 +13,7 @@ import skep.text.ImageName;
 /// What `skep compose pull` has found for the next `up`. It waits in a label of the service, which
 /// replaces no task, and which that `up` drops.
 public final class PendingPulls {
-  private static final String LABEL = ComposeLabels.MARK + ".pulled";
+  private static final String LABEL = ComposeLabels.PULLED;
 
   private PendingPulls() {}
 

@@ -25,9 +25,6 @@ import skep.text.Value;
 /// registry, even if a pushed image has the name.
 public record RegistryImages(
     ProjectContext context, List<PushedImage> pushed, List<Service> deployed) {
-  /// A service label: the id of the pushed image that the registry's has replaced. Without it, the
-  /// next `up` would return to that image.
-  static final String REPLACES = ComposeLabels.MARK + ".replaces-image";
 
   /// @param isByPolicy whether a service's `pull_policy` counts
   public static StackSpecs pinned(
@@ -39,7 +36,8 @@ public record RegistryImages(
         .removeIf(service -> resolve != Resolve.ALWAYS && !(isByPolicy && asksAlways(service)));
     var rest = new TreeMap<>(specs.services());
     rest.keySet().removeAll(always.keySet());
-    var services = new TreeMap<>(pins.pinned(specs.withServices(rest), resolve).services());
+    var unmoved = EarlierImages.applied(context, specs.withServices(rest));
+    var services = new TreeMap<>(pins.pinned(unmoved, resolve).services());
     services.putAll(pins.pinned(specs.withServices(always), Resolve.ALWAYS).services());
     var pushed = services.isEmpty() ? List.<PushedImage>of() : pushedImages(context);
     if (!pushed.isEmpty()) {
@@ -94,7 +92,10 @@ public record RegistryImages(
             : Optional.<ResolvedImage>empty();
     return found
         .or(() -> earlier)
-        .map(registry -> SpecJson.withLabel(ImageResolver.pinnedTo(spec, registry), REPLACES, id))
+        .map(
+            registry ->
+                SpecJson.withLabel(
+                    ImageResolver.pinnedTo(spec, registry), ComposeLabels.REPLACES_IMAGE, id))
         .orElse(spec);
   }
 
@@ -136,7 +137,7 @@ public record RegistryImages(
     var own = users.stream().filter(spec -> spec.name().equals(service)).toList();
     return (own.isEmpty() ? users : own)
         .stream()
-            .filter(spec -> pushedId.equals(spec.labels().get(REPLACES)))
+            .filter(spec -> pushedId.equals(spec.labels().get(ComposeLabels.REPLACES_IMAGE)))
             .map(
                 spec ->
                     new ResolvedImage(

@@ -16,6 +16,7 @@ import skep.model.Service;
 import skep.model.VolumeInfo;
 import skep.project.data.VolumeAliases;
 import skep.project.data.VolumeCensus;
+import skep.project.image.EarlierImages;
 import skep.project.image.ProjectImages;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
@@ -142,6 +143,10 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
     }
     if (!isDry) {
       remains.remove(progress, stack.name());
+      if (purges() || arguments.text("--rmi").equals("all")) {
+        EarlierImages.forget(
+            progress, stack.name(), name -> isWhole() || keys().contains(stack.keyOf(name)));
+      }
     }
     return Exit.OK;
   }

@@ -15,6 +15,7 @@ import skep.compose.ComposeBuild;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.project.env.DeployRights;
 import skep.project.env.SwarmVariables;
+import skep.project.image.EarlierImages;
 import skep.project.image.ImageResolver;
 import skep.project.image.PendingPulls;
 import skep.project.image.ProjectImages;
@@ -92,7 +93,9 @@ final class ComposeImages {
       if ((isBuilt
               && (arguments.isOn("--ignore-buildable") || !entry.getValue().get("image").isTrue()))
           || List.of("never", "build").contains(own)
-          || (List.of("missing", "if_not_present").contains(own) && deployed.isPresent())) {
+          || (List.of("missing", "if_not_present").contains(own)
+              && (deployed.isPresent()
+                  || EarlierImages.has(context, stack.name(), stack.serviceName(key), image)))) {
         progress.line(key + ": skipped");
         continue;
       }
@@ -120,6 +123,9 @@ final class ComposeImages {
       if (ComposeArguments.isDry(arguments)) {
         progress.line("%s: would use %s".formatted(key, pinned));
       } else {
+        if (deployed.isEmpty()) {
+          EarlierImages.forget(context, stack.name(), stack.serviceName(key)::equals);
+        }
         boolean isNew =
             deployed.map(service -> PendingPulls.store(context, service, pinned)).orElse(true);
         progress.line(

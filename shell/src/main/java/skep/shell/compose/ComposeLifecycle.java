@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import skep.deployments.RolloutJudge.RolloutGoal;
 import skep.model.ComposeOrder;
 import skep.model.Service;
@@ -65,6 +66,9 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
         .runs(
             (context, arguments) -> {
               var stack = opened(context, arguments);
+              FileLossWarning.print(
+                  stack,
+                  stack.selected().stream().filter(it -> it.spec().mode().isReplicated()).toList());
               return new ComposeLifecycle(stack).stop(stack.selected());
             });
   }
@@ -219,6 +223,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
               .formatted(stack.keyOf(unnamed.getFirst().name())),
           "use `skep compose stop` and `start`; nothing was changed");
     }
+    FileLossWarning.print(stack, Stream.concat(running.stream(), unnamed.stream()).toList());
     var changed = new ArrayList<AwaitedService>();
     for (var service : named) {
       if (isStopped(service)) {

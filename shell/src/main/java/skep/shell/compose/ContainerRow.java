@@ -76,6 +76,9 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
     if (task.orElseThrow().state() == TaskState.STARTING) {
       return "starting";
     }
+    if (task.orElseThrow().unhealthy().isPresent()) {
+      return "unhealthy";
+    }
     boolean isChecked =
         container()
             .healthcheck()
@@ -111,6 +114,7 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
               + age
               + switch (health()) {
                 case "healthy" -> " (healthy)";
+                case "unhealthy" -> " (unhealthy)";
                 case "starting" -> " (health: starting)";
                 default -> "";
               };

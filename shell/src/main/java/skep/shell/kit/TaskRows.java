@@ -185,11 +185,15 @@ public final class TaskRows {
       // Its node is Down, and it cannot move.
       return "Lost (started " + since(task.status().timestamp(), now) + ")";
     }
-    return OutputFlags.capital(task.state().wire()) + " " + since(task.status().timestamp(), now);
+    var state =
+        OutputFlags.capital(task.state().wire()) + " " + since(task.status().timestamp(), now);
+    return task.unhealthy().isPresent() ? state + " (unhealthy)" : state;
   }
 
   private static String error(Task task) {
-    var error = OomText.withError(task);
+    var own = OomText.withError(task);
+    var error =
+        task.unhealthy().map(check -> own.isEmpty() ? check : own + "; " + check).orElse(own);
     return error.isEmpty() ? "" : "\"" + error.replace('\n', ' ') + "\"";
   }
 

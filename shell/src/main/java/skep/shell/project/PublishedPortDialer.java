@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 import skep.client.ApiException;
@@ -40,6 +41,7 @@ final class PublishedPortDialer implements HttpProbe.Dialer {
       var running =
           context.list(Task.class, path).stream()
               .filter(task -> task.state() == TaskState.RUNNING && task.status().err().isEmpty())
+              .sorted(Comparator.comparing(task -> task.unhealthy().isPresent()))
               .toList();
       if (running.isEmpty()) {
         throw new IOException("no task runs");

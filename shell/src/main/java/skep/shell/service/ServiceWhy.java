@@ -13,6 +13,7 @@ import skep.client.LogLine;
 import skep.client.NetworkProblem;
 import skep.client.UnreachableException;
 import skep.deployments.RolloutJudge;
+import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.Constraint;
 import skep.model.DeployHold;
@@ -258,6 +259,15 @@ public final class ServiceWhy {
     var task = current.task();
     var failed = slot.stream().filter(TaskHealth::isFailed).toList();
     if (current.isRunning() && failed.isEmpty()) {
+      return;
+    }
+    if (current.isUnhealthy()) {
+      line(current.name() + "  " + current.error());
+      line(
+          ComposeLabels.keepsUnhealthy(health.service().labels())
+              ? "    it is left running; the label %s=replace changes that"
+                  .formatted(ComposeLabels.UNHEALTHY)
+              : "    it is replaced unless a dependency is away, an exec or cp is open in it, or it recovers soon after");
       return;
     }
     if (current.isStranded()) {

@@ -27,6 +27,7 @@ import skep.model.Task;
 /// | `http PORT STATUS BODY` | responds to HTTP requests |
 /// | `smtp PORT` | sends a mail server's greeting |
 /// | `healthy` | its health check passes from now on |
+/// | `unhealthy` | its health check has failed too often |
 /// | `exit CODE` | exits |
 /// | `idle`, or none | runs without listening |
 public final class ScriptedContainer {
@@ -39,7 +40,7 @@ public final class ScriptedContainer {
   /// By the port inside the container.
   private final Map<Integer, ScriptedPort> ports = new TreeMap<>();
 
-  private volatile boolean isHealthy;
+  private volatile Health health = Health.STARTING;
   private volatile boolean isProbed;
 
   /// @param files secrets and configs, by version id
@@ -114,8 +115,8 @@ public final class ScriptedContainer {
     switch (words[0]) {
       case "http" -> port(Integer.parseInt(words[1])).serveHttp(words[2], words[3]);
       case "smtp" -> port(Integer.parseInt(words[1])).greet("220 hello\r\n");
-      case "healthy" -> {
-        isHealthy = true;
+      case "healthy", "unhealthy" -> {
+        health = words[0].equals("healthy") ? Health.HEALTHY : Health.UNHEALTHY;
         changed.run();
       }
       case "exit" -> {
@@ -163,6 +164,6 @@ public final class ScriptedContainer {
     if (embedded.phase() != Phase.RUNNING || spec().healthcheck().isEmpty()) {
       return described;
     }
-    return described.withHealth(isHealthy ? Health.HEALTHY : Health.STARTING);
+    return described.withHealth(health);
   }
 }

@@ -1,6 +1,7 @@
 package skep.shell.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static skep.Await.await;
 import static skep.node.ScriptedSwarm.freePort;
 
 import java.io.IOException;
@@ -10,6 +11,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.node.ScriptedSwarm;
 
 /// What `skep up` waits for, and when it prints a URL.
@@ -50,6 +53,78 @@ final class UpChecksTest {
         .contains("waiting for slow_web to answer", ":" + mail + "/tcp")
         .endsWith(":" + web + "\n");
     assertThat(swarm.skep(project.line("up mail")).exits(0).out()).endsWith("slow is up\n");
+  }
+
+  @Test
+  void an_unhealthy_task_outlasts_its_dependency_and_is_replaced_afterwards() throws IOException {
+    int port = freePort();
+    var project =
+        project(
+            "lapse",
+            """
+            broker: *base
+            web:
+              <<: *base
+              command: healthy
+              depends_on: [broker]
+              ports: ["%d:80"]
+              healthcheck: {test: check, interval: 50ms, timeout: 50ms, retries: 1}
+            """
+                .formatted(port));
+    swarm.skep(project.line("compose up -d --wait")).exits(0);
+    var web = swarm.container("lapse_web");
+    assertThat(swarm.skep(project.line("compose stop broker")).exits(0).err())
+        .as("its node knows of no changed file")
+        .doesNotContain("warning");
+
+    web.run("unhealthy");
+    await(
+        "it is shown as unhealthy",
+        () -> swarm.skep(project.line("compose ps")).out().contains("(unhealthy)"));
+    assertThat(swarm.skep("service ps lapse_web").out()).contains("(unhealthy)", "check failed");
+    assertThat(swarm.skep("service ls").out()).containsPattern("lapse_web .* 0/1");
+    assertThat(swarm.skep("service why lapse_web").out()).contains("a dependency is away");
+    assertThat(swarm.running("lapse_web")).containsExactly(web);
+
+    swarm.skep(project.line("compose start broker")).exits(0);
+    await(
+        "it has failed",
+        () -> swarm.skep("service ps --no-trunc lapse_web").out().contains("unhealthy container"));
+  }
+
+  @Test
+  void an_unknown_rule_for_unhealthy_tasks_is_refused() throws IOException {
+    var project = project("typo", "web: {<<: *base, labels: {skep.compose.unhealthy: kep}}");
+
+    assertThat(swarm.skep(project.line("up")).err()).contains("use keep or replace");
+    assertThat(swarm.running("typo_web")).isEmpty();
+  }
+
+  /// Each row moves the tag while the service runs.
+  @ParameterizedTest
+  @CsvSource({
+    "kept, compose down; compose up -d; compose down -v -y; compose up -d, 1",
+    "part, compose down db; compose up -d, 1",
+    "early, compose pull; compose down; compose up -d, 2",
+    "late, compose down; compose pull db; compose up -d, 2",
+    "policy, compose down; compose pull --policy missing; compose up -d, 1",
+    "always, compose down; compose up -d --pull always; compose down; compose up -d, 2",
+    "rmi, compose down --rmi all; compose up -d, 2",
+    "purge, compose down --purge -y; compose up -d, 2"
+  })
+  void an_image_stays_pinned_through_down_until_a_pull(String name, String steps, String digit)
+      throws IOException {
+    var image = "registry.test/%s:latest".formatted(name);
+    var project = project(name, "db: {<<: *base, image: '%s'}".formatted(image));
+    swarm.skep(project.line("compose up -d")).exits(0);
+    swarm.registry().moveTag(image, "sha256:" + "2".repeat(64));
+
+    for (var step : steps.split("; ", -1)) {
+      swarm.skep(project.line(step)).exits(0);
+    }
+
+    assertThat(swarm.container(name + "_db").task().spec().containerSpec().image())
+        .isEqualTo(image + "@sha256:" + digit.repeat(64));
   }
 
   @Test

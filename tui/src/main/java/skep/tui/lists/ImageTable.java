@@ -86,7 +86,7 @@ public final class ImageTable {
     for (var service : rows.services()) {
       used(images, service.service().spec().taskTemplate().containerSpec().image(), service.name());
       for (var task : service.tasks()) {
-        if (task.isRunning()) {
+        if (task.hasRunningContainer()) {
           used(images, task.task().spec().containerSpec().image(), service.name())
               .nodes()
               .add(task.node());

@@ -305,7 +305,7 @@ final class ActionRequest {
 
   private boolean runsOnlyOn(String service, List<Ref> nodes) {
     return sight.health().currentTasks().stream()
-        .filter(row -> row.isRunning() && row.task().serviceName().equals(service))
+        .filter(row -> row.hasRunningContainer() && row.task().serviceName().equals(service))
         .allMatch(row -> row.task().nodeId().map(Ref::node).filter(nodes::contains).isPresent());
   }
 

@@ -1,0 +1,98 @@
+package skep.project.image;
+
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.compose.StackSpecs;
+import skep.model.ComposeLabels;
+import skep.model.KeptImages;
+import skep.model.KeptImages.KeptImage;
+import skep.model.PushedImage;
+import skep.model.Service;
+import skep.project.kit.ProjectContext;
+import skep.project.stack.SpecJson;
+import skep.project.stack.Stacks;
+import skep.text.ImageName;
+import skep.text.Value;
+
+/// The [KeptImages] of a project: what its services ran before `down` or `rm`.
+public final class EarlierImages {
+  private static final int NOT_FOUND = 404;
+
+  private EarlierImages() {}
+
+  /// Pins the services that are not deployed to what they ran, if their tags are the same.
+  static StackSpecs applied(ProjectContext context, StackSpecs specs) {
+    var absent = new TreeSet<>(specs.services().keySet());
+    if (!absent.isEmpty()) {
+      context
+          .list(Service.class, Stacks.servicesOf(specs.stack()))
+          .forEach(service -> absent.remove(service.name()));
+    }
+    if (absent.isEmpty()) {
+      return specs;
+    }
+    var services = new TreeMap<>(specs.services());
+    for (var kept : read(context, specs.stack())) {
+      if (absent.contains(kept.service())) {
+        services.computeIfPresent(kept.service(), (_, spec) -> pinned(context, spec, kept));
+      }
+    }
+    return specs.withServices(services);
+  }
+
+  /// An image that was pushed under the name meanwhile wins, as it does for a deployed service.
+  private static Value pinned(ProjectContext context, Value spec, KeptImage kept) {
+    var tagged = SpecJson.image(spec);
+    if (!ImageName.isPinned(kept.image(), tagged)) {
+      return spec;
+    }
+    var pushed =
+        RegistryImages.pushedImages(context).stream()
+            .filter(image -> image.hasTag(tagged))
+            .map(PushedImage::id)
+            .findFirst();
+    var pinned = SpecJson.withPlatforms(SpecJson.withImage(spec, kept.image()), kept.platforms());
+    if (pushed.isEmpty()) {
+      return pinned;
+    }
+    return pushed.equals(kept.replaces())
+        ? SpecJson.withLabel(pinned, ComposeLabels.REPLACES_IMAGE, pushed.get())
+        : spec;
+  }
+
+  /// Whether a digest of this tag is kept for the service.
+  public static boolean has(ProjectContext context, String stack, String service, String tagged) {
+    return read(context, stack).stream()
+        .anyMatch(
+            kept -> kept.service().equals(service) && ImageName.isPinned(kept.image(), tagged));
+  }
+
+  /// Lets the next `up` ask the registries again.
+  ///
+  /// @param isMeant tests the name of a service
+  public static void forget(ProjectContext context, String stack, Predicate<String> isMeant) {
+    var names = read(context, stack).stream().map(KeptImage::service).filter(isMeant).toList();
+    if (!names.isEmpty()) {
+      context.api().delete(path(stack).with("services", String.join(",", names)));
+    }
+  }
+
+  private static List<KeptImage> read(ProjectContext context, String stack) {
+    try {
+      return context.list(KeptImage.class, path(stack));
+    } catch (ApiException e) {
+      if (e.status() != NOT_FOUND) {
+        throw e;
+      }
+      return List.of(); // Older managers keep none.
+    }
+  }
+
+  private static ApiPath path(String stack) {
+    return ApiPath.of("skep", "stacks", stack, "kept-images");
+  }
+}
