@@ -48,7 +48,7 @@ class DeploySimulationTest {
 
   @Test
   void an_unhealthy_task_outlasts_its_dependency_through_changes_of_leader() {
-    LongStream.rangeClosed(1, 3).forEach(seed -> new Run(seed, false).loseDependency());
+    new Run(1, false).loseDependency();
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,10 +101,15 @@ final class UpChecksTest {
     assertThat(swarm.running("typo_web")).isEmpty();
   }
 
-  /// Each row moves the tag while the service runs.
+  @Test
+  void an_image_stays_pinned_through_down() throws IOException {
+    assertDigest("kept", "compose down; compose up -d", "1");
+  }
+
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({
-    "kept, compose down; compose up -d; compose down -v -y; compose up -d, 1",
+    "twice, compose down; compose up -d; compose down -v -y; compose up -d, 1",
     "part, compose down db; compose up -d, 1",
     "early, compose pull; compose down; compose up -d, 2",
     "late, compose down; compose pull db; compose up -d, 2",
@@ -112,8 +118,14 @@ final class UpChecksTest {
     "rmi, compose down --rmi all; compose up -d, 2",
     "purge, compose down --purge -y; compose up -d, 2"
   })
-  void an_image_stays_pinned_through_down_until_a_pull(String name, String steps, String digit)
+  void only_a_pull_or_a_removal_of_images_ends_the_pin(String name, String steps, String digit)
       throws IOException {
+    assertDigest(name, steps, digit);
+  }
+
+  /// Moves the tag from a digest of ones to one of twos while the service runs, then takes the
+  /// steps.
+  private void assertDigest(String name, String steps, String digit) throws IOException {
     var image = "registry.test/%s:latest".formatted(name);
     var project = project(name, "db: {<<: *base, image: '%s'}".formatted(image));
     swarm.skep(project.line("compose up -d")).exits(0);
