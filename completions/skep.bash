@@ -85,7 +85,7 @@ _skep() {
     choices='add ca import inspect ls rm'
     ;;
   compose)
-    choices='build config cp down exec logs ls ps pull restart run start stop up version'
+    choices='build config cp create down exec logs ls ps pull restart rm run start stop up version'
     ;;
   config)
     choices='create inspect ls rm update'
@@ -217,6 +217,10 @@ _skep() {
     flags='--all --all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --follow-link -L --index --parallel --profile --progress --project-directory --project-name -p --help'
     takes=' --ansi --confirm --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p '
     ;;
+  'compose create')
+    flags='--all-resources --ansi --build --compatibility --confirm --detach -d --dry-run --env-file --file -f --force-recreate --images-from --keep-data --no-backups --no-build --no-deps --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-pull --remove-orphans --reset --restore --restore-from --restore-skip --scale --send --share-data --start-empty --wait --with-registry-auth --yes -y --help'
+    takes=' --ansi --confirm --env-file --file -f --images-from --parallel --profile --progress --project-directory --project-name -p --pull --restore-from --restore-skip --scale --send '
+    ;;
   'compose down')
     flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --purge --remove-orphans --rmi --timeout -t --volumes -v --yes -y --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --rmi --timeout -t '
@@ -245,6 +249,10 @@ _skep() {
   'compose restart')
     flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-deps --parallel --profile --progress --project-directory --project-name -p --timeout -t --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --timeout -t '
+    ;;
+  'compose rm')
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file --force -f --parallel --profile --progress --project-directory --project-name -p --stop -s --volumes -v --help'
+    takes=' --ansi --confirm --env-file --file --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose run')
     flags='--all-resources --ansi --build --cap-add --cap-drop --compatibility --confirm --detach -d --dry-run --entrypoint --env -e --env-file --env-from-file --file -f --interactive -i --keep-data --label -l --name --no-TTY --no-backups --no-deps --no-tty -T --parallel --profile --progress --project-directory --project-name --publish -p --pull --quiet -q --quiet-build --quiet-pull --remove-orphans --rm --send --service-ports -P --start-empty --tty -t --use-aliases --user -u --volume -v --with-registry-auth --workdir -w --yes -y --help'

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import skep.compose.StackSpecs.Document;
+import skep.model.ComposeLabels;
 import skep.model.ContainerOption;
 import skep.model.JobSchedule;
 import skep.spec.SelinuxRelabel;
@@ -98,6 +99,10 @@ final class ServiceConverter {
     var otherScheduler = ScheduleLabels.warning(service);
     if (!otherScheduler.isEmpty()) {
       reader.faults().warn(reader.place("labels"), reader.path("labels"), otherScheduler);
+    }
+    if (serviceLabels.containsKey(ComposeLabels.MARK)
+        && !service.text("container_name").isEmpty()) {
+      serviceLabels.put(ComposeLabels.CONTAINER_NAME, Value.of(service.text("container_name")));
     }
     serviceLabels.put(IMAGE_LABEL, Value.of(image));
     return new Document()

@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeFaults.Fault;
 import skep.model.ClusterObject;
+import skep.model.ComposeLabels;
 import skep.text.Value;
 
 /// The documents of Docker's API that a stack is made of, as `docker stack deploy` sends them. A
@@ -118,6 +119,9 @@ public record StackSpecs(
         faults.fault(file.place(), "services", "there is no service");
       }
       var networks = new TreeMap<String, Value>();
+      boolean isProject =
+          services.values().stream()
+              .anyMatch(spec -> spec.get("Labels").get(ComposeLabels.MARK).isPresent());
       for (var name : used) {
         var network =
             file.fields("networks")
@@ -126,7 +130,7 @@ public record StackSpecs(
             ServiceNetworks.ENGINES.contains(name) && !file.fields("networks").containsKey(name);
         if (!isExternal(network) && !isOfNodes) {
           var scoped = scoped(stack, file, "networks", name);
-          networks.put(scoped, network(scoped, name, network));
+          networks.put(scoped, network(scoped, name, network, isProject));
         }
       }
       return new StackSpecs(
@@ -151,8 +155,15 @@ public record StackSpecs(
       return aliases;
     }
 
-    private Value network(String name, String key, ComposeNode network) {
+    private Value network(String name, String key, ComposeNode network, boolean isProject) {
       var ipam = network.get("ipam");
+      var labels = new TreeMap<>(labels(stack, network, "labels").fields());
+      // Tasks would lose half of a subnet that the file gives.
+      if (isProject
+          && !network.has("attachable")
+          && ipam.stream().allMatch(given -> given.items("config").isEmpty())) {
+        labels.put(ComposeLabels.ATTACHABLE, Value.of("true"));
+      }
       boolean isBridge = network.text("driver").equals("bridge");
       if (isBridge) {
         // Files for a single host name its only driver.
@@ -188,7 +199,7 @@ public record StackSpecs(
           .always("Options", isBridge ? Value.nothing() : texts(network, "driver_opts"))
           .with("EnableIPv4", network.get("enable_ipv4"))
           .with("EnableIPv6", ipv6)
-          .always("Labels", labels(stack, network, "labels"))
+          .always("Labels", new Value.Fields(labels))
           .value();
     }
 

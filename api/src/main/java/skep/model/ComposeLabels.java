@@ -2,6 +2,7 @@ package skep.model;
 
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// The service label by which `skep up` asks for Docker Compose's rules in place of Swarm's. It is
 /// a label because Docker's clients drop unknown fields, earlier versions store it, and adding it
@@ -29,7 +30,31 @@ public final class ComposeLabels {
   /// node.
   public static final String IN_PLACE = MARK + ".in-place";
 
+  /// The service's `container_name`.
+  public static final String CONTAINER_NAME = MARK + ".container-name";
+
+  /// `compose create` has made the service: its tasks get containers, and are not started.
+  public static final String CREATED = MARK + ".created";
+
+  /// Of a network: it is attachable, but only on the nodes that have its tasks.
+  public static final String ATTACHABLE = MARK + ".attachable";
+
   private ComposeLabels() {}
+
+  /// @param labels of a service
+  public static boolean isCreated(Map<String, String> labels) {
+    return labels.containsKey(CREATED) && isMarked(labels);
+  }
+
+  /// The spec of a service that may start.
+  public static ServiceSpec withoutCreated(ServiceSpec spec) {
+    if (!spec.labels().containsKey(CREATED)) {
+      return spec;
+    }
+    var labels = new TreeMap<>(spec.labels());
+    labels.remove(CREATED);
+    return spec.withLabels(labels);
+  }
 
   /// @param labels of a service
   public static boolean isMarked(Map<String, String> labels) {

@@ -203,11 +203,33 @@ public record Network(
       scope = Fields.or(scope, "swarm");
     }
 
-    /// Whether both ask for the same network, whatever their labels.
+    /// Whether both ask for the same network, whatever their labels. One that is attachable only
+    /// where it has tasks is like one that is not attachable.
     public boolean isAlike(NetworkSpec other) {
+      return isOnAllNodes() == other.isOnAllNodes()
+          && new NetworkSpec(
+                  name,
+                  other.labels,
+                  driver,
+                  isIpv6,
+                  isInternal,
+                  other.isAttachable,
+                  isIngress,
+                  ipam,
+                  scope)
+              .equals(other);
+    }
+
+    /// Whether nodes without its tasks have the network too.
+    public boolean isOnAllNodes() {
+      return isAttachable && !labels.containsKey(ComposeLabels.ATTACHABLE);
+    }
+
+    /// The spec, attachable if it has the label [ComposeLabels#ATTACHABLE].
+    public NetworkSpec withLabelApplied() {
+      boolean attaches = isAttachable || labels.containsKey(ComposeLabels.ATTACHABLE);
       return new NetworkSpec(
-              name, other.labels, driver, isIpv6, isInternal, isAttachable, isIngress, ipam, scope)
-          .equals(other);
+          name, labels, driver, isIpv6, isInternal, attaches, isIngress, ipam, scope);
     }
   }
 

@@ -16,22 +16,40 @@ import skep.model.Volume.Storage;
 /// @param id of the node
 /// @param copies by volume name
 /// @param isOutdated whether the log may have gone back since the report
+/// @param engineId changes when the Engine gets another data root, or loses its data; absent if
+///   unknown. Earlier versions drop it and the next field, so they do not raise the log's level
+/// @param deleted when this Engine reported the volume of a home as gone, by name
 @Json
 public record NodeVolumes(
     @Json.Property("ID") String id,
     @Json.Property("Version") Version version,
     @Json.Property("UpdatedAt") Instant updatedAt,
     @Json.Property("Copies") SortedMap<String, VolumeCopy> copies,
-    @Json.Property("Outdated") boolean isOutdated)
+    @Json.Property("Outdated") boolean isOutdated,
+    @Json.Property("EngineID") Optional<String> engineId,
+    @Json.Property("Deleted") SortedMap<String, Instant> deleted)
     implements ClusterObject {
   public static final ObjectKind<NodeVolumes> KIND =
       new ObjectKind<>("NodeVolumes", "NODE_VOLUMES", NodeVolumes.class, Access.HIDDEN);
 
+  @Json.Creator
   public NodeVolumes {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
     updatedAt = Fields.or(updatedAt, Instant.EPOCH);
     copies = Fields.map(copies);
+    engineId = Fields.option(engineId);
+    deleted = Fields.map(deleted);
+  }
+
+  /// Of an Engine without an id.
+  public NodeVolumes(
+      String id,
+      Version version,
+      Instant updatedAt,
+      SortedMap<String, VolumeCopy> copies,
+      boolean isOutdated) {
+    this(id, version, updatedAt, copies, isOutdated, Optional.empty(), Fields.map(null));
   }
 
   @Override
@@ -51,7 +69,7 @@ public record NodeVolumes(
 
   @Override
   public NodeVolumes withVersion(Version version) {
-    return new NodeVolumes(id, version, updatedAt, copies, isOutdated);
+    return new NodeVolumes(id, version, updatedAt, copies, isOutdated, engineId, deleted);
   }
 
   /// A volume in one node's Engine.

@@ -358,6 +358,7 @@ public record Service(
         .and(spec.dependsOn().isEmpty() ? Feature.NONE : Feature.DEPENDS_ON)
         .and(hold.isEmpty() ? Feature.NONE : Feature.ORDERED_DEPLOYS)
         .and(confinedAuthServers.isEmpty() ? Feature.NONE : Feature.CONFINED_AUTH)
+        .and(ComposeLabels.isCreated(labels()) ? Feature.CREATED_SERVICES : Feature.NONE)
         .and(PortConfig.feature(spec.endpointSpec().ports()))
         .and(RouteLabels.feature(spec.labels()))
         .and(spec.taskTemplate().feature());

@@ -280,6 +280,12 @@ public record Task(
     return serviceName + "." + (number() > 0 ? String.valueOf(number()) : nodeId.orElse(""));
   }
 
+  /// Whether somebody has started its container while the task waits at READY.
+  public boolean isStartedByHand() {
+    return state() == TaskState.READY
+        && status.containerStatus().filter(container -> container.pid() > 0).isPresent();
+  }
+
   /// Whether the task should run and has not ended.
   public boolean isLive() {
     return desiredState.compareTo(TaskState.RUNNING) <= 0 && !state().isTerminal();
@@ -415,6 +421,9 @@ public record Task(
   ///   without it, so it does not raise the log's level
   /// @param oomKills see [Task#oomKills] (skep's field). It only informs, so it does not raise the
   ///   log's level
+  /// @param name in the engine, unless that is the task's name with its id (skep's field). It only
+  ///   informs, like the next
+  /// @param takenName the name that it should have, and that another container has (skep's field)
   @Json
   public record ContainerStatus(
       @Json.Property("ContainerID") String containerId,
@@ -422,7 +431,9 @@ public record Task(
       @Json.Property("ExitCode") int exitCode,
       @Json.Property("SkepImage") Optional<TaskImage> image,
       @Json.Property("SkepProbe") Optional<TaskProbe> probe,
-      @Json.Property("SkepOomKills") Optional<OomKills> oomKills) {
+      @Json.Property("SkepOomKills") Optional<OomKills> oomKills,
+      @Json.Property("SkepName") Optional<String> name,
+      @Json.Property("SkepTakenName") Optional<String> takenName) {
 
     @Json.Creator
     public ContainerStatus {
@@ -430,6 +441,28 @@ public record Task(
       image = Fields.option(image);
       probe = Fields.option(probe);
       oomKills = Fields.option(oomKills);
+      name = Fields.option(name);
+      takenName = Fields.option(takenName);
+    }
+
+    /// Under its task's name.
+    public ContainerStatus(
+        String containerId,
+        int pid,
+        int exitCode,
+        Optional<TaskImage> image,
+        Optional<TaskProbe> probe,
+        Optional<OomKills> oomKills) {
+      this(containerId, pid, exitCode, image, probe, oomKills, Optional.empty(), Optional.empty());
+    }
+
+    public ContainerStatus withPid(int given) {
+      return new ContainerStatus(
+          containerId, given, exitCode, image, probe, oomKills, name, takenName);
+    }
+
+    public ContainerStatus withNames(Optional<String> own, Optional<String> taken) {
+      return new ContainerStatus(containerId, pid, exitCode, image, probe, oomKills, own, taken);
     }
 
     /// Without kills.
@@ -448,11 +481,12 @@ public record Task(
     }
 
     public ContainerStatus withProbe(Optional<TaskProbe> probe) {
-      return new ContainerStatus(containerId, pid, exitCode, image, probe, oomKills);
+      return new ContainerStatus(
+          containerId, pid, exitCode, image, probe, oomKills, name, takenName);
     }
 
     public ContainerStatus withOomKills(Optional<OomKills> kills) {
-      return new ContainerStatus(containerId, pid, exitCode, image, probe, kills);
+      return new ContainerStatus(containerId, pid, exitCode, image, probe, kills, name, takenName);
     }
 
     /// Without its image.

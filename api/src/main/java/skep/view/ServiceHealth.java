@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import skep.model.ComposeLabels;
 import skep.model.Node;
 import skep.model.ScheduleStatus;
 import skep.model.ScheduleStatus.RunState;
@@ -114,6 +115,11 @@ public record ServiceHealth(
       List<TaskHealth> tasks,
       Function<String, Optional<Node>> nodes,
       Instant now) {
+    if (ComposeLabels.isCreated(service.labels())
+        && tasks.stream().noneMatch(TaskHealth::isRunning)) {
+      return new ServiceHealth(
+          service, tasks, 0, 0, 0, 0, 0, 0, ServiceState.STOPPED, Optional.empty());
+    }
     if (service.spec().mode().isJob()) {
       return ofJob(service, tasks);
     }

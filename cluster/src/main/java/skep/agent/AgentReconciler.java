@@ -150,7 +150,10 @@ public final class AgentReconciler {
               now);
       case EngineOperation.Pull _, EngineOperation.Create _ ->
           end(TaskState.REJECTED, "preparing", TaskReason.of(kind, failure.error()), seen, now);
-      case EngineOperation.Stop _, EngineOperation.Remove _, EngineOperation.Inspect _ ->
+      case EngineOperation.Stop _,
+          EngineOperation.Rename _,
+          EngineOperation.Remove _,
+          EngineOperation.Inspect _ ->
           TaskStep.WAIT;
     };
   }

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import skep.agent.AgentReconciler.TaskStep;
 import skep.agent.AgentSession.RetryDelays;
+import skep.agent.ComposeSteps.NameFacts;
 import skep.client.TaskTransfers;
 import skep.engine.LogOwner;
 import skep.engine.TaskContainer;
@@ -17,6 +18,7 @@ import skep.engine.TaskContainer.Phase;
 import skep.engine.TaskMounts;
 import skep.loop.EventLoop;
 import skep.model.ClusterObject;
+import skep.model.ComposeLabels;
 import skep.model.ContainerSpec;
 import skep.model.NodeDescription;
 import skep.model.OomKills;
@@ -48,6 +50,16 @@ final class AssignedTask {
   private Optional<String> stack = Optional.empty();
   private TaskMounts mounts = TaskMounts.NONE;
 
+  private boolean isOfProject;
+
+  /// The name that the engine has last refused its container.
+  private Optional<String> refusedName = Optional.empty();
+
+  private boolean isRenameDue;
+
+  /// Whether its container has exited before the task was to start: somebody ran it by hand.
+  private boolean isStartDue;
+
   private boolean isStale;
   private Optional<EventLoop.Timer> retry = Optional.empty();
 
@@ -70,6 +82,7 @@ final class AssignedTask {
 
   void see(Observation seen) {
     this.seen = seen;
+    isStartDue = isIn(Phase.EXITED) && (isStartDue || seen.status().state() == TaskState.READY);
     if (seen.container().isPresent() || seen.status().state().isTerminal()) {
       fileData = Collections.emptySortedMap();
     }
@@ -151,7 +164,7 @@ final class AssignedTask {
   }
 
   boolean isAboutToStart() {
-    return seen.status().state() == TaskState.STARTING && isIn(Phase.CREATED);
+    return seen.status().state() == TaskState.STARTING && (isIn(Phase.CREATED) || isStartDue);
   }
 
   /// Whether its health check's output or its start timeout may need a report soon.
@@ -181,6 +194,7 @@ final class AssignedTask {
     if (assigned.desiredState() != TaskState.REMOVE && !hasLostLabels) {
       stack = Optional.of(stackOf(assigned));
     }
+    isOfProject |= ComposeLabels.isMarked(assigned.serviceLabels());
     mounts = TaskMounts.of(assigned, node);
     task = Optional.of(furtherOf(assigned));
     grace = assigned.spec().containerSpec().stopGrace();
@@ -241,7 +255,8 @@ final class AssignedTask {
   }
 
   /// @param mayClear whether containers of unassigned tasks are removed
-  TaskStep next(Instant now, boolean mayClear) {
+  /// @param all tasks of the node
+  TaskStep next(Instant now, boolean mayClear, Collection<AssignedTask> all) {
     var container = seen.container().map(TaskContainer::containerId);
     if (isStale && container.isPresent() && seen.running().isEmpty()) {
       return seen.isEngineReachable()
@@ -249,9 +264,71 @@ final class AssignedTask {
           : TaskStep.WAIT;
     }
     if (task.isPresent()) {
-      return AgentReconciler.next(task.get(), ProbeRunner.withReadiness(task.get(), seen), now);
+      var own = task.get();
+      var current =
+          isStartDue
+              ? seen.withContainer(seen.container().map(found -> found.withPhase(Phase.CREATED)))
+              : seen;
+      var facts = new NameFacts(nameHolder(all), refusedName, isRenameDue);
+      return ComposeSteps.next(own, current, facts, isOfProject)
+          .orElseGet(() -> AgentReconciler.next(own, ProbeRunner.withReadiness(own, current), now));
     }
     return mayClear ? AgentReconciler.clear(seen, grace) : TaskStep.WAIT;
+  }
+
+  /// `status` with what only the agent knows about the container.
+  TaskStatus described(TaskStatus status) {
+    return task.isPresent() && seen.container().isPresent()
+        ? ComposeSteps.described(status, task.get(), seen.container().get(), refusedName)
+        : status;
+  }
+
+  /// The name that its container should have and has not.
+  private Optional<String> missingName() {
+    return task.flatMap(ComposeSteps::wantedName)
+        .filter(wanted -> !hasName(wanted) && !seen.status().state().isTerminal());
+  }
+
+  private boolean hasName(String wanted) {
+    return seen.container().flatMap(TaskContainer::name).equals(Optional.of(wanted));
+  }
+
+  /// The container that would give this task's container its name. One of another stack never does.
+  private Optional<TaskContainer> nameHolder(Collection<AssignedTask> all) {
+    return missingName()
+        .flatMap(wanted -> all.stream().filter(other -> other.hasName(wanted)).findFirst())
+        .filter(other -> other.isLeaving() && !other.mayBeRunning())
+        .flatMap(AssignedTask::container)
+        .filter(found -> stack.equals(Optional.of(found.owner().stack())));
+  }
+
+  /// Takes the engine's answer to a rename.
+  ///
+  /// @param refused the name, if the container did not get it
+  /// @return whether the refusal is new
+  boolean renamed(Optional<String> refused) {
+    boolean isNew = refused.isPresent() && !refused.equals(refusedName);
+    refusedName = refused;
+    isRenameDue = false;
+    return isNew;
+  }
+
+  /// Has a refused name tried again.
+  ///
+  /// @return whether there is one
+  boolean retryName() {
+    isRenameDue = refusedName.isPresent() && refusedName.equals(missingName());
+    return isRenameDue;
+  }
+
+  /// Whether its container was renamed.
+  boolean isNamed() {
+    return seen.container().flatMap(TaskContainer::name).isPresent();
+  }
+
+  void started() {
+    isStartDue = false;
+    isStale = true;
   }
 
   boolean isWaitingToRetry() {

@@ -1,6 +1,8 @@
 package skep.agent;
 
 import java.time.Duration;
+import java.util.Optional;
+import skep.engine.TaskContainer;
 import skep.model.Task;
 
 /// An engine call that a task needs next.
@@ -15,6 +17,10 @@ public sealed interface EngineOperation {
 
   /// @param grace between the stop signal and SIGKILL
   record Stop(String containerId, Duration grace) implements EngineOperation {}
+
+  /// @param holder the container that has the name, and gives it up first
+  record Rename(String containerId, String name, Optional<TaskContainer> holder)
+      implements EngineOperation {}
 
   record Remove(String containerId) implements EngineOperation {}
 

@@ -24,6 +24,7 @@ import skep.engine.TaskNetworks;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.TaskSocket;
 import skep.loop.EventLoop;
+import skep.model.ComposeLabels;
 import skep.model.NodeDescription;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
@@ -240,6 +241,7 @@ final class TaskRunner {
       adopt(task, container);
     }
     for (var task : tasks.values()) {
+      task.retryName();
       if (task.seen().container().filter(c -> !present.contains(c.containerId())).isPresent()) {
         task.markStale();
       }
@@ -362,9 +364,9 @@ final class TaskRunner {
                       : Optional.empty())
               .withBusyPort(
                   task.isAboutToStart() ? task.busyPort(tasks.values()) : Optional.empty()));
-      var step = task.next(loop.now(), isAssigned);
+      var step = task.next(loop.now(), isAssigned, tasks.values());
       if (step.report().isPresent()) {
-        report(task, step.report().get());
+        report(task, task.described(step.report().get()));
       } else {
         step.operation().ifPresent(operation -> begin(task, operation));
         planHealthCheck(task);
@@ -436,7 +438,11 @@ final class TaskRunner {
       case EngineOperation.Pull _ -> pulls;
       case EngineOperation.Stop _ -> stops;
       case EngineOperation.Remove _ -> removals;
-      case EngineOperation.Create _, EngineOperation.Start _, EngineOperation.Inspect _ -> others;
+      case EngineOperation.Create _,
+          EngineOperation.Start _,
+          EngineOperation.Rename _,
+          EngineOperation.Inspect _ ->
+          others;
     };
   }
 
@@ -491,11 +497,17 @@ final class TaskRunner {
     var prepared =
         task.assigned()
             .filter(_ -> !task.isLeaving())
-            .map(assigned -> files.prepare(assigned, operation instanceof EngineOperation.Start))
+            .map(assigned -> files.prepare(assigned, mayStart(assigned, operation)))
             .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
     var onLoop = prepared.isDone() ? prepared : prepared.thenApplyAsync(problem -> problem, loop);
     return onLoop.thenApply(
         problem -> problem.map(text -> TaskReason.of(CauseKind.DATA_PENDING, text)));
+  }
+
+  /// Somebody may start the container of a created service by hand.
+  private static boolean mayStart(Task task, EngineOperation operation) {
+    return operation instanceof EngineOperation.Start
+        || ComposeLabels.isCreated(task.serviceLabels());
   }
 
   /// Whether a container may be running that writes one of these volumes.
@@ -536,9 +548,15 @@ final class TaskRunner {
     var lane = laneOf(operation);
     lane.leave();
     task.see(task.seen().withRunning(Optional.empty()).withProgress(""));
+    boolean wasNamed = task.isNamed();
     change.apply(task);
     tellPorts();
     advance(task);
+    if (operation instanceof EngineOperation.Rename rename) {
+      rename.holder().ifPresent(holder -> changedInEngine(holder.taskId()));
+    } else if (wasNamed && !task.mayBeRunning()) {
+      tasks.values().stream().filter(AssignedTask::retryName).toList().forEach(this::advance);
+    }
     advanceWaitingWriters();
     advanceNetworkUsers(task);
     while (lane.hasRoomForWaiting()) {
@@ -559,6 +577,12 @@ final class TaskRunner {
           task.see(task.seen().withFailure(Optional.of(new Observation.Failure(operation, words))));
         } else if (error.kind() == EngineException.Kind.NOT_FOUND) {
           task.see(task.seen().withContainer(Optional.empty()));
+        } else if (operation instanceof EngineOperation.Rename rename) {
+          if (task.renamed(Optional.of(rename.name()))) {
+            LOG.log(
+                Level.INFO,
+                "task %s keeps its name: %s".formatted(task.title(), error.getMessage()));
+          }
         } else {
           retry(task, operation, error);
         }
@@ -631,7 +655,23 @@ final class TaskRunner {
                 .thenCompose(networks -> engine.create(files.localized(task), networks, fileData))
                 .thenApply(made -> known -> known.see(known.seen().withContainer(made)));
         case EngineOperation.Start(var id) ->
-            engine.start(id).thenApply(_ -> AssignedTask::markStale);
+            engine.start(id).thenApply(_ -> AssignedTask::started);
+        case EngineOperation.Rename(var id, var name, var holder) ->
+            holder
+                // If the holder keeps the name, the second call fails and says so.
+                .map(
+                    old ->
+                        engine.rename(old.containerId(), Optional.empty()).exceptionally(_ -> null))
+                .orElseGet(() -> CompletableFuture.completedFuture(null))
+                .thenCompose(_ -> engine.rename(id, Optional.of(name)))
+                .thenApply(
+                    _ ->
+                        known -> {
+                          known.renamed(Optional.empty());
+                          var own =
+                              known.seen().container().map(it -> it.withName(Optional.of(name)));
+                          known.see(known.seen().withContainer(own));
+                        });
         case EngineOperation.Stop(var id, var grace) ->
             engine.stop(id, grace).thenApply(_ -> AssignedTask::markStale);
         case EngineOperation.Remove(var id) ->

@@ -47,6 +47,7 @@ final class VolumeTracker {
   private final List<CompletableFuture<SortedMap<String, VolumeCopy>>> waiting = new ArrayList<>();
 
   private Optional<SortedMap<String, VolumeCopy>> reported = Optional.empty();
+  private Optional<String> engineId = Optional.empty();
   private Optional<EventLoop.Timer> timer = Optional.empty();
   private Optional<AutoCloseable> watch = Optional.empty();
   private long reportsSent;
@@ -184,6 +185,7 @@ final class VolumeTracker {
         engine
             .list()
             .thenComposeAsync(this::marked, loop)
+            .thenComposeAsync(this::identified, loop)
             .whenCompleteAsync(
                 (copies, error) -> {
                   isScanning = false;
@@ -206,6 +208,23 @@ final class VolumeTracker {
     isFailing = true;
     var failure = EngineException.unreachable(message);
     callers.forEach(caller -> caller.completeExceptionally(failure));
+  }
+
+  /// Asks for the engine's id after each list that is to be reported, so that a list of an engine
+  /// that has lost its data never comes with the earlier id.
+  private CompletableFuture<SortedMap<String, VolumeCopy>> identified(
+      SortedMap<String, VolumeCopy> copies) {
+    if (reported.equals(Optional.of(copies))) {
+      return CompletableFuture.completedFuture(copies);
+    }
+    return engine
+        .engineId()
+        .thenApplyAsync(
+            id -> {
+              engineId = id;
+              return copies;
+            },
+            loop);
   }
 
   /// Writes the markers that are due, and lists again if there were any.
@@ -249,7 +268,7 @@ final class VolumeTracker {
     }
     if (isReporting && !reported.equals(Optional.of(copies))) {
       reported = Optional.of(copies);
-      sender.accept(new AgentMessage.Volumes(++reportsSent, copies));
+      sender.accept(new AgentMessage.Volumes(++reportsSent, copies, engineId));
     }
     callers.forEach(caller -> caller.complete(copies));
   }

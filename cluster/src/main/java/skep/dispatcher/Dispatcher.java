@@ -18,6 +18,7 @@ import skep.manager.LeaderLoop;
 import skep.manager.Store;
 import skep.model.Cluster;
 import skep.model.ClusterSpec.DispatcherConfig;
+import skep.model.ComposeLabels;
 import skep.model.Epoch;
 import skep.model.Feature;
 import skep.model.Node;
@@ -34,6 +35,7 @@ import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Volume;
 import skep.model.VolumeMove;
+import skep.orchestrator.ContainerNames;
 import skep.routing.SourceAddresses;
 import skep.session.AgentMessage;
 import skep.session.AgentMessage.FromAgent;
@@ -171,7 +173,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       case AgentMessage.IngressServed version -> tables.served(nodeId, version);
       case AgentMessage.Volumes report -> {
         if (session.accept(report)) {
-          leader.volumesSeen(nodeId, report.copies());
+          leader.volumesSeen(nodeId, report.copies(), report.engineId());
         }
       }
       case AgentMessage.CopyEnded(var outcome) -> leader.copySeen(nodeId, outcome);
@@ -224,6 +226,11 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
             || batch.isAbout(Standby.KIND)
             || batch.isAbout(RetiredCopy.KIND);
     planFlush();
+    if (batch.isAbout(Node.KIND)
+        && !before.managersWithout(Feature.CONTAINER_NAMES).isEmpty()
+        && after.managersWithout(Feature.CONTAINER_NAMES).isEmpty()) {
+      after.services().keySet().forEach(id -> touchTasks(after, id));
+    }
     for (var task : handovers.affected(before, after, batch)) {
       task.nodeId().ifPresent(node -> touch(node, task.id()));
     }
@@ -231,7 +238,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       switch (after.subject(action, before).orElse(null)) {
         case Task task -> task.nodeId().ifPresent(node -> touch(node, task.id()));
         case Service service
-            when !hasSameLabels(before, service)
+            when !looksSameToNodes(before, service)
                 || SourceAddresses.differ(before.service(service.id()).orElse(service), service) ->
             touchTasks(after, service.id());
         case SlotHostnames names -> touchTasks(after, names.serviceId());
@@ -361,7 +368,8 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     var complete =
         RegistryLogins.forNode(state, NodeOrders.withVolumeSettings(state, tables.shown(task)))
             .withServiceLabels(state.socketAccess().labelsFor(service.get().spec()));
-    return handovers.shown(state, service.get(), SourceAddresses.forNode(service.get(), complete));
+    var named = ContainerNames.applied(state, service.get(), complete);
+    return handovers.shown(state, service.get(), SourceAddresses.forNode(service.get(), named));
   }
 
   private AgentMessage.Welcome welcome() {
@@ -402,9 +410,14 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     }
   }
 
-  private static boolean hasSameLabels(ClusterState before, Service service) {
+  /// The name of a project's container depends on more than the labels.
+  private static boolean looksSameToNodes(ClusterState before, Service service) {
     return before.service(service.id()).stream()
-        .allMatch(old -> old.labels().equals(service.labels()));
+        .allMatch(
+            old ->
+                ComposeLabels.isMarked(service.labels())
+                    ? old.spec().equals(service.spec())
+                    : old.labels().equals(service.labels()));
   }
 
   private void touchTasks(ClusterState state, String serviceId) {
@@ -490,8 +503,9 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     }
     session
         .volumes()
-        .filter(copies -> VolumeReports.isNews(store.state(), node.id(), copies))
-        .ifPresent(copies -> leader.volumesSeen(node.id(), copies));
+        .filter(
+            list -> VolumeReports.isNews(store.state(), node.id(), list.copies(), list.engineId()))
+        .ifPresent(list -> leader.volumesSeen(node.id(), list.copies(), list.engineId()));
   }
 
   private void down(Node node) {

@@ -14,7 +14,6 @@ import skep.model.ComposeLabels;
 import skep.model.CopyJob;
 import skep.model.Feature;
 import skep.model.NodeDescription;
-import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.PortConfig;
 import skep.model.StoredFile;
 import skep.model.StoredFile.FileReference;
@@ -92,8 +91,8 @@ final class NodeSession {
   }
 
   /// The list of volumes that the agent last sent.
-  Optional<SortedMap<String, VolumeCopy>> volumes() {
-    return volumes.map(AgentMessage.Volumes::copies);
+  Optional<AgentMessage.Volumes> volumes() {
+    return volumes;
   }
 
   /// @return whether the list is newer than the last one

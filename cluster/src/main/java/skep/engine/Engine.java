@@ -108,6 +108,12 @@ public interface Engine {
   /// if it was not running.
   CompletableFuture<Void> stop(String containerId, Duration grace);
 
+  /// Renames a container, running or not. Refused if another container has the name; succeeds if
+  /// this one has it.
+  ///
+  /// @param name empty: the one that it was created with
+  CompletableFuture<Void> rename(String containerId, Optional<String> name);
+
   /// Removes a container, running or not. Succeeds if it does not exist.
   CompletableFuture<Void> remove(String containerId);
 

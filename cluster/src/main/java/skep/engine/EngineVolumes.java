@@ -1,6 +1,7 @@
 package skep.engine;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -15,6 +16,12 @@ public interface EngineVolumes {
 
   /// All named volumes, by name.
   CompletableFuture<SortedMap<String, VolumeCopy>> list();
+
+  /// Stays the same as long as the engine keeps its volumes in the same place, and has not lost
+  /// that place's content. Empty if unknown, or if [#list] may lack a volume that still exists.
+  default CompletableFuture<Optional<String>> engineId() {
+    return CompletableFuture.completedFuture(Optional.empty());
+  }
 
   /// The existing volumes that lack their {@link skep.model.Volume#CLAIM_LABEL}. None for an engine
   /// whose volumes have no data.

@@ -19,6 +19,7 @@ import skep.model.Volume.Storage;
 /// runs one call at a time.
 public final class MemoryVolumes implements EngineVolumes {
   private final Host host;
+  private final Optional<String> engineId;
   private final SortedMap<String, VolumeCopy> copies;
   private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
 
@@ -33,6 +34,12 @@ public final class MemoryVolumes implements EngineVolumes {
 
   /// @param copies the host's disk, which may outlive its engine
   public MemoryVolumes(Host host, SortedMap<String, VolumeCopy> copies) {
+    this(host, copies, Optional.empty());
+  }
+
+  /// @param engineId see [#engineId]
+  public MemoryVolumes(Host host, SortedMap<String, VolumeCopy> copies, Optional<String> engineId) {
+    this.engineId = engineId;
     this.host = host;
     this.copies = copies;
   }
@@ -47,6 +54,11 @@ public final class MemoryVolumes implements EngineVolumes {
   @Override
   public CompletableFuture<SortedMap<String, VolumeCopy>> list() {
     return host.call(() -> new TreeMap<>(copies));
+  }
+
+  @Override
+  public CompletableFuture<Optional<String>> engineId() {
+    return CompletableFuture.completedFuture(engineId);
   }
 
   @Override

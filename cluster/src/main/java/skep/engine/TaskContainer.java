@@ -24,6 +24,7 @@ import skep.model.TaskImage;
 ///   or the host; known only for the exit codes that such a stop causes
 /// @param isOomKilled whether the kernel has ever killed one of its processes for lack of memory
 /// @param owner from its labels; may have only the task's id until the container is inspected
+/// @param name empty while it has the name that it was created with
 @RecordBuilder
 public record TaskContainer(
     String containerId,
@@ -41,7 +42,8 @@ public record TaskContainer(
     Optional<TaskImage> image,
     boolean isInterrupted,
     boolean isOomKilled,
-    LogOwner owner)
+    LogOwner owner,
+    Optional<String> name)
     implements TaskContainerBuilder.With {
 
   /// Label: id of the swarm that owns the container.
@@ -80,7 +82,8 @@ public record TaskContainer(
         Optional.empty(),
         false,
         false,
-        LogOwner.ofTask(taskId));
+        LogOwner.ofTask(taskId),
+        Optional.empty());
   }
 
   /// State of a container.

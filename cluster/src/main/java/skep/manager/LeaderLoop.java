@@ -86,7 +86,7 @@ public final class LeaderLoop implements Store.Listener {
   private final List<LeaderInput> observed = new ArrayList<>();
 
   /// The last list of volumes from each node in this term, by node id.
-  private final SortedMap<String, SortedMap<String, VolumeCopy>> volumeLists = new TreeMap<>();
+  private final SortedMap<String, LeaderInput.VolumesSeen> volumeLists = new TreeMap<>();
 
   /// Limit of inputs for the next pass; low after a failed pass.
   private int inputsMax = INPUTS_MAX;
@@ -166,7 +166,7 @@ public final class LeaderLoop implements Store.Listener {
       Optional<Author> author,
       ClusterState before,
       GroupView group,
-      SortedMap<String, SortedMap<String, VolumeCopy>> lists,
+      SortedMap<String, LeaderInput.VolumesSeen> lists,
       Instant now) {
     var draft = new Draft(before);
     var result =
@@ -203,9 +203,11 @@ public final class LeaderLoop implements Store.Listener {
   }
 
   /// Processes the list of a node's volumes.
-  public void volumesSeen(String nodeId, SortedMap<String, VolumeCopy> copies) {
-    loop.execute(() -> volumeLists.put(nodeId, copies));
-    add(new LeaderInput.VolumesSeen(nodeId, copies));
+  public void volumesSeen(
+      String nodeId, SortedMap<String, VolumeCopy> copies, Optional<String> engineId) {
+    var seen = new LeaderInput.VolumesSeen(nodeId, copies, engineId);
+    loop.execute(() -> volumeLists.put(nodeId, seen));
+    add(seen);
   }
 
   /// Processes the outcome of a node's copy job.
@@ -216,13 +218,13 @@ public final class LeaderLoop implements Store.Listener {
   /// Lists are stored only as far as services need them ({@link VolumeReports}), so a service with
   /// a volume has to bring them up to date before it is placed.
   private static void addVolumeLists(
-      Draft draft, SortedMap<String, SortedMap<String, VolumeCopy>> lists, Instant now) {
+      Draft draft, SortedMap<String, LeaderInput.VolumesSeen> lists, Instant now) {
     if (draft.batch().actions().stream()
         .anyMatch(
             action ->
                 action instanceof StoreAction.Put(Service service)
                     && DataMounts.hasVolumes(service.spec().taskTemplate()))) {
-      lists.forEach(new Observations(draft, now)::volumes);
+      lists.values().forEach(new Observations(draft, now)::take);
     }
   }
 
@@ -647,7 +649,8 @@ public final class LeaderLoop implements Store.Listener {
     /// @param message why the manager with this raft id has no vote; empty when nothing prevents it
     record ManagerSeen(String nodeId, String raftId, String message) implements LeaderInput {}
 
-    record VolumesSeen(String nodeId, SortedMap<String, VolumeCopy> copies)
+    record VolumesSeen(
+        String nodeId, SortedMap<String, VolumeCopy> copies, Optional<String> engineId)
         implements LeaderInput {}
 
     record CopySeen(String nodeId, CopyOutcome outcome) implements LeaderInput {}

@@ -13,7 +13,6 @@ import skep.manager.LeaderLoop.LeaderInput.ManagerSeen;
 import skep.manager.LeaderLoop.LeaderInput.NodeDescribed;
 import skep.manager.LeaderLoop.LeaderInput.NodeSeen;
 import skep.manager.LeaderLoop.LeaderInput.Reported;
-import skep.model.ClusterObject.Version;
 import skep.model.Feature;
 import skep.model.Limits;
 import skep.model.ModelJson;
@@ -21,7 +20,6 @@ import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.EngineDescription;
 import skep.model.NodeDescription.Platform;
-import skep.model.NodeVolumes;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Task;
 import skep.model.Task.ContainerStatus;
@@ -52,7 +50,8 @@ final class Observations {
       case NodeSeen(var nodeId, var state, var message, var address) ->
           node(nodeId, state, message, address);
       case NodeDescribed(var nodeId, var description) -> description(nodeId, description);
-      case LeaderInput.VolumesSeen(var nodeId, var copies) -> volumes(nodeId, copies);
+      case LeaderInput.VolumesSeen(var nodeId, var copies, var engineId) ->
+          volumes(nodeId, copies, engineId);
       case LeaderInput.CopySeen(var nodeId, var outcome) ->
           CopyJobs.record(draft, nodeId, outcome, now);
       case ManagerSeen(var nodeId, var raftId, var message) -> manager(nodeId, raftId, message);
@@ -121,8 +120,12 @@ final class Observations {
 
   /// Without the image, the probe and the kills until all managers know these fields.
   private ContainerStatus known(ContainerStatus given) {
+    boolean hasNames = draft.state().managersWithout(Feature.CONTAINER_NAMES).isEmpty();
     var reported =
         given
+            .withNames(
+                hasNames ? given.name().map(Limits::shortened) : Optional.empty(),
+                hasNames ? given.takenName().map(Limits::shortened) : Optional.empty())
             .withOomKills(
                 given
                     .oomKills()
@@ -181,11 +184,9 @@ final class Observations {
                                     .withUpdatedAt(now))));
   }
 
-  void volumes(String nodeId, SortedMap<String, VolumeCopy> copies) {
-    if (VolumeReports.isNews(draft.state(), nodeId, copies)) {
-      draft.put(
-          new NodeVolumes(
-              nodeId, Version.NONE, now, VolumeReports.bounded(draft.state(), copies), false));
+  void volumes(String nodeId, SortedMap<String, VolumeCopy> copies, Optional<String> engineId) {
+    if (VolumeReports.isNews(draft.state(), nodeId, copies, engineId)) {
+      draft.put(VolumeReports.stored(draft.state(), nodeId, copies, engineId, now));
     }
   }
 

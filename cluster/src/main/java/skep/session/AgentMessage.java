@@ -160,13 +160,22 @@ public sealed interface AgentMessage {
   /// All named volumes of the node's engine; sent in each session and after each change.
   ///
   /// @param number rises within a session; a list that arrives again later is ignored
+  /// @param engineId see `NodeVolumes.engineId`; absent from earlier versions
   @Json
   record Volumes(
       @Json.Property("Number") long number,
-      @Json.Property("Copies") SortedMap<String, VolumeCopy> copies)
+      @Json.Property("Copies") SortedMap<String, VolumeCopy> copies,
+      @Json.Property("EngineID") Optional<String> engineId)
       implements FromAgent {
+    @Json.Creator
     public Volumes {
       copies = Fields.map(copies);
+      engineId = Fields.option(engineId);
+    }
+
+    /// Of an engine without an id.
+    public Volumes(long number, SortedMap<String, VolumeCopy> copies) {
+      this(number, copies, Optional.empty());
     }
   }
 

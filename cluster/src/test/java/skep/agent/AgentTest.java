@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,19 +20,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.agent.Agent.AgentConfig;
 import skep.agent.AgentSession.SessionState;
 import skep.engine.TaskContainer.Health;
 import skep.engine.TaskContainer.Phase;
+import skep.model.ClusterObject;
+import skep.model.ComposeLabels;
 import skep.model.Epoch;
 import skep.model.ModelJson;
 import skep.model.OomKills;
 import skep.model.StoredFile.FileTarget;
 import skep.model.StoredFile.SecretReference;
 import skep.model.Task;
+import skep.model.Task.ContainerStatus;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskSpec;
+import skep.orchestrator.ContainerNames;
 import skep.overlay.Overlay;
 import skep.reconcile.CauseChecks;
 import skep.session.AgentMessage;
@@ -537,5 +543,132 @@ class AgentTest implements AgentListener {
     saving.complete(null);
 
     await(() -> engine.phase("old0").isEmpty() && engine.phase("old9").isEmpty());
+  }
+
+  private static final String DB = "shop-db-1";
+
+  /// A task of a project's service, with the name that the leader has added.
+  private static Task named(String id, String stack, String... moreLabels) {
+    var labels = new TreeMap<String, String>();
+    labels.put(ComposeLabels.MARK, "true");
+    labels.put(ClusterObject.STACK_LABEL, stack);
+    labels.put(ContainerNames.WANTED, DB);
+    List.of(moreLabels).forEach(label -> labels.put(label, "true"));
+    return Tasks.assigned(id, "postgres").withServiceLabels(labels);
+  }
+
+  private void reach(Task task, TaskState state) {
+    await(() -> managers.session.isPresent());
+    managers.assign(task);
+    await(() -> isAt(task.id(), state));
+  }
+
+  private ContainerStatus container(String taskId) {
+    return status(taskId).containerStatus().orElseThrow();
+  }
+
+  @Test
+  void a_successor_has_the_name_of_its_predecessor_before_it_starts() {
+    var old = named("t1", "shop");
+    var next = named("t2", "shop");
+    reach(old, TaskState.RUNNING);
+    reach(next.withDesiredState(TaskState.READY), TaskState.READY);
+    reach(old.withDesiredState(TaskState.SHUTDOWN), TaskState.SHUTDOWN);
+    assertThat(engine.name("t1")).contains(DB);
+
+    managers.assign(next);
+    await(() -> engine.phase("t2").equals(Optional.of(Phase.RUNNING)));
+
+    assertThat(engine.name("t2")).contains(DB);
+    assertThat(engine.name("t1")).isEmpty();
+    await(() -> isAt("t2", TaskState.RUNNING));
+    assertThat(container("t2").name()).contains(DB);
+  }
+
+  @Test
+  void a_crash_between_the_two_renames_is_harmless() {
+    var old = named("t1", "shop");
+    reach(old, TaskState.RUNNING);
+    reach(old.withDesiredState(TaskState.SHUTDOWN), TaskState.SHUTDOWN);
+    managers.assign(named("t2", "shop"));
+    await(() -> engine.name("t1").isEmpty());
+
+    restart();
+
+    await(() -> isAt("t2", TaskState.RUNNING));
+    assertThat(engine.name("t2")).contains(DB);
+  }
+
+  @Test
+  void a_running_container_gets_its_name_without_a_restart() {
+    runTask("t1");
+
+    managers.assign(named("t1", "shop"));
+
+    await(() -> container("t1").name().isPresent());
+    assertThat(engine.name("t1")).contains(DB);
+    assertThat(status("t1").state()).isEqualTo(TaskState.RUNNING);
+  }
+
+  @Test
+  void a_task_runs_without_a_name_that_a_foreign_container_has_and_takes_it_later() {
+    engine.foreignNames.add(DB);
+    reach(named("t1", "shop"), TaskState.RUNNING);
+    assertThat(container("t1").takenName()).contains(DB);
+    assertThat(container("t1").name()).isEmpty();
+
+    engine.foreignNames.clear();
+
+    await(() -> container("t1").name().isPresent());
+    assertThat(container("t1").takenName()).isEmpty();
+  }
+
+  @Test
+  void the_ended_container_of_another_stack_keeps_its_name() {
+    var theirs = named("t1", "shop");
+    reach(theirs, TaskState.RUNNING);
+    reach(theirs.withDesiredState(TaskState.SHUTDOWN), TaskState.SHUTDOWN);
+
+    reach(named("t2", "blog"), TaskState.RUNNING);
+    world.runFor(LONG);
+
+    assertThat(engine.name("t1")).contains(DB);
+    assertThat(container("t2").takenName()).contains(DB);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_created_container_that_was_started_by_hand_becomes_the_task(boolean isStoppedAgain) {
+    reach(
+        named("t1", "shop", ComposeLabels.CREATED).withDesiredState(TaskState.READY),
+        TaskState.READY);
+    assertThat(engine.name("t1")).contains(DB);
+    var _ = engine.start("c-t1");
+    world.runFor(LONG);
+    assertThat(engine.phase("t1")).contains(Phase.RUNNING);
+    assertThat(status("t1").state()).isEqualTo(TaskState.READY);
+    if (isStoppedAgain) {
+      engine.exit("t1", 0);
+      world.runFor(SOON);
+    }
+
+    reach(named("t1", "shop"), TaskState.RUNNING);
+
+    assertThat(engine.phase("t1")).contains(Phase.RUNNING);
+    engine.exit("t1", 0);
+    await(() -> isAt("t1", TaskState.COMPLETE));
+  }
+
+  @Test
+  void a_task_of_a_removed_project_ends_only_when_its_container_is_gone() {
+    var task = named("t1", "shop");
+    reach(task, TaskState.RUNNING);
+    keeper = _ -> engine.stop("c-t1", SOON);
+
+    reach(
+        task.withDesiredState(TaskState.REMOVE).withServiceLabels(new TreeMap<>()),
+        TaskState.SHUTDOWN);
+
+    assertThat(engine.phase("t1")).isEmpty();
   }
 }

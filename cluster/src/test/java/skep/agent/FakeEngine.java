@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import skep.engine.Engine;
 import skep.engine.Engine.EngineException;
+import skep.engine.Engine.EngineListener;
 import skep.engine.EngineVolumes;
 import skep.engine.MemoryVolumes;
 import skep.engine.TaskContainer;
@@ -45,6 +46,9 @@ final class FakeEngine implements Engine {
   private final TreeMap<String, TaskContainer> containers = new TreeMap<>();
   private final List<EngineListener> listeners = new ArrayList<>();
 
+  /// The names of containers that are not the swarm's.
+  final List<String> foreignNames = new ArrayList<>();
+
   /// How long the next starts take.
   final List<Duration> startTimes = new ArrayList<>();
 
@@ -60,6 +64,11 @@ final class FakeEngine implements Engine {
   /// The phase of a task's container; empty: it has none.
   Optional<Phase> phase(String taskId) {
     return find(taskId).map(TaskContainer::phase);
+  }
+
+  /// The name of a task's container, if it was renamed.
+  Optional<String> name(String taskId) {
+    return find(taskId).flatMap(TaskContainer::name);
   }
 
   void put(TaskContainer container) {
@@ -115,7 +124,8 @@ final class FakeEngine implements Engine {
         .withChangedAt(old.changedAt())
         .withPorts(old.ports())
         .withAddress(old.address())
-        .withWritten(old.written());
+        .withWritten(old.written())
+        .withName(old.name());
   }
 
   private <T> CompletableFuture<T> after(Duration delay, Supplier<T> result) {
@@ -274,6 +284,23 @@ final class FakeEngine implements Engine {
           if (found.phase() == Phase.RUNNING) {
             put(with(found, Phase.EXITED, found.health(), 137));
           }
+          return null;
+        });
+  }
+
+  @Override
+  public CompletableFuture<Void> rename(String containerId, Optional<String> name) {
+    return after(
+        LATENCY,
+        () -> {
+          var found = need(containerId);
+          if (name.isPresent()
+              && (foreignNames.contains(name.get())
+                  || containers.values().stream()
+                      .anyMatch(other -> other.name().equals(name) && !other.equals(found)))) {
+            throw EngineException.refused("the container name is in use");
+          }
+          containers.put(containerId, found.withName(name));
           return null;
         });
   }

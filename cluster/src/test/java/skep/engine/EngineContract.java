@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -259,5 +260,39 @@ public interface EngineContract {
     }
     assertThatThrownBy(() -> get(engine().stop("0123456789ab", GRACE)))
         .hasRootCauseInstanceOf(EngineException.class);
+  }
+
+  @Test
+  default void a_name_belongs_to_one_container_until_it_is_given_back() throws Exception {
+    var name = Optional.of("contract-db-1");
+    var old = run(task("named1", lasting()));
+    var next = get(engine().create(task("named2", lasting()))).containerId();
+    assertThat(get(engine().inspect(old)).name()).isEmpty();
+
+    get(engine().rename(old, name));
+    get(engine().rename(old, name));
+    assertThat(get(engine().inspect(old)).name()).isEqualTo(name);
+    assertThat(get(engine().inspect(old)).phase()).isEqualTo(Phase.RUNNING);
+    assertThat(failure(engine().rename(next, name)).kind()).isEqualTo(EngineException.Kind.REFUSED);
+
+    get(engine().rename(old, Optional.empty()));
+    get(engine().rename(old, Optional.empty()));
+    get(engine().rename(next, name));
+    assertThat(get(engine().inspect(old)).name()).isEmpty();
+    assertThat(get(engine().inspect(next)).name()).isEqualTo(name);
+    get(engine().remove(old));
+    get(engine().remove(next));
+    assertThat(failure(engine().rename(next, name)).kind())
+        .isEqualTo(EngineException.Kind.NOT_FOUND);
+  }
+
+  @Test
+  default void the_engines_id_outlasts_a_volume() throws Exception {
+    var volumes = engine().volumes();
+    var before = get(volumes.engineId());
+    get(volumes.create("skep-contract-brief", new TreeMap<>()));
+    get(volumes.remove("skep-contract-brief"));
+
+    assertThat(get(volumes.engineId())).isPresent().isEqualTo(before);
   }
 }

@@ -55,7 +55,7 @@ record CopyingNodes(DataWorld swarm) {
     List<ReplacedData> replaced = List.of();
     if (job.action() == CopyAction.INSTALL && error.isEmpty()) {
       replaced = install(job);
-      new Observations(draft, now).volumes(nodeId, swarm.disk(nodeId));
+      new Observations(draft, now).volumes(nodeId, swarm.disk(nodeId), Optional.empty());
     }
     CopyJobs.record(
         draft, nodeId, new CopyOutcome(job.id(), error, Optional.of(now), replaced), now);

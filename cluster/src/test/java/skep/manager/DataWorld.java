@@ -48,6 +48,10 @@ final class DataWorld {
 
   final World world = new World().nodes("n1", "n2", "n3");
   private final SortedMap<String, SortedMap<String, VolumeCopy>> disks = new TreeMap<>();
+
+  /// By node id. An Engine without one is of an earlier version.
+  final SortedMap<String, String> engineIds = new TreeMap<>();
+
   private int ids;
 
   DataWorld() {
@@ -195,7 +199,8 @@ final class DataWorld {
                       ? new VolumeCopy(copy.storage(), Optional.of(claim.marker()))
                       : copy);
         }
-        new Observations(draft, world.now()).volumes(node.id(), disk);
+        new Observations(draft, world.now())
+            .volumes(node.id(), disk, Optional.ofNullable(engineIds.get(node.id())));
       }
     }
     world.commit(draft);

@@ -73,7 +73,10 @@ class LargeProjectTest {
     var group = SampleGroup.group("n1", RaftRole.LEADER, 1, Optional.of("n1"), 0, List.of());
     var _ = new ControlHandler(draft, NOW, this::nextId, group).handle(DataWorld.stack(specs));
     var observations = new Observations(draft, NOW);
-    before.nodes().keySet().forEach(node -> observations.volumes(node, volumesOn(before, node)));
+    before
+        .nodes()
+        .keySet()
+        .forEach(node -> observations.volumes(node, volumesOn(before, node), Optional.empty()));
     var _ = Pass.dryRun(draft, Dirty.of(before, draft.state(), draft.batch()), NOW, this::nextId);
     RevisionKeeper.record(before, draft, NOW);
     return applied(before, draft);

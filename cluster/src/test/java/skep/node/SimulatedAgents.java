@@ -26,12 +26,20 @@ import skep.api.http.ForwardClient;
 import skep.ca.SwarmTls;
 import skep.client.SwarmRequests.JoinRequest;
 import skep.engine.Engine;
+import skep.engine.Engine.EngineException;
+import skep.engine.Engine.EngineListener;
 import skep.engine.EngineVolumes;
 import skep.engine.MemoryVolumes;
 import skep.engine.TaskContainer;
 import skep.engine.TaskContainer.Phase;
 import skep.engine.TaskNetworks;
 import skep.engine.TaskStreams;
+import skep.engine.TaskStreams.ContainerUsage;
+import skep.engine.TaskStreams.EngineFeed;
+import skep.engine.TaskStreams.ExecProcess;
+import skep.engine.TaskStreams.ExecRequest;
+import skep.engine.TaskStreams.LogPiece;
+import skep.engine.TaskStreams.LogRequest;
 import skep.log.DaemonLog;
 import skep.loop.ThreadLoop;
 import skep.model.Node.NodeRole;
@@ -193,6 +201,11 @@ public final class SimulatedAgents {
                           .withPhase(phase)
                           .withPid(pid)
                           .withChangedAt(Instant.now())));
+    }
+
+    @Override
+    public CompletableFuture<Void> rename(String containerId, Optional<String> name) {
+      return run(() -> containers.computeIfPresent(containerId, (_, old) -> old.withName(name)));
     }
 
     @Override

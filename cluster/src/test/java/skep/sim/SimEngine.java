@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import skep.engine.Engine;
 import skep.engine.Engine.EngineException;
+import skep.engine.Engine.EngineListener;
 import skep.engine.EngineVolumes;
 import skep.engine.MemoryVolumes;
 import skep.engine.TaskContainer;
@@ -299,6 +300,21 @@ final class SimEngine implements Engine {
         100 + random.nextInt(random.nextInt(10) == 0 ? (int) grace.toMillis() : 500),
         () -> {
           end(containerId, 143);
+        });
+  }
+
+  @Override
+  public CompletableFuture<Void> rename(String containerId, Optional<String> name) {
+    return done(
+        10,
+        () -> {
+          var found = get(containerId);
+          if (name.isPresent()
+              && containers.values().stream()
+                  .anyMatch(other -> other.name().equals(name) && !other.equals(found))) {
+            throw EngineException.refused("the container name is in use");
+          }
+          containers.put(containerId, found.withName(name));
         });
   }
 

@@ -4,15 +4,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.model.Network;
+import skep.model.Node;
 import skep.orchestrator.Plan;
 import skep.orchestrator.Plan.PlanBuilder;
 import skep.orchestrator.Reconciler;
 import skep.orchestrator.Reconciler.Inputs;
 
 /// Decides which nodes are members of which networks: those with a task in the network that has not
-/// ended, and for an attachable network all. Each member gets an address in the network, and a
-/// number for its address in the tunnel; all nodes get one when published ports are encrypted.
-/// Deletes networks that are leaving after their last task.
+/// ended, or a plain container; for a network that the user made attachable, all. Each member gets
+/// an address in the network, and a number for its address in the tunnel; all nodes get one when
+/// published ports are encrypted. Deletes networks that are leaving after their last task.
 public final class NetworkMembers implements Reconciler {
 
   @Override
@@ -34,8 +35,13 @@ public final class NetworkMembers implements Reconciler {
         continue;
       }
       var nodes = new TreeSet<>(state.nodesOfNetwork(network.id()));
-      if (network.spec().isAttachable()) {
+      if (network.spec().isOnAllNodes()) {
         nodes.addAll(state.nodes().keySet());
+      } else if (network.spec().isAttachable()) {
+        network.members().keySet().stream()
+            .flatMap(id -> state.node(id).stream())
+            .filter(node -> hasPlainContainer(node, network))
+            .forEach(node -> nodes.add(node.id()));
       }
       nodes.removeIf(id -> state.node(id).isEmpty());
       members.addAll(nodes);
@@ -50,6 +56,11 @@ public final class NetworkMembers implements Reconciler {
     }
     number(inputs, members, plan);
     return plan.plan();
+  }
+
+  private static boolean hasPlainContainer(Node node, Network network) {
+    return node.attachedContainers().stream()
+        .anyMatch(container -> container.networkId().equals(network.id()));
   }
 
   /// After a rollback, services may use the network again.

@@ -123,6 +123,9 @@ public final class RolloutJudge {
   }
 
   private ServiceRollout step(ServiceRollout rollout, RolloutGoal goal) {
+    if (ComposeLabels.isCreated(service.labels())) {
+      return at(rollout, RolloutPhase.SUCCEEDED);
+    }
     if (service.hold().isPresent()) {
       return held(rollout, service.hold().get(), goal);
     }

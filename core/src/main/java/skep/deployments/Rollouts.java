@@ -3,6 +3,7 @@ package skep.deployments;
 import java.util.List;
 import java.util.Optional;
 import skep.model.ClusterObject.Version;
+import skep.model.ComposeLabels;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
@@ -34,7 +35,8 @@ public final class Rollouts {
 
   public static boolean isStopped(Service service) {
     var mode = service.spec().mode();
-    return mode.isReplicated() && mode.replicas() == 0;
+    return (mode.isReplicated() && mode.replicas() == 0)
+        || ComposeLabels.isCreated(service.labels());
   }
 
   /// Whether the version cannot succeed any more.

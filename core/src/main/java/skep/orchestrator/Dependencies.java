@@ -52,6 +52,9 @@ public final class Dependencies implements Reconciler {
   /// What each new task of a service waits for, `waits for shop_db to be healthy`;
   /// [TaskReason#NONE] if it may start.
   public static Function<Task, TaskReason> awaited(Inputs inputs, Service service) {
+    if (ComposeLabels.isCreated(service.labels())) {
+      return _ -> TaskReason.NONE;
+    }
     var start =
         service.isReleased() ? TaskReason.NONE : unmet(inputs, service).orElse(TaskReason.NONE);
     return task ->

@@ -214,7 +214,7 @@ final class SlotKeeper {
   }
 
   private Task promote(Slot slot, Task task) {
-    if (task.desiredState() != TaskState.READY) {
+    if (task.desiredState() != TaskState.READY || CreatedServices.holds(service, task)) {
       return task;
     }
     var handover = Handover.of(inputs.state(), service, slot);
@@ -281,7 +281,8 @@ final class SlotKeeper {
     var next = startTime(slot, task);
     if (next.isAfter(now)) {
       plan.wakeAt(service.id(), next);
-    } else if (Handover.serving(inputs.state(), service, slot).isEmpty()) {
+    } else if (Handover.serving(inputs.state(), service, slot).isEmpty()
+        && !CreatedServices.holds(service, task)) {
       task = task.withDesiredState(TaskState.RUNNING);
     }
     plan.put(task.name() + " -> new task   " + cause, task);

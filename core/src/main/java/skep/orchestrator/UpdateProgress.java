@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import skep.model.ClusterObject.Version;
+import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
@@ -47,7 +48,9 @@ final class UpdateProgress {
 
   private Service next(Service service, List<Slot> slots) {
     var status = service.updateStatus();
-    if (service.hold().isPresent() || status.filter(UpdateStatus::isPaused).isPresent()) {
+    if (service.hold().isPresent()
+        || status.filter(UpdateStatus::isPaused).isPresent()
+        || ComposeLabels.isCreated(service.labels())) {
       return service;
     }
     long outdated = slots.stream().filter(slot -> isOutdated(service, slot)).count();

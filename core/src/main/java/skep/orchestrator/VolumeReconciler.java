@@ -3,6 +3,7 @@ package skep.orchestrator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import skep.data.volumes.DeletedVolumes;
 import skep.data.volumes.HomeSearch;
 import skep.data.volumes.HomeSearch.AtHome;
 import skep.data.volumes.HomeUpdates;
@@ -62,6 +63,10 @@ public final class VolumeReconciler implements Reconciler {
                             put(
                                 HomeUpdates.updated(facts, volume, inputs.now()),
                                 "reported by nodes")));
+        for (var name : names) {
+          DeletedVolumes.renewed(facts, name, inputs.now(), inputs.ids())
+              .ifPresent(volume -> put(volume, "deleted on its node, so it starts empty"));
+        }
         users.forEach(this::follow);
       }
       return plan.plan();

@@ -73,7 +73,8 @@ public final class Revisions {
 
   /// The part of a spec that a revision keeps. A restart or a new login is not a revision.
   static ServiceSpec kept(ServiceSpec spec) {
-    return spec.withTaskTemplate(spec.taskTemplate().redacted().withForceUpdate(0));
+    return ComposeLabels.withoutCreated(spec)
+        .withTaskTemplate(spec.taskTemplate().redacted().withForceUpdate(0));
   }
 
   /// Whether both are one revision. That a file takes over what a command had set is no change, nor

@@ -83,7 +83,10 @@ record BackupSwarm(Skep skep) {
 
   /// Runs a script without single quotes in a service's container.
   Result in(String service, String script) {
-    return sh(2, "docker exec $(docker ps -q -f name=%s.1.) sh -c '%s'".formatted(service, script));
+    return sh(
+        2,
+        "docker exec $(docker ps -q -f label=com.docker.swarm.service.name=%s) sh -c '%s'"
+            .formatted(service, script));
   }
 
   private Result sql(String statement) {

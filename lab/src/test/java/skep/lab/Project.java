@@ -39,7 +39,10 @@ record Project(Lab lab, String name) implements AutoCloseable {
 
   /// Reboots every host on which a container of the project runs.
   void reboot() {
-    var hosts = lab.hosts().stream().filter(host -> !containers(host, "").isEmpty()).toList();
+    var hosts =
+        lab.hosts().stream()
+            .filter(host -> !containers(host, "com.docker.stack.namespace=" + name).isEmpty())
+            .toList();
     assertThat(hosts).isNotEmpty();
     System.out.printf("%s rebooting %s%n", Instant.now(), hosts);
     hosts.parallelStream().forEach(Host::shutDown);
@@ -66,15 +69,18 @@ record Project(Lab lab, String name) implements AutoCloseable {
 
   private List<String> containers(String... services) {
     return lab.hosts().stream()
-        .flatMap(host -> Stream.of(services).flatMap(one -> containers(host, one + ".").stream()))
+        .flatMap(
+            host ->
+                Stream.of(services)
+                    .flatMap(
+                        one ->
+                            containers(host, "com.docker.swarm.service.name=" + name + "_" + one)
+                                .stream()))
         .toList();
   }
 
-  private List<String> containers(Host host, String prefix) {
-    return host.exec("docker", "ps", "-q", "-f", "name=" + name + "_" + prefix)
-        .ok()
-        .lines()
-        .toList();
+  private List<String> containers(Host host, String label) {
+    return host.exec("docker", "ps", "-q", "-f", "label=" + label).ok().lines().toList();
   }
 
   /// Prints the last state, which explains a failure, and removes the project.

@@ -34,7 +34,8 @@ final class ProjectBackupsTest {
         verify-command: {web: test -s /up/photo}
       """;
 
-  private static final String IN_WEB = "docker exec $(docker ps -qf name=shop_web.1.) ";
+  private static final String IN_WEB =
+      "docker exec $(docker ps -qf label=com.docker.swarm.service.name=shop_web) ";
 
   private final BackupSwarm swarm = BackupSwarm.formed();
 

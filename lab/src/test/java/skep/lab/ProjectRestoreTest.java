@@ -93,11 +93,12 @@ final class ProjectRestoreTest {
     sh(1, "echo %s | skep secret create token - && skep up -q".formatted(TOKEN)).ok();
     sql(1, "create table t as select generate_series(1, 5000) n");
     in(1, "web", "rm /up/seed; echo a >/up/photo; echo b >/thumbs/photo; echo c >/cache/x").ok();
-    var containers = sh(1, "docker ps -qf name=shop_").ok();
+    var containers = sh(1, "docker ps -qf label=com.docker.stack.namespace=shop").ok();
 
     assertThat(sh(1, addSettings() + "skep up -q").ok()).doesNotContain("warning");
 
-    assertThat(sh(1, "docker ps -qf name=shop_").ok()).isEqualTo(containers);
+    assertThat(sh(1, "docker ps -qf label=com.docker.stack.namespace=shop").ok())
+        .isEqualTo(containers);
     awaitBackups(1);
     return sh(1, "skep volume snapshots --format {{.Swarm}} shop_thumbs | tail -n 1").ok();
   }
@@ -187,7 +188,9 @@ final class ProjectRestoreTest {
 
   private Result in(int host, String service, String script) {
     return sh(
-        host, "docker exec $(docker ps -qf name=shop_%s.1.) sh -c '%s'".formatted(service, script));
+        host,
+        "docker exec $(docker ps -qf label=com.docker.swarm.service.name=shop_%s) sh -c '%s'"
+            .formatted(service, script));
   }
 
   /// Runs in the project's directory, with both streams as the output.

@@ -66,7 +66,9 @@ final class ProjectVariablesTest {
   }
 
   private String in(String service, String script) {
-    return sh("docker exec $(docker ps -qf name=shop_%s.1.) sh -c '%s'".formatted(service, script));
+    return sh(
+        "docker exec $(docker ps -qf label=com.docker.swarm.service.name=shop_%s) sh -c '%s'"
+            .formatted(service, script));
   }
 
   private String sh(String script) {

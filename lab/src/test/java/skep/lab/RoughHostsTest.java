@@ -137,7 +137,15 @@ final class RoughHostsTest {
   private void backUpDatabase() {
     var node = type("skep service ps --format '{{.Node}}' guestbook_db").ok();
     var host = lab.host(Integer.parseInt(node.replace("docker-node", "")));
-    var container = host.exec("docker", "ps", "-q", "--no-trunc", "-f", "name=guestbook_db").ok();
+    var container =
+        host.exec(
+                "docker",
+                "ps",
+                "-q",
+                "--no-trunc",
+                "-f",
+                "label=com.docker.swarm.service.name=guestbook_db")
+            .ok();
     var events = "/sys/fs/cgroup/system.slice/docker-" + container + ".scope/cgroup.events";
     var watch =
         "until grep -qx 'frozen 1' %s; do sleep 0.01; done; touch /run/was-frozen"

@@ -52,7 +52,7 @@ final class TaskComparisonTest {
     void remove(GeneratedStack stack) {
       manager.exec(CONVERGED, program, "stack", "rm", stack.name()).ok();
       var left =
-          "docker ps -aq --filter name=%1$s_; docker network ls -q --filter name=%1$s_"
+          "docker ps -aq --filter label=com.docker.stack.namespace=%1$s; docker network ls -q --filter name=%1$s_"
               .formatted(stack.name());
       Await.within(
           CONVERGED,

@@ -84,7 +84,11 @@ final class UpHandoverTest {
 
   private List<String> containers() {
     return IntStream.of(1, 2)
-        .mapToObj(host -> skep.host(host).exec("docker", "ps", "-qf", "name=hand_").ok())
+        .mapToObj(
+            host ->
+                skep.host(host)
+                    .exec("docker", "ps", "-qf", "label=com.docker.stack.namespace=hand")
+                    .ok())
         .toList();
   }
 

@@ -27,6 +27,9 @@ import java.util.stream.Collectors;
 import skep.base.Closeables;
 import skep.engine.ContainerAccess;
 import skep.engine.Engine;
+import skep.engine.Engine.Connection;
+import skep.engine.Engine.EngineListener;
+import skep.engine.Engine.PlainContainer;
 import skep.engine.EngineData;
 import skep.engine.EngineDialer;
 import skep.engine.EngineDisks;
@@ -363,6 +366,19 @@ public final class DockerEngine implements Engine, AutoCloseable {
               }
             })
         .orTimeout(grace.plus(STOP_SLACK).toSeconds(), TimeUnit.SECONDS);
+  }
+
+  @Override
+  public CompletableFuture<Void> rename(String containerId, Optional<String> name) {
+    return asyncRun(
+        () -> {
+          var detail = client.inspectContainerCmd(containerId).exec();
+          var labels = Optional.ofNullable(detail.getConfig().getLabels()).orElse(Map.of());
+          var wanted = name.orElse(labels.getOrDefault(Labels.TASK_NAME, ""));
+          if (!wanted.equals(DockerResponses.name(detail))) {
+            client.renameContainerCmd(containerId).withName(wanted).exec();
+          }
+        });
   }
 
   @Override

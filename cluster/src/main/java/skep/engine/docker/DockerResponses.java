@@ -76,7 +76,13 @@ final class DockerResponses {
         DockerImages.ofContainer(text(detail.getImageId()), labels),
         false,
         Boolean.TRUE.equals(state.getOOMKilled()),
-        owner(labels));
+        owner(labels),
+        Optional.of(name(detail))
+            .filter(name -> !name.isEmpty() && !name.equals(labels.get(Labels.TASK_NAME))));
+  }
+
+  static String name(InspectContainerResponse detail) {
+    return text(detail.getName()).replaceFirst("^/", "");
   }
 
   private static LogOwner owner(Map<String, String> labels) {

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import skep.base.Hashes;
 import skep.client.ImageVolumes;
 import skep.client.VolumeUsage;
 import skep.engine.Engine.EngineException;
@@ -112,6 +113,21 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
                     isShared ? Storage.SHARED : volume.storage(), marker, volume.reachesHost()));
           }
           return copies;
+        });
+  }
+
+  @Override
+  public CompletableFuture<Optional<String>> engineId() {
+    return async(
+        () -> {
+          if (isShared || MarkerVolumes.lacksMarked(all())) {
+            return Optional.empty();
+          }
+          var info = client.infoCmd().exec();
+          var dataRoot = Fields.text(info.getDockerRootDir());
+          return files
+              .idOfDataRoot(dataRoot)
+              .map(id -> Hashes.sha256Hex(Fields.text(info.getId()) + " " + dataRoot + " " + id));
         });
   }
 

@@ -9,6 +9,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +47,23 @@ final class MarkerFiles {
   /// @param root where this process sees the Engine's host
   MarkerFiles(Path root) {
     this.root = root;
+  }
+
+  /// A random id in a file beside the volumes, written at the first call. The Engine's own id would
+  /// not do: before version 23 it is in `/etc`, and outlasts the data root.
+  ///
+  /// @return empty if the file can be neither read nor written
+  synchronized Optional<String> idOfDataRoot(String dataRoot) {
+    var directory = Path.of(root.toString(), dataRoot, "volumes");
+    var file = directory.resolve(".skep-id");
+    try {
+      if (Files.notExists(file) && Files.isWritable(directory)) {
+        AtomicFile.at(file).write(UUID.randomUUID() + "\n");
+      }
+      return Optional.of(Files.readString(file).strip()).filter(id -> !id.isEmpty());
+    } catch (IOException _) {
+      return Optional.empty();
+    }
   }
 
   /// Not for a plugin's volume, nor where the daemon's unit hides the data root.

@@ -36,6 +36,13 @@ final class MarkerVolumes {
     return volume.labels().containsKey(VOLUME);
   }
 
+  /// Whether a companion's volume is not listed, as while its plugin does not respond.
+  static boolean lacksMarked(List<DockerVolume> all) {
+    var names = all.stream().map(DockerVolume::name).toList();
+    return all.stream()
+        .anyMatch(volume -> isCompanion(volume) && !names.contains(volume.labels().get(VOLUME)));
+  }
+
   /// More than one after a crash in {@link #write}.
   static Stream<Marker> read(DockerVolume volume, List<DockerVolume> companions) {
     return companions.stream()

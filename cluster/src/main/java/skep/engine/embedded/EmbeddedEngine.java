@@ -78,6 +78,9 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
   /// By container id.
   private final TreeMap<String, TaskNetworks> attached = new TreeMap<>();
 
+  /// Of the containers that were renamed, by id.
+  private final TreeMap<String, String> names = new TreeMap<>();
+
   private final String node;
   private final String version;
 
@@ -113,7 +116,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
   private EmbeddedEngine(
       String node, String version, Map<String, Integer> ports, SortedMap<String, VolumeCopy> disk) {
     this.disk = disk;
-    this.volumes = new MemoryVolumes(new VolumeHost(), disk);
+    this.volumes = new MemoryVolumes(new VolumeHost(), disk, Optional.of(node));
     this.node = node;
     this.version = version;
     this.ports = ports;
@@ -175,7 +178,11 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
 
   @Override
   public CompletableFuture<List<TaskContainer>> containers() {
-    return locked(() -> containers.values().stream().map(EmbeddedContainer::seen).toList());
+    return locked(() -> containers.values().stream().map(this::seen).toList());
+  }
+
+  private TaskContainer seen(EmbeddedContainer container) {
+    return container.seen().withName(Optional.ofNullable(names.get(container.id())));
   }
 
   @Override
@@ -202,7 +209,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
                   .filter(container -> container.task().id().equals(task.id()))
                   .findFirst();
           if (made.isPresent()) {
-            return made.get().seen();
+            return seen(made.get());
           }
           var bytes = new byte[ID_BYTES];
           random.nextBytes(bytes);
@@ -366,9 +373,23 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
   }
 
   @Override
+  public CompletableFuture<Void> rename(String containerId, Optional<String> name) {
+    return locked(
+        () -> {
+          var id = need(containerId).id();
+          if (name.filter(names::containsValue).isPresent() && !name.get().equals(names.get(id))) {
+            throw EngineException.refused("the container name " + name.get() + " is in use");
+          }
+          name.ifPresentOrElse(given -> names.put(id, given), () -> names.remove(id));
+          return null;
+        });
+  }
+
+  @Override
   public CompletableFuture<Void> remove(String containerId) {
     return locked(
         () -> {
+          names.remove(containerId);
           var gone = Optional.ofNullable(containers.remove(containerId));
           gone.flatMap(EmbeddedContainer::server).ifPresent(server -> server.stop(0));
           gone.ifPresent(container -> container.log().end());
@@ -380,7 +401,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
 
   @Override
   public CompletableFuture<TaskContainer> inspect(String containerId) {
-    return locked(() -> need(containerId).seen());
+    return locked(() -> seen(need(containerId)));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package skep.data.volumes;
 
 import java.time.Instant;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.model.ClusterObject.Version;
@@ -21,13 +22,38 @@ public final class VolumeReports {
   /// Whether a node's list has to be written. A swarm without any volume writes none, so that its
   /// log stays readable for earlier versions.
   public static boolean isNews(
-      ClusterState state, String nodeId, SortedMap<String, VolumeCopy> copies) {
+      ClusterState state,
+      String nodeId,
+      SortedMap<String, VolumeCopy> copies,
+      Optional<String> engineId) {
     return state.node(nodeId).isPresent()
         && state
             .object(NodeVolumes.KIND, nodeId)
-            .map(stored -> stored.isOutdated() || !stored.copies().equals(bounded(state, copies)))
+            .map(
+                stored ->
+                    stored.isOutdated()
+                        || !stored.copies().equals(bounded(state, copies))
+                        || !stored.engineId().equals(storable(state, engineId)))
             .orElseGet(
                 () -> (!copies.isEmpty() || areNeeded(state)) && new VolumeFacts(state).canStore());
+  }
+
+  /// A node's report as it is written.
+  public static NodeVolumes stored(
+      ClusterState state,
+      String nodeId,
+      SortedMap<String, VolumeCopy> copies,
+      Optional<String> engineId,
+      Instant now) {
+    var id = storable(state, engineId);
+    var deleted = DeletedVolumes.noted(new VolumeFacts(state), nodeId, copies.keySet(), id, now);
+    return new NodeVolumes(nodeId, Version.NONE, now, bounded(state, copies), false, id, deleted);
+  }
+
+  private static Optional<String> storable(ClusterState state, Optional<String> engineId) {
+    return state.managersWithout(Feature.DELETED_VOLUMES).isEmpty()
+        ? engineId.map(Limits::shortened)
+        : Optional.empty();
   }
 
   /// What is stored of a list. A long one would not fit into an entry of the log, and is reduced to

@@ -37,6 +37,12 @@ public final class VolumeWarnings {
       }
       if (facts.needsHome(user)) {
         apart(facts, user).ifPresent(warnings::add);
+        DeletedVolumes.emptied(facts, user.volume())
+            .ifPresent(
+                home ->
+                    warnings.add(
+                        "volume %s was deleted on %s, so %s starts with an empty one"
+                            .formatted(user.volume(), home.nodeName(), spec.name())));
         olderNodes(facts, user).ifPresent(warnings::add);
       }
     }

@@ -132,8 +132,13 @@ public final class ControlHandler {
   }
 
   /// @param services that are about to join the network
-  String createNetwork(NetworkSpec spec, List<ServiceSpec> services) {
+  String createNetwork(NetworkSpec asked, List<ServiceSpec> services) {
     cluster();
+    // An older leader would put an attachable network on all nodes.
+    var spec =
+        draft.state().managersWithout(Feature.LOCAL_ATTACHMENT).isEmpty()
+            ? asked.withLabelApplied()
+            : asked;
     allManagersKnow(Network.FEATURE);
     ServiceSpecCheck.size("network", spec, Limits.SPEC_BYTES_MAX);
     var network = new NetworkRules(draft.state()).created(ids.get(), now, spec, services);

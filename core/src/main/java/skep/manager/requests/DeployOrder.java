@@ -45,7 +45,9 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
         continue;
       }
       var dependencies = ComposeOrder.of(service.spec()).dependencies().keySet();
-      if (dependencies.stream().anyMatch(names::contains)) {
+      if (ComposeLabels.isCreated(service.labels())) {
+        service.hold().ifPresent(_ -> release(service));
+      } else if (dependencies.stream().anyMatch(names::contains)) {
         hold(service, !changesVariables);
       } else if (service.hold().isPresent() || (!dependencies.isEmpty() && isChanged(service))) {
         release(service);
@@ -157,6 +159,7 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
           && mayRestart.test(service)
           && !isChanged(service)
           && service.schedule().isEmpty()
+          && !ComposeLabels.isCreated(service.labels())
           && service.updateStatus().filter(UpdateStatus::isPaused).isEmpty()) {
         var template = service.spec().taskTemplate();
         handler
@@ -189,13 +192,17 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
         service
             .hold()
             .map(known -> renews ? known.renewed(now) : known)
-            .or(() -> isChanged(service) ? Optional.of(first(service, now)) : Optional.empty());
+            .or(
+                () ->
+                    isChanged(service) || wasCreated(service)
+                        ? Optional.of(first(service, now))
+                        : Optional.empty());
     hold.ifPresent(_ -> draft.put(service.withHold(hold)));
   }
 
   /// The earlier version of a job or one-shot does not run again.
   private DeployHold first(Service service, Version now) {
-    var old = before.service(service.id());
+    var old = wasCreated(service) ? Optional.<Service>empty() : before.service(service.id());
     var serving =
         old.filter(known -> Dependencies.hasRun(before, known))
             .filter(_ -> !service.spec().mode().isJob() && !isOneShot(service))
@@ -224,6 +231,14 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
       }
     }
     return numbers.isEmpty() ? 0 : numbers.getFirst();
+  }
+
+  /// A service that `compose create` has made starts like a new one.
+  private boolean wasCreated(Service service) {
+    return before
+        .service(service.id())
+        .filter(old -> ComposeLabels.isCreated(old.labels()))
+        .isPresent();
   }
 
   /// Whether the service is new or gets new tasks.

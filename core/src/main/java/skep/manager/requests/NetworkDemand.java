@@ -14,7 +14,7 @@ import skep.store.ClusterState;
 /// @param ample while all tasks are replaced at once
 record NetworkDemand(long least, long usual, long ample) {
 
-  static NetworkDemand of(List<ServiceSpec> services, int nodes, boolean isAttachable) {
+  static NetworkDemand of(List<ServiceSpec> services, int nodes, boolean isOnAllNodes) {
     long virtual = 0;
     long certain = 0;
     long possible = 0;
@@ -26,9 +26,9 @@ record NetworkDemand(long least, long usual, long ample) {
       possible += mode.replicatedJob().map(job -> Math.min(job.concurrent(), tasks)).orElse(tasks);
       certain += mode.isJob() || (!mode.isReplicated() && isConstrained) ? 0 : tasks;
     }
-    long members = isAttachable ? nodes : Math.min(nodes, possible);
+    long members = isOnAllNodes ? nodes : Math.min(nodes, possible);
     return new NetworkDemand(
-        virtual + certain + (isAttachable ? nodes : Math.min(1, certain)),
+        virtual + certain + (isOnAllNodes ? nodes : Math.min(1, certain)),
         virtual + possible + Math.min(services.size(), possible) + members,
         virtual + 2 * possible + members);
   }
@@ -40,7 +40,7 @@ record NetworkDemand(long least, long usual, long ample) {
             .map(service -> service.spec())
             .filter(spec -> spec.taskTemplate().networkIds().contains(network.id()))
             .toList();
-    return of(services, state.nodes().size(), network.spec().isAttachable());
+    return of(services, state.nodes().size(), network.spec().isOnAllNodes());
   }
 
   /// The longest IPv4 prefix whose subnet holds {@link #ample}.

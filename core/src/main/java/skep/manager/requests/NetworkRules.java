@@ -47,7 +47,10 @@ record NetworkRules(ClusterState state) {
             .flatMap(known -> state.object(Network.KIND, known))
             .filter(Network::isLeaving);
     if (leaving.filter(known -> known.spec().isAlike(spec)).isPresent()) {
-      return leaving.get().withSpec(spec).withIsLeaving(false).withUpdatedAt(now);
+      // The address ranges of its nodes cannot change while their Engines have the network.
+      var old = leaving.get().spec();
+      var kept = old.isAttachable() == spec.isAttachable() ? spec : old;
+      return leaving.get().withSpec(kept).withIsLeaving(false).withUpdatedAt(now);
     }
     if (leaving.isPresent()) {
       throw new ControlException(
@@ -146,7 +149,7 @@ record NetworkRules(ClusterState state) {
       }
     }
     if (subnets.stream().allMatch(config -> config.subnet().contains(":"))) {
-      subnets.addFirst(chosen(spec.isAttachable(), services, routes));
+      subnets.addFirst(chosen(spec, services, routes));
     }
     if (spec.isIpv6() && subnets.stream().noneMatch(config -> config.subnet().contains(":"))) {
       throw invalid("a network with IPv6 needs an IPv6 subnet, such as fd00:1::/64");
@@ -202,13 +205,17 @@ record NetworkRules(ClusterState state) {
   }
 
   /// The first free subnet of the swarm's address pool.
-  private IpamConfig chosen(boolean isAttachable, List<ServiceSpec> services, List<Used> routes) {
+  private IpamConfig chosen(NetworkSpec spec, List<ServiceSpec> services, List<Used> routes) {
     var cluster = state.cluster().orElseThrow();
     // Each node gives some of the addresses of an attachable network.
-    int nodes = isAttachable ? state.nodes().size() : 0;
+    int nodes = spec.isOnAllNodes() ? state.nodes().size() : 0;
     int usual = Math.min(cluster.subnetSize(), nodes > 100 ? 16 : nodes > 12 ? 20 : PREFIX_MAX);
-    var demand = NetworkDemand.of(services, state.nodes().size(), isAttachable);
-    int length = Math.min(usual, Math.max(PREFIX_MIN, demand.prefixLength(isAttachable)));
+    if (spec.isAttachable() && !spec.isOnAllNodes()) {
+      // The half that is left for tasks is as large as a network that is not attachable.
+      usual = Math.max(Math.min(usual, PREFIX_MIN), usual - 1);
+    }
+    var demand = NetworkDemand.of(services, state.nodes().size(), spec.isOnAllNodes());
+    int length = Math.min(usual, Math.max(PREFIX_MIN, demand.prefixLength(spec.isAttachable())));
     var used = new ArrayList<>(routes);
     used.addAll(used());
     for (var text : cluster.addressPool()) {

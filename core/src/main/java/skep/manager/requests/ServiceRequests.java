@@ -139,7 +139,8 @@ final class ServiceRequests {
                     .servingSpec()
                     .or(() -> beforeHold(service, given))
                     .or(() -> surviving)
-                    .or(() -> Optional.of(rollbackTarget(service, given))))
+                    .or(() -> Optional.of(rollbackTarget(service, given)))
+                    .map(ComposeLabels::withoutCreated))
             .withSpec(given)
             .withHold(service.hold().map(hold -> hold.withAwaited(Optional.empty())))
             .withUpdatedAt(now);

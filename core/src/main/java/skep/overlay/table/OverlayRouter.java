@@ -121,7 +121,9 @@ public final class OverlayRouter {
     static Tasks of(ClusterState state, Service service) {
       var tasks = new Tasks(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
       for (var task : state.tasksOfService(service.id()).values()) {
-        if (task.state() == TaskState.STARTING || task.state() == TaskState.RUNNING) {
+        if (task.state() == TaskState.STARTING
+            || task.state() == TaskState.RUNNING
+            || task.isStartedByHand()) {
           task.nodeId()
               .flatMap(state::node)
               .filter(node -> node.status().state() != NodeState.DOWN)

@@ -8,6 +8,8 @@ import java.util.TreeMap;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeConfig;
 import skep.compose.StackSpecs;
+import skep.deployments.Rollouts;
+import skep.model.JobSchedule;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.TaskSpec.RestartCondition;
@@ -68,19 +70,28 @@ final class AdjustedServices {
                         runsOnce(watch, name, spec)
                             ? SpecJson.withRestartCondition(spec, RestartCondition.NONE)
                             : spec));
+    var specs = EngineLabels.fitted(context, app.specs().withServices(services), overrides);
     var builds = new TreeMap<>(app.builds());
     boolean hasBases =
         builds.values().stream()
             .flatMap(build -> build.additionalContexts().values().stream())
             .anyMatch(source -> source.startsWith("service:"));
     builds.keySet().removeIf(service -> !hasBases && isPulled(service));
-    return app.withSpecs(app.specs().withServices(services)).withBuilds(builds);
+    return app.withSpecs(specs).withBuilds(builds);
   }
 
   /// Whether the service gets its image, files, networks and secrets, but is not deployed.
   boolean withholds(String service) {
     return overrides.oneOff().filter(run -> name(run.key()).equals(service)).isPresent()
-        || (overrides.keepsDeployed() && deployed(service).isPresent());
+        || (overrides.keepsDeployed() && deployed(service).isPresent())
+        || (overrides.onlyCreates() && !lacksContainers(service));
+  }
+
+  /// A scheduled job gets its containers when it runs.
+  private boolean lacksContainers(String service) {
+    var spec = data.app().specs().services().get(service);
+    return (spec == null || !spec.get("Labels").get(JobSchedule.LABEL).isPresent())
+        && deployed(service).map(Rollouts::isStopped).orElse(true);
   }
 
   /// Whether an earlier build of the service's image will do.

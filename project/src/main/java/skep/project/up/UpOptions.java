@@ -63,11 +63,22 @@ public record UpOptions(
   ///
   /// @param scale numbers of replicas by key
   /// @param keepsDeployed whether the services that exist already stay as they are
+  /// @param onlyCreates whether services get containers, and are not started
   public record ServiceOverrides(
       SortedMap<String, Long> scale,
       boolean keepsDeployed,
       Optional<OneOffRun> oneOff,
-      Optional<ExitWatch> watch) {
+      Optional<ExitWatch> watch,
+      boolean onlyCreates) {
+    /// For services that start.
+    public ServiceOverrides(
+        SortedMap<String, Long> scale,
+        boolean keepsDeployed,
+        Optional<OneOffRun> oneOff,
+        Optional<ExitWatch> watch) {
+      this(scale, keepsDeployed, oneOff, watch, false);
+    }
+
     public static ServiceOverrides none() {
       return new ServiceOverrides(new TreeMap<>(), false, Optional.empty(), Optional.empty());
     }

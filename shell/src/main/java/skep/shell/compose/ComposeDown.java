@@ -221,7 +221,7 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
 
   /// Whether it is an anonymous volume of a service that leaves. `web-api-data-1a2b3c4d.1` belongs
   /// to `web-api`, and not to `web`.
-  private boolean isAnonymous(VolumeInfo volume) {
+  boolean isAnonymous(VolumeInfo volume) {
     return stack.keys().stream()
         .filter(
             key ->

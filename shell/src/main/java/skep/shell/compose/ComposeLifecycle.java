@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import skep.deployments.RolloutJudge.RolloutGoal;
+import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
@@ -111,6 +112,10 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
       for (var service : group) {
         if (isStopped(service)) {
           if (ServiceCommands.wasStopped(service) && announce("start", "Starting", service)) {
+            ServiceCommands.start(progress, service.id());
+          }
+        } else if (ComposeLabels.isCreated(service.labels())) {
+          if (announce("start", "Starting", service)) {
             ServiceCommands.start(progress, service.id());
           }
         } else if (mayRestart(service)

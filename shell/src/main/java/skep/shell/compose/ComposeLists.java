@@ -21,6 +21,7 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.OutputFlags;
+import skep.shell.project.NameWarnings;
 import skep.shell.project.OneOffs;
 import skep.text.JsonText;
 import skep.text.Value;
@@ -43,7 +44,7 @@ final class ComposeLists {
                 "--format", "string", "Format output: table, json, 'table TEMPLATE' or 'TEMPLATE'"),
             OutputFlags.NO_TRUNC,
             flag("--orphans", "", "Also services that are no longer in the files (default true)"),
-            flag("--quiet", "-q", "Only the IDs of the tasks"),
+            flag("--quiet", "-q", "Only the IDs of the containers"),
             flag("--services", "", "Only the names of the services"),
             many(
                 "--status", "Only containers in this state (running, restarting, created, exited)"))
@@ -94,8 +95,9 @@ final class ComposeLists {
     stack.warnOfAbsence();
     var rows = rows(stack, arguments.isOn("--all") || !states.isEmpty());
     rows.removeIf(row -> !states.isEmpty() && !states.contains(row.state()));
+    rows.forEach(row -> row.task().ifPresent(task -> NameWarnings.print(context, task)));
     if (arguments.isOn("--quiet")) {
-      rows.forEach(row -> row.task().ifPresent(task -> context.line(task.id())));
+      rows.forEach(row -> row.containerId().ifPresent(context::line));
     } else if (arguments.isOn("--services")) {
       rows.stream().map(ContainerRow::key).distinct().forEach(context::line);
     } else {

@@ -46,7 +46,7 @@ final class ComposeUp {
   private ComposeUp() {}
 
   /// The flags of `skep up` that `own` does not replace, and `own`.
-  private static List<Option> withFlagsOfUp(List<Option> own, List<String> without) {
+  static List<Option> withFlagsOfUp(List<Option> own, List<String> without) {
     var all = new ArrayList<>(UpCommand.command().options());
     all.removeIf(
         flag ->
@@ -87,9 +87,7 @@ final class ComposeUp {
                     flag("--wait", "", "Exit when the services run and are healthy"),
                     ComposeArguments.WAIT_TIMEOUT),
                 List.of("--no-wait", "--quiet")))
-        .refuses(
-            "--no-start!",
-            "a task's container is made when it starts; `skep compose build` and `pull` prepare images")
+        .refuses("--no-start!", "use `skep compose create`")
         .refuses(
             "--renew-anon-volumes! -V!",
             "up never deletes data; run `skep compose down SERVICE`, then `skep volume rm` for its volume")
@@ -163,7 +161,7 @@ final class ComposeUp {
         : exit;
   }
 
-  private static SortedMap<String, Long> scale(ComposeStack stack) {
+  static SortedMap<String, Long> scale(ComposeStack stack) {
     var replicas = new TreeMap<String, Long>();
     for (var scale : stack.arguments().texts("--scale")) {
       var parts = scale.split("=", 2);

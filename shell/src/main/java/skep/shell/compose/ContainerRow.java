@@ -32,6 +32,7 @@ import skep.view.NaturalOrder;
 /// @param task empty for a stopped service
 record ContainerRow(String key, Service service, Optional<Task> task) {
   private static final int COMMAND_LENGTH = 20;
+  private static final int SHORT_ID_LENGTH = 12;
 
   /// For each replica the task that runs, or else its newest.
   static List<ContainerRow> of(String key, Service service, List<Task> tasks) {
@@ -73,6 +74,9 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
     if (!state().equals("running")) {
       return "";
     }
+    if (task.orElseThrow().isStartedByHand()) {
+      return "";
+    }
     if (task.orElseThrow().state() == TaskState.STARTING) {
       return "starting";
     }
@@ -96,7 +100,23 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
   }
 
   private String name() {
-    return task.map(Task::name).orElse(service.name());
+    if (task.isEmpty()) {
+      return service.name();
+    }
+    var own = task.get();
+    return inEngine()
+        .map(found -> found.name().orElse(own.name() + "." + own.id()))
+        .orElse(own.name());
+  }
+
+  private Optional<ContainerStatus> inEngine() {
+    return task.flatMap(own -> own.status().containerStatus())
+        .filter(found -> !found.containerId().isEmpty());
+  }
+
+  /// Empty until the task has a container.
+  Optional<String> containerId() {
+    return inEngine().map(ContainerStatus::containerId);
   }
 
   private String status(Instant now) {
@@ -141,6 +161,10 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
     return port.hostIps().isEmpty() ? "0.0.0.0" : port.hostIps().getFirst();
   }
 
+  private static String shortId(String id) {
+    return id.substring(0, Math.min(id.length(), SHORT_ID_LENGTH));
+  }
+
   private Instant createdAt() {
     return task.map(Task::createdAt).orElse(service.createdAt());
   }
@@ -168,7 +192,8 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
                         port ->
                             "%s:%d->%s".formatted(host(port), port.publishedPort(), port.target()))
                     .collect(joining(", ")))
-        .wide("ID", row -> row.task().map(Task::id).orElse(""))
+        .wide("ID", row -> row.containerId().map(id -> cuts ? shortId(id) : id).orElse(""))
+        .wide("Task", row -> row.task().map(Task::id).orElse(""))
         .wide("Names", ContainerRow::name)
         .wide("Project", _ -> project)
         .wide("State", ContainerRow::state)

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -247,6 +248,11 @@ public final class TaskRows {
           .max(
               Comparator.comparing((Value task) -> isRunning(task))
                   .thenComparing(task -> task.get("CreatedAt").text()))
+          .or(
+              () ->
+                  NamedContainer.find(context, name, Optional.empty())
+                      .flatMap(NamedContainer::task)
+                      .map(task -> context.get("tasks", task.id())))
           .orElseThrow(
               () ->
                   new UserError(

@@ -16,13 +16,15 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
 import skep.shell.kit.NameResolver;
 import skep.shell.kit.NameResolver.Resolved;
+import skep.shell.kit.NamedContainer;
 import skep.shell.kit.ProjectUse;
 import skep.shell.kit.SavedLogClient;
 import skep.view.NaturalOrder;
 
 /// Reads `web` as `shop_web` in the directory of project `shop`. An exact name comes first, then
-/// the project's, then the prefixes of ids that the command itself accepts. A command that changes
-/// the project by a short name passes the origin check here. Used for one command.
+/// the project's, then a container's, then the prefixes of ids that the command itself accepts. A
+/// command that changes the project by a short name passes the origin check here. Used for one
+/// command.
 public final class ShortNames {
   private final ProjectFinder finder;
   private final CommandContext context;
@@ -122,8 +124,23 @@ public final class ShortNames {
         && SavedLogClient.has(context, removed)) {
       return Optional.of(removed);
     }
-    unknown.add(kinds.getFirst());
-    return Optional.empty();
+    var container = ofContainer(word, kinds);
+    if (container.isEmpty()) {
+      unknown.add(kinds.getFirst());
+    }
+    return container;
+  }
+
+  /// A container's name never stands for more than that container, and deletes nothing.
+  private Optional<String> ofContainer(String word, List<NameKind> kinds) {
+    boolean takesTasks = kinds.contains(NameKind.TASK);
+    if (!(takesTasks || kinds.contains(NameKind.SERVICE))
+        || NameSlots.deletes(arguments.command())) {
+      return Optional.empty();
+    }
+    return NamedContainer.find(context, word, Optional.of(stack))
+        .filter(found -> takesTasks || found.isWholeService())
+        .map(NamedContainer::name);
   }
 
   /// A restore creates a volume of a new name, and with `--yes` nobody sees that it replaces one.

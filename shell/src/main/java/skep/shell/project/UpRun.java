@@ -89,6 +89,9 @@ public record UpRun(CommandContext context, UpFlags flags) {
             result.restarted(),
             flags.timeout().isEmpty(),
             isStartEnough);
+    if (exit == Exit.OK) {
+      NameWarnings.print(context, result, arguments.command().path().contains("compose"));
+    }
     if (exit == Exit.OK && result.plan().isWhole()) {
       result.plan().files().verify();
     }

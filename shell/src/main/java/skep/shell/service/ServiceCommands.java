@@ -21,6 +21,7 @@ import skep.client.RandomName;
 import skep.client.ServiceCreated.ServiceUpdated;
 import skep.deployments.RolloutJudge.RolloutGoal;
 import skep.model.ClusterObject.Version;
+import skep.model.ComposeLabels;
 import skep.model.ModelJson;
 import skep.model.PortConfig;
 import skep.model.Service;
@@ -42,6 +43,7 @@ import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Failure;
 import skep.shell.kit.ForEachName;
+import skep.shell.kit.NamedContainer;
 import skep.shell.kit.OutputFlags;
 import skep.shell.kit.TaskRows;
 import skep.shell.kit.TaskRows.TaskNames;
@@ -381,14 +383,23 @@ public final class ServiceCommands {
         && service.labels().containsKey(ServiceMode.STOPPED_LABEL);
   }
 
-  /// Brings back the replicas that [#stop] took, and does not wait for them.
+  /// Brings back the replicas that [#stop] took, or starts created ones. Does not wait for them.
   public static void start(CommandContext context, String id) {
     var service = find(context, id);
-    scale(context, id, service, StoppedReplicas.earlier(service));
+    if (StoppedReplicas.isStopped(service.get("Spec"))) {
+      scale(context, id, service, StoppedReplicas.earlier(service));
+    } else {
+      post(
+          context,
+          service,
+          StoppedReplicas.withoutCreated(service.get("Spec")),
+          "registryAuthFrom",
+          "spec");
+    }
   }
 
   private static AwaitedService restart(CommandContext context, Value service) {
-    var spec = SpecJson.restarted(service.get("Spec"));
+    var spec = SpecJson.restarted(StoppedReplicas.withoutCreated(service.get("Spec")));
     return post(context, service, spec, "registryAuthFrom", "spec");
   }
 
@@ -425,6 +436,9 @@ public final class ServiceCommands {
             long replicas = StoppedReplicas.earlier(service);
             scale(context, name, service, replicas);
             context.line(name + " scaled to " + replicas);
+          } else if (service.at("Spec.Labels").get(ComposeLabels.CREATED).isPresent()) {
+            start(context, service.get("ID").text());
+            context.line(name);
           } else {
             context.line(name + " is not stopped; nothing was changed");
           }
@@ -443,6 +457,19 @@ public final class ServiceCommands {
     return changeEach(context, arguments, names, name -> name, change);
   }
 
+  /// The container of this name, if the command can take it.
+  ///
+  /// @throws ApiException `absent` if there is none
+  private static NamedContainer containerInstead(
+      CommandContext context, String name, UnaryOperator<String> serviceOf, ApiException absent) {
+    if (absent.status() != 404) {
+      throw absent;
+    }
+    return NamedContainer.find(context, name, Optional.empty())
+        .filter(found -> serviceOf.apply(found.name()).equals(found.service().name()))
+        .orElseThrow(() -> absent);
+  }
+
   /// @param serviceOf the name of the service that is meant by a name
   private static Exit changeEach(
       CommandContext context,
@@ -456,8 +483,16 @@ public final class ServiceCommands {
             context.console(),
             names,
             name -> {
-              var service = context.get("services", serviceOf.apply(name));
-              changed.put(name, change.apply(name, service).withName(name));
+              var meant = name;
+              Value service;
+              try {
+                service = context.get("services", serviceOf.apply(name));
+              } catch (ApiException e) {
+                var container = containerInstead(context, name, serviceOf, e);
+                service = find(context, container.service().id());
+                meant = container.isWholeService() ? name : container.name();
+              }
+              changed.put(name, change.apply(meant, service).withName(name));
             });
     if (arguments.isOn("--detach")) {
       return exit;

@@ -1,7 +1,9 @@
 package skep.shell.service;
 
 import java.util.LinkedHashMap;
+import skep.model.ComposeLabels;
 import skep.model.ServiceMode;
+import skep.project.stack.SpecJson;
 import skep.text.Value;
 
 /// The number of replicas that `stop` takes away and `start` brings back. It is kept in a label of
@@ -27,6 +29,7 @@ final class StoppedReplicas {
     if (count(spec) > 0) {
       labels.put(LABEL, Value.of(String.valueOf(count(spec))));
     }
+    labels.remove(ComposeLabels.CREATED);
     return ServiceSpecEdit.scaled(spec, 0).with("Labels", new Value.Fields(labels));
   }
 
@@ -35,6 +38,13 @@ final class StoppedReplicas {
     var scaled = ServiceSpecEdit.scaled(spec, replicas);
     var labels = new LinkedHashMap<>(spec.get("Labels").fields());
     return labels.remove(LABEL) == null ? scaled : scaled.with("Labels", new Value.Fields(labels));
+  }
+
+  /// The spec of a service that `compose create` has made, so that it starts.
+  static Value withoutCreated(Value spec) {
+    return spec.get("Labels").get(ComposeLabels.CREATED).isPresent()
+        ? SpecJson.withoutLabels(spec, ComposeLabels.CREATED::equals)
+        : spec;
   }
 
   /// The number before `stop` or before the last update, or else 1.

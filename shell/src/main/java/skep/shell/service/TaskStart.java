@@ -20,7 +20,9 @@ public final class TaskStart {
 
   /// Whether the task's process runs, healthy or not, or is about to.
   public static boolean isUp(Task task) {
-    return task.state() == TaskState.RUNNING || task.state() == TaskState.STARTING;
+    return task.state() == TaskState.RUNNING
+        || task.state() == TaskState.STARTING
+        || task.isStartedByHand();
   }
 
   /// Whether the task's process is known to run, or has ended without being told to.

@@ -7,6 +7,7 @@ import skep.client.ApiPath;
 import skep.client.TaskTransfers;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
+import skep.model.ComposeLabels;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
 import skep.shell.kit.CommandContext;
@@ -25,16 +26,28 @@ record TaskTarget(String id, String nodeId, boolean isUp) {
     return new TaskTarget(
         task.get("ID").text(),
         task.get("NodeID").text(),
-        TaskNames.isRunning(task) || task.at("Status.State").text().equals("starting"));
+        runs(task) || task.at("Status.State").text().equals("starting"));
+  }
+
+  /// Somebody may have started the container of a created service by hand.
+  private static boolean runs(Value task) {
+    return TaskNames.isRunning(task)
+        || (task.at("Status.State").text().equals("ready")
+            && task.at("Status.ContainerStatus.PID").isTrue());
   }
 
   private static Value task(CommandContext context, String name) {
     try {
-      var id = context.get("services", name).get("ID").text();
-      var path = ApiPath.of("tasks").filter("service", id).filter("desired-state", "running");
+      var service = context.get("services", name);
+      var desired =
+          service.at("Spec.Labels").get(ComposeLabels.CREATED).isPresent() ? "ready" : "running";
+      var path =
+          ApiPath.of("tasks")
+              .filter("service", service.get("ID").text())
+              .filter("desired-state", desired);
       // A task that was kept on a Down node has an error.
       return context.get(path).items().stream()
-          .filter(TaskNames::isRunning)
+          .filter(TaskTarget::runs)
           .filter(task -> task.at("Status.Err").text().isEmpty())
           .findFirst()
           .orElseThrow(

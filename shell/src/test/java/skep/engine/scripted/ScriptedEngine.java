@@ -12,6 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import skep.engine.Engine;
+import skep.engine.Engine.EngineException;
+import skep.engine.Engine.EngineListener;
 import skep.engine.EngineData;
 import skep.engine.EngineImages;
 import skep.engine.EngineMounts;
@@ -113,6 +115,11 @@ public final class ScriptedEngine implements Engine {
   public CompletableFuture<Void> stop(String containerId, Duration grace) {
     find(containerId).ifPresent(ScriptedContainer::closePorts);
     return embedded.stop(containerId, grace);
+  }
+
+  @Override
+  public CompletableFuture<Void> rename(String containerId, Optional<String> name) {
+    return embedded.rename(containerId, name);
   }
 
   @Override

@@ -67,8 +67,11 @@ final class ComposeCommandsTest {
     assertThat(skep("compose logs wbe").exits(1).err()).contains("shop has: db, tool, web");
 
     skep("compose --profile tools up -d --scale web=2").exits(0).prints("");
-    skep("compose ps --format '{{.Name}} {{.State}}' web")
-        .prints("shop_web.1 running\nshop_web.2 running\n");
+    assertThat(skep("compose ps --format '{{.Name}} {{.State}}' web").out())
+        .matches("shop_web\\.1\\.\\w+ running\nshop_web\\.2\\.\\w+ running\n");
+    skep("compose ps --format {{.Name}} db").prints("shop-db-1\n");
+    skep("exec shop-web-2 echo hi").prints("hi\n");
+    skep("stop shop-web-2").exits(3);
     assertThat(JsonText.read(skep("compose ls --format json --filter name=shop").out()).items())
         .singleElement()
         .satisfies(row -> assertThat(row.get("Status").text()).isEqualTo("running(4)"));
@@ -154,6 +157,51 @@ final class ComposeCommandsTest {
           .doesNotContain("error:");
       skep("compose ps -q").prints("");
     }
+  }
+
+  @Test
+  void created_containers_are_those_that_up_starts_and_rm_removes_only_stopped_ones()
+      throws IOException {
+    project(
+        """
+        name: photos
+        services:
+          db: {image: registry.test/db, container_name: photos_postgres, volumes: ["data:/data", /cache]}
+          web: {image: registry.test/web, depends_on: {db: {condition: service_healthy}}}
+        volumes: {data: {}}
+        """);
+    skep("compose create").exits(0);
+    skep("compose ps -a --format '{{.Name}} {{.State}}'")
+        .prints("photos_postgres created\nphotos-web-1 created\n");
+    assertThat(skep("service ls --filter name=photos").out()).contains("0/0");
+    skep("network inspect --format {{.Attachable}} photos_default").prints("true\n");
+    var ids = skep("compose ps -a -q").out();
+    skep("compose create").exits(0);
+
+    skep("compose start db").exits(0);
+    skep("compose ps --services").prints("db\n");
+    assertThat(skep("compose up -d").exits(0).err()).doesNotContain("warning");
+    skep("compose create").exits(0);
+    skep("compose ps -q").prints(ids);
+
+    var elsewhere = ApiClient.unix(demo.socket());
+    for (var name : List.of("photos_postgres", "photos-db-1", ids.substring(0, 12))) {
+      skep("exec %s echo hi".formatted(name)).prints("hi\n");
+      Run.live(elsewhere, "exec %s echo hi".formatted(name)).prints("hi\n");
+      Run.live(elsewhere, "logs " + name).exits(0);
+    }
+    Run.live(elsewhere, "restart photos-web-1").exits(0);
+    skep("compose ps --format {{.Name}} web").prints("photos-web-1\n");
+
+    assertThat(skep("compose rm -f").exits(0).err()).contains("No stopped containers");
+    skep("compose stop db").exits(0);
+    skep("compose rm").exits(9);
+    skep("compose rm -f -v").exits(0);
+    skep("compose ps -a --services").prints("web\n");
+    assertThat(skep("volume ls -q").out().lines().filter(name -> name.startsWith("photos_")))
+        .containsExactly("photos_data");
+    skep("compose rm -s -f").exits(0);
+    skep("compose ps -a -q").prints("");
   }
 
   /// The clock of [Run] stands still while a log is followed.

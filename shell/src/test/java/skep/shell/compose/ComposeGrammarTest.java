@@ -29,6 +29,8 @@ final class ComposeGrammarTest {
           exec -d --detach -e --env --index -T --no-tty --privileged -u --user -w --workdir
           run --build --cap-add --cap-drop -d --detach --entrypoint -e --env --env-from-file -i --interactive -l --label --name --no-deps -T --no-tty -p --publish --pull -q --quiet --quiet-build --quiet-pull --remove-orphans --rm -P --service-ports --use-aliases -u --user -v --volume -w --workdir
           restart --no-deps -t --timeout
+          create --build --force-recreate --no-build --no-recreate --pull --quiet-pull --remove-orphans --scale -y --yes
+          rm -f --force -s --stop -v --volumes
           stop -t --timeout
           start --wait --wait-timeout
           pull --ignore-buildable --ignore-pull-failures --include-deps --policy -q --quiet

@@ -52,10 +52,12 @@ final class GuardedCommandsTest {
       """
       compose build
       compose cp web:/a b
+      compose create
       compose down
       compose exec web true
       compose pull
       compose restart
+      compose rm -f
       compose run web true
       compose start
       compose stop

@@ -1,0 +1,43 @@
+package skep.project.up;
+
+import java.util.TreeMap;
+import skep.client.ApiPath;
+import skep.compose.StackSpecs;
+import skep.model.ComposeLabels;
+import skep.model.Feature;
+import skep.model.Node;
+import skep.project.kit.NewerManagers;
+import skep.project.kit.ProjectContext;
+import skep.project.stack.SpecJson;
+import skep.project.up.UpOptions.ServiceOverrides;
+
+/// The labels that make a project look to its Engine like one of Docker Compose.
+final class EngineLabels {
+  private EngineLabels() {}
+
+  /// The specs as these managers take them. Older ones refuse a deployer's unknown labels, and
+  /// would start a created service.
+  static StackSpecs fitted(ProjectContext context, StackSpecs specs, ServiceOverrides overrides) {
+    boolean areKnown =
+        context.list(Node.class, ApiPath.of("nodes")).stream()
+            .filter(Node::isManagerOrToBe)
+            .allMatch(node -> node.description().level() >= Feature.CREATED_SERVICES.level());
+    var services = new TreeMap<>(specs.services());
+    if (areKnown) {
+      if (overrides.onlyCreates()) {
+        services.replaceAll((_, spec) -> SpecJson.withLabel(spec, ComposeLabels.CREATED, "true"));
+      }
+      return specs.withServices(services);
+    }
+    if (overrides.onlyCreates()) {
+      throw NewerManagers.tooOld("`compose create` needs a newer version of skep on the managers");
+    }
+    services.replaceAll(
+        (_, spec) -> SpecJson.withoutLabels(spec, ComposeLabels.CONTAINER_NAME::equals));
+    var networks = new TreeMap<>(specs.networks());
+    networks.replaceAll(
+        (_, spec) -> SpecJson.withoutLabels(spec, ComposeLabels.ATTACHABLE::equals));
+    return new StackSpecs(
+        specs.stack(), networks, specs.secrets(), specs.configs(), services, specs.warnings());
+  }
+}

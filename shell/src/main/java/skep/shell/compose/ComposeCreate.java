@@ -1,0 +1,131 @@
+package skep.shell.compose;
+
+import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.kit.Command.Option.many;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import skep.model.Service;
+import skep.model.SharedNetwork;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.kit.Wait;
+import skep.project.up.UpOptions.ServiceOverrides;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.project.NameWarnings;
+
+/// `skep compose create`: a deployment whose tasks get their containers, and do not start.
+final class ComposeCreate {
+  private static final Duration POLL = Duration.ofMillis(200);
+
+  /// Not while a node prepares a task: a pull takes as long as it needs.
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+  private ComposeCreate() {}
+
+  static Command command() {
+    return Command.of("compose create", "Create the project's containers, and start none")
+        .takes(Positionals.any("[SERVICE...]"))
+        .flags(
+            ComposeUp.withFlagsOfUp(
+                List.of(
+                    flag("--build", "", "Build all images, and not only the missing ones"),
+                    flag("--no-recreate", "", "Leave deployed services as they are"),
+                    flag("--quiet-pull", "", "No progress of pulls (the default)"),
+                    many("--scale", "Replicas of a service, until the next up: SERVICE=NUMBER")),
+                List.of("--interrupt", "--no-wait", "--quiet", "--timeout")))
+        .examples("skep compose create")
+        .deploysProject()
+        .runs(ComposeCreate::run);
+  }
+
+  private static Exit run(CommandContext context, Arguments arguments) {
+    var deploy = ComposeDeploy.open(context, arguments, arguments.positionals());
+    deploy.run().flags().exclude("--no-recreate", "--force-recreate");
+    var overrides =
+        new ServiceOverrides(
+            ComposeUp.scale(deploy.stack()),
+            arguments.isOn("--no-recreate"),
+            Optional.empty(),
+            Optional.empty(),
+            true);
+    var result =
+        deploy.run().deploy(deploy.target(), deploy.options(arguments.positionals(), overrides));
+    if (result.isEmpty()) {
+      return Exit.OK;
+    }
+    var specs = result.get().specs();
+    var stack = deploy.stack().refreshed(specs.stack());
+    for (var service : stack.deployed()) {
+      if (specs.services().containsKey(service.name())) {
+        var exit = await(stack, service);
+        if (exit != Exit.OK) {
+          return exit;
+        }
+      }
+    }
+    return Exit.OK;
+  }
+
+  private static Exit await(ComposeStack stack, Service service) {
+    var context = stack.context();
+    var owner = SharedNetwork.owner(service.spec().taskTemplate().containerSpec());
+    if (owner.isPresent()) {
+      context.warn(
+          "note: %s gets its container when %s runs".formatted(service.name(), owner.get()));
+      return Exit.OK;
+    }
+    return new Wait(context.pacer(), TIMEOUT, POLL)
+        .extendedWhile(() -> current(stack, service).stream().anyMatch(ComposeCreate::isPreparing))
+        .until(
+            context,
+            "The containers are still being created.",
+            () -> hasContainers(stack, service),
+            () -> {
+              throw failure(service, current(stack, service), "has no container yet");
+            });
+  }
+
+  private static boolean isPreparing(Task task) {
+    return task.state() == TaskState.PREPARING && task.status().err().isEmpty();
+  }
+
+  /// The tasks of the service's version, the newest first.
+  private static List<Task> current(ComposeStack stack, Service service) {
+    return stack.tasks(service).stream()
+        .filter(task -> task.desiredState() != TaskState.REMOVE)
+        .filter(task -> !service.isOutdated(task, _ -> Optional.empty()))
+        .toList();
+  }
+
+  private static boolean hasContainers(ComposeStack stack, Service service) {
+    var tasks = current(stack, service);
+    var live = tasks.stream().filter(Task::isLive).toList();
+    var mode = service.spec().mode();
+    long wanted = mode.isJob() || !mode.isReplicated() ? 1 : mode.replicas();
+    if (live.size() >= wanted
+        && live.stream().allMatch(task -> task.state().compareTo(TaskState.READY) >= 0)) {
+      live.forEach(task -> NameWarnings.print(stack.context(), task));
+      return true;
+    }
+    var rejected = tasks.stream().filter(task -> task.state() == TaskState.REJECTED).toList();
+    if (!rejected.isEmpty()) {
+      throw failure(service, rejected, "got no container");
+    }
+    return false;
+  }
+
+  private static UserError failure(Service service, List<Task> tasks, String what) {
+    var reason = tasks.stream().map(task -> task.status().err()).filter(err -> !err.isEmpty());
+    return new UserError(
+        Exit.FAILED,
+        service.name() + " " + what + reason.findFirst().map(": "::concat).orElse(""),
+        "see `skep service ps %s`".formatted(service.name()));
+  }
+}
