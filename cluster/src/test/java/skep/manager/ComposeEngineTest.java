@@ -11,12 +11,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.access.DeployerInputs;
+import skep.allocator.NetworkAddresses;
 import skep.data.volumes.VolumeFacts;
 import skep.data.volumes.VolumeWarnings;
 import skep.deployments.Deployments;
+import skep.manager.requests.ControlRequest;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
+import skep.model.ModelJson;
+import skep.model.Network;
+import skep.model.Network.NetworkSpec;
 import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
 import skep.model.Task;
@@ -99,6 +104,28 @@ class ComposeEngineTest {
         .isEqualTo(tasks.stream().map(Task::id).toList());
     assertThat(swarm.service("db").previousSpec().orElseThrow().labels())
         .doesNotContainKey(ComposeLabels.CREATED);
+  }
+
+  @Test
+  void a_projects_network_is_attachable_where_it_has_tasks_and_keeps_its_room_for_them() {
+    var plain = ModelJson.read(NetworkSpec.class, "{\"Name\":\"shop\"}");
+    var labelled =
+        ModelJson.read(
+            NetworkSpec.class,
+            "{\"Name\":\"shop\",\"Labels\":{\"%s\":\"true\"}}".formatted(ComposeLabels.ATTACHABLE));
+    world.ask(new ControlRequest.CreateNetwork(labelled));
+    world.ask(new ControlRequest.CreateService(World.in("shop", "db", 1)));
+    world.run();
+
+    var network = List.copyOf(world.state().all(Network.KIND).values()).getFirst();
+    assertThat(network.spec().isAttachable()).isTrue();
+    assertThat(network.members().values())
+        .singleElement()
+        .satisfies(
+            member -> assertThat(member.ranges()).singleElement().asString().endsWith("/29"));
+    assertThat(NetworkAddresses.capacity(network)).isGreaterThanOrEqualTo(253);
+    assertThat(network.spec().isAlike(plain)).isTrue();
+    assertThat(plain.isAlike(labelled)).isTrue();
   }
 
   /// @return the volume's home
