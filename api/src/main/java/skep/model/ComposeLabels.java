@@ -3,6 +3,7 @@ package skep.model;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// The service label by which `skep up` asks for Docker Compose's rules in place of Swarm's. It is
 /// a label because Docker's clients drop unknown fields, earlier versions store it, and adding it
@@ -43,6 +44,15 @@ public final class ComposeLabels {
   /// The file says `endpoint_mode: vip`, which a spec cannot tell from the default.
   public static final String ASKS_VIP = MARK + ".asks-vip";
 
+  /// The service's `container_name`.
+  public static final String CONTAINER_NAME = MARK + ".container-name";
+
+  /// `compose create` has made the service: its tasks get containers, and are not started.
+  public static final String CREATED = MARK + ".created";
+
+  /// Of a network: it is attachable, but only on the nodes that have its tasks.
+  public static final String ATTACHABLE = MARK + ".attachable";
+
   private ComposeLabels() {}
 
   /// Whether a task that turns unhealthy is never replaced for that.
@@ -61,6 +71,21 @@ public final class ComposeLabels {
             value ->
                 "invalid value \"%s\" for the label %s: use keep or replace"
                     .formatted(value, UNHEALTHY));
+  }
+
+  /// @param labels of a service
+  public static boolean isCreated(Map<String, String> labels) {
+    return labels.containsKey(CREATED) && isMarked(labels);
+  }
+
+  /// The spec of a service that may start.
+  public static ServiceSpec withoutCreated(ServiceSpec spec) {
+    if (!spec.labels().containsKey(CREATED)) {
+      return spec;
+    }
+    var labels = new TreeMap<>(spec.labels());
+    labels.remove(CREATED);
+    return spec.withLabels(labels);
   }
 
   /// @param labels of a service

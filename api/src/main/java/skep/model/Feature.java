@@ -81,6 +81,10 @@ public record Feature(String name, int level) {
   public static final Feature UNHEALTHY_TASKS = new Feature("an unhealthy task that runs on", 44);
   public static final Feature OWN_ADDRESSES = new Feature("a task with its service's address", 44);
   public static final Feature KEPT_IMAGES = new Feature("the images of removed services", 44);
+  public static final Feature CONTAINER_NAMES = new Feature("the name of a container", 44);
+  public static final Feature CREATED_SERVICES = new Feature("`compose create`", 44);
+  public static final Feature LOCAL_ATTACHMENT = new Feature("a project's attachable network", 44);
+  public static final Feature DELETED_VOLUMES = new Feature("the report of a deleted volume", 44);
 
   /// The feature level of this version. The first format change after a release raises it by one.
   public static final int LEVEL = 44;

@@ -359,6 +359,7 @@ public record Service(
         .and(hold.isEmpty() ? Feature.NONE : Feature.ORDERED_DEPLOYS)
         .and(confinedAuthServers.isEmpty() ? Feature.NONE : Feature.CONFINED_AUTH)
         .and(taskAddresses().isEmpty() ? Feature.NONE : Feature.OWN_ADDRESSES)
+        .and(ComposeLabels.isCreated(labels()) ? Feature.CREATED_SERVICES : Feature.NONE)
         .and(PortConfig.feature(spec.endpointSpec().ports()))
         .and(RouteLabels.feature(spec.labels()))
         .and(spec.taskTemplate().feature());

@@ -286,6 +286,12 @@ public record Task(
     return serviceName + "." + (number() > 0 ? String.valueOf(number()) : nodeId.orElse(""));
   }
 
+  /// Whether somebody has started its container while the task waits at READY.
+  public boolean isStartedByHand() {
+    return state() == TaskState.READY
+        && status.containerStatus().filter(container -> container.pid() > 0).isPresent();
+  }
+
   /// Whether the task should run and has not ended.
   public boolean isLive() {
     return desiredState.compareTo(TaskState.RUNNING) <= 0 && !state().isTerminal();
@@ -430,6 +436,9 @@ public record Task(
   ///   log's level
   /// @param unhealthy see [Task#unhealthy] (skep's field). Under an earlier leader the node stops
   ///   such a task, so it does not raise the log's level
+  /// @param name in the engine, unless that is the task's name with its id (skep's field). It only
+  ///   informs, like the next
+  /// @param takenName the name that it should have, and that another container has (skep's field)
   @Json
   public record ContainerStatus(
       @Json.Property("ContainerID") String containerId,
@@ -438,7 +447,9 @@ public record Task(
       @Json.Property("SkepImage") Optional<TaskImage> image,
       @Json.Property("SkepProbe") Optional<TaskProbe> probe,
       @Json.Property("SkepOomKills") Optional<OomKills> oomKills,
-      @Json.Property("SkepUnhealthy") Optional<String> unhealthy) {
+      @Json.Property("SkepUnhealthy") Optional<String> unhealthy,
+      @Json.Property("SkepName") Optional<String> name,
+      @Json.Property("SkepTakenName") Optional<String> takenName) {
 
     @Json.Creator
     public ContainerStatus {
@@ -447,9 +458,11 @@ public record Task(
       probe = Fields.option(probe);
       oomKills = Fields.option(oomKills);
       unhealthy = Fields.option(unhealthy);
+      name = Fields.option(name);
+      takenName = Fields.option(takenName);
     }
 
-    /// Of a container that is not unhealthy.
+    /// Under its task's name, and not unhealthy.
     public ContainerStatus(
         String containerId,
         int pid,
@@ -457,11 +470,20 @@ public record Task(
         Optional<TaskImage> image,
         Optional<TaskProbe> probe,
         Optional<OomKills> oomKills) {
-      this(containerId, pid, exitCode, image, probe, oomKills, Optional.empty());
+      this(containerId, pid, exitCode, image, probe, oomKills, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    public ContainerStatus withPid(int given) {
+      return new ContainerStatus(
+          containerId, given, exitCode, image, probe, oomKills, unhealthy, name, takenName);
+    }
+
+    public ContainerStatus withNames(Optional<String> own, Optional<String> taken) {
+      return new ContainerStatus(containerId, pid, exitCode, image, probe, oomKills, unhealthy, own, taken);
     }
 
     public ContainerStatus withUnhealthy(Optional<String> check) {
-      return new ContainerStatus(containerId, pid, exitCode, image, probe, oomKills, check);
+      return new ContainerStatus(containerId, pid, exitCode, image, probe, oomKills, check, name, takenName);
     }
 
     /// Without kills.
@@ -480,11 +502,12 @@ public record Task(
     }
 
     public ContainerStatus withProbe(Optional<TaskProbe> probe) {
-      return new ContainerStatus(containerId, pid, exitCode, image, probe, oomKills, unhealthy);
+      return new ContainerStatus(
+          containerId, pid, exitCode, image, probe, oomKills, unhealthy, name, takenName);
     }
 
     public ContainerStatus withOomKills(Optional<OomKills> kills) {
-      return new ContainerStatus(containerId, pid, exitCode, image, probe, kills, unhealthy);
+      return new ContainerStatus(containerId, pid, exitCode, image, probe, kills, unhealthy, name, takenName);
     }
 
     /// Without its image.

@@ -26,6 +26,7 @@ import skep.model.TaskImage;
 /// @param isOomSuspected whether it ended of a SIGKILL that the engine did not send, at about the
 ///   time when the kernel killed some process for lack of memory
 /// @param owner from its labels; may have only the task's id until the container is inspected
+/// @param name empty while it has the name that it was created with
 @RecordBuilder
 public record TaskContainer(
     String containerId,
@@ -44,7 +45,8 @@ public record TaskContainer(
     boolean isInterrupted,
     boolean isOomKilled,
     boolean isOomSuspected,
-    LogOwner owner)
+    LogOwner owner,
+    Optional<String> name)
     implements TaskContainerBuilder.With {
 
   /// Label: id of the swarm that owns the container.
@@ -84,7 +86,8 @@ public record TaskContainer(
         false,
         false,
         false,
-        LogOwner.ofTask(taskId));
+        LogOwner.ofTask(taskId),
+        Optional.empty());
   }
 
   /// State of a container.

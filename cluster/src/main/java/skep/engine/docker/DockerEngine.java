@@ -374,6 +374,19 @@ public final class DockerEngine implements Engine, AutoCloseable {
   }
 
   @Override
+  public CompletableFuture<Void> rename(String containerId, Optional<String> name) {
+    return asyncRun(
+        () -> {
+          var detail = client.inspectContainerCmd(containerId).exec();
+          var labels = Optional.ofNullable(detail.getConfig().getLabels()).orElse(Map.of());
+          var wanted = name.orElse(labels.getOrDefault(Labels.TASK_NAME, ""));
+          if (!wanted.equals(DockerResponses.name(detail))) {
+            client.renameContainerCmd(containerId).withName(wanted).exec();
+          }
+        });
+  }
+
+  @Override
   public CompletableFuture<Void> remove(String containerId) {
     return asyncRun(
         () -> {

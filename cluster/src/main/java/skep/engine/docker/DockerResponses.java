@@ -77,7 +77,13 @@ final class DockerResponses {
         false,
         Boolean.TRUE.equals(state.getOOMKilled()),
         false,
-        owner(labels));
+        owner(labels),
+        Optional.of(name(detail))
+            .filter(name -> !name.isEmpty() && !name.equals(labels.get(Labels.TASK_NAME))));
+  }
+
+  static String name(InspectContainerResponse detail) {
+    return text(detail.getName()).replaceFirst("^/", "");
   }
 
   private static LogOwner owner(Map<String, String> labels) {

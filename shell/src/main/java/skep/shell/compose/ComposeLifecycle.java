@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.deployments.RolloutJudge.RolloutGoal;
+import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
@@ -115,6 +116,10 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
       for (var service : group) {
         if (isStopped(service)) {
           if (ServiceCommands.wasStopped(service) && announce("start", "Starting", service)) {
+            ServiceCommands.start(progress, service.id());
+          }
+        } else if (ComposeLabels.isCreated(service.labels())) {
+          if (announce("start", "Starting", service)) {
             ServiceCommands.start(progress, service.id());
           }
         } else if (mayRestart(service)
