@@ -15,7 +15,20 @@ import skep.containers.UsageSampler.HostLoad;
 /// @param proc where it is mounted
 public record ProcLoad(Path proc) implements HostLoad {
   /// Interfaces whose traffic is counted elsewhere: inside the host, or on the interface below.
-  private static final List<String> INNER = List.of("lo", "veth", "docker", "br-", "vxlan", "tap");
+  private static final List<String> INNER =
+      List.of(
+          "lo",
+          "veth",
+          "docker",
+          "br-",
+          "vxlan",
+          "tap",
+          "sk-",
+          "skx-",
+          "skl-",
+          "skep",
+          "wg",
+          "tailscale");
 
   private static final int IDLE = 3;
   private static final int IOWAIT = 4;
