@@ -95,14 +95,23 @@ final class Firewall {
       return Optional.empty();
     }
     deleteSourceRules();
-    var batch =
-        """
+    // iproute2 before 4.17 cannot set a rule's protocol.
+    return failure(addSourceRules(true)).flatMap(_ -> failure(addSourceRules(false)));
+  }
+
+  private static ProcessResult addSourceRules(boolean isProtected) {
+    return Subprocess.system("ip", "-batch", "-").input(sourceRules(isProtected)).run();
+  }
+
+  /// @param isProtected whether the rules get the kernel's protocol. systemd-networkd deletes all
+  ///   other foreign rules whenever it configures a link.
+  static String sourceRules(boolean isProtected) {
+    return """
         route replace local 0.0.0.0/0 dev lo table %2$s
-        rule add fwmark %1$s lookup %2$s
-        rule add fwmark %1$s iif lo lookup main
+        rule add fwmark %1$s lookup %2$s%3$s
+        rule add fwmark %1$s iif lo lookup main%3$s
         """
-            .formatted(SOURCE_MARK, SOURCE_ROUTES);
-    return failure(Subprocess.system("ip", "-batch", "-").input(batch).run());
+        .formatted(SOURCE_MARK, SOURCE_ROUTES, isProtected ? " protocol kernel" : "");
   }
 
   void routeSourcesNoMore() {
