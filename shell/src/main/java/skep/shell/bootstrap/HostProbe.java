@@ -255,17 +255,21 @@ final class HostProbe implements AutoCloseable, OwnLogins.SshResolver {
 
   /// The reports, with an address chosen for each new host.
   List<HostReport> addressed(List<HostReport> reports) throws HostException {
-    var sshNames = new LinkedHashMap<String, String>();
-    hosts.forEach((name, host) -> sshNames.put(name, host.target().address()));
     var asListed =
         reports.stream()
             .map(report -> report.withEntry(inventory.find(report.entry()).orElseThrow()))
             .toList();
-    return AddressProber.addressed(inventory.network(), asListed, hosts(), sshNames);
+    return AddressProber.addressed(inventory.network(), asListed, hosts(), sshNames());
   }
 
   List<PortTry> ports(List<HostReport> sights) throws HostException {
-    return probing.ports(inventory, sights, hosts());
+    return probing.ports(inventory, sights, hosts(), sshNames());
+  }
+
+  private Map<String, String> sshNames() {
+    var names = new LinkedHashMap<String, String>();
+    hosts.forEach((name, host) -> names.put(name, host.target().address()));
+    return names;
   }
 
   /// The operator has accepted the new keys: they are stored, and secrets may be sent.

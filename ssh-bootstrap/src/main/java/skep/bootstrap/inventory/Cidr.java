@@ -24,6 +24,11 @@ public final class Cidr {
     return host >= 0 && (network & mask) == (host & mask);
   }
 
+  /// The number of leading bits that two IPv4 addresses share.
+  public static int commonPrefix(String first, String second) {
+    return Integer.numberOfLeadingZeros((int) (number(first) ^ number(second)));
+  }
+
   private static int length(String text) {
     try {
       int length = Integer.parseInt(text);

@@ -1,8 +1,10 @@
 package skep.bootstrap.plan;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import skep.bootstrap.host.HostFacts;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.inventory.Cidr;
@@ -15,8 +17,12 @@ public final class Addressing {
   private static final List<String> PRIVATE =
       List.of("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16");
 
-  /// Devices of Docker, libvirt and skep itself.
-  private static final Pattern HOST_LOCAL = Pattern.compile("(docker|br-|veth|virbr|sk-|skep).*");
+  /// The range of carrier-grade NAT, which VPNs such as Tailscale use.
+  private static final String SHARED = "100.64.0.0/10";
+
+  /// Devices of container engines, hypervisors and skep itself.
+  private static final Pattern HOST_LOCAL =
+      Pattern.compile("(docker|br-|veth|virbr|lx[cd]br|incusbr|podman|cni|sk-|skep).*");
 
   private Addressing() {}
 
@@ -27,7 +33,7 @@ public final class Addressing {
     var own = own(facts);
     return fixed(entry, facts, network)
         .or(() -> Optional.of(entry.address()).filter(Addressing::isUsable))
-        .or(() -> own.stream().filter(Addressing::isPrivate).findFirst())
+        .or(() -> privates(facts).stream().findFirst())
         .orElse(own.isEmpty() ? "" : own.getFirst());
   }
 
@@ -63,13 +69,47 @@ public final class Addressing {
             .orElse(""));
   }
 
-  /// IPv4 addresses of the interfaces that lead to other hosts.
+  /// IPv4 addresses of the interfaces that lead to other hosts, with anchor addresses last.
   static List<String> own(HostFacts facts) {
+    return outward(facts)
+        .sorted(Comparator.comparing(address -> isAnchor(facts, address)))
+        .map(HostFacts.Address::address)
+        .toList();
+  }
+
+  /// The host's addresses in private networks that other hosts may share.
+  static List<String> privates(HostFacts facts) {
+    return outward(facts)
+        .filter(address -> isPrivate(address.address()) && !isAnchor(facts, address))
+        .map(HostFacts.Address::address)
+        .toList();
+  }
+
+  /// The addresses other than the advertised one at which a member may be reachable, best first.
+  ///
+  /// @param ssh the IP address that SSH connected to, if it is known
+  public static List<String> alternatives(
+      HostFacts facts, String advertised, Optional<String> ssh) {
+    var others = own(facts).stream().filter(address -> !isPrivate(address));
+    return Stream.concat(Stream.concat(privates(facts).stream(), others), ssh.stream())
+        .filter(address -> isUsable(address) && !address.equals(advertised))
+        .distinct()
+        .toList();
+  }
+
+  private static Stream<HostFacts.Address> outward(HostFacts facts) {
     return facts.addresses().stream()
         .filter(address -> !HOST_LOCAL.matcher(address.networkInterface()).matches())
-        .map(HostFacts.Address::address)
-        .filter(Addressing::isUsable)
-        .toList();
+        .filter(address -> isUsable(address.address()));
+  }
+
+  /// A provider puts an anchor address on the public interface as the target of a floating IP. No
+  /// other host can reach it.
+  private static boolean isAnchor(HostFacts facts, HostFacts.Address address) {
+    return isPrivate(address.address())
+        && facts.addresses().stream()
+            .filter(other -> other.networkInterface().equals(address.networkInterface()))
+            .anyMatch(other -> isPublic(other.address()));
   }
 
   static boolean isIpv6Only(HostFacts facts) {
@@ -85,5 +125,9 @@ public final class Addressing {
 
   static boolean isPrivate(String address) {
     return PRIVATE.stream().anyMatch(cidr -> Cidr.contains(cidr, address));
+  }
+
+  static boolean isPublic(String address) {
+    return isUsable(address) && !isPrivate(address) && !Cidr.contains(SHARED, address);
   }
 }

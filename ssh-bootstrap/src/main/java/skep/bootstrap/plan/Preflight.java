@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -388,9 +389,16 @@ public final class Preflight {
                   addresses.put(
                       sight.name(), Addressing.of(sight.entry(), facts, inventory.network())));
     }
+    var misaddressed = new LinkedHashSet<Set<String>>();
+    for (var one : tries) {
+      if (one.openAt().isPresent()) {
+        misaddressed.add(Set.of(one.from(), one.to()));
+        readdress(one, addresses.getOrDefault(one.to(), one.to()), one.openAt().get());
+      }
+    }
     var closed = new LinkedHashMap<String, List<PortTry>>();
     tries.stream()
-        .filter(one -> !one.isOpen())
+        .filter(one -> !one.isOpen() && !misaddressed.contains(Set.of(one.from(), one.to())))
         .forEach(
             one ->
                 closed
@@ -417,6 +425,15 @@ public final class Preflight {
                           fix)
                       : HostProblem.problem(one.from(), found, fix));
             });
+  }
+
+  private void readdress(PortTry closed, String advertised, String open) {
+    problem(
+        closed.from(),
+        "reaches %1$s at %2$s, but not at %3$s, which %1$s advertises"
+            .formatted(closed.to(), open, advertised),
+        "fix on %s: sudo skep swarm readdress --advertise-addr %s; or let %s reach %s"
+            .formatted(closed.to(), open, closed.from(), advertised));
   }
 
   private static String ports(List<PortTry> same) {
@@ -475,8 +492,24 @@ public final class Preflight {
   ///
   /// @param port negative: a UDP port
   /// @param isListened whether a program was known to listen; then a refusal comes from a firewall
+  /// @param openAt another address of `to` at which this closed port was reached
   public record PortTry(
-      String from, String to, Purpose purpose, int port, boolean isListened, Reach reach) {
+      String from,
+      String to,
+      Purpose purpose,
+      int port,
+      boolean isListened,
+      Reach reach,
+      Optional<String> openAt) {
+    public PortTry(
+        String from, String to, Purpose purpose, int port, boolean isListened, Reach reach) {
+      this(from, to, purpose, port, isListened, reach, Optional.empty());
+    }
+
+    public PortTry withOpenAt(Optional<String> address) {
+      return new PortTry(from, to, purpose, port, isListened, reach, address);
+    }
+
     /// Use of the port.
     public enum Purpose {
       SWARM,

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -66,7 +67,7 @@ public final class AddressProber {
     var resolved = new ConcurrentHashMap<String, String>();
     inParallel(
         List.copyOf(sshNames.keySet()),
-        name -> resolved.put(name, resolve(sshNames.getOrDefault(name, ""))));
+        name -> resolve(sshNames.getOrDefault(name, "")).ifPresent(ip -> resolved.put(name, ip)));
     var choice = new AddressChoice(network, reports, resolved);
     var chosen = new AddressProber(hosts, seen.stream().limit(MAX_SOURCES).toList()).choose(choice);
     return reports.stream()
@@ -80,28 +81,29 @@ public final class AddressProber {
         .toList();
   }
 
-  private static String resolve(String name) {
+  /// The IPv4 address of a name or address that SSH connected to.
+  static Optional<String> resolve(String name) {
     try {
       return Stream.of(InetAddress.getAllByName(name))
           .filter(Inet4Address.class::isInstance)
           .map(InetAddress::getHostAddress)
-          .findFirst()
-          .orElse("");
+          .findFirst();
     } catch (UnknownHostException _) {
-      return ""; // Perhaps only a jump host knows the name.
+      return Optional.empty(); // Perhaps only a jump host knows the name.
     }
   }
 
   private Map<String, String> choose(AddressChoice choice) throws HostException {
     var candidates = choice.candidates();
     if (candidates.isEmpty()) {
-      return choice.sshAddresses();
+      return choice.fallbacks();
     }
     var reached = new HashSet<>(byRandomPort(candidates));
     if (choice.among(reached).isEmpty()) {
-      reached.addAll(byHostKey(candidates));
+      // Each scan counts against a limit on SSH connections, so none is made without need.
+      reached.addAll(byHostKey(choice.privateCandidates()));
     }
-    return choice.among(reached).orElseGet(choice::sshAddresses);
+    return choice.among(reached).orElseGet(choice::fallbacks);
   }
 
   /// Candidates at which a temporary listener is reached: these work without any firewall change.

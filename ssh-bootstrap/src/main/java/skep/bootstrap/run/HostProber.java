@@ -83,8 +83,13 @@ public final class HostProber {
   }
 
   /// Tests the ports between all hosts that will communicate.
+  ///
+  /// @param sshNames by host, the name or address that SSH connected to
   public List<PortTry> ports(
-      Inventory inventory, List<HostReport> sights, Map<String, ? extends RemoteHost> hosts)
+      Inventory inventory,
+      List<HostReport> sights,
+      Map<String, ? extends RemoteHost> hosts,
+      Map<String, String> sshNames)
       throws HostException {
     var seen =
         sights.stream()
@@ -104,7 +109,8 @@ public final class HostProber {
                   .<Callable<List<PortTry>>>map(
                       sight -> () -> tries(inventory, sight, seen, listeners, hosts))
                   .toList());
-      return results.stream().flatMap(List::stream).toList();
+      var detours = new Detours(inventory.network(), seen, hosts, sshNames);
+      return detours.addTo(results.stream().flatMap(List::stream).toList());
     } finally {
       listeners.values().forEach(Listening::close);
     }

@@ -2,6 +2,7 @@ package skep.bootstrap.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import java.util.List;
 import java.util.Map;
@@ -19,13 +20,14 @@ import skep.bootstrap.inventory.PoolSettings;
 class AddressChoiceTest {
   private static final HostReport BEHIND_NAT = host("a", "192.0.2.1", "10.0.0.1");
 
+  /// @param own addresses, each on an interface of its own
   private static HostReport host(String name, String ssh, String own) {
-    return Reports.of(
-        name,
-        ssh,
-        Reports.facts(
-            "address.docker0=172.17.0.1 address.sk-4097=10.0.1.1"
-                + (" " + own).replace(" ", " address.eth0=")));
+    var facts = new StringBuilder("address.docker0=172.17.0.1 address.sk-4097=10.0.1.1");
+    var addresses = own.split(" ", -1);
+    for (int i = 0; i < addresses.length; i++) {
+      facts.append(" address.eth%d=%s".formatted(i, addresses[i]));
+    }
+    return Reports.of(name, ssh, Reports.facts(facts.toString()));
   }
 
   private static HostReport member(String address) {
@@ -39,7 +41,7 @@ class AddressChoiceTest {
         choice.candidates().stream()
             .filter(one -> one.address().matches(reachable))
             .collect(Collectors.toSet());
-    return String.join(" ", choice.among(reached).orElseGet(choice::sshAddresses).values());
+    return String.join(" ", choice.among(reached).orElseGet(choice::fallbacks).values());
   }
 
   @ParameterizedTest
@@ -58,14 +60,142 @@ class AddressChoiceTest {
     assertThat(chosen(reachable, BEHIND_NAT, host("b", ssh, own))).as(title).isEqualTo(expected);
   }
 
+  /// As a DigitalOcean droplet: the public and the anchor address on eth0, private networks after
+  /// it.
+  private static HostReport droplet(int number, String ssh, String... privates) {
+    var facts =
+        new StringBuilder(
+            "uplink=eth0 address.eth0=192.0.2.%d address.eth0=10.19.0.%d"
+                .formatted(number, 4 + number));
+    for (int i = 0; i < privates.length; i++) {
+      facts.append(" address.eth%d=%s".formatted(i + 1, privates[i]));
+    }
+    return Reports.of("d" + number, ssh, Reports.facts(facts.toString()));
+  }
+
+  private static HostReport asMember(HostReport host, String address) {
+    return host.withFacts(Reports.member(host.facts().orElseThrow(), address));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a private network, .*, 10.114.0.1 10.114.0.2",
+    "separate private networks, 192.*, 192.0.2.1 192.0.2.2",
+    "only anchors answer, 10.19.*|192.*, 192.0.2.1 192.0.2.2",
+    "no evidence, none, 192.0.2.1 192.0.2.2"
+  })
+  void hosts_that_own_their_public_addresses(String title, String reachable, String expected) {
+    var first = droplet(1, "192.0.2.1", "10.114.0.1");
+    var second = droplet(2, "192.0.2.2", "10.114.0.2");
+
+    assertThat(chosen(reachable, first, second)).as(title).isEqualTo(expected);
+  }
+
   @Test
-  void hosts_that_own_their_ssh_addresses_use_them() {
+  void a_vpn_or_private_address_that_was_given_for_ssh_is_kept() {
     assertThat(
             chosen(
                 ".*",
-                host("a", "192.0.2.1", "192.0.2.1 10.0.0.1"),
-                host("b", "192.0.2.2", "192.0.2.2 10.0.0.2")))
-        .isEqualTo("192.0.2.1 192.0.2.2");
+                droplet(1, "100.101.0.1", "10.114.0.1", "100.101.0.1"),
+                droplet(2, "100.101.0.2", "10.114.0.2", "100.101.0.2")))
+        .isEqualTo("100.101.0.1 100.101.0.2");
+    assertThat(
+            chosen(
+                ".*",
+                droplet(1, "10.8.0.1", "10.114.0.1", "10.8.0.1"),
+                droplet(2, "10.8.0.2", "10.114.0.2", "10.8.0.2")))
+        .isEqualTo("10.8.0.1 10.8.0.2");
+  }
+
+  @Test
+  void all_hosts_take_the_same_one_of_two_private_networks() {
+    var first = droplet(1, "192.0.2.1", "10.114.0.1", "10.115.0.1");
+    var second = droplet(2, "192.0.2.2", "10.115.0.2", "10.114.0.2");
+
+    assertThat(chosen(".*", first, second)).isEqualTo("10.114.0.1 10.114.0.2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "192.0.2.1, 192.0.2.2",
+    "10.114.0.1, 10.114.0.2",
+    "10.115.0.1, 10.115.0.2",
+    "10.19.0.5, 192.0.2.2"
+  })
+  void an_added_host_takes_the_network_of_the_members(String old, String added) {
+    var member = asMember(droplet(1, "192.0.2.1", "10.114.0.1", "10.115.0.1"), old);
+
+    assertThat(chosen(".*", member, droplet(2, "192.0.2.2", "10.114.0.2", "10.115.0.2")))
+        .isEqualTo(added);
+  }
+
+  /// The address that a swarm of this one host advertises.
+  private static String alone(HostReport host, Network network) {
+    var chosen = new AddressChoice(network, List.of(host), Map.of()).fallbacks();
+    var entry =
+        host.entry().withAdvertise(chosen.getOrDefault(host.name(), host.entry().advertise()));
+    return Addressing.of(entry, host.facts().orElseThrow(), network);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"alias", "192.0.2.1"})
+  void a_single_host_takes_its_private_network_and_never_its_anchor(String ssh) {
+    assertThat(alone(droplet(1, ssh, "10.114.0.1"), Network.DEFAULT)).isEqualTo("10.114.0.1");
+    assertThat(alone(droplet(1, ssh), Network.DEFAULT)).isEqualTo("192.0.2.1");
+  }
+
+  @Test
+  void a_single_host_without_a_second_network_keeps_its_ssh_address() {
+    var facts = Reports.facts("address.eth0=192.0.2.1 address.lxdbr0=10.31.7.1");
+
+    assertThat(alone(Reports.of("a", "192.0.2.1", facts), Network.DEFAULT)).isEqualTo("192.0.2.1");
+    assertThat(alone(BEHIND_NAT, Network.DEFAULT)).isEqualTo("192.0.2.1");
+  }
+
+  @Test
+  void the_inventory_wins() throws InventoryException {
+    var host = droplet(1, "192.0.2.1", "10.114.0.1");
+
+    assertThat(alone(host.withEntry(host.entry().withAdvertise("192.0.2.1")), Network.DEFAULT))
+        .isEqualTo("192.0.2.1");
+    assertThat(alone(host, inventory("cidr: 192.0.2.0/24").network())).isEqualTo("192.0.2.1");
+    assertThat(alone(host, inventory("cidr: 10.0.0.0/8").network())).isEqualTo("10.114.0.1");
+  }
+
+  private static List<String> publicNotes(HostReport... reports) throws InventoryException {
+    return AddressChecks.problems(inventory(""), List.of(reports)).stream()
+        .filter(note -> !note.isBlocking() && note.text().contains("public addresses"))
+        .map(Preflight.HostProblem::fix)
+        .toList();
+  }
+
+  @Test
+  void public_traffic_is_noted_once_with_the_ways_out() throws InventoryException {
+    var first = droplet(1, "192.0.2.1");
+    var second = droplet(2, "192.0.2.2");
+
+    assertThat(publicNotes(first, second, droplet(3, "192.0.2.3")))
+        .singleElement(STRING)
+        .contains("private network", "--encrypt-ports", "--opt encrypted")
+        .doesNotContain("readdress");
+    assertThat(publicNotes(asMember(first, "192.0.2.1"), second))
+        .singleElement(STRING)
+        .contains("skep swarm readdress");
+  }
+
+  @Test
+  void nothing_is_noted_without_new_public_traffic() throws InventoryException {
+    var first = droplet(1, "192.0.2.1");
+
+    assertThat(publicNotes(first)).isEmpty();
+    assertThat(publicNotes(asMember(first, "192.0.2.1"), asMember(droplet(2, "b"), "192.0.2.2")))
+        .isEmpty();
+    assertThat(publicNotes(droplet(1, "10.0.0.1", "10.0.0.1"), droplet(2, "10.0.0.2", "10.0.0.2")))
+        .isEmpty();
+    assertThat(
+            publicNotes(
+                droplet(1, "100.101.0.1", "100.101.0.1"), droplet(2, "100.101.0.2", "100.101.0.2")))
+        .isEmpty();
   }
 
   @ParameterizedTest
