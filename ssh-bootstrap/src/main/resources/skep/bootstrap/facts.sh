@@ -19,10 +19,13 @@ else say init none; fi
 for p in apt-get dnf yum zypper apk pacman; do if have $p; then say packages ${p%-get}; break; fi; done
 for p in docker ip bridge nft nsenter sysctl tar gzip rsync restic; do have $p || say missing $p; done
 
-if [ "$(id -u)" = 0 ]; then say sudo root
-elif ! have sudo; then say sudo none
-elif sudo -n true 2>/dev/null; then say sudo passwordless
-else say sudo password; fi
+if [ "$(id -u)" = 0 ]; then sudo=root
+elif ! have sudo; then sudo=none
+elif sudo -n true 2>/dev/null; then sudo=passwordless
+else sudo=password; fi
+say sudo $sudo
+# Runs a command as root if that takes no password, and fails otherwise.
+as_root() { case $sudo in root) "$@" ;; passwordless) sudo -n "$@" ;; *) false ;; esac; }
 
 say cpus "$(getconf _NPROCESSORS_ONLN 2>/dev/null || nproc 2>/dev/null || echo 0)"
 say memory_kb "$(sed -n 's/^MemTotal: *\([0-9]*\).*/\1/p' /proc/meminfo)"

@@ -171,7 +171,7 @@ final class ProjectUrls {
     var found = firstReachable(hosts, host -> TcpProbe.failure(host, port).isEmpty());
     if (found.isEmpty()) {
       context.warn(
-          "warning: this machine cannot reach port %d of %s; allow it in your provider's firewall"
+          "warning: this machine cannot reach port %d of %s; allow it in your provider's firewall and in the host's own rules (`skep bootstrap check` reads those)"
               .formatted(port, hosts.getFirst()));
     }
     return found.orElse(hosts.getFirst());

@@ -40,7 +40,7 @@ final class OutsideProbe {
         : Finding.note(
             CHECK,
             "this machine cannot reach %s of %s".formatted(closed, host),
-            "if the host is up and should serve them, allow %s in your provider's firewall"
+            "if the host is up and should serve them, allow %s in your provider's firewall and in the host's own rules"
                 .formatted(closed));
   }
 }

@@ -3,8 +3,10 @@ package skep.bootstrap.plan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import skep.bootstrap.host.FactsScript;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.inventory.Inventory.Role;
@@ -13,7 +15,7 @@ import skep.bootstrap.plan.BootstrapPlan.Stage;
 import skep.bootstrap.plan.Preflight.HostProblem;
 import skep.bootstrap.plan.Preflight.PortTry;
 
-/// What a bootstrap says and does about ufw and firewalld. It adds no rule itself: it leaves the
+/// What a bootstrap says and does about the hosts' firewalls. It adds no rule itself: it leaves the
 /// operator's consent in a file on each host, and waits until the daemon there has acted on it.
 ///
 /// @param chosen names of the hosts that may be changed
@@ -24,6 +26,7 @@ public record FirewallPlan(
   /// Id of the step that records the consent.
   public static final String ALLOW = "firewall.allow";
 
+  private static final int SSH_PORT = 22;
   private static final String CONSENT = "/etc/skep/open-firewall";
 
   private static final String AWAIT_RULES =
@@ -58,7 +61,7 @@ public record FirewallPlan(
 
   private boolean willOpen(PortTry closed) {
     var to = host(hosts, closed.to()).filter(FirewallPlan::hasFirewall).filter(this::willManage);
-    if (to.isEmpty()) {
+    if (to.isEmpty() || closed.openAt().isPresent()) {
       return false;
     }
     // A daemon that is at work has opened its swarm port to anyone, and the others to members.
@@ -94,7 +97,64 @@ public record FirewallPlan(
                 runs + ": skep will open its ports there; test them afterwards with skep doctor"));
       }
     }
+    for (var host : changed()) {
+      rejectingRule(host).ifPresent(rule -> notes.add(iptablesNote(host.name(), rule)));
+    }
+    var limited = changed().stream().filter(FirewallPlan::limitsSsh).map(HostReport::name).toList();
+    if (!limited.isEmpty()) {
+      notes.add(
+          new HostProblem(
+              "",
+              HostProblem.Grade.NOTE,
+              "ufw on %s refuses an address from its sixth SSH connection in 30 s"
+                  .formatted(String.join(", ", limited)),
+              "each `skep bootstrap`, `ssh` and command without a kept login counts; if you are"
+                  + " refused, wait 30 s"));
+    }
     return notes;
+  }
+
+  private static HostProblem iptablesNote(String host, String rule) {
+    return new HostProblem(
+        host,
+        HostProblem.Grade.NOTE,
+        "has the iptables rule `%s`, which --open-firewall does not change: published ports and routes work only where earlier rules accept them"
+            .formatted(rule),
+        "for routes run on %s: %s"
+            .formatted(host, iptablesAccept("-p tcp -m multiport --dports 80,443")));
+  }
+
+  private static String iptablesAccept(String match) {
+    return "sudo iptables -I INPUT %s -j ACCEPT, and add that to its saved rules (/etc/iptables/rules.v4)"
+        .formatted(match);
+  }
+
+  /// The plain iptables rule or policy that refuses what no other rule accepts.
+  private static Optional<String> rejectingRule(HostReport host) {
+    return Optional.of(fact(host, "input-rejected")).filter(rule -> !rule.isEmpty());
+  }
+
+  /// Only root sees which program listens, so port 22 is assumed otherwise.
+  private static boolean limitsSsh(HostReport host) {
+    var sshPorts =
+        host.facts().orElseThrow().listeners().entrySet().stream()
+            .filter(listener -> listener.getValue().startsWith("sshd"))
+            .map(Map.Entry::getKey)
+            .toList();
+    return Stream.of(fact(host, "firewall-limited").split("[ ,]"))
+        .anyMatch(
+            range ->
+                (sshPorts.isEmpty() ? List.of(SSH_PORT) : sshPorts)
+                    .stream().anyMatch(port -> contains(range, port)));
+  }
+
+  /// @param range in ufw's syntax: `22`, `20:25` or `any`
+  private static boolean contains(String range, int port) {
+    if (!range.matches("\\d{1,5}(:\\d{1,5})?")) {
+      return range.equals("any");
+    }
+    var ends = range.split(":", -1);
+    return Integer.parseInt(ends[0]) <= port && port <= Integer.parseInt(ends[ends.length - 1]);
   }
 
   private static String openRoutes(HostReport host) {
@@ -108,6 +168,10 @@ public record FirewallPlan(
 
   /// How to let the host with `address` reach the host named `to`.
   static String fix(List<HostReport> hosts, String to, String address) {
+    if (host(hosts, to).flatMap(FirewallPlan::rejectingRule).isPresent()) {
+      return "fix on %s: %s; check your provider's firewall too"
+          .formatted(to, iptablesAccept("-s " + address));
+    }
     var host = host(hosts, to).filter(FirewallPlan::hasFirewall);
     if (host.isEmpty()) {
       return "%s runs neither ufw nor firewalld: allow %s in your provider's firewall, or in its nftables rules"
