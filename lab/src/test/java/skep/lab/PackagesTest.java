@@ -53,6 +53,7 @@ final class PackagesTest {
       bootstraps(lab, "skep");
       assertThat(shell(operator, "dpkg-deb -c dist/*.deb"))
           .contains(
+              "/etc/needrestart/conf.d/skep-package.conf",
               "/usr/share/man/man1/skep-up.1.gz",
               "/usr/share/bash-completion/completions/skep",
               "/usr/share/doc/skep/third-party/license/LGPL-3.0.txt",

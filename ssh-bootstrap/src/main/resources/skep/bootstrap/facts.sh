@@ -99,6 +99,7 @@ say skep.launcher "$(hash /usr/local/bin/skep)"
 say skep.supervisor "$(hash /opt/skep/supervise)"
 say skep.unit "$(hash /etc/systemd/system/skep.service)"
 say skep.netnsunit "$(hash /etc/systemd/system/skep-netns.service)"
+say skep.needrestart "$(hash /etc/needrestart/conf.d/skep.conf)"
 say skep.initscript "$(hash /etc/init.d/skep)"
 if have docker; then # its contexts are in directories named by the hash of `skep`
   context=yes

@@ -1,6 +1,7 @@
 package skep.overlay.linux;
 
 import java.util.Optional;
+import java.util.UUID;
 import skep.base.ProcessResult;
 import skep.base.Subprocess;
 import skep.overlay.plan.Tunnel;
@@ -126,6 +127,8 @@ final class WireGuard {
                 "systemd-run",
                 "--quiet",
                 "--collect",
+                // The name exempts it from needrestart.
+                "--unit=skep-wireguard-" + UUID.randomUUID(),
                 "--description=tunnel of skep's encrypted networks",
                 "--service-type=forking",
                 "wireguard-go",

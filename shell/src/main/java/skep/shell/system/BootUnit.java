@@ -23,6 +23,7 @@ public record BootUnit(Path root, Systemctl systemctl) {
   private static final String UNITS = "etc/systemd/system/";
   private static final String UNIT = UNITS + NAME;
   private static final String STARTED_AT_BOOT = "etc/systemd/system/multi-user.target.wants";
+  private static final String NEEDRESTART_DIRECTORY = "etc/needrestart/conf.d";
   private static final Duration TIMEOUT = Duration.ofSeconds(45);
 
   /// The program of this name.
@@ -84,12 +85,22 @@ public record BootUnit(Path root, Systemctl systemctl) {
     }
   }
 
-  /// Writes the unit, and has systemd read it. One that an operator has written is kept; one of an
-  /// earlier skep is renewed.
+  /// Writes the unit and its exemption from needrestart, and has systemd read it. A unit that an
+  /// operator has written is kept; one of an earlier skep is renewed.
   void install() throws IOException, InterruptedException {
     var unit = FactsScript.resource(NAME);
     var present = isInstalled() ? Files.readString(root.resolve(UNIT)) : "";
-    if (present.equals(unit) || !(present.isEmpty() || isOfSkep(present))) {
+    if (!present.isEmpty() && !isOfSkep(present)) {
+      return;
+    }
+    var exemption = root.resolve(NEEDRESTART_DIRECTORY).resolve("skep.conf");
+    if (!Files.exists(exemption)) {
+      Files.createDirectories(root.resolve(NEEDRESTART_DIRECTORY));
+      AtomicFile.at(exemption)
+          .permissions("rw-r--r--")
+          .write(FactsScript.resource("needrestart.conf"));
+    }
+    if (present.equals(unit)) {
       return;
     }
     write(NAMESPACE_NAME);

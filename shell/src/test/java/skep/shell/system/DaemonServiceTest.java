@@ -75,6 +75,8 @@ class DaemonServiceTest {
     assertThat(asked).containsExactly("daemon-reload", "start skep.service", "enable skep.service");
     assertThat(root.resolve("etc/systemd/system/skep.service"))
         .hasContent(FactsScript.resource("skep.service"));
+    assertThat(root.resolve("etc/needrestart/conf.d/skep.conf"))
+        .hasContent(FactsScript.resource("needrestart.conf"));
     assertThat(notes)
         .containsExactly(
             "The daemon starts at boot: systemd unit skep.service (--no-service: it does not)");

@@ -278,6 +278,7 @@ public record BootstrapPlan(List<Stage> stages) {
             HostScripts.activation(directory));
       }
       service();
+      needrestart();
       if (isMember && !(isActive && isRunningIt && isSupervised)) {
         roll.add(
             new BootstrapStep(
@@ -318,6 +319,19 @@ public record BootstrapPlan(List<Stage> stages) {
       }
     }
 
+    /// Also on a host without needrestart, which may be installed later.
+    private void needrestart() {
+      var text = HostScripts.needrestart();
+      if (facts.platform().isSystemd()
+          && !facts.skep().file("needrestart").equals(HostScripts.hash(text))) {
+        step(
+            "needrestart.exempt",
+            "exempt skep from restarts by needrestart",
+            "they would close the published ports",
+            HostScripts.file(HostScripts.NEEDRESTART, "0644", text));
+      }
+    }
+
     private void file(String id, String title, String name, String text) {
       if (!facts.skep().file(name).equals(HostScripts.hash(text))) {
         step(id, title, "is not there", HostScripts.launcherFile());
@@ -339,6 +353,7 @@ public record BootstrapPlan(List<Stage> stages) {
             "service.start",
             FirewallPlan.ALLOW,
             "service.install",
+            "needrestart.exempt",
             "docker.context",
             "launcher.install",
             "version.activate",

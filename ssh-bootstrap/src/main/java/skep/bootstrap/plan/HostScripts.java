@@ -12,6 +12,7 @@ final class HostScripts {
   static final String UNIT = "/etc/systemd/system/skep.service";
   static final String NAMESPACE_UNIT = "/etc/systemd/system/skep-netns.service";
   static final String INIT = "/etc/init.d/skep";
+  static final String NEEDRESTART = "/etc/needrestart/conf.d/skep.conf";
   static final Duration SHORT_LIMIT = Duration.ofSeconds(60);
 
   /// Stops every daemon, however it was started, and waits for its end.
@@ -156,6 +157,10 @@ final class HostScripts {
     return FactsScript.resource("skep-netns.service");
   }
 
+  static String needrestart() {
+    return FactsScript.resource("needrestart.conf");
+  }
+
   static String init(HostFacts.Platform platform) {
     return FactsScript.resource(platform.init().equals("openrc") ? "skep.openrc" : "skep.init");
   }
@@ -298,6 +303,9 @@ final class HostScripts {
               + "if [ -e /run/netns/skep ]; then ip netns del skep; fi\n"
               + "rm -f %s %s %s %s\n".formatted(UNIT, NAMESPACE_UNIT, INIT, SUPERVISOR)
               + "if [ -d /run/systemd/system ]; then systemctl daemon-reload; fi; true";
+      case "needrestart.exempt" ->
+          "rm -f %s && { rmdir /etc/needrestart/conf.d /etc/needrestart 2>/dev/null || true; }"
+              .formatted(NEEDRESTART);
       case "launcher.install" ->
           "rm -f %1$s; if [ -e /opt/skep/skep.before ]; then mv /opt/skep/skep.before %1$s; fi"
               .formatted(LAUNCHER);
