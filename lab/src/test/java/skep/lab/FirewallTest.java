@@ -38,6 +38,7 @@ class FirewallTest {
     operator = Operator.at(home);
     ufw = lab.host(1);
     firewalld = lab.host(2);
+    sh(ufw, "ufw allow 22/tcp"); // This test runs more bootstraps than the limit on SSH allows.
     var packages = System.getProperty("skep.firewalld", "");
     assumeTrue(!packages.isEmpty(), "needs -Dskep.firewalld=DIRECTORY");
     try (var files = Files.newDirectoryStream(Path.of(packages), "*.deb")) {
@@ -83,7 +84,7 @@ class FirewallTest {
   private void preflightPrintsTheCommands() {
     var check =
         skep(
-            "bootstrap check root@%s root@%s"
+            "bootstrap check ubuntu@%s ubuntu@%s"
                 .formatted(ufw.publicAddress(), firewalld.publicAddress()));
     assertThat(check.exit()).isNotZero();
     assertThat(check.stdout())
@@ -94,7 +95,7 @@ class FirewallTest {
   }
 
   private void blockedPortsAreReportedAndNotBypassed() {
-    assertThat(skep("bootstrap apply --yes root@" + ufw.publicAddress()).ok())
+    assertThat(skep("bootstrap apply --yes ubuntu@" + ufw.publicAddress()).ok())
         .contains("sudo ufw allow 80,443/tcp");
     skep("network create app").ok();
     var created =
@@ -121,7 +122,8 @@ class FirewallTest {
 
   private void portsAreOpenedForLaterNodesAndServices() {
     skep("bootstrap apply --yes --open-firewall").ok();
-    skep("bootstrap add --yes --role manager --allow-even root@" + firewalld.publicAddress()).ok();
+    skep("bootstrap add --yes --role manager --allow-even ubuntu@" + firewalld.publicAddress())
+        .ok();
     assertThat(skep("service update --publish-add 8082:80 web").stderr()).doesNotContain("blocks");
     for (var host : lab.hosts()) {
       for (int port : new int[] {80, 8080, 8081, 8082}) {

@@ -3,14 +3,16 @@ package skep.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// All code blocks of docs/guide.md, in their order, on hosts like rented servers. pebble stands in
-/// for Let's Encrypt. The fourth host builds the images and has the S3 server.
+/// All code blocks of docs/guide.md, in their order, on hosts like rented servers that are 100 ms
+/// away. pebble stands in for Let's Encrypt. The fourth host builds the images and has the S3
+/// server.
 @Tag("slow")
 @SuppressWarnings("NullAway.Init") // set before the test needs them
 @DeletesHosts
@@ -29,7 +31,8 @@ final class GuideTest {
         var receiver = HttpsReceiver.start(lab)) {
       prepare(s3, receiver);
 
-      assertThat(follow("Hosts")).contains("quorum 3/3");
+      assertThat(follow("Hosts"))
+          .contains("private address " + lab.host(1).address(), "quorum 3/3");
       reader.types("skep swarm update --acme-url https://acme.test:14000/dir").ok();
       assertThat(follow("The first deployment")).contains(lab.host(1).publicAddress() + ":8080");
       reader.writesAnOrder();
@@ -61,7 +64,9 @@ final class GuideTest {
 
   private void prepare(S3Server s3, HttpsReceiver receiver) {
     lab.host(4).exec("ufw", "allow", "8333/tcp").ok();
+    lab.distance(Duration.ofMillis(100));
     reader = new Newcomer(home, lab, lab.host(4));
+    reader.replaces("root", "ubuntu");
     reader.replaces("s3.example.com", s3.url());
     reader.replaces("hooks.example.com", receiver.authority());
     reader.replaces("curl", curl(lab.host(2)));

@@ -62,6 +62,11 @@ record Lab(List<Host> hosts, String registry) implements AutoCloseable {
     return host(1).address().replaceFirst("\\d+$", "254");
   }
 
+  /// Delays SSH between this machine and all hosts, and breaks the connections that are open.
+  void distance(Duration roundTrip) {
+    run(SHORT_LIMIT, List.of("distance", Long.toString(roundTrip.toMillis()))).ok();
+  }
+
   /// The test certificates of `--rough`.
   Path tlsDirectory() {
     return Path.of(run(SHORT_LIMIT, List.of("tls")).ok());

@@ -21,7 +21,7 @@ final class NatBootstrapTest {
       var operator = Operator.at(home);
       var first = lab.host(1);
       var second = lab.host(2);
-      var hosts = " root@%s root@%s".formatted(first.publicAddress(), second.publicAddress());
+      var hosts = " ubuntu@%s ubuntu@%s".formatted(first.publicAddress(), second.publicAddress());
       var check = ("bootstrap check" + hosts).split(" ");
       assertThat(operator.skep(check).stdout())
           .contains("private address " + first.address(), "private address " + second.address());

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The README's commands with the packaged program, on hosts like rented servers (`lab up
-/// --rough`). Only addresses are replaced: the lab's registry stands in for Docker Hub, and pebble
-/// for Let's Encrypt. No command may warn.
+/// --rough`). Only addresses and the login are replaced: the lab's registry stands in for Docker
+/// Hub, and pebble for Let's Encrypt. No command may warn.
 ///
 /// All hosts have cgroup v2. The operator builds with BuildKit. The third server has this machine's
 /// Engine, so images also cross from the containerd store to the classic one.
@@ -65,7 +65,8 @@ final class RoughHostsTest {
 
     for (var host : servers()) {
       assertThat(host.exec("ip", "route", "get", "10.0.1.50").ok()).contains("dev eth0");
-      assertThat(host.exec("ufw", "status", "verbose").ok()).contains("deny (incoming)");
+      assertThat(host.exec("ufw", "status", "verbose").ok()).contains("deny (incoming)", "LIMIT");
+      assertThat(host.root().resolve("etc/needrestart/conf.d/skep.conf")).isNotEmptyFile();
     }
     assertEachManagerAnswers();
     assertThat(warnings).isEmpty();
@@ -73,7 +74,7 @@ final class RoughHostsTest {
 
   private void assertEachManagerAnswers() {
     for (var host : servers()) {
-      var nodes = host.ssh("skep node ls --format {{.Status}}");
+      var nodes = host.ssh("sudo skep node ls --format {{.Status}}");
       assertThat(nodes).as(host.name()).isEqualTo(new Result(0, "Ready\n".repeat(3), ""));
     }
   }
@@ -86,7 +87,7 @@ final class RoughHostsTest {
   }
 
   private void bootstrap() throws IOException {
-    assertThat(lab.host(1).ssh("command -v java ping").stdout()).isEmpty();
+    assertThat(lab.host(1).exec("sh", "-c", "command -v java ping").stdout()).isEmpty();
     type(Skep.program() + " install --prefix ~/.local").ok();
     var apply = Readme.block("## Start", "sh").getFirst();
     // Later commands have to remember this file.
@@ -96,7 +97,11 @@ final class RoughHostsTest {
     assertThat(closed.exit()).isNotZero();
     assertThat(closed.stdout() + closed.stderr()).contains("ufw allow", "--open-firewall");
 
-    assertThat(type(apply + options).ok()).contains("quorum 3/3, tolerates 1, 3 of 3 nodes ready");
+    assertThat(type(apply + options).ok())
+        .contains(
+            "private address " + lab.host(1).address(),
+            "sixth SSH connection",
+            "quorum 3/3, tolerates 1, 3 of 3 nodes ready");
   }
 
   private void runFirstService() throws IOException {
@@ -212,9 +217,11 @@ final class RoughHostsTest {
     return result;
   }
 
-  /// The hosts' public addresses replace the README's.
+  /// The hosts' login and public addresses replace the README's.
   private Result inOperatorsShell(String line) {
-    var script = "cd; curl() { command curl -fsS -m 10 --noproxy '*' \"$@\"; }; " + line;
+    var script =
+        "cd; curl() { command curl -fsS -m 10 --noproxy '*' \"$@\"; }; "
+            + line.replace("root@", "ubuntu@");
     for (int number = 1; number <= 3; number++) {
       script = script.replace("192.0.2.1" + number, lab.host(number).publicAddress());
     }
