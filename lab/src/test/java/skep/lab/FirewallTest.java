@@ -61,6 +61,7 @@ class FirewallTest {
   @AfterEach
   void stop() {
     Skep.scrap(lab);
+    Operator.at(home).disconnect();
   }
 
   @Test

@@ -55,6 +55,7 @@ final class GuideTest {
       reader.findsTheOrder();
     } finally {
       Skep.scrap(lab);
+      Operator.at(home).disconnect();
     }
 
     assertThat(ManualBlock.headings(PAGE))

@@ -38,6 +38,7 @@ final class NatBootstrapTest {
           .doesNotContain("private address");
     } finally {
       Skep.scrap(lab);
+      Operator.at(home).disconnect();
     }
   }
 }

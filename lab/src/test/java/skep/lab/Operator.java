@@ -60,6 +60,11 @@ record Operator(Path home, Path jar, Path sshConfig) {
     return Result.of(LIMIT, command(words));
   }
 
+  /// Ends the kept logins, which would otherwise outlive the test.
+  void disconnect() {
+    skep("context", "disconnect").ok();
+  }
+
   /// Runs one command line of skep with something on its standard input.
   Result withInput(String input, String... words) {
     var file = write("input", input + "\n");

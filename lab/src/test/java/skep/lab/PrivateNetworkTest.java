@@ -51,6 +51,7 @@ final class PrivateNetworkTest {
       assertThat(exemption).doesNotExist();
     } finally {
       Skep.scrap(lab);
+      Operator.at(home).disconnect();
     }
   }
 }

@@ -46,6 +46,7 @@ final class RoughHostsTest {
   void return_hosts() {
     if (lab != null) {
       Skep.scrap(lab);
+      Operator.at(home).disconnect();
     }
   }
 

@@ -39,6 +39,7 @@ final class RunbooksTest {
   void return_hosts() {
     if (lab != null) {
       Skep.scrap(lab);
+      Operator.at(home).disconnect();
     }
   }
 
