@@ -85,7 +85,7 @@ _skep() {
     choices='add ca import inspect ls rm'
     ;;
   compose)
-    choices='build config cp down exec logs ls ps pull restart run start stop up version'
+    choices='build config cp down exec fetch install logs ls ps pull replace restart run start stop uninstall up version'
     ;;
   config)
     choices='create inspect ls rm update'
@@ -226,6 +226,13 @@ _skep() {
     takes=' --ansi --confirm --env -e --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p --user -u --workdir -w '
     stops='1'
     ;;
+  'compose fetch')
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --to --help'
+    takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --to '
+    ;;
+  'compose install')
+    flags='--system --help'
+    ;;
   'compose logs')
     flags='--all-resources --ansi --compatibility --dry-run --env-file --file --follow -f --grep --index --no-color --no-log-prefix --parallel --pretty --profile --progress --project-directory --project-name -p --since --tail -n --timestamps -t --until --help'
     takes=' --ansi --env-file --file --grep --index --parallel --profile --progress --project-directory --project-name -p --since --tail -n --until '
@@ -242,12 +249,16 @@ _skep() {
     flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --ignore-buildable --ignore-pull-failures --include-deps --parallel --policy --profile --progress --project-directory --project-name -p --quiet -q --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --policy --profile --progress --project-directory --project-name -p '
     ;;
+  'compose replace')
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --yes --help'
+    takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p '
+    ;;
   'compose restart')
     flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-deps --parallel --profile --progress --project-directory --project-name -p --timeout -t --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --timeout -t '
     ;;
   'compose run')
-    flags='--all-resources --ansi --build --cap-add --cap-drop --compatibility --confirm --detach -d --dry-run --entrypoint --env -e --env-file --env-from-file --file -f --interactive -i --keep-data --label -l --name --no-TTY --no-backups --no-deps --no-tty -T --parallel --profile --progress --project-directory --project-name --publish -p --pull --quiet -q --quiet-build --quiet-pull --remove-orphans --rm --send --service-ports -P --start-empty --tty -t --use-aliases --user -u --volume -v --with-registry-auth --workdir -w --yes -y --help'
+    flags='--all-resources --ansi --build --cap-add --cap-drop --compatibility --confirm --detach -d --dry-run --entrypoint --env -e --env-file --env-from-file --file -f --in-place --interactive -i --keep-data --label -l --name --no-TTY --no-backups --no-deps --no-in-place --no-tty -T --parallel --profile --progress --project-directory --project-name --publish -p --pull --quiet -q --quiet-build --quiet-pull --remove-orphans --rm --send --service-ports -P --start-empty --tty -t --use-aliases --user -u --volume -v --with-registry-auth --workdir -w --yes -y --help'
     takes=' --ansi --cap-add --cap-drop --confirm --entrypoint --env -e --env-file --env-from-file --file -f --label -l --name --parallel --profile --progress --project-directory --project-name --publish -p --pull --send --user -u --volume -v --workdir -w '
     stops='1'
     ;;
@@ -259,8 +270,11 @@ _skep() {
     flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --timeout -t --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --timeout -t '
     ;;
+  'compose uninstall')
+    flags='--system --help'
+    ;;
   'compose up')
-    flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --compatibility --confirm --detach -d --dry-run --env-file --exit-code-from --file -f --force-recreate --images-from --interrupt --keep-data --menu --no-attach --no-backups --no-build --no-color --no-deps --no-log-prefix --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --reset --restore --restore-from --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --wait --wait-timeout --with-registry-auth --yes -y --help'
+    flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --compatibility --confirm --detach -d --dry-run --env-file --exit-code-from --file -f --force-recreate --images-from --in-place --interrupt --keep-data --menu --movable --no-attach --no-backups --no-build --no-color --no-deps --no-in-place --no-log-prefix --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --reset --restore --restore-from --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --use-directory --wait --wait-timeout --with-registry-auth --yes -y --help'
     takes=' --ansi --attach --confirm --env-file --exit-code-from --file -f --images-from --no-attach --parallel --profile --progress --project-directory --project-name -p --pull --restore-from --restore-skip --scale --send --timeout -t --wait-timeout '
     ;;
   'compose version')
@@ -819,7 +833,7 @@ _skep() {
     takes=' --prefix '
     ;;
   'up')
-    flags='--build --confirm --detach -d --dry-run --env-file --file -f --force-recreate --images-from --interrupt --keep-data --no-backups --no-build --no-deps --no-wait --profile --project-directory --project-name -p --pull --quiet -q --remove-orphans --reset --restore --restore-from --restore-skip --send --share-data --start-empty --timeout --wait --with-registry-auth --yes -y --help'
+    flags='--build --confirm --detach -d --dry-run --env-file --file -f --force-recreate --images-from --in-place --interrupt --keep-data --movable --no-backups --no-build --no-deps --no-in-place --no-wait --profile --project-directory --project-name -p --pull --quiet -q --remove-orphans --reset --restore --restore-from --restore-skip --send --share-data --start-empty --timeout --use-directory --wait --with-registry-auth --yes -y --help'
     takes=' --confirm --env-file --file -f --images-from --profile --project-directory --project-name -p --pull --restore-from --restore-skip --send --timeout --scale '
     ;;
   'version')

@@ -78,6 +78,7 @@ public record Feature(String name, int level) {
   public static final Feature HOST_VOLUMES = new Feature("the report of a host's volume", 44);
   public static final Feature IMAGE_SCOPES = new Feature("a pull for a deployer", 44);
   public static final Feature DEPLOYMENTS = new Feature("the verdict of a deployment", 44);
+  public static final Feature IN_PLACE = new Feature("a project that runs in place", 44);
 
   /// The feature level of this version. The first format change after a release raises it by one.
   public static final int LEVEL = 44;

@@ -4,12 +4,16 @@ import io.avaje.jsonb.Json;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import skep.model.ClusterObject.Access;
+import skep.model.ClusterObject.ObjectKind;
+import skep.model.ClusterObject.Version;
 
 /// Where `skep up` last deployed a stack from. It is no part of a service, so it replaces no task
 /// and outlasts `down` and rollbacks.
 ///
 /// @param id the stack's name
 /// @param source of the last deployment that changed a service
+/// @param inPlace present if the project's directory is bound on a node, and not copied
 @Json
 public record StackOrigin(
     @Json.Property("ID") String id,
@@ -17,11 +21,13 @@ public record StackOrigin(
     @Json.Property("UpdatedAt") Instant updatedAt,
     @Json.Property("Location") OriginLocation location,
     @Json.Property("Selection") FileSelection selection,
-    @Json.Property("Source") Optional<RevisionSource> source)
+    @Json.Property("Source") Optional<RevisionSource> source,
+    @Json.Property("InPlace") Optional<InPlaceSite> inPlace)
     implements ClusterObject {
   public static final ObjectKind<StackOrigin> KIND =
       new ObjectKind<>("StackOrigin", "STACK_ORIGIN", StackOrigin.class, Access.HIDDEN);
 
+  @Json.Creator
   public StackOrigin {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
@@ -29,6 +35,44 @@ public record StackOrigin(
     location = Fields.need(location, "Location");
     selection = Fields.need(selection, "Selection");
     source = Fields.option(source);
+    inPlace = Fields.option(inPlace);
+  }
+
+  /// The origin of a project that does not run in place.
+  public StackOrigin(
+      String id,
+      Version version,
+      Instant updatedAt,
+      OriginLocation location,
+      FileSelection selection,
+      Optional<RevisionSource> source) {
+    this(id, version, updatedAt, location, selection, source, Optional.empty());
+  }
+
+  /// Where a project runs in place.
+  ///
+  /// @param node its name when it was chosen, for people
+  /// @param directory absolute, and without links
+  @Json
+  public record InPlaceSite(
+      @Json.Property("NodeID") String nodeId,
+      @Json.Property("Node") String node,
+      @Json.Property("Directory") String directory) {
+    public InPlaceSite {
+      nodeId = Fields.need(nodeId, "NodeID");
+      node = Fields.text(node);
+      directory = Fields.need(directory, "Directory");
+    }
+
+    /// The placement constraint of the project's services.
+    public String constraint() {
+      return "node.id==" + nodeId;
+    }
+
+    /// For people: `/srv/shop on n1`.
+    public String text() {
+      return directory + " on " + node;
+    }
   }
 
   /// A project's directory.
@@ -80,11 +124,15 @@ public record StackOrigin(
 
   @Override
   public Feature feature() {
-    return Feature.STACK_ORIGINS;
+    return inPlace.isPresent() ? Feature.IN_PLACE : Feature.STACK_ORIGINS;
   }
 
   @Override
   public StackOrigin withVersion(Version version) {
-    return new StackOrigin(id, version, updatedAt, location, selection, source);
+    return new StackOrigin(id, version, updatedAt, location, selection, source, inPlace);
+  }
+
+  public StackOrigin withInPlace(Optional<InPlaceSite> site) {
+    return new StackOrigin(id, version, updatedAt, location, selection, source, site);
   }
 }

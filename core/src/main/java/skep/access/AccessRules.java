@@ -217,11 +217,17 @@ public final class AccessRules {
           image(old.map(PushedImage.class::cast), now.map(PushedImage.class::cast));
       case Certificate certificate when now.isEmpty() && isLeftOver(certificate) -> {}
       case ProjectVariables _ -> isGranted(subject, object.get().stack());
+      case StackOrigin _ when runsInPlace(old) || runsInPlace(now) ->
+          forAdmins("stack %s, which runs in place".formatted(object.get().name()));
       // Any deployment removes those that nothing needs.
       case ProjectSource _, StackOrigin _, Deployment _ ->
           now.ifPresent(it -> isGranted("stack " + it.name(), it.name()));
       default -> forAdmins(subject);
     }
+  }
+
+  private static boolean runsInPlace(Optional<ClusterObject> origin) {
+    return origin.map(StackOrigin.class::cast).flatMap(StackOrigin::inPlace).isPresent();
   }
 
   /// A preview's certificate: the swarm has obtained it for granted hosts that no route has any

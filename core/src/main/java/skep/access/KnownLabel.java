@@ -74,6 +74,7 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
           new KnownLabel("skep.owner", RESERVED, SetBy.USERS),
           new KnownLabel("skep.address", RESERVED, SetBy.USERS),
           new KnownLabel("skep.allow-route-overlap", RESERVED, SetBy.USERS),
+          new KnownLabel("skep.compose.in-place", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.claimed-by", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.inventory-name", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.swarm.id", RESERVED, SetBy.SKEP),

@@ -15,6 +15,7 @@ import skep.model.PushedImage;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.SharedNetwork;
+import skep.model.StackOrigin;
 import skep.model.StoredFile.Config;
 import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileVersion;
@@ -34,6 +35,11 @@ record ServiceNeeds(Holdings held, ServiceSpec spec) {
   /// Depends on no other service's privileges, since these decide the {@link #claims}.
   List<Need> privileges() {
     var needs = new ArrayList<>(SpecFields.privileges(spec));
+    held.before
+        .object(StackOrigin.KIND, Owners.stackOf(spec))
+        .flatMap(StackOrigin::inPlace)
+        .ifPresent(
+            site -> needs.add(Need.privilege("a project that runs in place on " + site.node())));
     Holdings.labelSets(spec)
         .flatMap(labels -> labels.keySet().stream())
         .filter(

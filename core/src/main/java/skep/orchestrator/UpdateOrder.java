@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import skep.data.volumes.UpdateRoom;
 import skep.data.volumes.VolumeFacts;
+import skep.model.ComposeLabels;
 import skep.model.PortConfig;
 import skep.model.RolloutLabels;
 import skep.model.RouteLabels;
@@ -138,6 +139,11 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
     if (RouteLabels.areIn(spec.labels())
         && service.taskEndpoint().ports().size() > spec.endpointSpec().ports().size()) {
       return new UpdateOrder(true, "it has a route");
+    }
+    if (ComposeLabels.isInPlace(spec.labels())
+        && spec.mode().isReplicated()
+        && spec.mode().replicas() <= 1) {
+      return stopFirst("it runs in place");
     }
     if (!spec.endpointSpec().ports().isEmpty()) {
       return new UpdateOrder(true, "it has a published port");

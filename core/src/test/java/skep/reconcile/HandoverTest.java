@@ -134,6 +134,10 @@ final class HandoverTest {
           2 | ""                                                         | ""                               | ""                                                                        | start-first: it has several replicas
           1 | ""                                                         | ""                               | 'EndpointSpec':{'Ports':[{'TargetPort':80}]}                              | start-first: it has a published port
           1 | ""                                                         | ""                               | 'Labels':{'skep.route.host':'a.test','skep.route.port':'80'}                | start-first: it has a route
+          1 | "" | "" | 'Labels':{'skep.compose.in-place':'/s'},'EndpointSpec':{'Ports':[{'TargetPort':80}]} | stop-first: it runs in place
+          1 | "" | "" | 'Labels':{'skep.compose.in-place':'/s','skep.route.host':'a.test','skep.route.port':'80'} | start-first: it has a route
+          1 | "" | "" | 'Labels':{'skep.compose.in-place':'/s'},'UpdateConfig':{'Order':'start-first'} | start-first: its file says so
+          2 | "" | "" | 'Labels':{'skep.compose.in-place':'/s'} | start-first: it has several replicas
           2 | ""                                                         | ""                               | 'UpdateConfig':{'Order':'stop-first'}                                     | stop-first: its file says so
           2 | ""                                                         | ""                               | 'UpdateConfig':{},'Labels':{'skep.compose.update-order':'auto'}           | start-first: it has several replicas
           1 | ""                                                         | ""                               | 'UpdateConfig':{'Order':'start-first'}                                    | start-first: its file says so

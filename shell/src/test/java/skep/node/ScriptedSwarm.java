@@ -104,6 +104,11 @@ public final class ScriptedSwarm implements AutoCloseable {
     return ApiClient.unix(socket(node)).withTimeout(REQUEST_TIMEOUT);
   }
 
+  /// Makes this machine the node's host, so that projects can run in place there.
+  public void shareFiles(int node) {
+    hosts.get(node - 1).engine().shareFiles();
+  }
+
   public InProcessCopier copier(int node) {
     return hosts.get(node - 1).copier();
   }

@@ -103,7 +103,8 @@ public final class StackEndpoints {
             List.of(call.request().query().getOrDefault("spare", "").split(",", -1)),
             given.project(),
             given.origin(),
-            new ControlRequest.DeployTerms(call.request().query("basis"), call.flag("interrupt")));
+            new ControlRequest.DeployTerms(
+                call.request().query("basis"), call.flag("interrupt"), call.flag("changeSite")));
     var before = writes.manager().state();
     var changes =
         call.flag("dryRun")

@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import skep.client.ApiPath;
 import skep.client.MountSources.HostPath;
+import skep.data.volumes.InPlaceVolumes;
 import skep.data.volumes.SubpathBinds;
 import skep.data.volumes.TypedMount;
 import skep.data.volumes.TypedMount.ProjectVolumeMount;
@@ -239,9 +240,11 @@ record DockerMounts(
         continue;
       }
       var subpath = project.subpath();
-      if (project.isHostDirectory() && !subpath.isEmpty()) {
+      if (project.isHostDirectory()
+          && (!subpath.isEmpty() || InPlaceVolumes.isOne(mount.source()))) {
         var creates = Value.noFields().with("CreateMountpoint", true);
-        mounts.add(bind(mount, project.path() + "/" + subpath, creates));
+        var path = subpath.isEmpty() ? project.path() : project.path() + "/" + subpath;
+        mounts.add(bind(mount, path, creates));
       } else if (subpath.isEmpty() || !bindsSubpaths()) {
         mounts.add(volume(mount, mount.target(), mount.readOnly(), subpath));
       } else {

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import skep.base.AtomicFile;
+import skep.data.volumes.InPlaceVolumes;
 import skep.engine.Engine.EngineException;
 import skep.model.Fields;
 import skep.model.ModelJson;
@@ -54,7 +55,12 @@ final class MarkerFiles {
   }
 
   void write(DockerVolume volume, Marker marker) {
-    var content = new Content(marker, bound(volume).map(Directory::inode));
+    // In place, deleting a directory is how manuals start again, so an empty one is no fault.
+    var inode =
+        InPlaceVolumes.isOne(volume.name())
+            ? Optional.<Long>empty()
+            : bound(volume).map(Directory::inode);
+    var content = new Content(marker, inode);
     try {
       AtomicFile.at(file(volume)).write(ModelJson.write(content) + "\n");
     } catch (IOException e) {

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import skep.Await;
 import skep.client.ImageVolumes;
 import skep.client.VolumeUsage;
+import skep.data.volumes.InPlaceVolumes;
 import skep.engine.EngineVolumes;
 import skep.model.ContainerSpec;
 import skep.model.ModelJson;
@@ -156,6 +157,20 @@ class DockerVolumesTest {
 
     Files.copy(away.resolve("file"), data.resolve("file"));
     assertThat(marker(volumes, "bound")).contains(MARKER);
+  }
+
+  @Test
+  void a_directory_of_a_project_in_place_may_be_replaced_by_an_empty_one(@TempDir Path disk)
+      throws Exception {
+    var data = Files.createDirectory(disk.resolve("data"));
+    var name = InPlaceVolumes.name(data.toString());
+    host.docker("volume create -o type=none -o o=bind -o device=" + data + " " + name);
+    get(engine.volumes().mark(name, MARKER));
+
+    Files.move(data, disk.resolve("away"));
+    Files.createDirectory(data);
+
+    assertThat(marker(engine.volumes(), name)).contains(MARKER);
   }
 
   @Test

@@ -83,6 +83,7 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
     } else if (before.level() >= Feature.USERS.level()) {
       checkInputs(request, after, actions);
     }
+    InPlaceRules.checkServices(before, after, actions);
     for (var action : actions) {
       if (action.kind().equals(Service.KIND)) {
         DriverOptions.kept(before, own.state(), action.id(), now).forEach(own::put);

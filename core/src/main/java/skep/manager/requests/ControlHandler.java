@@ -226,6 +226,10 @@ public final class ControlHandler {
           "stack %s has changed while this command ran".formatted(stack.stack()),
           "run it again; nothing was changed");
     }
+    if (stack.origin().flatMap(StackOrigin::inPlace).isPresent()) {
+      allManagersKnow(Feature.IN_PLACE);
+    }
+    InPlaceRules.checkSource(draft.state(), stack);
     var own = new Draft(draft.state());
     if (stack.project().filter(ProjectChange::changesVariables).isPresent()) {
       allManagersKnow(Feature.PROJECT_VARIABLES);
@@ -235,7 +239,7 @@ public final class ControlHandler {
     var changes =
         new StackDeployment(stack, project, own, new ControlHandler(own, now, ids, group, true))
             .run();
-    StackOrigins.deployed(draft.state(), own, stack.stack(), stack.origin(), now);
+    StackOrigins.deployed(draft.state(), own, stack, now);
     var names = stack.services().stream().map(ServiceSpec::name).toList();
     if (stack.terms().interrupts()) {
       Revisions.servicesOf(own.state(), stack.stack()).stream()

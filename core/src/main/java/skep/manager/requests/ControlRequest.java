@@ -194,8 +194,14 @@ public sealed interface ControlRequest {
   ///
   /// @param basis the [skep.deployments.StackState#basis] on which it was planned; empty: any
   /// @param interrupts whether it stops one-shots of earlier versions that still run
-  record DeployTerms(Optional<String> basis, boolean interrupts) {
+  /// @param changesSite whether a stack that runs in place may leave its node or directory; without
+  ///   an origin, the stored one is forgotten
+  record DeployTerms(Optional<String> basis, boolean interrupts, boolean changesSite) {
     public static final DeployTerms NONE = new DeployTerms(Optional.empty(), false);
+
+    public DeployTerms(Optional<String> basis, boolean interrupts) {
+      this(basis, interrupts, false);
+    }
   }
 
   /// Stores a volume's settings. An Engine creates the volume with its first task.

@@ -2,7 +2,7 @@ package skep.manager.requests;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
+import skep.manager.requests.ControlRequest.DeployStack;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.Feature;
@@ -20,7 +20,7 @@ public final class StackOrigins {
 
   private StackOrigins() {}
 
-  /// Those of stacks that still have a service or a volume.
+  /// Those of stacks that still have a service or a volume, or that run in place.
   public static List<StackOrigin> current(ClusterState state) {
     return state.all(StackOrigin.KIND).values().stream()
         .filter(origin -> isInUse(state, origin.id()))
@@ -28,7 +28,8 @@ public final class StackOrigins {
   }
 
   private static boolean isInUse(ClusterState state, String stack) {
-    return state.services().values().stream().anyMatch(service -> service.stack().equals(stack))
+    return state.object(StackOrigin.KIND, stack).flatMap(StackOrigin::inPlace).isPresent()
+        || state.services().values().stream().anyMatch(service -> service.stack().equals(stack))
         || state.all(Volume.KIND).values().stream()
             .anyMatch(
                 volume ->
@@ -40,16 +41,18 @@ public final class StackOrigins {
   /// Writes nothing if neither a service nor the origin has changed.
   ///
   /// @param draft has the deployment and nothing else
-  /// @param given empty for other deployments than those of `skep up`
-  static void deployed(
-      ClusterState before, Draft draft, String stack, Optional<StackOrigin> given, Instant now) {
+  static void deployed(ClusterState before, Draft draft, DeployStack request, Instant now) {
+    var stack = request.stack();
+    // Only the deployments of `skep up` have an origin.
+    var given = request.origin();
     given.ifPresent(origin -> ServiceSpecCheck.size("origin", origin, BYTES_MAX));
     var stored = before.object(StackOrigin.KIND, stack);
     boolean isChanged =
         draft.batch().actions().stream()
             .anyMatch(action -> action instanceof StoreAction.Put(Service _));
     if (given.isEmpty()) {
-      if (stored.isPresent() && isChanged && Revisions.servicesOf(before, stack).isEmpty()) {
+      boolean isReplaced = isChanged && Revisions.servicesOf(before, stack).isEmpty();
+      if (stored.isPresent() && (isReplaced || request.terms().changesSite())) {
         draft.remove(StackOrigin.KIND, stack);
       }
     } else if (before.managersWithout(Feature.STACK_ORIGINS).isEmpty()
@@ -57,7 +60,14 @@ public final class StackOrigins {
       var origin = given.get();
       var source = isChanged ? origin.source() : stored.flatMap(StackOrigin::source);
       draft.put(
-          new StackOrigin(stack, Version.NONE, now, origin.location(), origin.selection(), source));
+          new StackOrigin(
+              stack,
+              Version.NONE,
+              now,
+              origin.location(),
+              origin.selection(),
+              source,
+              origin.inPlace()));
     }
     // Only deployments that write anyway clean up, so that an unchanged one stays without an entry.
     if (!draft.batch().isEmpty()) {
@@ -70,6 +80,8 @@ public final class StackOrigins {
   }
 
   private static boolean isAlike(StackOrigin one, StackOrigin other) {
-    return one.location().equals(other.location()) && one.selection().equals(other.selection());
+    return one.location().equals(other.location())
+        && one.selection().equals(other.selection())
+        && one.inPlace().equals(other.inPlace());
   }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.data.volumes.InPlaceVolumes;
 import skep.model.ClusterObject;
 import skep.model.Service;
 import skep.model.Volume;
@@ -54,7 +55,9 @@ public record VolumeCensus(List<VolumeInfo> volumes, List<Service> services, Lis
   }
 
   private static boolean isUnknown(VolumeInfo volume) {
-    return volume.services().isEmpty() && VolumeHistory.of(volume).project().isEmpty();
+    return volume.services().isEmpty()
+        && VolumeHistory.of(volume).project().isEmpty()
+        && !InPlaceVolumes.isOne(volume.name());
   }
 
   /// The project whose data a volume has; empty if it is not known.

@@ -2,6 +2,7 @@ package skep.project.env;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
@@ -20,6 +21,7 @@ import skep.model.User.UserRole;
 import skep.project.kit.Exit;
 import skep.project.kit.ProjectContext;
 import skep.project.kit.UserError;
+import skep.project.kit.WorkingDirectory;
 import skep.project.stack.SpecJson;
 import skep.spec.BackupOptions;
 import skep.spec.DataMounts;
@@ -27,6 +29,7 @@ import skep.spec.ProjectBackup;
 import skep.text.ImageName;
 import skep.text.ShellWords;
 import skep.text.Value;
+import skep.tree.Utf8Paths;
 
 /// The checks of rights before a project is built. A deployer learns early what the leader will
 /// refuse. An administrator's command gives the variables that deployers have stored no more than
@@ -210,6 +213,11 @@ public record DeployRights(ProjectContext context, SwarmVariables variables, Com
     context.post(path, Value.noFields().with("services", new Value.Fields(services)));
   }
 
+  private boolean isInProject(Path path) {
+    return Stream.of(path, WorkingDirectory.withoutLink(path, context.environment()))
+        .anyMatch(each -> each.startsWith(Utf8Paths.of(app.directory())));
+  }
+
   /// These become trees and volumes of the stack.
   private Value withoutProjectFiles(Value service) {
     var mounts =
@@ -218,8 +226,7 @@ public record DeployRights(ProjectContext context, SwarmVariables variables, Com
                 mount -> {
                   var source = mount.source();
                   return !mount.parsed().type().equals("bind")
-                      || (source.startsWith("/")
-                          && !(source + "/").startsWith(app.directory() + "/"));
+                      || (source.startsWith("/") && !isInProject(Utf8Paths.of(source)));
                 })
             .toList();
     return SpecJson.withMounts(service, mounts);

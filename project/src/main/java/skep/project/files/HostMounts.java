@@ -152,7 +152,7 @@ public final class HostMounts {
   }
 
   /// Without `rslave`, unmounting the volume would unmount the disks below the directory too.
-  private static SortedMap<String, String> options(String path) {
+  static SortedMap<String, String> options(String path) {
     return new TreeMap<>(Map.of("type", "none", "o", "rbind,rslave", "device", path));
   }
 

@@ -38,6 +38,7 @@ final class LocalFiles implements BlobSource {
   private static final int TYPE_BITS = 0170000;
 
   private final Path project;
+  private final boolean includesAll;
   private final Map<Path, String> digests = new HashMap<>();
   private final Map<String, Path> byDigest = new HashMap<>();
   private final Set<Path> unread = new HashSet<>();
@@ -56,6 +57,12 @@ final class LocalFiles implements BlobSource {
       SortedMap<String, LocalFile> files, SortedMap<String, IOException> unreadable) {}
 
   LocalFiles(Path project) {
+    this(project, false);
+  }
+
+  /// @param includesAll whether `.git` is listed too, as a part of a service's data
+  LocalFiles(Path project, boolean includesAll) {
+    this.includesAll = includesAll;
     try {
       this.project = project.toRealPath();
     } catch (IOException e) {
@@ -65,6 +72,10 @@ final class LocalFiles implements BlobSource {
 
   Path project() {
     return project;
+  }
+
+  boolean includesAll() {
+    return includesAll;
   }
 
   /// Relative to the project; empty for the project itself.
@@ -172,7 +183,7 @@ final class LocalFiles implements BlobSource {
     for (var child : children) {
       var name = Utf8Paths.text(Objects.requireNonNull(child.getFileName()));
       var inner = FileTree.child(path, name);
-      if (!name.equals(".git") && accepts.test(inner)) {
+      if ((includesAll || !name.equals(".git")) && accepts.test(inner)) {
         find(child).ifPresent(found -> add(inner, found, accepts, listing));
       }
     }

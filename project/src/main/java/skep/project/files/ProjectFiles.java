@@ -21,7 +21,9 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.VolumeChanges.VolumeCreation;
 import skep.compose.ComposeMounts;
+import skep.compose.ComposeMounts.FileUse;
 import skep.compose.StackSpecs;
+import skep.model.ContainerSpec.Mount;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -35,6 +37,9 @@ import skep.project.files.ServiceMounts.BindMount;
 import skep.project.kit.Exit;
 import skep.project.kit.ProjectContext;
 import skep.project.kit.UserError;
+import skep.project.kit.WorkingDirectory;
+import skep.project.stack.SpecJson;
+import skep.project.stack.SpecJson.MountJson;
 import skep.project.stack.Stacks;
 import skep.spec.DataMounts;
 import skep.spec.ProjectVolume;
@@ -59,6 +64,7 @@ public final class ProjectFiles {
   private final SwarmFacts facts;
   private final SizeQuestion size;
   private final ComposeMounts mounts;
+  private final FileHandling handling;
   private final ContainerUsers users;
   private final UntrackedFiles untracked;
 
@@ -81,16 +87,19 @@ public final class ProjectFiles {
       StackSpecs specs,
       List<Service> deployed,
       FileOptions options,
+      FileHandling handling,
+      ComposeMounts mounts,
       UploadConsent consent) {
-    var app = data.app();
+    this.handling = handling;
     this.data = data;
     this.context = context;
-    this.given = specs;
-    this.directory = Path.of(app.directory());
-    this.mounts = app.mounts();
-    this.local = new LocalFiles(directory);
-    this.services = ServiceMounts.of(specs.services());
-    this.size = new SizeQuestion(context, local, options.allowsLarge(), options.isDry(), consent);
+    this.given = handling.site().map(site -> InPlaceMounts.placed(specs, site)).orElse(specs);
+    this.directory = Path.of(data.app().directory());
+    this.mounts = mounts;
+    this.local = new LocalFiles(directory, handling.isMove());
+    this.services = ServiceMounts.of(given.services());
+    boolean allowsLarge = options.allowsLarge() || handling.isMove();
+    this.size = new SizeQuestion(context, local, allowsLarge, options.isDry(), consent);
     this.untracked = UntrackedFiles.of(local, options.sent());
     this.facts = gather(deployed);
     this.users = new ContainerUsers(context, facts);
@@ -105,8 +114,11 @@ public final class ProjectFiles {
       StackSpecs specs,
       List<Service> deployed,
       FileOptions options,
+      FileHandling handling,
       UploadConsent consent) {
-    var files = new ProjectFiles(context, data, specs, deployed, options, consent);
+    var files =
+        new ProjectFiles(
+            context, data, specs, deployed, options, handling, data.app().mounts(), consent);
     files.rewrite(options.isDry());
     files.report();
     return files;
@@ -118,6 +130,7 @@ public final class ProjectFiles {
       DataGuard data,
       StackSpecs specs,
       List<Service> deployed,
+      FileHandling handling,
       boolean isDry) {
     var files =
         new ProjectFiles(
@@ -126,10 +139,75 @@ public final class ProjectFiles {
             specs,
             deployed,
             new FileOptions(isDry, true, List.of()),
+            handling,
+            data.app().mounts(),
             new UploadConsent());
     files.rewrite(isDry);
     refuse(files.plan.conflicts, "nothing was changed");
     return files;
+  }
+
+  /// Reads the files of deployed services again. It pulls nothing, and asks and warns of nothing.
+  ///
+  /// @param specs as deployed, except that the mounts to read are as the Compose file has them
+  /// @param uses the secrets and configs to read
+  /// @throws UserError if a file cannot be sent, or would replace what a service wrote
+  public static ProjectFiles reread(
+      ProjectContext context,
+      DataGuard data,
+      StackSpecs specs,
+      List<Service> deployed,
+      List<FileUse> uses) {
+    var files =
+        new ProjectFiles(
+            context,
+            data,
+            specs,
+            deployed,
+            new FileOptions(false, true, List.of()),
+            FileHandling.COPY,
+            new ComposeMounts(uses, List.of(), new TreeMap<>()),
+            new UploadConsent());
+    files.rewrite(true);
+    files.homes.clear();
+    refuse(files.plan.conflicts, "nothing was changed");
+    return files;
+  }
+
+  /// The mount that a service is to have in place of a deployed copy; empty if its files are the
+  /// same, or if they would come from another volume.
+  public Optional<MountJson> edited(String name, MountJson deployed) {
+    var service =
+        services.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
+    boolean isEarlierForm =
+        SpecJson.mounts(service.earlierSpec()).stream()
+            .anyMatch(mount -> isSameCopy(mount.parsed(), deployed.parsed()));
+    if (isEarlierForm) {
+      return Optional.empty();
+    }
+    return service
+        .mountAt(deployed.target())
+        .filter(mount -> !isSameCopy(mount.parsed(), deployed.parsed()))
+        .filter(
+            mount ->
+                ProjectMount.isOne(deployed.parsed())
+                    ? mount.source().equals(deployed.source())
+                    : ProjectMount.shippedTree(mount.parsed()).isPresent());
+  }
+
+  private static boolean isSameCopy(Mount one, Mount other) {
+    return one.target().equals(other.target())
+        && one.source().equals(other.source())
+        && ProjectMount.of(one).equals(ProjectMount.of(other));
+  }
+
+  /// Warns of the edited files that git does not track, which stay here.
+  public void warnOfUnsent() {
+    if (!plan.unsent.isEmpty()) {
+      context.warn(
+          "warning: changes that git does not track are not sent; `%s` sends them"
+              .formatted(FilePlan.sendCommand(plan.unsent)));
+    }
   }
 
   private List<BindMount> binds() {
@@ -153,7 +231,7 @@ public final class ProjectFiles {
                 each ->
                     DataMounts.writableBinds(each.spec().taskTemplate().containerSpec()).stream())
             .toList();
-    for (var bind : binds) {
+    for (var bind : handling.site().isPresent() ? List.<BindMount>of() : binds) {
       var path = Utf8Paths.text(absolute(bind));
       if (!bind.isTemplate() && (bind.source().startsWith("/") || bound.contains(path))) {
         paths.add(path);
@@ -178,6 +256,37 @@ public final class ProjectFiles {
   }
 
   private void rewrite(boolean isDry) {
+    if (handling.site().isPresent()) {
+      bindInPlace(new InPlaceMounts(handling.site().get(), local, facts, plan), isDry);
+    } else {
+      copy(isDry);
+    }
+  }
+
+  private void bindInPlace(InPlaceMounts inPlace, boolean isDry) {
+    for (var service : services) {
+      var sources = new LinkedHashMap<BindMount, Path>();
+      service.binds().forEach(bind -> sources.put(bind, absolute(bind)));
+      inPlace.bind(service, sources, handling.job().equals(Optional.of(service.name())));
+      usesOf(service).forEach(use -> inPlace.bind(service, use));
+    }
+    addFromImages(isDry);
+    var aliases = data.check(dataMounts(Map.of(), Map.of()));
+    services.forEach(service -> service.resolve(aliases));
+    services.forEach(inPlace::requireFit);
+  }
+
+  private List<FileUse> usesOf(ServiceMounts service) {
+    return mounts.files().stream().filter(use -> use.service().equals(service.name())).toList();
+  }
+
+  private void addFromImages(boolean isDry) {
+    var images =
+        new ImageVolumeMounts(context, facts, plan).add(services, mounts.volumesFrom(), !isDry);
+    new RoutePorts(mounts.openPorts(), facts.deployed(), plan).set(services, images);
+  }
+
+  private void copy(boolean isDry) {
     var ofProject = new LinkedHashMap<BindMount, Path>();
     var ofHost = new ArrayList<BindMount>();
     for (var bind : binds()) {
@@ -195,13 +304,9 @@ public final class ProjectFiles {
     homes.addAll(new HostMounts(facts, plan, ofHost).rewrite());
     var secrets = new SecretFiles(local, facts, plan, users);
     for (var service : services) {
-      mounts.files().stream()
-          .filter(use -> use.service().equals(service.name()))
-          .forEach(use -> secrets.add(service, use));
+      usesOf(service).forEach(use -> secrets.add(service, use));
     }
-    var images =
-        new ImageVolumeMounts(context, facts, plan).add(services, mounts.volumesFrom(), !isDry);
-    new RoutePorts(mounts.openPorts(), facts.deployed(), plan).set(services, images);
+    addFromImages(isDry);
     rewrite(ofProject, ofHost, secrets);
   }
 
@@ -247,6 +352,9 @@ public final class ProjectFiles {
   /// @param changedBy the services that a deployment of these specs would change
   public void keepEarlierForms(
       Predicate<String> isRecreated, Function<StackSpecs, Set<String>> changedBy) {
+    if (handling.site().isPresent()) {
+      return;
+    }
     var others = services.stream().filter(service -> !isRecreated.test(service.name())).toList();
     earlier.addAll(EarlierForms.unchanged(changedBy, given, others, facts));
     if (!earlier.isEmpty()) {
@@ -259,14 +367,18 @@ public final class ProjectFiles {
 
   /// The real path of a mount's source on this machine; empty if it means a path of the nodes.
   private Optional<Path> projectSource(BindMount bind) {
-    var path = absolute(bind);
+    var written = absolute(bind);
     boolean isAbsolute = bind.source().startsWith("/");
+    var path =
+        isAbsolute && !written.startsWith(directory)
+            ? WorkingDirectory.withoutLink(written, context.environment())
+            : written;
     if (bind.isTemplate()
         || (isAbsolute
             && (!path.startsWith(directory)
                 || directory.getNameCount() == 0
                 || HostMounts.isSystemPath(path)))
-        || isDataOnNode(path)) {
+        || isDataOnNode(written)) {
       return Optional.empty();
     }
     var relative = directory.relativize(path);
@@ -454,7 +566,10 @@ public final class ProjectFiles {
             specs.put(
                 service.name(),
                 earlier.contains(service.name()) ? EarlierForms.kept(service) : service.spec()));
-    return given.withServices(specs);
+    var rewritten = given.withServices(specs);
+    return handling.site().isPresent()
+        ? InPlaceMounts.withoutBoundFiles(given, rewritten)
+        : rewritten;
   }
 
   /// The line for a run that changes no service.

@@ -64,8 +64,7 @@ final class ReadOnlyCopy {
   }
 
   private void list() {
-    var listing =
-        local.list(source, path -> !mountPoints.containsKey(FileTree.parent(path)), _ -> false);
+    var listing = local.list(source, this::isCopied, _ -> false);
     listing
         .files()
         .entrySet()
@@ -81,6 +80,10 @@ final class ReadOnlyCopy {
                 .map(_ -> EMPTY_FILE)
                 .orElse(assumed));
     files.putAll(listing.files());
+  }
+
+  private boolean isCopied(String path) {
+    return !mountPoints.containsKey(FileTree.parent(path)) && !("/" + path).endsWith("/.git");
   }
 
   Path source() {

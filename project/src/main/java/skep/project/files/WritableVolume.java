@@ -108,7 +108,9 @@ final class WritableVolume {
                 directory,
                 path ->
                     isMounted(path)
-                        && (isTracked(path) || (shown.test(path) && !LocalFiles.isFinderFile(path)))
+                        && (isTracked(path)
+                            || tools.local().includesAll()
+                            || (shown.test(path) && !LocalFiles.isFinderFile(path)))
                         && (isFile || layout.rootOf(local(path)).orElse(root).equals(root)),
                 this::isTracked);
   }

@@ -25,6 +25,9 @@ public interface UserInterface {
   /// Whether an unusual amount of files may be sent.
   boolean confirmsUpload();
 
+  /// Whether a new project is to run in its directory on this node.
+  boolean choosesInPlace();
+
   /// What becomes of data that a rename would leave behind.
   DataDecision decideOnData(boolean canKeep);
 

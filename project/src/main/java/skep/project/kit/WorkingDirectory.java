@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import skep.base.ProcessDirectory;
+import skep.tree.Utf8Paths;
 
 /// The directory of a command. It is `$PWD` of the console's environment, because the JVM keeps the
 /// directory in which it started, also after `cd` at the prompt.
@@ -23,6 +24,19 @@ public final class WorkingDirectory {
     } catch (IOException | InvalidPathException _) {
       return ofProcess();
     }
+  }
+
+  /// The path without the link by which the shell has entered the working directory, if it begins
+  /// with that, as `${PWD}/conf` does.
+  public static Path withoutLink(Path path, Map<String, String> environment) {
+    var text = environment.getOrDefault(VARIABLE, "");
+    if (!text.startsWith("/")) {
+      return path;
+    }
+    var shown = Utf8Paths.of(text).normalize();
+    return path.startsWith(shown) && Files.isDirectory(shown)
+        ? of(environment).resolve(shown.relativize(path))
+        : path;
   }
 
   /// The environment of this process, without a `$PWD` that its parent has left outdated.

@@ -11,9 +11,11 @@ import java.util.TreeMap;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.model.StackOrigin;
+import skep.model.StackOrigin.InPlaceSite;
 import skep.model.StackOrigin.OriginLocation;
 import skep.project.kit.ProjectContext;
 import skep.project.kit.WorkingDirectory;
+import skep.project.origin.Checkout.OriginMatch;
 import skep.view.SafeText;
 
 /// The origins that a swarm keeps.
@@ -32,6 +34,26 @@ public final class OriginList {
       }
       return Optional.empty();
     }
+  }
+
+  /// Empty also if the swarm's version keeps none.
+  public static Optional<StackOrigin> of(ProjectContext context, String stack) {
+    return read(context).orElse(List.of()).stream()
+        .filter(origin -> origin.id().equals(stack))
+        .findFirst();
+  }
+
+  /// Empty unless the stack runs in place.
+  public static Optional<InPlaceSite> site(ProjectContext context, String stack) {
+    return of(context, stack).flatMap(StackOrigin::inPlace);
+  }
+
+  /// Whether the stack is known to come from this directory, or from its path in another clone.
+  public static boolean isFrom(ProjectContext context, String stack, Path directory) {
+    var here = Checkout.read(directory, context.environment());
+    return of(context, stack)
+        .filter(origin -> here.match(origin.location()) == OriginMatch.SAME)
+        .isPresent();
   }
 
   /// For people.

@@ -1,5 +1,7 @@
 package skep.project.restore;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -12,6 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import skep.base.Directories;
 import skep.client.ApiPath;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.client.VolumeChanges.VolumeCreation;
@@ -19,6 +22,7 @@ import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
+import skep.data.volumes.InPlaceVolumes;
 import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -34,6 +38,7 @@ import skep.project.data.ProjectName;
 import skep.project.data.VolumeAliases;
 import skep.project.data.VolumeCensus;
 import skep.project.env.SwarmVariables;
+import skep.project.files.FileHandling;
 import skep.project.files.ProjectFiles;
 import skep.project.kit.Exit;
 import skep.project.kit.ProjectContext;
@@ -50,6 +55,7 @@ import skep.spec.BackupOptions;
 import skep.spec.ProjectBackup;
 import skep.text.ByteSize;
 import skep.text.Value;
+import skep.tree.Utf8Paths;
 import skep.view.BackupText;
 import skep.view.SafeText;
 import skep.view.ScheduleText;
@@ -127,10 +133,11 @@ public final class ProjectRestore {
       RestoreOptions options,
       DataGuard guard,
       StackSpecs specs,
-      List<Service> deployed) {
+      List<Service> deployed,
+      FileHandling handling) {
     context.warn("Looking for the volumes of " + specs.stack());
     // Only the names of the volumes matter here. The plan that counts follows the restore.
-    var files = ProjectFiles.locate(context, guard, specs, deployed, options.isDry());
+    var files = ProjectFiles.locate(context, guard, specs, deployed, handling, options.isDry());
     new ProjectRestore(context, options, files.specs()).restore(files.newHomes());
   }
 
@@ -211,7 +218,7 @@ public final class ProjectRestore {
           volume.copies().stream()
               .filter(copy -> copy.exists() && copy.role() != CopyRole.SET_ASIDE)
               .toList();
-      if (copies.isEmpty() || byName.remove(volume.name()) == null) {
+      if (copies.isEmpty() || isEmptiedDirectory(volume) || byName.remove(volume.name()) == null) {
         continue;
       }
       if (volume.services().isEmpty()
@@ -227,6 +234,20 @@ public final class ProjectRestore {
       }
     }
     return new TreeSet<>(byName.keySet());
+  }
+
+  /// In place, a volume outlasts the deletion of its directory. One that a service mounts may be
+  /// empty by design.
+  private static boolean isEmptiedDirectory(VolumeInfo volume) {
+    var directory = InPlaceVolumes.directory(volume.name()).map(Utf8Paths::of);
+    if (directory.isEmpty() || !volume.services().isEmpty()) {
+      return false;
+    }
+    try {
+      return Files.notExists(directory.get()) || Directories.list(directory.get()).isEmpty();
+    } catch (IOException _) {
+      return false; // Only a service's user may read it, so it has been used.
+    }
   }
 
   /// Node ids by the names of the volumes that are to stay where they are.

@@ -3,6 +3,7 @@ package skep.project.stack;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -163,6 +164,13 @@ public final class SpecJson {
   public static Value withoutVolumeLabels(Value spec, Predicate<String> which) {
     var mounts = spec.at(MOUNTS).items();
     return withItems(spec, MOUNTS, mounts, (_, json) -> withoutKeys(json, VOLUME_LABELS, which));
+  }
+
+  public static Value withConstraint(Value spec, String constraint) {
+    var path = TEMPLATE + ".Placement.Constraints";
+    var constraints = new LinkedHashSet<>(spec.at(path).texts());
+    constraints.add(constraint);
+    return spec.with(path, Value.ofTexts(constraints));
   }
 
   public static Value withReplicas(Value spec, long replicas) {

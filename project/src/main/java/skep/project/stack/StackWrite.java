@@ -57,6 +57,11 @@ public final class StackWrite {
     return flag("interrupt", interrupts);
   }
 
+  /// Lets a stack that runs in place leave its node or directory.
+  public StackWrite changingSite(boolean changes) {
+    return flag("changeSite", changes);
+  }
+
   /// Makes [#send] throw [OutdatedPlan] if the stack or its variables have changed.
   public StackWrite plannedOn(StackBasis basis) {
     basis.token().ifPresent(token -> path.with("basis", token));

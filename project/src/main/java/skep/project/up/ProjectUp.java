@@ -22,6 +22,7 @@ public final class ProjectUp {
   private final UpOptions options;
   private final DataChoice choice;
   private final UpImages images;
+  private final SiteChoice site;
   private final UploadConsent consent = new UploadConsent();
 
   /// The services that an attempt has removed to hand their data over.
@@ -38,6 +39,7 @@ public final class ProjectUp {
             new DataOptions(
                 options.data(), options.isDry(), options.restore().isPresent(), options.prunes()));
     this.images = new UpImages(target.context(), options);
+    this.site = new SiteChoice(target.context(), options);
   }
 
   /// Restores what the swarm lacks. The plan comes afterwards, because it depends on that.
@@ -108,7 +110,7 @@ public final class ProjectUp {
     try {
       var data =
           DataGuard.open(target.context(), choice, target.given(), options.withDependencies());
-      return new UpAttempt(target, options, data, images);
+      return new UpAttempt(target, options, data, images, site);
     } catch (ComposeException e) {
       throw FileFaults.refused(target.context(), e);
     }

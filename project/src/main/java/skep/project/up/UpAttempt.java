@@ -16,9 +16,12 @@ import skep.model.Node;
 import skep.model.Service;
 import skep.model.StackOrigin;
 import skep.project.data.DataGuard;
+import skep.project.data.MountRecorder;
+import skep.project.data.VolumeCensus;
 import skep.project.env.DeployRights;
 import skep.project.env.SpecBackups;
 import skep.project.env.SwarmVariables;
+import skep.project.files.FileHandling;
 import skep.project.files.ProjectFiles;
 import skep.project.files.UploadConsent;
 import skep.project.kit.ProjectContext;
@@ -46,6 +49,7 @@ final class UpAttempt {
   private final AdjustedServices adjusted;
   private final ComposeApp app;
   private final OriginGuard guard;
+  private final SiteChange site;
   private final Optional<StackOrigin> origin;
 
   /// Whether the leader can remove some services of a stack and leave others.
@@ -53,7 +57,7 @@ final class UpAttempt {
 
   private final List<String> spared;
 
-  UpAttempt(UpTarget target, UpOptions options, DataGuard data, UpImages images) {
+  UpAttempt(UpTarget target, UpOptions options, DataGuard data, UpImages images, SiteChoice sites) {
     this.target = target;
     this.context = target.context();
     this.basis = target.basisOf(data.app().name());
@@ -74,12 +78,56 @@ final class UpAttempt {
             context, variables, app.withSpecs(SpecBackups.withoutNeedless(app.specs(), deployed)))
         .beforeUp(options.images().builds() && source.isEmpty());
     this.guard = target.guardOf(app);
+    this.site = sites.decide(app, deployed);
+    site.requireWhole(leftOut());
     this.origin =
-        guard.originOf(app, target.given(), options.overrides().oneOff().isPresent(), source);
+        guard
+            .originOf(app, target.given(), options.overrides().oneOff().isPresent(), source)
+            .map(it -> it.withInPlace(site.after()));
     this.canSpare = checkManagers();
     this.spared = checkOrphans();
     UpClashes.check(context, options, target.given(), data, app, adjusted::withholds);
     UpPlacement.requireSharedNetworks(context, app.specs());
+  }
+
+  /// The deployed services that this run neither deploys nor removes.
+  private List<String> leftOut() {
+    return deployed.stream()
+        .map(Service::name)
+        .filter(
+            name ->
+                app.specs().services().containsKey(name)
+                    ? adjusted.withholds(name)
+                    : !options.prunes() || app.omitted().contains(name))
+        .toList();
+  }
+
+  private FileHandling handling() {
+    var job =
+        options.overrides().oneOff().map(run -> StackSpecs.serviceName(app.name(), run.key()));
+    return new FileHandling(site.after(), job, site.isMove());
+  }
+
+  /// Removes the services of a stack that changes its site, unless the deployment is known to fail.
+  ///
+  /// @throws OutdatedPlan if there were any
+  private void takeDown(StackSpecs specs) {
+    var leaving = site.leaving();
+    if (leaving.isEmpty() || options.isDry()) {
+      return;
+    }
+    var located = ProjectFiles.locate(context, data, specs, deployed, handling(), true).specs();
+    site.requireAllData(located);
+    var _ = foresee(kept(located).specs());
+    images.keep(specs);
+    new MountRecorder(context, VolumeCensus.read(context), app.name()).beforeRemoval(target.name());
+    site.takeDown(leaving, options.timeout());
+    throw new OutdatedPlan();
+  }
+
+  /// The leader checks where the files of a stack that runs in place come from, also in a dry run.
+  private StackWrite write(StackSpecs specs) {
+    return new StackWrite(specs).from(origin).changingSite(site.isChange());
   }
 
   private ComposeApp withOmissions(ComposeApp whole) {
@@ -89,17 +137,20 @@ final class UpAttempt {
   }
 
   void restore(RestoreOptions restore, StackSpecs specs) {
-    ProjectRestore.run(context, restore, data, specs, deployed);
+    ProjectRestore.run(context, restore, data, specs, deployed, handling());
   }
 
   /// @throws OutdatedPlan if the stack has changed since it was read
   UpPlan plan(UploadConsent consent) {
-    var files = ProjectFiles.plan(context, data, withImages(), deployed, options.files(), consent);
+    var pinned = withImages();
+    takeDown(pinned);
+    var files =
+        ProjectFiles.plan(context, data, pinned, deployed, options.files(), handling(), consent);
+    site.requireAllData(files.specs());
     files.keepEarlierForms(
         this::isRecreated,
         earlier ->
-            Stacks.changedServices(new StackWrite(kept(earlier).specs()).dry(true).send(context))
-                .keySet());
+            Stacks.changedServices(write(kept(earlier).specs()).dry(true).send(context)).keySet());
     var services = new TreeMap<>(files.specs().services());
     services.keySet().removeIf(adjusted::withholds);
     var kept = kept(files.specs().withServices(services));
@@ -135,15 +186,15 @@ final class UpAttempt {
     }
     var specs = kept(plan.kept().files()).specs();
     var write =
-        new StackWrite(plan.restarts().addedTo(specs))
+        write(plan.restarts().addedTo(specs))
             .with(variables.deployment(data.app(), specs.services().keySet()))
-            .from(origin)
             .pruning(options.prunes(), spared)
             .interrupting(options.interrupts())
             .plannedOn(basis);
     var changes = target.write(write);
     guard.afterUp();
     data.finish();
+    site.finish();
     changes.warnings().forEach(warning -> context.warn("warning: " + warning));
     var restarted = plan.restarts().finish(context, plan.changes().changes(), changes);
     return new UpResult(plan, specs, changes, restarted);
@@ -151,7 +202,7 @@ final class UpAttempt {
 
   /// @throws OutdatedPlan if the stack has changed during the build
   StackSpecs withImages() {
-    var specs = images.pinned(app, deployed, adjusted::reusesImage);
+    var specs = images.withKept(images.pinned(app, deployed, adjusted::reusesImage));
     if (!app.builds().isEmpty() && !options.isDry()) {
       basis.requireCurrent();
       if (basis.token().isPresent() && !variables.areCurrent(app.name())) {
@@ -187,7 +238,7 @@ final class UpAttempt {
   }
 
   private StackChanges dryRun(StackSpecs specs, boolean prunes, List<String> staying) {
-    return new StackWrite(specs)
+    return write(specs)
         .with(variables.unchanged(app.name()))
         .pruning(prunes, staying)
         .plannedOn(basis)

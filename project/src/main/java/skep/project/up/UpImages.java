@@ -16,6 +16,7 @@ import skep.project.image.PendingPulls;
 import skep.project.image.ProjectImages;
 import skep.project.image.RegistryImages;
 import skep.project.kit.ProjectContext;
+import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
 import skep.project.up.UpOptions.ImageOptions;
 import skep.project.up.UpOptions.PullMode;
@@ -32,11 +33,28 @@ final class UpImages {
   /// What [#lastBuilds] have given, by image name. Another deployment may have moved the names.
   private final Map<String, String> references = new TreeMap<>();
 
+  /// By the name of a service.
+  private final Map<String, String> kept = new TreeMap<>();
+
   UpImages(ProjectContext context, UpOptions options) {
     this.context = context;
     this.options = options;
     this.images = options.images();
     this.pins = ImagePins.ofProject(context, images.sendsLogins());
+  }
+
+  /// Makes later attempts use the images of these specs, whose services are about to be removed.
+  void keep(StackSpecs specs) {
+    specs.services().forEach((name, spec) -> kept.put(name, SpecJson.image(spec)));
+  }
+
+  /// The specs with the images of [#keep].
+  StackSpecs withKept(StackSpecs specs) {
+    var services = new TreeMap<>(specs.services());
+    kept.forEach(
+        (name, image) ->
+            services.computeIfPresent(name, (_, spec) -> SpecJson.withImage(spec, image)));
+    return specs.withServices(services);
   }
 
   /// @param reuses whether an earlier build of a service's image will do

@@ -34,6 +34,7 @@ public record UpOptions(
     DataDecision data,
     ImageOptions images,
     FileOptions files,
+    SiteWish site,
     Optional<RestoreOptions> restore,
     ServiceOverrides overrides,
     Duration timeout) {
@@ -49,6 +50,20 @@ public record UpOptions(
       Optional<String> source,
       boolean sendsLogins,
       boolean isQuiet) {}
+
+  /// What the user says about running in place.
+  public enum SiteWish {
+    /// As the stack has it. For a new project, a terminal asks.
+    UNSTATED,
+    IN_PLACE,
+    NOT_IN_PLACE,
+    /// In place, unless the stack exists as a copy, which is refused.
+    AS_COMPOSE,
+    /// In place in this directory, wherever the data was before.
+    THIS_DIRECTORY,
+    /// The data leaves the directory for volumes.
+    MOVABLE
+  }
 
   /// When registries are asked for newer images.
   public enum PullMode {
@@ -82,6 +97,27 @@ public record UpOptions(
   ///
   /// @param decisive the key of the service whose exit code is the result; empty: the first to exit
   public record ExitWatch(Optional<String> decisive) {}
+
+  /// The same options with another wish, if the user has stated none.
+  public UpOptions withDefault(SiteWish wish) {
+    return new UpOptions(
+        named,
+        withDependencies,
+        isDry,
+        prunes,
+        recreates,
+        resets,
+        interrupts,
+        omitsBackups,
+        sharesData,
+        data,
+        images,
+        files,
+        site == SiteWish.UNSTATED ? wish : site,
+        restore,
+        overrides,
+        timeout);
+  }
 
   /// Whether the run is about this service, and not only about one that depends on it.
   boolean isNamed(String stack, String service) {

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
@@ -81,16 +82,19 @@ public final class ComposeCommands {
   }
 
   public static List<Command> all() {
-    return List.of(
+    var commands =
+        List.of(
             ComposeImages.build(),
             ConfigPrinter.command(),
             ComposeExec.copy(),
             ComposeDown.command(),
             ComposeExec.exec(),
+            ComposeCopies.fetchCommand(),
             ComposeLogs.command(),
             ComposeLists.projects(),
             ComposeLists.containers(),
             ComposeImages.pull(),
+            ComposeCopies.replaceCommand(),
             ComposeLifecycle.restartCommand(),
             ComposeRun.command(),
             ComposeLifecycle.startCommand(),
@@ -101,9 +105,11 @@ public final class ComposeCommands {
                     value("--format", "-f", "string", "Format output: pretty or json"),
                     flag("--short", "", "Only the number"))
                 .examples("skep compose version --short")
-                .runs(ComposeCommands::version))
-        .stream()
-        .map(ComposeCommands::complete)
+                .runs(ComposeCommands::version));
+    return Stream.concat(
+            commands.stream().map(ComposeCommands::complete),
+            PluginInstall.commands(VERSION).stream())
+        .sorted(Comparator.comparing(Command::fullName))
         .toList();
   }
 
@@ -132,6 +138,7 @@ public final class ComposeCommands {
   private static Exit run(Command command, CommandContext context, Arguments arguments) {
     ComposeArguments.checkGlobals(arguments);
     try {
+      DockerPlugin.requireNode(context, command);
       var exit = command.handler().run(context, arguments);
       return PLAIN_FAILURES.contains(exit) ? Exit.FAILED : exit;
     } catch (UserError e) {

@@ -6,6 +6,7 @@ import skep.compose.ComposeFaults.ComposeException;
 import skep.project.stack.FileFaults;
 import skep.project.up.UpOptions;
 import skep.project.up.UpOptions.ServiceOverrides;
+import skep.project.up.UpOptions.SiteWish;
 import skep.project.up.UpTarget;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
@@ -51,6 +52,9 @@ record ComposeDeploy(ComposeStack stack, UpTarget target, UpRun run) {
         arguments.has(ORPHANS)
             ? arguments.isOn(ORPHANS)
             : List.of("1", "true", "y").contains(wish.toLowerCase(Locale.ROOT));
-    return run.flags().options(named, prunes, !arguments.isOn("--build"), overrides);
+    var options = run.flags().options(named, prunes, !arguments.isOn("--build"), overrides);
+    return DockerPlugin.isActive(stack.context())
+        ? options.withDefault(SiteWish.AS_COMPOSE)
+        : options;
   }
 }

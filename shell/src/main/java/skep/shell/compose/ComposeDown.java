@@ -19,7 +19,9 @@ import skep.project.data.VolumeCensus;
 import skep.project.image.ProjectImages;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
+import skep.project.origin.OriginList;
 import skep.project.stack.FileFaults;
+import skep.project.up.SiteChange;
 import skep.project.volume.VolumeClient;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -73,6 +75,12 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
     }
     var _ = ComposeArguments.choice(arguments, "--rmi", "local", "all");
     var stack = ComposeStack.open(context, arguments, arguments.positionals());
+    if (DockerPlugin.isActive(context)
+        && !arguments.isOn(ProjectRemains.PURGE.name())
+        && OriginList.site(context, stack.name()).isPresent()) {
+      // As in Compose, nothing is asked. The origin has been checked without this flag.
+      stack = stack.with(ComposeArguments.with(arguments, "--yes", "true"));
+    }
     var leaving =
         arguments.positionals().isEmpty()
             ? stack.deployed()
@@ -142,6 +150,9 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
     }
     if (!isDry) {
       remains.remove(progress, stack.name());
+      if (purges()) {
+        SiteChange.forget(progress, stack.name());
+      }
     }
     return Exit.OK;
   }

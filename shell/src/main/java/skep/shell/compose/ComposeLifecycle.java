@@ -6,8 +6,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import skep.compose.ComposeFaults.ComposeException;
 import skep.deployments.RolloutJudge.RolloutGoal;
 import skep.model.ComposeOrder;
 import skep.model.Service;
@@ -19,10 +21,12 @@ import skep.project.kit.UserError;
 import skep.project.kit.Wait;
 import skep.project.rollout.AwaitedService;
 import skep.project.rollout.RolloutWatch;
+import skep.project.up.EditedFiles;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
+import skep.shell.project.DownCommand;
 import skep.shell.service.ServiceCommands;
 import skep.shell.service.TaskStart;
 import skep.shell.stack.StackWait;
@@ -52,7 +56,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
               var stack = ComposeStack.open(context, arguments, arguments.positionals());
               stack.requireDeployed();
               return new ComposeLifecycle(stack)
-                  .start(ComposeStack.closure(stack.selected(), stack::dependencies));
+                  .startWithFiles(ComposeStack.closure(stack.selected(), stack::dependencies));
             });
   }
 
@@ -65,7 +69,9 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
         .runs(
             (context, arguments) -> {
               var stack = opened(context, arguments);
-              return new ComposeLifecycle(stack).stop(stack.selected());
+              var exit = new ComposeLifecycle(stack).stop(stack.selected());
+              DownCommand.warnOfCopies(context, stack.selected());
+              return exit;
             });
   }
 
@@ -105,7 +111,60 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
         || stack.given().services().contains(stack.keyOf(service.name()));
   }
 
+  /// Sends the edited files of these services, as a new container under Compose would see them.
+  ///
+  /// @return the names of those whose tasks are replaced by that
+  private Set<String> sendEdits(List<Service> services) {
+    Optional<EditedFiles> found;
+    try {
+      found = EditedFiles.find(stack.context(), stack.given(), services);
+    } catch (ComposeException _) {
+      progress.warn(
+          "warning: edited files are not sent, because of faults that `skep compose config` shows");
+      return Set.of();
+    }
+    if (found.isEmpty()) {
+      if (services.stream().anyMatch(EditedFiles::mayHaveCopies)) {
+        progress.warn(
+            "note: no edited files are sent, because %s is not known to come from this directory"
+                .formatted(stack.name()));
+      }
+      return Set.of();
+    }
+    var edits = found.get();
+    boolean isDry = ComposeArguments.isDry(stack.arguments());
+    edits.warnOfUnsent();
+    if (!edits.paths().isEmpty()) {
+      progress.line((isDry ? "would send " : "Sending ") + String.join(", ", edits.paths()));
+    }
+    return isDry ? Set.of() : edits.send().keySet();
+  }
+
+  /// @param sent names of the services that [#sendEdits] has restarted already
+  private AwaitedService restart(Service service, Set<String> sent) {
+    return sent.contains(service.name())
+        ? AwaitedService.changed(service.id(), service.name())
+        : ServiceCommands.restart(progress, service.id());
+  }
+
+  private boolean hasExited(Service service) {
+    return mayRestart(service) && stack.tasks(service).stream().noneMatch(Task::isLive);
+  }
+
+  private Exit startWithFiles(List<Service> services) {
+    var starting =
+        services.stream()
+            .filter(EditedFiles::mayHaveCopies)
+            .filter(service -> isStopped(service) || hasExited(service))
+            .toList();
+    return start(services, sendEdits(starting));
+  }
+
   Exit start(List<Service> services) {
+    return start(services, Set.of());
+  }
+
+  private Exit start(List<Service> services, Set<String> sent) {
     for (var group : stack.inOrder(services)) {
       var changed = new ArrayList<AwaitedService>();
       for (var service : group) {
@@ -113,10 +172,9 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
           if (ServiceCommands.wasStopped(service) && announce("start", "Starting", service)) {
             ServiceCommands.start(progress, service.id());
           }
-        } else if (mayRestart(service)
-            && stack.tasks(service).stream().noneMatch(Task::isLive)
+        } else if ((sent.contains(service.name()) || hasExited(service))
             && announce("start", "Starting", service)) {
-          changed.add(ServiceCommands.restart(progress, service.id()));
+          changed.add(restart(service, sent));
         }
       }
       var exit =
@@ -219,6 +277,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
               .formatted(stack.keyOf(unnamed.getFirst().name())),
           "use `skep compose stop` and `start`; nothing was changed");
     }
+    var sent = sendEdits(named);
     var changed = new ArrayList<AwaitedService>();
     for (var service : named) {
       if (isStopped(service)) {
@@ -226,7 +285,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
           ServiceCommands.start(progress, service.id());
         }
       } else if (announce("restart", "Restarting", service) && !followers.contains(service)) {
-        changed.add(ServiceCommands.restart(progress, service.id()));
+        changed.add(restart(service, sent));
       }
     }
     var all = new ArrayList<>(named);

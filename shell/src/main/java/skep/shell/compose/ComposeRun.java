@@ -40,6 +40,8 @@ final class ComposeRun {
             flag("--build", "", "Build all images, and not only the missing ones"),
             many("--cap-add", "Add Linux capabilities"),
             many("--cap-drop", "Drop Linux capabilities"),
+            UpFlags.IN_PLACE,
+            UpFlags.NO_IN_PLACE,
             UpFlags.KEEP_DATA,
             UpFlags.START_EMPTY,
             ServiceRun.ENTRYPOINT,

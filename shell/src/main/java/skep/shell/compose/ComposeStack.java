@@ -64,6 +64,7 @@ record ComposeStack(
             project.name().options(),
             deployed(reads, project.stack()),
             project.stack());
+    DockerPlugin.requireOwn(stack);
     project.given().services().forEach(stack::require);
     return stack;
   }
@@ -84,6 +85,10 @@ record ComposeStack(
     return stack.equals(name)
         ? this
         : of(context, arguments, project, options.withName(stack), deployed(context, stack), stack);
+  }
+
+  ComposeStack with(Arguments others) {
+    return new ComposeStack(context, others, project, options, name, files, deployed);
   }
 
   /// The options from the flags.

@@ -44,6 +44,11 @@ public record ConsoleInterface(Console console) implements UserInterface {
     return confirms("Send them?");
   }
 
+  @Override
+  public boolean choosesInPlace() {
+    return confirms("Run it in place?");
+  }
+
   /// Asks a question whose default is no.
   boolean confirms(String question) {
     flush();

@@ -67,7 +67,8 @@ public final class CurrentProject {
     return ComposeApp.directory(options(environment)).map(Path::of);
   }
 
-  private static ProjectOptions options(Map<String, String> environment) {
+  /// The options that select it.
+  public static ProjectOptions options(Map<String, String> environment) {
     return ProjectOptions.of(
         new Source(
             List.of(),

@@ -4,6 +4,8 @@ import static skep.shell.kit.Command.Option.flag;
 
 import java.util.List;
 import skep.compose.ComposeFaults.ComposeException;
+import skep.data.volumes.InPlaceVolumes;
+import skep.model.ProjectMount;
 import skep.model.Service;
 import skep.project.data.MountRecorder;
 import skep.project.data.VolumeCensus;
@@ -88,12 +90,34 @@ public final class DownCommand {
       return Exit.OK;
     }
     var exit = StackRemoval.await(context, arguments, List.of(name), staying, Exit.OK);
+    if (!arguments.isOn("--purge")) {
+      warnOfCopies(context, services);
+    }
     if (!volumes.isEmpty() && !arguments.isOn("--volumes")) {
       context.line(
           "the data is kept for the next `skep up`; to delete it: skep volume rm "
               + String.join(" ", volumes));
     }
     return exit;
+  }
+
+  /// Manuals stop a project in order to archive its directories.
+  public static void warnOfCopies(CommandContext context, List<Service> services) {
+    var paths =
+        services.stream()
+            .flatMap(service -> service.taskSpec().containerSpec().mounts().stream())
+            .filter(mount -> !mount.readOnly())
+            .flatMap(mount -> ProjectMount.of(mount).stream())
+            .filter(project -> !project.isHostDirectory())
+            .map(ProjectMount::path)
+            .distinct()
+            .sorted()
+            .toList();
+    if (!paths.isEmpty()) {
+      context.warn(
+          "note: the data of %s is in volumes on the nodes, not in the project's directory; `skep compose fetch` copies it there"
+              .formatted(String.join(", ", paths)));
+    }
   }
 
   /// Asks on a terminal, unless the user has agreed already.
@@ -121,6 +145,7 @@ public final class DownCommand {
         .all().stream()
             .filter(used -> !used.services().isEmpty() && services.containsAll(used.services()))
             .map(used -> used.name())
+            .filter(name -> !InPlaceVolumes.isOne(name))
             .toList();
   }
 }

@@ -39,11 +39,14 @@ public final class UpCommand {
             flag("--force-recreate", "", "Replace the tasks of unchanged services too"),
             Option.value(
                 "--images-from", "stack", "Release the images that this stack runs; build nothing"),
+            UpFlags.IN_PLACE,
             StackDeploy.INTERRUPT,
             UpFlags.KEEP_DATA,
+            UpFlags.MOVABLE,
             UpFlags.NO_BACKUPS,
             flag("--no-build", "", "Use the images that were built or pulled before"),
             flag("--no-deps", "", "Leave out the dependencies of the named services"),
+            UpFlags.NO_IN_PLACE,
             flag("--no-wait", "", "Exit without waiting for the services"),
             ComposeFlags.PROFILE,
             ProjectFlags.DIRECTORY,
@@ -71,6 +74,7 @@ public final class UpCommand {
                 "Let this copy of a project write another copy's volumes and paths"),
             UpFlags.START_EMPTY,
             UpFlags.TIMEOUT,
+            UpFlags.USE_DIRECTORY,
             flag("--wait", "", "Wait until the services run (the default)"),
             StackDeploy.REGISTRY_AUTH,
             flag("--yes", "-y", "Send more than 100MiB of project files without asking"))

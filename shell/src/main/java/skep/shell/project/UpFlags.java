@@ -11,6 +11,7 @@ import skep.project.up.UpOptions;
 import skep.project.up.UpOptions.ImageOptions;
 import skep.project.up.UpOptions.PullMode;
 import skep.project.up.UpOptions.ServiceOverrides;
+import skep.project.up.UpOptions.SiteWish;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
 import skep.shell.stack.StackDeploy;
@@ -39,6 +40,18 @@ public record UpFlags(Arguments arguments, Optional<Duration> timeout, boolean i
           "",
           "Deploy a copy, such as a preview, without the files' backup settings");
 
+  public static final Option IN_PLACE =
+      Option.flag(
+          "--in-place", "", "Bind the project's directory as Compose does, and run on this node");
+  public static final Option NO_IN_PLACE =
+      Option.flag("--no-in-place", "", "Send copies of the project's files, and do not ask");
+  static final Option USE_DIRECTORY =
+      Option.flag(
+          "--use-directory", "", "Run in place here, although the project's data was elsewhere");
+  static final Option MOVABLE =
+      Option.flag(
+          "--movable", "", "Stop a project that runs in place, and move its data into volumes");
+
   /// @param named keys of the services that the command is about
   /// @param reuses whether only missing images are built
   public UpOptions options(
@@ -59,6 +72,7 @@ public record UpFlags(Arguments arguments, Optional<Duration> timeout, boolean i
         data(),
         images(reuses),
         new FileOptions(isDry, arguments.isOn("--yes"), arguments.texts("--send")),
+        site(),
         restore(isDry),
         overrides,
         timeout.orElse(DEFAULT_TIMEOUT));
@@ -69,6 +83,24 @@ public record UpFlags(Arguments arguments, Optional<Duration> timeout, boolean i
       throw UserError.usage(
           "%s and %s exclude each other".formatted(flag, other), "use one of them");
     }
+  }
+
+  private SiteWish site() {
+    for (var inPlace : List.of(IN_PLACE, USE_DIRECTORY)) {
+      exclude(inPlace.name(), NO_IN_PLACE.name());
+      exclude(inPlace.name(), MOVABLE.name());
+    }
+    exclude(MOVABLE.name(), "--restore");
+    if (arguments.isOn(MOVABLE.name())) {
+      return SiteWish.MOVABLE;
+    }
+    if (arguments.isOn(USE_DIRECTORY.name())) {
+      return SiteWish.THIS_DIRECTORY;
+    }
+    if (arguments.isOn(IN_PLACE.name())) {
+      return SiteWish.IN_PLACE;
+    }
+    return arguments.isOn(NO_IN_PLACE.name()) ? SiteWish.NOT_IN_PLACE : SiteWish.UNSTATED;
   }
 
   private DataDecision data() {

@@ -355,6 +355,7 @@ public final class ServiceCommands {
             context.api().post(ApiPath.of("skep", "tasks", task, "restart"), "");
           }
           context.line(name);
+          UnsentEdits.warn(context, ModelJson.read(Service.class, JsonText.write(service)));
           return awaited;
         });
   }

@@ -16,8 +16,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import skep.base.Directories;
 import skep.client.MountSources.HostPath;
+import skep.data.volumes.InPlaceVolumes;
 import skep.engine.Engine.EngineException;
 import skep.engine.EngineData;
+import skep.engine.EngineData.DataRoot;
+import skep.engine.EngineData.RunningUser;
+import skep.engine.EngineData.VolumePlace;
 import skep.engine.EngineMounts;
 import skep.engine.EngineVolumes;
 import skep.engine.MemoryVolumes;
@@ -27,17 +31,23 @@ import skep.model.Task;
 import skep.model.Volume.Storage;
 
 /// Volumes with real files in a directory. Containers are never frozen, hosts have no paths that
-/// could be bound, and images declare nothing. Thread-safe.
+/// could be bound until [#shareFiles], and images declare nothing. Thread-safe.
 final class DirectoryVolumes implements EngineData, EngineMounts, MemoryVolumes.Host {
   private final Path root;
   private final Predicate<String> isInUse;
   private final SortedMap<String, VolumeCopy> copies = new TreeMap<>();
   private final MemoryVolumes volumes = new MemoryVolumes(this, copies);
 
+  private volatile boolean sharesFiles;
+
   /// @param isInUse whether a running container mounts a volume
   DirectoryVolumes(Path root, Predicate<String> isInUse) {
     this.root = root;
     this.isInUse = isInUse;
+  }
+
+  void shareFiles() {
+    sharesFiles = true;
   }
 
   EngineVolumes volumes() {
@@ -52,6 +62,7 @@ final class DirectoryVolumes implements EngineData, EngineMounts, MemoryVolumes.
       var result = effect.get();
       for (var name : copies.keySet()) {
         if (!before.contains(name)) {
+          Files.createDirectories(own(name));
           Files.createDirectories(data(name));
         }
       }
@@ -78,7 +89,7 @@ final class DirectoryVolumes implements EngineData, EngineMounts, MemoryVolumes.
   }
 
   private Path data(String volume) {
-    return own(volume).resolve("_data");
+    return InPlaceVolumes.directory(volume).map(Path::of).orElse(own(volume).resolve("_data"));
   }
 
   @Override
@@ -89,7 +100,10 @@ final class DirectoryVolumes implements EngineData, EngineMounts, MemoryVolumes.
   @Override
   public Optional<VolumePlace> locate(String volume) {
     return directory(volume)
-        .map(data -> new VolumePlace(volume, data, own(volume), false, new TreeMap<>()));
+        .map(
+            data ->
+                new VolumePlace(
+                    volume, data, own(volume), InPlaceVolumes.isOne(volume), new TreeMap<>()));
   }
 
   @Override
@@ -158,7 +172,9 @@ final class DirectoryVolumes implements EngineData, EngineMounts, MemoryVolumes.
 
   @Override
   public HostPath inspect(String hostPath) {
-    return new HostPath(hostPath, false, false, false, false);
+    var path = Path.of(hostPath);
+    boolean exists = sharesFiles && Files.exists(path);
+    return new HostPath(hostPath, exists, exists && Files.isDirectory(path), false, false);
   }
 
   @Override

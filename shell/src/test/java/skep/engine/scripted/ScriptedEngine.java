@@ -12,6 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import skep.engine.Engine;
+import skep.engine.Engine.EngineException;
+import skep.engine.Engine.EngineListener;
 import skep.engine.EngineData;
 import skep.engine.EngineImages;
 import skep.engine.EngineMounts;
@@ -52,6 +54,11 @@ public final class ScriptedEngine implements Engine {
 
   private boolean isMounted(String volume) {
     return running().stream().anyMatch(each -> each.volumes().contains(volume));
+  }
+
+  /// From now on, its host has the files of this machine.
+  public void shareFiles() {
+    volumes.shareFiles();
   }
 
   public Overlay overlay() {

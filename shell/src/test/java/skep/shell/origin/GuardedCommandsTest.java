@@ -54,7 +54,9 @@ final class GuardedCommandsTest {
       compose cp web:/a b
       compose down
       compose exec web true
+      compose fetch
       compose pull
+      compose replace data
       compose restart
       compose run web true
       compose start

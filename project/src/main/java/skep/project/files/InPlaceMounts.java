@@ -1,0 +1,212 @@
+package skep.project.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import skep.compose.ComposeMounts.FileUse;
+import skep.compose.StackSpecs;
+import skep.data.volumes.InPlaceVolumes;
+import skep.model.ComposeLabels;
+import skep.model.ProjectMount;
+import skep.model.StackOrigin.InPlaceSite;
+import skep.model.VolumeInfo.CopyInfo;
+import skep.model.VolumeInfo.CopyRole;
+import skep.project.files.ServiceMounts.BindMount;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.stack.SpecJson;
+import skep.project.stack.SpecJson.MountJson;
+import skep.spec.DataMounts;
+import skep.spec.ProjectBackup;
+import skep.text.Value;
+import skep.tree.Utf8Paths;
+
+/// Binds the paths of a project that runs in place, as Compose does. Writable directories get one
+/// of the [InPlaceVolumes].
+record InPlaceMounts(InPlaceSite site, LocalFiles local, SwarmFacts facts, FilePlan plan) {
+  private static final int NAME_CHARS_MAX = 255;
+  private static final String EXCLUDE = ProjectBackup.LABEL_PREFIX + ProjectBackup.EXCLUDE;
+
+  /// The specs with the label and the constraint.
+  static StackSpecs placed(StackSpecs specs, InPlaceSite site) {
+    var services = new TreeMap<>(specs.services());
+    services.replaceAll(
+        (_, spec) ->
+            SpecJson.withConstraint(
+                SpecJson.withLabel(
+                    withExclusions(spec, site), ComposeLabels.IN_PLACE, site.directory()),
+                site.constraint()));
+    return specs.withServices(services);
+  }
+
+  /// Backups know a directory by the path in its mount, which is absolute here.
+  private static Value withExclusions(Value spec, InPlaceSite site) {
+    var excluded = SpecJson.read(spec).labels().get(EXCLUDE);
+    if (excluded == null) {
+      return spec;
+    }
+    var project = Utf8Paths.of(site.directory());
+    var paths =
+        excluded
+            .lines()
+            .map(
+                name ->
+                    name.startsWith(".") || name.startsWith("/")
+                        ? Utf8Paths.text(real(project.resolve(Utf8Paths.of(name)).normalize()))
+                        : name);
+    return SpecJson.withLabel(spec, EXCLUDE, String.join("\n", paths.toList()));
+  }
+
+  /// The path without the links in its existing part.
+  private static Path real(Path path) {
+    for (var existing = path; existing != null; existing = existing.getParent()) {
+      try {
+        return existing.toRealPath().resolve(existing.relativize(path));
+      } catch (IOException _) {
+        // It is missing, or in a directory that only a container's user may enter.
+      }
+    }
+    return path;
+  }
+
+  /// @param sources the absolute path of each of the service's bind mounts
+  /// @param isJob whether it runs only once, and so needs no backups
+  void bind(ServiceMounts service, Map<BindMount, Path> sources, boolean isJob) {
+    var directories = new LinkedHashMap<BindMount, Path>();
+    sources.forEach(
+        (bind, source) -> {
+          if (bind.source().startsWith("/") && HostMounts.isSystemPath(source)) {
+            return;
+          }
+          if (!isJob && holdsData(bind, source)) {
+            directories.put(bind, real(source));
+          } else {
+            bindPlainly(bind, source);
+          }
+        });
+    // Other services do not count, so that `up SERVICE` gives the same mounts as `up`.
+    var layout = new MountLayout(directories.values(), List.of());
+    directories.forEach(
+        (bind, source) -> {
+          var root = layout.rootOf(source).orElseThrow();
+          var path = Utf8Paths.text(root);
+          var name = InPlaceVolumes.name(path);
+          var project =
+              new ProjectMount(path, Utf8Paths.text(root.relativize(source)), Optional.empty());
+          put(
+              service,
+              source,
+              ServiceMounts.volume(name, project, bind.target(), true, "")
+                  .withLocalDriver(HostMounts.options(path)));
+        });
+  }
+
+  /// Docker makes a directory of a source that is missing.
+  private static boolean holdsData(BindMount bind, Path source) {
+    return bind.isWritable()
+        && !bind.isTemplate()
+        && !bind.service().isGlobal()
+        && Set.of("CreateMountpoint").containsAll(options(bind))
+        && (Files.isDirectory(source) || Files.notExists(source))
+        && !HostMounts.isSystemPath(real(source))
+        && InPlaceVolumes.name(Utf8Paths.text(real(source))).length() <= NAME_CHARS_MAX;
+  }
+
+  private static Set<String> options(BindMount bind) {
+    return bind.mount().parsed().bindOptions().fields().keySet();
+  }
+
+  /// Links stay in the path, so that a restart follows one that was changed.
+  private void bindPlainly(BindMount bind, Path source) {
+    var mount = bind.mount().withSource(Utf8Paths.text(source));
+    // The syntax in which an Engine creates a source has no other options.
+    boolean mayCreate = Set.of("CreateMountpoint", "Propagation").containsAll(options(bind));
+    put(bind.service(), source, mayCreate ? mount.creatingSource() : mount);
+  }
+
+  /// Binds a secret or config that has `file:`. Only the swarm can expand a template, and a pipe is
+  /// gone when the container starts.
+  void bind(ServiceMounts service, FileUse use) {
+    var source = Utf8Paths.of(use.source());
+    if (use.isTemplate()
+        || (use.isStored() && (!Files.isRegularFile(source) || source.startsWith("/dev")))) {
+      return;
+    }
+    var target = Utf8Paths.of(use.target()).normalize();
+    service.correctFile(use.isSecret(), target, Optional.empty());
+    put(service, source, MountJson.of("bind", use.source(), target, false));
+  }
+
+  private void put(ServiceMounts service, Path source, MountJson mount) {
+    service.put(mount);
+    if (!facts.isMounted(service.name(), mount.source())) {
+      plan.row(
+          source.startsWith(local.project()) ? local.display(source) : Utf8Paths.text(source),
+          "bind mount",
+          "in place on " + site.node());
+    }
+  }
+
+  /// @throws UserError if the service could never start on the project's node
+  void requireFit(ServiceMounts service) {
+    if (facts.nodes().stream().noneMatch(service::allows)) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "the constraints of %s exclude %s, where the project runs in place"
+              .formatted(service.name(), site.node()),
+          "remove them from the Compose file; nothing was changed");
+    }
+    for (var mount : SpecJson.mounts(service.spec())) {
+      var name = mount.source().replace("{{.Task.Slot}}", "1");
+      var homes =
+          facts.volume(name).stream()
+              .flatMap(volume -> volume.copies(CopyRole.HOME).stream())
+              .filter(CopyInfo::exists)
+              .map(CopyInfo::node)
+              .toList();
+      // By name, because a host that has joined again finds its volumes under a new id.
+      if (!homes.isEmpty() && !homes.contains(site.node())) {
+        var command = InPlaceVolumes.isOne(name) ? "home --empty" : "mv";
+        throw new UserError(
+            Exit.CONFLICT,
+            "volume %s is on %s, and the project runs in place on %s"
+                .formatted(name, homes.getFirst(), site.node()),
+            "run `skep volume %s %s %s` first; nothing was changed"
+                .formatted(command, name, site.node()));
+      }
+    }
+  }
+
+  /// The stack without the secrets and configs that are bound now, so the swarm stores no copy.
+  ///
+  /// @param before the stack as the files have it
+  static StackSpecs withoutBoundFiles(StackSpecs before, StackSpecs after) {
+    var unused = used(before);
+    unused.removeAll(used(after));
+    var secrets = new TreeMap<>(after.secrets());
+    var configs = new TreeMap<>(after.configs());
+    secrets.keySet().removeAll(unused);
+    configs.keySet().removeAll(unused);
+    return new StackSpecs(
+        after.stack(), after.networks(), secrets, configs, after.services(), after.warnings());
+  }
+
+  /// Labels name the credentials of backups.
+  private static Set<String> used(StackSpecs specs) {
+    var names = new TreeSet<String>();
+    for (var spec : SpecJson.read(specs).values()) {
+      var container = spec.taskTemplate().containerSpec();
+      container.files().forEach(file -> names.add(file.name()));
+      names.addAll(spec.labels().values());
+      container.mounts().forEach(mount -> names.addAll(DataMounts.spec(mount).labels().values()));
+    }
+    return names;
+  }
+}

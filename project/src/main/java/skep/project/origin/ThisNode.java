@@ -1,0 +1,113 @@
+package skep.project.origin;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.DaemonInfo;
+import skep.client.MountSources;
+import skep.client.MountSources.HostPath;
+import skep.client.MountSources.NodeSources;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.project.kit.Exit;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+import skep.text.Value;
+import skep.tree.Utf8Paths;
+
+/// The node on which the command runs.
+public record ThisNode(ProjectContext context) {
+  private static final String COMPOSE_PROJECT = "com.docker.compose.project";
+  private static final int NOT_FOUND = 404;
+
+  /// Empty if the daemon is reached over SSH.
+  public Optional<Node> find() {
+    if (!context.api().isLocal()) {
+      return Optional.empty();
+    }
+    var id = context.get(DaemonInfo.class, ApiPath.of("info")).id();
+    return context.list(Node.class, ApiPath.of("nodes")).stream()
+        .filter(node -> node.id().equals(id))
+        .findFirst();
+  }
+
+  /// Whether the node's Engine has this very directory. It may not if the command runs in a
+  /// container, or if the socket is forwarded. Where the user may write, a directory with a random
+  /// name tells it from another one at the same path.
+  public boolean sees(Node node, Path directory) {
+    try {
+      if (!Files.isWritable(directory)) {
+        return has(node, directory);
+      }
+      var probe = Files.createTempDirectory(directory, ".skep-probe-");
+      try {
+        return has(node, probe);
+      } finally {
+        Files.delete(probe);
+      }
+    } catch (IOException e) {
+      throw UserError.unreadable(directory, e, "nothing was changed");
+    }
+  }
+
+  private boolean has(Node node, Path path) {
+    var text = Utf8Paths.text(path);
+    var question = ModelJson.write(new MountSources(List.of(text), List.of()));
+    var json = context.api().post(ApiPath.of("skep", "mount-sources"), question);
+    for (var response : ModelJson.readList(NodeSources.class, json)) {
+      if (response.nodeId().equals(node.id())) {
+        if (!response.error().isEmpty()) {
+          throw new UserError(
+              Exit.CONFLICT,
+              "cannot check the project's directory on %s: %s"
+                  .formatted(node.name(), response.error()),
+              "see `skep node ls`; nothing was changed");
+        }
+        return response.at(text).filter(HostPath::exists).isPresent();
+      }
+    }
+    return false;
+  }
+
+  /// Two databases on one directory would destroy it.
+  ///
+  /// @throws UserError if the node's Engine has containers that Docker Compose made for the project
+  public void requireNoComposeContainers(String project) {
+    var path =
+        ApiPath.of("containers", "json")
+            .with("all", "1")
+            .filter("label", COMPOSE_PROJECT + "=" + project);
+    List<String> names;
+    try {
+      names = ofCompose(context.get(path));
+    } catch (ApiException e) {
+      if (e.status() != NOT_FOUND) {
+        throw e;
+      }
+      return; // The node has no Docker Engine, as in the demo.
+    }
+    if (!names.isEmpty()) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "Docker Compose has made containers of project %s on this host: %s"
+              .formatted(project, String.join(", ", names)),
+          "to let skep take the project over with its volumes and directories, run `docker stop %1$s && docker rm %1$s`; nothing was changed"
+              .formatted(String.join(" ", names)));
+    }
+  }
+
+  /// Containers inherit the project's label from an image that Compose has built, but not the hash.
+  static List<String> ofCompose(Value containers) {
+    return containers.items().stream()
+        .filter(each -> each.get("Labels").get("com.docker.compose.config-hash").isPresent())
+        .filter(each -> !each.get("Labels").get("com.docker.swarm.task.id").isPresent())
+        .flatMap(each -> each.get("Names").texts().stream().limit(1))
+        .map(name -> name.replaceFirst("^/", ""))
+        .sorted()
+        .toList();
+  }
+}

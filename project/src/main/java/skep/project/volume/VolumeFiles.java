@@ -1,0 +1,167 @@
+package skep.project.volume;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import skep.backup.VolumeArchive.CheckedArchive;
+import skep.base.Directories;
+import skep.base.Subprocess;
+import skep.client.TransferRequest;
+import skep.client.VolumeBackups;
+import skep.client.VolumeBackups.ExportSpec;
+import skep.client.VolumeBackups.RestoreSpec;
+import skep.model.ModelJson;
+import skep.model.VolumeBackup.BackupSource;
+import skep.project.kit.ProjectContext;
+import skep.project.kit.UserError;
+import skep.spec.BackupOptions;
+
+/// Exchanges the files of one volume with a directory of this machine, by the transfers of backups.
+/// The machine's `tar` keeps owners, modes and links.
+public record VolumeFiles(ProjectContext context, String volume) {
+  /// Makes `target` what the volume has. That happens only after the whole copy has arrived.
+  ///
+  /// @param isFile whether the volume holds one file
+  /// @return where the earlier content of `target` is now
+  public Optional<Path> fetch(Path target, boolean isFile) {
+    try {
+      var parent = Files.createDirectories(target.resolveSibling("."));
+      var staging = Files.createTempDirectory(parent, ".skep-fetch-");
+      try (var _ = context.pacer().onExit(() -> Directories.deleteTreeQuietly(staging))) {
+        download(staging);
+        var root = staging.resolve(volume);
+        var fetched = isFile ? onlyFile(root) : root;
+        var aside = setAside(target);
+        Files.move(fetched, target);
+        return aside;
+      } finally {
+        Directories.deleteTreeQuietly(staging);
+      }
+    } catch (IOException e) {
+      throw BackupClient.failed("cannot fetch " + target, e, "the volume is unchanged");
+    }
+  }
+
+  private static Path onlyFile(Path directory) throws IOException {
+    var files = Directories.list(directory);
+    if (files.size() != 1) {
+      throw new IOException("its volume does not hold exactly one file");
+    }
+    return files.getFirst();
+  }
+
+  private static Optional<Path> setAside(Path target) throws IOException {
+    if (Files.notExists(target, LinkOption.NOFOLLOW_LINKS)) {
+      return Optional.empty();
+    }
+    if (Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)
+        && Files.isReadable(target)
+        && Directories.list(target).isEmpty()) {
+      Files.delete(target);
+      return Optional.empty();
+    }
+    for (int number = 1; ; number++) {
+      var aside = target.resolveSibling(target.getFileName() + ".old-" + number);
+      if (Files.notExists(aside, LinkOption.NOFOLLOW_LINKS)) {
+        return Optional.of(Files.move(target, aside));
+      }
+    }
+  }
+
+  /// The node and the marker of the volume's current data, without the volumes beside it.
+  private BackupSource source() {
+    var all =
+        context.get(
+            BackupSource.class, new BackupClient(context, volume).path("source").with("dump", "0"));
+    var markers = new TreeMap<>(all.markers());
+    markers.keySet().retainAll(Set.of(volume));
+    return new BackupSource(all.nodeId(), all.node(), List.of(volume), markers, "");
+  }
+
+  private void download(Path directory) throws IOException {
+    var source = source();
+    var request = new TransferRequest(source.nodeId(), VolumeBackups.EXPORT, Map.of());
+    try (var stream = context.api().transfer(request)) {
+      stream.writeText(
+          ModelJson.write(new ExportSpec(source, BackupOptions.DEFAULT_MAX_PAUSE.toMillis(), "")));
+      var _ = stream.readText();
+      var archive = new CheckedArchive(stream.in(), true);
+      var tar = tar(directory, "-xpf", "-", volume).stdin(Redirect.PIPE).start();
+      try {
+        feed(archive, tar);
+        archive.verify();
+        await(tar);
+      } finally {
+        tar.destroy();
+      }
+    }
+  }
+
+  /// tar may end at the archive's end marker, before the checksum, or with an error of its own.
+  private static void feed(InputStream archive, Process tar) throws IOException {
+    var buffer = new byte[64 << 10];
+    for (int count = archive.read(buffer); count >= 0; count = archive.read(buffer)) {
+      try {
+        tar.getOutputStream().write(buffer, 0, count);
+        tar.getOutputStream().flush();
+      } catch (IOException _) {
+        await(tar);
+        return;
+      }
+    }
+    tar.getOutputStream().close();
+  }
+
+  /// Makes the directory the volume's data. Its services restart, and their data is set aside.
+  public void replace(Path directory) {
+    var node = new VolumeClient(context).node(source().nodeId());
+    var sources = new TreeMap<>(Map.of(volume, ""));
+    String copy;
+    var request = new TransferRequest(node.id(), VolumeBackups.IMPORT, Map.of());
+    try (var stream = context.api().transfer(request)) {
+      stream.writeText(ModelJson.write(new RestoreSpec("", sources)));
+      var tar = tar(directory, "-cf", "-", ".").stdin(Subprocess.NO_INPUT).start();
+      try {
+        tar.getInputStream().transferTo(stream.out());
+        // tar completes the archive also without a file that it cannot read.
+        await(tar);
+      } finally {
+        tar.destroy();
+      }
+      stream.out().close();
+      copy = stream.readText();
+    } catch (IOException e) {
+      throw BackupClient.failed("cannot send " + directory, e, "its volume is unchanged");
+    }
+    RepositoryClient.install(context, node, sources, copy);
+  }
+
+  /// Without the variable, macOS adds a file with the attributes of each file.
+  private static Subprocess tar(Path directory, String... arguments) {
+    var words = new ArrayList<>(List.of("tar", "--numeric-owner"));
+    words.addAll(List.of(arguments));
+    return Subprocess.of(words)
+        .in(directory)
+        .environment(Map.of("COPYFILE_DISABLE", "1"))
+        .stderr(Redirect.INHERIT);
+  }
+
+  private static void await(Process tar) throws IOException {
+    try {
+      if (tar.waitFor() != 0) {
+        throw new IOException("tar has failed with exit code " + tar.exitValue());
+      }
+    } catch (InterruptedException _) {
+      throw UserError.interrupted("interrupted", "the volume is unchanged");
+    }
+  }
+}

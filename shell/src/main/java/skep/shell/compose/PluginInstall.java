@@ -1,0 +1,224 @@
+package skep.shell.compose;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import skep.base.AtomicFile;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.kit.UserError.FileTrouble;
+import skep.project.kit.WorkingDirectory;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Option;
+import skep.shell.kit.CommandContext;
+import skep.text.JsonText;
+import skep.text.ShellWords;
+
+/// `skep compose install` and `uninstall`: the script that makes `docker compose` run skep.
+final class PluginInstall {
+  private static final String FILE = "docker-compose";
+  private static final Option SYSTEM = Option.flag("--system", "", "For all users of this host");
+
+  /// In the order in which Docker's client searches them, after the user's.
+  private static final List<Path> SYSTEM_DIRECTORIES =
+      Stream.of("/usr/local/lib", "/usr/local/libexec", "/usr/lib", "/usr/libexec")
+          .map(parent -> Path.of(parent, "docker", "cli-plugins"))
+          .toList();
+
+  /// Tells this file from Docker Compose, also for later versions of skep.
+  private static final String HEAD = "#!/bin/sh\n# Written by `skep compose install`.\n";
+
+  /// Docker's client passes its whole command line, so its own flags come before `compose`. Only it
+  /// knows which Engine these, its variables and its contexts select.
+  private static String script(String version, String program) {
+    return """
+      case ${1-} in
+      docker-cli-plugin-metadata)
+        echo '{"SchemaVersion":"0.1.0","Vendor":"skep","Version":"v%1$s","ShortDescription":"Compose projects on skep"}'
+        exit
+        ;;
+      __complete*) exit 0 ;;
+      esac
+      docker=${DOCKER_CLI_PLUGIN_ORIGINAL_CLI_COMMAND-}
+      unset DOCKER_CLI_PLUGIN_ORIGINAL_CLI_COMMAND
+      flags=
+      while [ -n "$docker" ] && [ $# -gt 0 ]; do
+        word=$1
+        shift
+        case $word in
+        compose) break ;;
+        help) set -- compose --help ;;
+        -c | --context | -H | --host | --config)
+          flags="$flags $word ${1-}"
+          shift
+          ;;
+        -c?* | --context=* | -H?* | --host=* | --config=*) flags="$flags $word" ;;
+        -l | --log-level | --tlscacert | --tlscert | --tlskey) shift ;;
+        esac
+      done
+      case ${1-} in
+      -v | --version) set -- version ;;
+      esac
+      set -f
+      # shellcheck disable=SC2086
+      engine=$("${docker:-docker}" $flags context inspect --format '{{.Endpoints.docker.Host}}' </dev/null)
+      %2$s=$engine SKEP_CONTEXT=default exec %3$s compose "$@"
+      """
+        .formatted(version, DockerPlugin.VARIABLE, program);
+  }
+
+  private PluginInstall() {}
+
+  /// @param version of Docker Compose that skep follows
+  static List<Command> commands(String version) {
+    return List.of(
+        Command.of("compose install", "Make `docker compose` run skep on this node")
+            .flags(SYSTEM)
+            .examples("skep compose install", "skep compose install --system")
+            .runs((context, arguments) -> install(context, arguments, version)),
+        Command.of("compose uninstall", "Take `skep compose install` back")
+            .flags(SYSTEM)
+            .examples("skep compose uninstall")
+            .runs(PluginInstall::uninstall));
+  }
+
+  /// The files that Docker's client looks for; the first that exists is the plugin.
+  private static List<Path> candidates(Map<String, String> environment) {
+    var directories = new ArrayList<Path>();
+    try {
+      JsonText.read(Files.readString(configuration(environment).resolve("config.json")))
+          .get("cliPluginsExtraDirs")
+          .texts()
+          .forEach(extra -> directories.add(Path.of(extra)));
+    } catch (IOException | IllegalArgumentException _) {
+      // Docker's client does without the file too.
+    }
+    directories.add(configuration(environment).resolve("cli-plugins"));
+    directories.addAll(SYSTEM_DIRECTORIES);
+    return directories.stream().map(directory -> directory.resolve(FILE)).distinct().toList();
+  }
+
+  private static Path configuration(Map<String, String> environment) {
+    var given = environment.getOrDefault("DOCKER_CONFIG", "");
+    return given.isEmpty()
+        ? Path.of(environment.getOrDefault("HOME", System.getProperty("user.home")), ".docker")
+        : WorkingDirectory.of(environment).resolve(given);
+  }
+
+  private static Path file(CommandContext context, Arguments arguments) {
+    return arguments.isOn(SYSTEM.name())
+        ? SYSTEM_DIRECTORIES.getFirst().resolve(FILE)
+        : configuration(context.environment()).resolve("cli-plugins").resolve(FILE);
+  }
+
+  private static boolean isOwn(Path file) {
+    if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+      return false;
+    }
+    try (var in = Files.newInputStream(file)) {
+      return new String(in.readNBytes(HEAD.length()), UTF_8).equals(HEAD);
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private static void requireOwnOrAbsent(Path file, String hint) {
+    if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !isOwn(file)) {
+      throw new UserError(Exit.FAILED, file + " is not skep's, and stays as it is", hint);
+    }
+  }
+
+  /// By its path, because cron and sudo have another `PATH`.
+  private static String program(Map<String, String> environment) {
+    return Stream.of(environment.getOrDefault("PATH", "").split(":"))
+        .filter(directory -> directory.startsWith("/"))
+        .map(directory -> Path.of(directory, "skep"))
+        .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
+        .map(Path::toString)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new UserError(
+                    Exit.FAILED,
+                    "the plugin runs the program skep, which is not on the PATH",
+                    "run `skep install` first"));
+  }
+
+  private static Exit install(CommandContext context, Arguments arguments, String version) {
+    var file = file(context, arguments);
+    requireOwnOrAbsent(file, "to use skep in its place, move it away first");
+    var program = ShellWords.quoted(program(context.environment()));
+    try {
+      createDirectories(file.resolveSibling("."), arguments.isOn(SYSTEM.name()));
+      AtomicFile.at(file).permissions("rwxr-xr-x").write(HEAD + script(version, program));
+    } catch (IOException e) {
+      throw unwritable(file, e);
+    }
+    var existing = candidates(context.environment()).stream().filter(Files::exists).toList();
+    var undo = "skep compose uninstall" + (arguments.isOn(SYSTEM.name()) ? " --system" : "");
+    context.line("installed %s; `%s` removes it".formatted(file, undo));
+    for (var other : existing) {
+      if (!isOwn(other)) {
+        context.warn(
+            existing.indexOf(other) < existing.indexOf(file)
+                ? "warning: your `docker compose` still runs %s, which comes first".formatted(other)
+                : "note: it hides %s, which still works by that path".formatted(other));
+      }
+    }
+    return Exit.OK;
+  }
+
+  /// Root's umask must not hide the system's plugin from other users.
+  private static void createDirectories(Path directory, boolean isForAll) throws IOException {
+    var missing = new ArrayList<Path>();
+    for (var each = directory.normalize();
+        each != null && Files.notExists(each);
+        each = each.getParent()) {
+      missing.add(each);
+    }
+    for (var each : missing.reversed()) {
+      Files.createDirectory(each);
+      if (isForAll) {
+        Files.setPosixFilePermissions(each, PosixFilePermissions.fromString("rwxr-xr-x"));
+      }
+    }
+  }
+
+  private static Exit uninstall(CommandContext context, Arguments arguments) {
+    var file = file(context, arguments);
+    requireOwnOrAbsent(file, "");
+    try {
+      context.line(Files.deleteIfExists(file) ? "removed " + file : "there is no " + file);
+    } catch (IOException e) {
+      throw unwritable(file, e);
+    }
+    candidates(context.environment()).stream()
+        .filter(Files::exists)
+        .findFirst()
+        .ifPresent(
+            next ->
+                context.warn(
+                    isOwn(next)
+                        ? "note: `docker compose` is still skep's, through " + next
+                        : "warning: `docker compose` runs %s now, which does not know skep's containers; remove a project with `skep down` before you start it there"
+                            .formatted(next)));
+    return Exit.OK;
+  }
+
+  private static UserError unwritable(Path file, IOException e) {
+    return new UserError(
+        Exit.FAILED,
+        "cannot change %s: %s".formatted(file, FileTrouble.reason(e)),
+        e instanceof AccessDeniedException ? "run it as root" : "");
+  }
+}
