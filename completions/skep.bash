@@ -230,6 +230,13 @@ _skep() {
     takes=' --ansi --confirm --env -e --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p --user -u --workdir -w '
     stops='1'
     ;;
+  'compose fetch')
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --to --help'
+    takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --to '
+    ;;
+  'compose install')
+    flags='--system --help'
+    ;;
   'compose logs')
     flags='--all-resources --ansi --compatibility --dry-run --env-file --file --follow -f --grep --index --no-ansi --no-color --no-log-prefix --parallel --pretty --profile --progress --project-directory --project-name -p --since --tail -n --timestamps -t --until --verbose --help'
     takes=' --ansi --env-file --file --grep --index --parallel --profile --progress --project-directory --project-name -p --since --tail -n --until '
@@ -245,6 +252,10 @@ _skep() {
   'compose pull')
     flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --ignore-buildable --ignore-pull-failures --include-deps --no-ansi --no-parallel --parallel --policy --profile --progress --project-directory --project-name -p --quiet -q --verbose --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --policy --profile --progress --project-directory --project-name -p '
+    ;;
+  'compose replace')
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --yes --help'
+    takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose restart')
     flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --no-deps --parallel --profile --progress --project-directory --project-name -p --timeout -t --verbose --help'
@@ -266,6 +277,9 @@ _skep() {
   'compose stop')
     flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --timeout -t --verbose --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --timeout -t '
+    ;;
+  'compose uninstall')
+    flags='--system --help'
     ;;
   'compose up')
     flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --compatibility --confirm --detach -d --dry-run --env-file --exit-code-from --file -f --force-recreate --images-from --interrupt --keep-data --menu --no-ansi --no-attach --no-backups --no-build --no-color --no-deps --no-log-prefix --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --reset --restore --restore-from --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --verbose --wait --wait-timeout --with-registry-auth --yes -y --help'
@@ -827,7 +841,7 @@ _skep() {
     takes=' --prefix '
     ;;
   'up')
-    flags='--build --confirm --detach -d --dry-run --env-file --file -f --force-recreate --images-from --interrupt --keep-data --no-backups --no-build --no-deps --no-wait --profile --project-directory --project-name -p --pull --quiet -q --remove-orphans --reset --restore --restore-from --restore-skip --send --share-data --start-empty --timeout --wait --with-registry-auth --yes -y --help'
+    flags='--build --confirm --detach -d --dry-run --env-file --file -f --force-recreate --images-from --in-place --interrupt --keep-data --movable --no-backups --no-build --no-deps --no-in-place --no-wait --profile --project-directory --project-name -p --pull --quiet -q --remove-orphans --reset --restore --restore-from --restore-skip --send --share-data --start-empty --timeout --use-directory --wait --with-registry-auth --yes -y --help'
     takes=' --confirm --env-file --file -f --images-from --profile --project-directory --project-name -p --pull --restore-from --restore-skip --send --timeout --scale '
     ;;
   'version')

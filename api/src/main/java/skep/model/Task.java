@@ -470,7 +470,16 @@ public record Task(
         Optional<TaskImage> image,
         Optional<TaskProbe> probe,
         Optional<OomKills> oomKills) {
-      this(containerId, pid, exitCode, image, probe, oomKills, Optional.empty(), Optional.empty(), Optional.empty());
+      this(
+          containerId,
+          pid,
+          exitCode,
+          image,
+          probe,
+          oomKills,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
     }
 
     public ContainerStatus withPid(int given) {
@@ -479,11 +488,13 @@ public record Task(
     }
 
     public ContainerStatus withNames(Optional<String> own, Optional<String> taken) {
-      return new ContainerStatus(containerId, pid, exitCode, image, probe, oomKills, unhealthy, own, taken);
+      return new ContainerStatus(
+          containerId, pid, exitCode, image, probe, oomKills, unhealthy, own, taken);
     }
 
     public ContainerStatus withUnhealthy(Optional<String> check) {
-      return new ContainerStatus(containerId, pid, exitCode, image, probe, oomKills, check, name, takenName);
+      return new ContainerStatus(
+          containerId, pid, exitCode, image, probe, oomKills, check, name, takenName);
     }
 
     /// Without kills.
@@ -507,7 +518,8 @@ public record Task(
     }
 
     public ContainerStatus withOomKills(Optional<OomKills> kills) {
-      return new ContainerStatus(containerId, pid, exitCode, image, probe, kills, unhealthy, name, takenName);
+      return new ContainerStatus(
+          containerId, pid, exitCode, image, probe, kills, unhealthy, name, takenName);
     }
 
     /// Without its image.

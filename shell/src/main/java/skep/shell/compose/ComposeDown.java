@@ -20,7 +20,9 @@ import skep.project.image.EarlierImages;
 import skep.project.image.ProjectImages;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
+import skep.project.origin.OriginList;
 import skep.project.stack.FileFaults;
+import skep.project.up.SiteChange;
 import skep.project.volume.VolumeClient;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -74,6 +76,12 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
     }
     var _ = ComposeArguments.choice(arguments, "--rmi", "local", "all");
     var stack = ComposeStack.open(context, arguments, arguments.positionals());
+    if (DockerPlugin.isActive(context)
+        && !arguments.isOn(ProjectRemains.PURGE.name())
+        && OriginList.site(context, stack.name()).isPresent()) {
+      // As in Compose, nothing is asked. The origin has been checked without this flag.
+      stack = stack.with(ComposeArguments.with(arguments, "--yes", "true"));
+    }
     var leaving =
         arguments.positionals().isEmpty()
             ? stack.deployed()
@@ -146,6 +154,9 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
       if (purges() || arguments.text("--rmi").equals("all")) {
         EarlierImages.forget(
             progress, stack.name(), name -> isWhole() || keys().contains(stack.keyOf(name)));
+      }
+      if (purges()) {
+        SiteChange.forget(progress, stack.name());
       }
     }
     return Exit.OK;

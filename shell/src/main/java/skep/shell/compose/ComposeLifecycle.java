@@ -6,9 +6,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import skep.compose.ComposeFaults.ComposeException;
 import skep.deployments.RolloutJudge.RolloutGoal;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
@@ -21,10 +23,12 @@ import skep.project.kit.UserError;
 import skep.project.kit.Wait;
 import skep.project.rollout.AwaitedService;
 import skep.project.rollout.RolloutWatch;
+import skep.project.up.EditedFiles;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
+import skep.shell.project.DownCommand;
 import skep.shell.service.ServiceCommands;
 import skep.shell.service.TaskStart;
 import skep.shell.stack.StackWait;
@@ -54,7 +58,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
               var stack = ComposeStack.open(context, arguments, arguments.positionals());
               stack.requireDeployed();
               return new ComposeLifecycle(stack)
-                  .start(ComposeStack.closure(stack.selected(), stack::dependencies));
+                  .startWithFiles(ComposeStack.closure(stack.selected(), stack::dependencies));
             });
   }
 
@@ -70,7 +74,9 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
               FileLossWarning.print(
                   stack,
                   stack.selected().stream().filter(it -> it.spec().mode().isReplicated()).toList());
-              return new ComposeLifecycle(stack).stop(stack.selected());
+              var exit = new ComposeLifecycle(stack).stop(stack.selected());
+              DownCommand.warnOfCopies(context, stack.selected());
+              return exit;
             });
   }
 
@@ -110,7 +116,60 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
         || stack.given().services().contains(stack.keyOf(service.name()));
   }
 
+  /// Sends the edited files of these services, as a new container under Compose would see them.
+  ///
+  /// @return the names of those whose tasks are replaced by that
+  private Set<String> sendEdits(List<Service> services) {
+    Optional<EditedFiles> found;
+    try {
+      found = EditedFiles.find(stack.context(), stack.given(), services);
+    } catch (ComposeException _) {
+      progress.warn(
+          "warning: edited files are not sent, because of faults that `skep compose config` shows");
+      return Set.of();
+    }
+    if (found.isEmpty()) {
+      if (services.stream().anyMatch(EditedFiles::mayHaveCopies)) {
+        progress.warn(
+            "note: no edited files are sent, because %s is not known to come from this directory"
+                .formatted(stack.name()));
+      }
+      return Set.of();
+    }
+    var edits = found.get();
+    boolean isDry = ComposeArguments.isDry(stack.arguments());
+    edits.warnOfUnsent();
+    if (!edits.paths().isEmpty()) {
+      progress.line((isDry ? "would send " : "Sending ") + String.join(", ", edits.paths()));
+    }
+    return isDry ? Set.of() : edits.send().keySet();
+  }
+
+  /// @param sent names of the services that [#sendEdits] has restarted already
+  private AwaitedService restart(Service service, Set<String> sent) {
+    return sent.contains(service.name())
+        ? AwaitedService.changed(service.id(), service.name())
+        : ServiceCommands.restart(progress, service.id());
+  }
+
+  private boolean hasExited(Service service) {
+    return mayRestart(service) && stack.tasks(service).stream().noneMatch(Task::isLive);
+  }
+
+  private Exit startWithFiles(List<Service> services) {
+    var starting =
+        services.stream()
+            .filter(EditedFiles::mayHaveCopies)
+            .filter(service -> isStopped(service) || hasExited(service))
+            .toList();
+    return start(services, sendEdits(starting));
+  }
+
   Exit start(List<Service> services) {
+    return start(services, Set.of());
+  }
+
+  private Exit start(List<Service> services, Set<String> sent) {
     for (var group : stack.inOrder(services)) {
       var changed = new ArrayList<AwaitedService>();
       for (var service : group) {
@@ -122,10 +181,9 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
           if (announce("start", "Starting", service)) {
             ServiceCommands.start(progress, service.id());
           }
-        } else if (mayRestart(service)
-            && stack.tasks(service).stream().noneMatch(Task::isLive)
+        } else if ((sent.contains(service.name()) || hasExited(service))
             && announce("start", "Starting", service)) {
-          changed.add(ServiceCommands.restart(progress, service.id()));
+          changed.add(restart(service, sent));
         }
       }
       var exit =
@@ -229,6 +287,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
           "use `skep compose stop` and `start`; nothing was changed");
     }
     FileLossWarning.print(stack, Stream.concat(running.stream(), unnamed.stream()).toList());
+    var sent = sendEdits(named);
     var changed = new ArrayList<AwaitedService>();
     for (var service : named) {
       if (isStopped(service)) {
@@ -236,7 +295,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
           ServiceCommands.start(progress, service.id());
         }
       } else if (announce("restart", "Restarting", service) && !followers.contains(service)) {
-        changed.add(ServiceCommands.restart(progress, service.id()));
+        changed.add(restart(service, sent));
       }
     }
     var all = new ArrayList<>(named);

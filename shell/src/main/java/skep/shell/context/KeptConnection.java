@@ -20,7 +20,6 @@ import skep.bootstrap.host.HostException;
 import skep.bootstrap.relay.Multiplexer;
 import skep.bootstrap.ssh.Secrets;
 import skep.client.DaemonDialer;
-import skep.client.DaemonDialer.Connection;
 import skep.project.kit.UserDirectories;
 import skep.shell.context.DaemonChannel.Probed;
 
@@ -45,7 +44,7 @@ final class KeptConnection {
   private final boolean asksMembership;
   private final Path directory;
   private final Path socket;
-  private Optional<Connection> prepared = Optional.empty();
+  private Optional<DaemonDialer.Connection> prepared = Optional.empty();
 
   /// @param asksMembership whether there are other managers to choose from
   KeptConnection(Contexts.Way way, Map<String, String> environment, boolean asksMembership) {
@@ -144,7 +143,8 @@ final class KeptConnection {
   }
 
   /// The timeout covers a keeper that is itself stuck.
-  private static void awaitAlive(KeeperDialog dialog, Connection connection) throws IOException {
+  private static void awaitAlive(KeeperDialog dialog, DaemonDialer.Connection connection)
+      throws IOException {
     var responded = new CountDownLatch(1);
     Runnable watchdog =
         () -> {

@@ -22,7 +22,7 @@ import skep.bootstrap.host.HostException;
 import skep.bootstrap.relay.ConnectionBridge;
 import skep.bootstrap.relay.Multiplexer;
 import skep.bootstrap.ssh.Secrets;
-import skep.client.DaemonDialer.Connection;
+import skep.client.DaemonDialer;
 import skep.client.DaemonDialer.UnixConnection;
 import skep.client.StreamConnection;
 import skep.shell.context.KeeperDialog.Topic;
@@ -211,7 +211,7 @@ final class LoginKeeper {
     return true;
   }
 
-  private void serve(Connection client) {
+  private void serve(DaemonDialer.Connection client) {
     try (client) {
       int first = client.in().read();
       if (first == COMMAND || first == COMMAND_ASKING_MEMBERSHIP) {
@@ -229,7 +229,7 @@ final class LoginKeeper {
     }
   }
 
-  private void serveCommand(Connection client, boolean asksMembership)
+  private void serveCommand(DaemonDialer.Connection client, boolean asksMembership)
       throws IOException, InterruptedException {
     var dialog = new KeeperDialog(client.in(), client.out());
     Optional<DaemonChannel> own = Optional.empty();
@@ -271,7 +271,7 @@ final class LoginKeeper {
   }
 
   /// The launcher only reads, so its request need not wait for the ping.
-  private void serveLauncher(Connection client, byte first, DaemonChannel channel)
+  private void serveLauncher(DaemonDialer.Connection client, byte first, DaemonChannel channel)
       throws IOException {
     Thread.ofPlatform().daemon().name("skep-keeper-ping").start(() -> closeIfSilent(client));
     var request =
@@ -281,7 +281,7 @@ final class LoginKeeper {
     }
   }
 
-  private void closeIfSilent(Connection client) {
+  private void closeIfSilent(DaemonDialer.Connection client) {
     try {
       if (!confirmAlive()) {
         Closeables.closeQuietly(client);

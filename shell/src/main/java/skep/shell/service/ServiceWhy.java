@@ -86,8 +86,11 @@ public final class ServiceWhy {
   }
 
   private static Exit explain(CommandContext context, Service service) {
+    var own = ApiPath.of("tasks").filter("service", service.id());
+    context.api().prefetch(own);
+    ProblemReader.prefetch(context);
     var nodes = context.list(Node.class, ApiPath.of("nodes"));
-    var tasks = context.list(Task.class, ApiPath.of("tasks").filter("service", service.id()));
+    var tasks = context.list(Task.class, own);
     var health = ServiceHealth.of(service, tasks, nodes, context.pacer().now());
     return new ServiceWhy(context, health, nodes).explain();
   }

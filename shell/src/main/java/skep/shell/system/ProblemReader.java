@@ -3,6 +3,7 @@ package skep.shell.system;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.DataWarning;
@@ -27,6 +28,13 @@ import skep.watch.SwarmReports;
 ///   earlier version lacks is empty
 public record ProblemReader(CommandContext context, BiConsumer<String, String> refused) {
   private static final int NOT_FOUND = 404;
+
+  /// Requests what it reads in one round trip.
+  public static void prefetch(CommandContext context) {
+    Stream.of("volumes", "ingress", "routes", "data-warnings", "images")
+        .forEach(part -> context.api().prefetch(ApiPath.of("skep", part)));
+    context.api().prefetch(ApiPath.of("skep", "networks", "problems"), ApiPath.of("certificates"));
+  }
 
   public List<Problem> read(
       List<ServiceHealth> services, List<Node> nodes, List<Manager> managers) {

@@ -56,6 +56,11 @@ public final class ScriptedEngine implements Engine {
     return running().stream().anyMatch(each -> each.volumes().contains(volume));
   }
 
+  /// From now on, its host has the files of this machine.
+  public void shareFiles() {
+    volumes.shareFiles();
+  }
+
   public Overlay overlay() {
     return embedded.overlay();
   }

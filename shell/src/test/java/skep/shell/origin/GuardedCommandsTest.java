@@ -55,7 +55,9 @@ final class GuardedCommandsTest {
       compose create
       compose down
       compose exec web true
+      compose fetch
       compose pull
+      compose replace data
       compose restart
       compose rm -f
       compose run web true

@@ -89,7 +89,7 @@ final class UpRequestsTest {
         3 exec web0 hostname
         5 restart web0
         5 scale web0=2
-        4 why web0
+        7 why web0
         1 changes
         3 env ls
         4 up
@@ -97,7 +97,7 @@ final class UpRequestsTest {
         2 compose ps
         3 compose logs -n 5
         3 compose exec -T web0 hostname
-        5 compose restart web0
+        7 compose restart web0
         """;
 
     assertSoftly(

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import skep.base.Closeables;
-import skep.client.DaemonDialer.Connection;
+import skep.client.DaemonDialer;
 
 /// Copies bytes both ways between a client and a daemon.
 public final class ConnectionBridge {
@@ -13,14 +13,16 @@ public final class ConnectionBridge {
   /// Returns when the daemon has ended its response. The caller closes both.
   ///
   /// @throws IOException if either connection fails, or the client leaves first
-  public static void run(Connection client, Connection daemon) throws IOException {
+  public static void run(DaemonDialer.Connection client, DaemonDialer.Connection daemon)
+      throws IOException {
     var request = client.in();
     var toDaemon = daemon.out();
     Thread.ofPlatform().daemon().name("skep-mux-up").start(() -> upload(request, toDaemon, daemon));
     copy(daemon.in(), client.out());
   }
 
-  private static void upload(InputStream request, OutputStream toDaemon, Connection daemon) {
+  private static void upload(
+      InputStream request, OutputStream toDaemon, DaemonDialer.Connection daemon) {
     var buffer = new byte[Multiplexer.PAYLOAD_BYTES_MAX];
     try {
       for (int n = request.read(buffer); n >= 0; n = request.read(buffer)) {

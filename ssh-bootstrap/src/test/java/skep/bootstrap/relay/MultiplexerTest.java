@@ -25,7 +25,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.ApiClient;
 import skep.client.DaemonDialer;
-import skep.client.DaemonDialer.Connection;
 import skep.client.StreamConnection;
 import skep.client.UnreachableException;
 
@@ -36,16 +35,16 @@ final class MultiplexerTest {
   private final List<Multiplexer> open = new ArrayList<>();
 
   /// The daemon's ends of the connections.
-  private final BlockingQueue<Connection> accepted = new LinkedBlockingQueue<>();
+  private final BlockingQueue<DaemonDialer.Connection> accepted = new LinkedBlockingQueue<>();
 
-  private record Ends(Connection near, Connection far) {
+  private record Ends(DaemonDialer.Connection near, DaemonDialer.Connection far) {
     static Ends create() throws IOException {
       var up = Pipe.open();
       var down = Pipe.open();
       return new Ends(end(down, up), end(up, down));
     }
 
-    private static Connection end(Pipe from, Pipe to) {
+    private static DaemonDialer.Connection end(Pipe from, Pipe to) {
       return new StreamConnection(
           Channels.newInputStream(from.source()),
           Channels.newOutputStream(to.sink()),
@@ -68,13 +67,13 @@ final class MultiplexerTest {
     return open.getLast();
   }
 
-  private Connection daemon() throws IOException {
+  private DaemonDialer.Connection daemon() throws IOException {
     var ends = Ends.create();
     accepted.add(ends.far());
     return ends.near();
   }
 
-  private static CompletableFuture<Void> writing(Connection to, byte[] bytes) {
+  private static CompletableFuture<Void> writing(DaemonDialer.Connection to, byte[] bytes) {
     return CompletableFuture.runAsync(
         () -> {
           try {
@@ -91,8 +90,8 @@ final class MultiplexerTest {
   void fifty_connections_carry_their_own_bytes_both_ways() throws Exception {
     var client = through(through(this::daemon));
     var random = new Random(1);
-    var near = new ArrayList<Connection>();
-    var far = new ArrayList<Connection>();
+    var near = new ArrayList<DaemonDialer.Connection>();
+    var far = new ArrayList<DaemonDialer.Connection>();
     var data = new ArrayList<byte[]>();
     for (int i = 0; i < 50; i++) {
       near.add(client.dial());
@@ -171,7 +170,7 @@ final class MultiplexerTest {
   @Test
   void connections_are_limited() throws Exception {
     var wire = Ends.create();
-    var never = new CompletableFuture<Connection>();
+    var never = new CompletableFuture<DaemonDialer.Connection>();
     open.add(Multiplexer.server(wire.far(), never::join));
     open.add(Multiplexer.client(wire.near()));
     for (int i = 0; i < Multiplexer.CONNECTIONS_MAX; i++) {
