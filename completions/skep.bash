@@ -85,7 +85,7 @@ _skep() {
     choices='add ca import inspect ls rm'
     ;;
   compose)
-    choices='build config cp create down exec logs ls ps pull restart rm run start stop up version'
+    choices='build config cp create down exec fetch install logs ls ps pull replace restart rm run start stop uninstall up version'
     ;;
   config)
     choices='create inspect ls rm update'
@@ -218,7 +218,7 @@ _skep() {
     takes=' --ansi --confirm --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose create')
-    flags='--all-resources --ansi --build --compatibility --confirm --detach -d --dry-run --env-file --file -f --force-recreate --images-from --keep-data --no-backups --no-build --no-deps --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-pull --remove-orphans --reset --restore --restore-from --restore-skip --scale --send --share-data --start-empty --wait --with-registry-auth --yes -y --help'
+    flags='--all-resources --ansi --build --compatibility --confirm --detach -d --dry-run --env-file --file -f --force-recreate --images-from --in-place --keep-data --movable --no-ansi --no-backups --no-build --no-deps --no-in-place --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-pull --remove-orphans --reset --restore --restore-from --restore-skip --scale --send --share-data --start-empty --use-directory --verbose --wait --with-registry-auth --yes -y --help'
     takes=' --ansi --confirm --env-file --file -f --images-from --parallel --profile --progress --project-directory --project-name -p --pull --restore-from --restore-skip --scale --send '
     ;;
   'compose down')
@@ -231,7 +231,7 @@ _skep() {
     stops='1'
     ;;
   'compose fetch')
-    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --to --help'
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --to --verbose --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --to '
     ;;
   'compose install')
@@ -254,7 +254,7 @@ _skep() {
     takes=' --ansi --confirm --env-file --file -f --parallel --policy --profile --progress --project-directory --project-name -p '
     ;;
   'compose replace')
-    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --yes --help'
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --verbose --yes --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose restart')
@@ -262,11 +262,11 @@ _skep() {
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --timeout -t '
     ;;
   'compose rm')
-    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file --force -f --parallel --profile --progress --project-directory --project-name -p --stop -s --volumes -v --help'
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file --force -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --stop -s --verbose --volumes -v --help'
     takes=' --ansi --confirm --env-file --file --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose run')
-    flags='--all-resources --ansi --build --cap-add --cap-drop --compatibility --confirm --detach -d --dry-run --entrypoint --env -e --env-file --env-from-file --file -f --interactive -i --keep-data --label -l --name --no-TTY --no-ansi --no-backups --no-deps --no-tty -T --parallel --profile --progress --project-directory --project-name --publish -p --pull --quiet -q --quiet-build --quiet-pull --remove-orphans --rm --send --service-ports -P --start-empty --tty -t --use-aliases --user -u --verbose --volume -v --with-registry-auth --workdir -w --yes -y --help'
+    flags='--all-resources --ansi --build --cap-add --cap-drop --compatibility --confirm --detach -d --dry-run --entrypoint --env -e --env-file --env-from-file --file -f --in-place --interactive -i --keep-data --label -l --name --no-TTY --no-ansi --no-backups --no-deps --no-in-place --no-tty -T --parallel --profile --progress --project-directory --project-name --publish -p --pull --quiet -q --quiet-build --quiet-pull --remove-orphans --rm --send --service-ports -P --start-empty --tty -t --use-aliases --user -u --verbose --volume -v --with-registry-auth --workdir -w --yes -y --help'
     takes=' --ansi --cap-add --cap-drop --confirm --entrypoint --env -e --env-file --env-from-file --file -f --label -l --name --parallel --profile --progress --project-directory --project-name --publish -p --pull --send --user -u --volume -v --workdir -w '
     stops='1'
     ;;
@@ -282,7 +282,7 @@ _skep() {
     flags='--system --help'
     ;;
   'compose up')
-    flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --compatibility --confirm --detach -d --dry-run --env-file --exit-code-from --file -f --force-recreate --images-from --interrupt --keep-data --menu --no-ansi --no-attach --no-backups --no-build --no-color --no-deps --no-log-prefix --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --reset --restore --restore-from --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --verbose --wait --wait-timeout --with-registry-auth --yes -y --help'
+    flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --compatibility --confirm --detach -d --dry-run --env-file --exit-code-from --file -f --force-recreate --images-from --in-place --interrupt --keep-data --menu --movable --no-ansi --no-attach --no-backups --no-build --no-color --no-deps --no-in-place --no-log-prefix --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --reset --restore --restore-from --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --use-directory --verbose --wait --wait-timeout --with-registry-auth --yes -y --help'
     takes=' --ansi --attach --confirm --env-file --exit-code-from --file -f --images-from --no-attach --parallel --profile --progress --project-directory --project-name -p --pull --restore-from --restore-skip --scale --send --timeout -t --wait-timeout '
     ;;
   'compose version')
