@@ -1,5 +1,6 @@
 package skep.bootstrap;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -13,6 +14,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
+import skep.client.DaemonDialer;
+import skep.client.StreamConnection;
 
 /// The layers of this module: it knows hosts and nothing of clusters, one package knows SSH, and
 /// plans are made without input or output.
@@ -31,6 +34,8 @@ class BootstrapLayersTest {
         .consideringOnlyDependenciesInLayers()
         .layer("ssh")
         .definedBy("skep.bootstrap.ssh")
+        .layer("relay")
+        .definedBy("skep.bootstrap.relay")
         .layer("run")
         .definedBy("skep.bootstrap.run")
         .layer("plan")
@@ -41,6 +46,8 @@ class BootstrapLayersTest {
         .definedBy("skep.bootstrap.inventory")
         .whereLayer("ssh")
         .mayNotBeAccessedByAnyLayer()
+        .whereLayer("relay")
+        .mayNotAccessAnyLayer()
         .whereLayer("run")
         .mayNotBeAccessedByAnyLayer()
         .whereLayer("plan")
@@ -60,18 +67,26 @@ class BootstrapLayersTest {
             "skep.bootstrap.inventory",
             "skep.bootstrap.host",
             "skep.bootstrap.plan",
+            "skep.bootstrap.relay",
             "skep.bootstrap.run",
             "skep.bootstrap.ssh")
         .check(CLASSES);
     slices().matching("skep.bootstrap.(*)").should().beFreeOfCycles().check(CLASSES);
   }
 
+  /// The client's connections are byte streams, and know nothing of the API.
   @Test
   void hosts_know_no_clusters() {
     noClasses()
         .should()
         .dependOnClassesThat(
             resideInAPackage("skep..")
+                .and(
+                    DescribedPredicate.not(
+                        belongToAnyOf(
+                            DaemonDialer.class,
+                            DaemonDialer.Connection.class,
+                            StreamConnection.class)))
                 .and(
                     DescribedPredicate.not(
                         resideInAnyPackage(

@@ -97,7 +97,7 @@ final class UpRequestsTest {
         2 compose ps
         3 compose logs -n 5
         3 compose exec -T web0 hostname
-        7 compose restart web0
+        7 compose restart web1
         """;
 
     assertSoftly(
