@@ -18,8 +18,6 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Types the lines of `compose-manuals/lines.txt` under `skep compose` on two hosts, and under
 /// Docker Compose on a third. Both must give the exit code and the output of each line.
@@ -43,6 +41,7 @@ final class ComposeManualsTest {
   private static final String NEW_IN_PLACE =
       """
       cp /srv/manuals/in-place.yaml compose.yaml
+      echo COMPOSE_PROJECT_NAME=${PWD##*/} >.env
       mkdir conf
       echo old | tee a.conf >conf/b
       """;
@@ -129,10 +128,24 @@ final class ComposeManualsTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"gitea postgres", "wordpress mariadb", "rabbitmq"})
-  void a_real_application_is_installed_saved_restored_and_upgraded_by_its_manual(String images) {
-    var names = List.of(images.split(" "));
+  @Test
+  void gitea_goes_through_its_manual_with_postgres_in_a_directory() {
+    followManual("gitea", "postgres");
+  }
+
+  @Test
+  void wordpress_goes_through_its_manual() {
+    followManual("wordpress", "mariadb");
+  }
+
+  @Test
+  void rabbitmq_goes_through_its_manual() {
+    followManual("rabbitmq");
+  }
+
+  /// Installs the first image's application, saves it with `tar`, loses, restores and upgrades it.
+  private static void followManual(String... images) {
+    var names = List.of(images);
     var missing = applicationImages(List.of("missing"), names);
     assumeTrue(missing.isEmpty(), "needs `lab/application-images fetch`");
     var skep = Skep.onFreshHosts(1);
