@@ -16,6 +16,7 @@ class KnownLabelTest {
   /// Names of files and hosts, and a prefix by which the code recognizes several labels.
   private static final List<String> NO_LABELS =
       List.of(
+          "skep.conf",
           "skep.json",
           "skep.json.tmp",
           "skep.sock",
