@@ -204,6 +204,24 @@ public final class Program {
             List.of("--version"),
             List.of("__complete", "--", "service", "rm", ""),
             List.of("__complete", "--", "node", "update", "--av"));
+    private static final List<List<String>> IN_PROJECT =
+        List.of(
+            List.of("up", "--dry-run"), List.of("compose", "ps"), List.of("exec", "web", "true"));
+
+    /// With a digest and a name that is no registry's, nobody is asked for the image.
+    private static final String PROJECT =
+        """
+        name: shop
+        services:
+          web:
+            image: training.invalid/web@sha256:%s
+            environment: {MODE: "${MODE:-test}"}
+            ports: ["8081:80"]
+            volumes: ["data:/data"]
+            stop_grace_period: 1s
+        volumes: {data: {}}
+        """
+            .formatted("0".repeat(64));
 
     private final Supplier<String> version;
 
@@ -215,6 +233,7 @@ public final class Program {
     int run(String kind) throws IOException {
       var directory = Files.createTempDirectory("skep-training-");
       var socket = directory.resolve("s");
+      var project = directory.resolve("compose.yaml");
       try (var _ = new TrainingDaemon(socket)) {
         var silence = new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
         var environment =
@@ -222,6 +241,8 @@ public final class Program {
                 "HOME",
                 directory.toString(),
                 "XDG_STATE_HOME",
+                directory.toString(),
+                "PWD",
                 directory.toString(),
                 "TERM",
                 "xterm-256color");
@@ -235,6 +256,10 @@ public final class Program {
         if (!kind.equals("nodes")) {
           OTHERS.forEach(faces::run);
         }
+        if (kind.isEmpty()) {
+          Files.writeString(project, PROJECT);
+          IN_PROJECT.forEach(faces::run);
+        }
         if (kind.equals("shell")) {
           faces.run(List.of("-c", "node ls | grep m1 && service ls > /dev/null"));
           new ScriptsAndPrompt(faces).train();
@@ -242,6 +267,7 @@ public final class Program {
       } finally {
         Files.deleteIfExists(directory.resolve("skep/history"));
         Files.deleteIfExists(directory.resolve("skep"));
+        Files.deleteIfExists(project);
         Files.deleteIfExists(socket);
         Files.deleteIfExists(directory);
       }
@@ -257,7 +283,7 @@ public final class Program {
         [{"ID":"n1","Version":{"Index":1},"CreatedAt":"2026-01-01T00:00:00Z",
           "UpdatedAt":"2026-01-01T00:00:00Z",
           "Spec":{"Role":"manager","Availability":"active","Labels":{"disk":"ssd"}},
-          "Description":{"Hostname":"m1","Engine":{"EngineVersion":"28.0.0"}},
+          "Description":{"Hostname":"m1","SkepLevel":44,"Engine":{"EngineVersion":"28.0.0"}},
           "Status":{"State":"ready","Addr":"10.0.0.1"},
           "ManagerStatus":{"Leader":true,"Reachability":"reachable","Addr":"10.0.0.1:2377"}}]\
         """;
@@ -337,11 +363,15 @@ public final class Program {
         case "/tasks" -> TASKS;
         case "/info" -> INFO;
         case "/skep/status" -> STATUS;
+        case "/skep/stacks/shop" -> "{\"Basis\":\"\",\"Revision\":0,\"Deployments\":[]}";
         case "/swarm" -> "{\"ID\":\"c1\"}";
         case "/skep/networks",
             "/skep/volume-homes",
             "/skep/volumes",
             "/skep/data-warnings",
+            "/skep/images",
+            "/skep/mount-sources",
+            "/skep/stack-origins",
             "/secrets",
             "/configs",
             "/certificates",

@@ -14,7 +14,7 @@ final class TrainingTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"dash", "shell"})
+  @ValueSource(strings = {"", "dash", "shell"})
   void training_ends_in_a_project_s_directory(String kind) throws Exception {
     var project = Files.createDirectory(directory.resolve("shop"));
     Files.writeString(project.resolve("compose.yaml"), "services:\n  web:\n    image: nginx\n");
