@@ -5,7 +5,7 @@ application=$1
 image=$REGISTRY/apps/$application
 
 # A helper container in the project's network.
-request() { docker run --rm --network "${application}_default" "$REGISTRY/test/nginx" wget -T 60 -qO- "$@"; }
+request() { docker run --rm --network "${application}_default" "$REGISTRY/test/nginx" wget -qO- "$@"; }
 
 eventually() {
   for _ in $(seq 60); do
