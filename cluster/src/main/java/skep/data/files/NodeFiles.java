@@ -371,5 +371,11 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
   @Override
   public void close() {
     threads.shutdownNow();
+    // The directory may be deleted next, and a job that still runs would create it again.
+    try {
+      var _ = threads.awaitTermination(2, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

@@ -11,6 +11,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
@@ -97,6 +98,8 @@ final class FakeDockerEngine implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    // The socket goes on listening until the thread that waits on it has woken up.
+    Files.deleteIfExists(address.getPath());
     server.close();
   }
 
