@@ -20,7 +20,9 @@ record BuildLine(List<String> arguments, Map<String, String> variables) {
 
   /// Names of arguments that hold credentials, and that no program takes for a command or a path.
   private static final Pattern OF_SECRET =
-      Pattern.compile("(?i)(?!GIT_|SSH_)(\\w*_)?(TOKEN|SECRET|PASSWORD|KEY|DSN)");
+      Pattern.compile(
+          "(?i)(?!GIT_|SSH_)(\\w*_)?(TOKEN|SECRET|PASS(WORD|WD|PHRASE)?|KEY|APIKEY|AUTH|SALT|DSN"
+              + "|(DATABASE|DB|POSTGRES|MYSQL|MONGO(DB)?|REDIS|AMQP|SMTP)_UR[LI])");
 
   /// @param dockerfile its path; empty: the default
   /// @param contexts additional contexts, without `service:`

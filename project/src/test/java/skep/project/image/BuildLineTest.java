@@ -79,7 +79,7 @@ class BuildLineTest {
   void only_stored_credentials_reach_the_environment_of_docker() throws ComposeException {
     var file =
         """
-        services: {web: {build: {args: [GIT_SSH_COMMAND, 'BASH_ENV=${KEY}', 'NPM_TOKEN=${KEY}'], secrets: [key]}}}
+        services: {web: {build: {args: [GIT_SSH_COMMAND, 'BASH_ENV=${KEY}', 'NPM_TOKEN=${KEY}', 'DATABASE_URL=${KEY}', 'DB_PASS=${KEY}', 'SUDO_ASKPASS=${KEY}', 'AWS_ENDPOINT_URL=${KEY}'], secrets: [key]}}}
         secrets: {key: {environment: KEY}}
         """
             .getBytes(UTF_8);
@@ -99,7 +99,7 @@ class BuildLineTest {
 
     var line = BuildLine.of(build, "", "", Map.of(), Map.of(), Map.of("key", "/tmp/key"));
 
-    assertThat(line.variables()).containsOnlyKeys("NPM_TOKEN");
+    assertThat(line.variables()).containsOnlyKeys("NPM_TOKEN", "DATABASE_URL", "DB_PASS");
     assertThat(line.arguments())
         .contains(
             "--build-arg=NPM_TOKEN",
