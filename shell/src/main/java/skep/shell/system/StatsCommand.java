@@ -9,13 +9,18 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import skep.client.ApiPath;
+import skep.client.RouteInfo;
 import skep.client.StatsHistory;
 import skep.client.StatsPoint;
 import skep.client.StatsSeries;
 import skep.model.ModelJson;
+import skep.model.Node;
 import skep.model.SeriesKind;
+import skep.model.Service;
 import skep.project.kit.Exit;
 import skep.project.kit.NewerManagers;
 import skep.project.kit.UserError;
@@ -95,6 +100,9 @@ public record StatsCommand(CommandContext context, Arguments arguments) {
     if (history.series().isEmpty() && history.recordedSince().isPresent()) {
       requireKnown(name, since, until);
     }
+    if (history.series().isEmpty() && !name.isEmpty()) {
+      requirePresent(name);
+    }
     show(history, name);
     return Exit.OK;
   }
@@ -119,6 +127,27 @@ public record StatsCommand(CommandContext context, Arguments arguments) {
         ClosestWord.of(name, known)
             .map(close -> "did you mean " + close + "?")
             .orElse("`skep stats` lists those that have; a new one is there after a minute"));
+  }
+
+  /// Where nothing is recorded, only the swarm can tell a wrong name from a new one.
+  private void requirePresent(String name) {
+    var present = new TreeSet<String>();
+    for (var service : context.list(Service.class, ApiPath.of("services"))) {
+      present.addAll(List.of(service.name(), service.stack()));
+    }
+    context.list(Node.class, ApiPath.of("nodes")).forEach(node -> present.add(node.name()));
+    context
+        .list(RouteInfo.class, ApiPath.of("skep", "routes"))
+        .forEach(route -> present.add(route.route()));
+    present.remove("");
+    if (!present.contains(name)) {
+      throw new UserError(
+          Exit.NOT_FOUND,
+          "no such stack, service, node or route: " + name,
+          ClosestWord.of(name, List.copyOf(present))
+              .map(close -> "did you mean " + close + "?")
+              .orElse("`skep service ls`, `skep node ls` and `skep route ls` list them"));
+    }
   }
 
   private void show(StatsHistory history, String name) {

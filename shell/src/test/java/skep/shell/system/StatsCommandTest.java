@@ -74,11 +74,28 @@ class StatsCommandTest {
     var empty =
         "{\"Since\":\"2026-01-01T11:00:00Z\",\"Until\":\"2026-01-01T12:00:00Z\",\"Step\":60000000000}";
 
-    assertThat(Run.of(api(empty), "stats web").exits(0).err())
-        .startsWith("Nothing is recorded yet");
+    assertThat(Run.of(api(empty), "stats").exits(0).err()).startsWith("Nothing is recorded yet");
     assertThat(Run.of(api(HISTORY), "stats --since 1h --until 2h").exits(2).err())
         .contains("the range is empty");
     assertThat(Run.of(new FakeApi().refuse(PATH, 404, "page not found"), "stats").exits(1).err())
         .contains("does not know recorded numbers");
+  }
+
+  @Test
+  void a_wrong_name_fails_also_while_nothing_is_recorded() {
+    var api =
+        api("{\"Since\":\"2026-01-01T11:00:00Z\",\"Until\":\"2026-01-01T12:00:00Z\",\"Step\":60000000000}")
+            .on(
+                "GET /services",
+"""
+[{"ID":"s1","CreatedAt":"2026-01-01T00:00:00Z","UpdatedAt":"2026-01-01T00:00:00Z",
+  "Spec":{"Name":"web","TaskTemplate":{"ContainerSpec":{"Image":"web"}}}}]
+""")
+            .on("GET /nodes", "[]")
+            .on("GET /skep/routes", "[]");
+
+    assertThat(Run.of(api, "stats web").exits(0).err()).startsWith("Nothing is recorded yet");
+    assertThat(Run.of(api, "stats wbe").exits(3).err())
+        .contains("no such stack, service, node or route: wbe", "did you mean web?");
   }
 }
