@@ -11,7 +11,9 @@ import java.util.regex.PatternSyntaxException;
 /// nothing is hidden.
 public record LogPattern(Pattern pattern) {
   private static final int LENGTH_MAX = 1000;
-  private static final int STEPS_MAX = 200_000;
+
+  /// For each character of a line, where a line counts as at least 1,000.
+  private static final long STEPS_MAX = 200;
 
   /// @throws IllegalArgumentException saying what is wrong with the expression
   public static LogPattern of(String expression) {
@@ -66,7 +68,7 @@ public record LogPattern(Pattern pattern) {
   /// Text that counts how often it is read.
   private static final class CountedText implements CharSequence {
     private final CharSequence text;
-    private int steps;
+    private long steps;
 
     CountedText(CharSequence text) {
       this.text = text;
@@ -74,7 +76,7 @@ public record LogPattern(Pattern pattern) {
 
     @Override
     public char charAt(int index) {
-      if (++steps > STEPS_MAX) {
+      if (++steps > STEPS_MAX * Math.max(1_000, text.length())) {
         throw new TooManyStepsException();
       }
       return text.charAt(index);

@@ -21,4 +21,12 @@ class LogPatternTest {
     assertThat(LogPattern.of("(a|b)*c").isIn("ab".repeat(8000))).isTrue();
     assertThat(LogPattern.of("(.*a){20}b").isIn("b")).isFalse();
   }
+
+  @Test
+  void a_long_line_is_searched_to_its_end() {
+    var line = "x".repeat(256 << 10);
+
+    assertThat(LogPattern.of("timeout|refused").isIn(line)).isFalse();
+    assertThat(LogPattern.of("timeout|refused").isIn(line + "refused")).isTrue();
+  }
 }

@@ -108,6 +108,20 @@ public record LogQuery(
     return pattern.isEmpty() || pattern.get().isIn(line);
   }
 
+  /// A part that a pattern has selected stands alone, because its neighbours may be left out.
+  public LogLine shown(LogLine line) {
+    return pattern.isPresent() && line.isPartial()
+        ? LogLine.of(
+                line.time(),
+                line.taskId(),
+                line.stream().equals(LogLine.ERR),
+                line.text(),
+                line.isBase64(),
+                false)
+            .of(line.nodeId(), line.node(), line.serviceId(), line.task())
+        : line;
+  }
+
   /// The path of the request to a node.
   public String path() {
     return route.isPresent() ? "/local/requests" : "/local/logs";

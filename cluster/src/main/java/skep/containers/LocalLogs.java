@@ -17,6 +17,7 @@ import skep.containers.saved.SavedLines;
 import skep.containers.saved.SavedLog;
 import skep.engine.Engine.EngineException;
 import skep.engine.LogOwner;
+import skep.engine.QueueFeed;
 import skep.engine.TaskStreams;
 import skep.engine.TaskStreams.EngineFeed;
 import skep.engine.TaskStreams.LogPiece;
@@ -59,7 +60,11 @@ final class LocalLogs implements LineSource {
     this.request = request;
     this.pattern = pattern;
     var delay = isSearch ? LogQuery.SEARCH_MERGE_DELAY : MERGE_DELAY;
-    this.merge = new TimeMerge<>(LogLine::time, request.isFollowing() ? FOLLOW_MERGE_DELAY : delay);
+    this.merge =
+        new TimeMerge<>(
+            LogLine::time,
+            line -> QueueFeed.weight(line.text()),
+            request.isFollowing() ? FOLLOW_MERGE_DELAY : delay);
   }
 
   /// Starts to read. Call once.

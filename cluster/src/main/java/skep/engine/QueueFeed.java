@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 import skep.engine.Engine.EngineException;
 import skep.engine.TaskStreams.EngineFeed;
 
@@ -13,6 +14,8 @@ public final class QueueFeed<T> implements EngineFeed<T> {
   private static final int AT_ONCE = 500;
 
   private int limit;
+  private int load;
+  private final ToIntFunction<T> weightOf;
   private final Runnable onClose;
   private final ArrayDeque<T> waiting = new ArrayDeque<>();
   private Optional<EngineException> failure = Optional.empty();
@@ -22,21 +25,33 @@ public final class QueueFeed<T> implements EngineFeed<T> {
   /// @param limit number of items that may wait to be read
   /// @param onClose stops the source; called once, when the reader closes the feed
   public QueueFeed(int limit, Runnable onClose) {
+    this(limit, _ -> 1, onClose);
+  }
+
+  /// @param weightOf how many items one counts as
+  public QueueFeed(int limit, ToIntFunction<T> weightOf, Runnable onClose) {
     this.limit = limit;
+    this.weightOf = weightOf;
     this.onClose = onClose;
+  }
+
+  /// A line counts once for each KiB that it begins, so that long lines cannot fill the heap.
+  public static int weight(String line) {
+    return 1 + line.length() / 1024;
   }
 
   /// Blocks while the queue is full.
   ///
   /// @return false when the reader has closed the feed
   public synchronized boolean put(T item) throws InterruptedException {
-    while (waiting.size() >= limit && !isClosed) {
+    while (load >= limit && !isClosed) {
       wait();
     }
     if (isClosed) {
       return false;
     }
     waiting.addLast(item);
+    load += weightOf.applyAsInt(item);
     notifyAll();
     return true;
   }
@@ -44,7 +59,7 @@ public final class QueueFeed<T> implements EngineFeed<T> {
   /// Waits until {@link #put} would not block; false if it still would.
   public synchronized boolean awaitRoom(Duration atMost) throws InterruptedException {
     long deadline = System.nanoTime() + atMost.toNanos();
-    while (waiting.size() >= limit && !isClosed) {
+    while (load >= limit && !isClosed) {
       long leftMs = (deadline - System.nanoTime()) / 1_000_000;
       if (leftMs <= 0) {
         return false;
@@ -62,10 +77,11 @@ public final class QueueFeed<T> implements EngineFeed<T> {
 
   /// Like {@link #put}, but fails the reader instead of blocking when the queue is full.
   public synchronized void offer(T item) {
-    if (waiting.size() >= limit) {
+    if (load >= limit) {
       fail(EngineException.unreachable("the reader is too slow"));
     } else if (!isClosed && !isEnded) {
       waiting.addLast(item);
+      load += weightOf.applyAsInt(item);
       notifyAll();
     }
   }
@@ -110,6 +126,7 @@ public final class QueueFeed<T> implements EngineFeed<T> {
     var items = new ArrayList<T>();
     while (!waiting.isEmpty() && items.size() < AT_ONCE) {
       items.add(waiting.removeFirst());
+      load -= weightOf.applyAsInt(items.getLast());
     }
     notifyAll();
     return items;
@@ -123,6 +140,7 @@ public final class QueueFeed<T> implements EngineFeed<T> {
       }
       isClosed = true;
       waiting.clear();
+      load = 0;
       notifyAll();
     }
     onClose.run();

@@ -1,8 +1,11 @@
 package skep.engine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.avaje.jsonb.Json;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +61,7 @@ public interface TaskStreams {
     return Optional.empty();
   }
 
-  /// A line of a container's log, or a part of a long line.
+  /// A line of a container's log, or a part of one above [LineJoiner#LINE_BYTES_MAX].
   ///
   /// @param time when the engine received it, by the node's clock
   /// @param isError whether it was written to standard error
@@ -69,6 +72,11 @@ public interface TaskStreams {
     public LogPiece {
       time = Fields.need(time, "time");
       text = Fields.text(text);
+    }
+
+    /// The text as the container wrote it.
+    public byte[] bytes() {
+      return isBase64 ? Base64.getDecoder().decode(text) : text.getBytes(UTF_8);
     }
   }
 

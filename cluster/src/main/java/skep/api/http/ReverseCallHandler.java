@@ -103,6 +103,7 @@ final class ReverseCallHandler extends ResponseHandler {
       queue =
           new QueueFeed<>(
               LINES_WAITING_MAX,
+              QueueFeed::weight,
               () -> {
                 if (isOver.compareAndSet(false, true)) {
                   connection.close();

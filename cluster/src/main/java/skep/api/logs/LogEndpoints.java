@@ -1,11 +1,12 @@
 package skep.api.logs;
 
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.api.ApiResponse;
 import skep.api.Call;
@@ -37,48 +38,38 @@ public record LogEndpoints(InstantSource clock) {
     return logs(
         manager,
         call,
-        state -> state.service(id).map(_ -> List.copyOf(state.tasksOfService(id).values())));
+        state -> state.service(id).map(_ -> List.copyOf(state.tasksOfService(id).values())),
+        _ -> false);
   }
 
   private CompletableFuture<ApiResponse> taskLogs(ManagerAccess manager, Call call) {
     var id = Lookup.find(manager.state(), Task.KIND, call.id()).id();
-    return logs(manager, call, state -> state.task(id).map(List::of));
+    return logs(manager, call, state -> state.task(id).map(List::of), _ -> false);
   }
 
-  /// `GET /skep/logs?of=&match=&follow=&since=&until=&tail=&stdout=&stderr=`: of several services
-  /// and tasks, whose ids or names are separated by commas. Without `of`: of all tasks, unless
-  /// `saved` names some.
+  /// `GET /skep/logs?of=&names=&match=&follow=&since=&until=&tail=&stdout=&stderr=`: of several
+  /// services and tasks, whose ids or names are separated by commas. `names` overrides `of`, see
+  /// [LogTargets]. Without both: of all tasks, unless `saved` names some.
   private CompletableFuture<ApiResponse> logs(ManagerAccess manager, Call call) {
-    var names = call.request().query("of").filter(text -> !text.isEmpty());
+    var names = new ArrayList<>(list(call, "names"));
     if (names.isEmpty()) {
-      boolean isOfAll =
-          call.caller().isAdmin()
-              && call.request()
-                  .query(SavedLogs.PARAMETER)
-                  .orElse(SavedLogs.ALL)
-                  .equals(SavedLogs.ALL);
-      return logs(
-          manager,
-          call,
-          state -> Optional.of(isOfAll ? List.copyOf(state.tasks().values()) : List.of()));
+      var state = manager.state();
+      for (var name : list(call, "of")) {
+        names.add(state.task(name).map(Task::id).orElseGet(() -> Lookup.service(state, name).id()));
+      }
     }
-    var services = new TreeSet<String>();
-    var tasks = new TreeSet<String>();
-    for (var name : names.get().split(",")) {
-      var task = manager.state().task(name);
-      task.ifPresentOrElse(
-          found -> tasks.add(found.id()),
-          () -> services.add(Lookup.service(manager.state(), name).id()));
+    if (names.isEmpty()
+        && call.request().query(SavedLogs.PARAMETER).orElse(SavedLogs.ALL).equals(SavedLogs.ALL)) {
+      names.add(SavedLogs.ALL);
     }
-    return logs(
-        manager,
-        call,
-        state ->
-            Optional.of(
-                state.tasks().values().stream()
-                    .filter(
-                        task -> tasks.contains(task.id()) || services.contains(task.serviceId()))
-                    .toList()));
+    var targets = new LogTargets(names, call.caller());
+    return logs(manager, call, state -> Optional.of(targets.tasks(state)), targets::awaitsTasks);
+  }
+
+  private static List<String> list(Call call, String parameter) {
+    return Stream.of(call.request().query(parameter).orElse("").split(","))
+        .filter(name -> !name.isEmpty())
+        .toList();
   }
 
   /// `GET /skep/routes/logs?route=&follow=&since=&tail=`
@@ -89,12 +80,15 @@ public record LogEndpoints(InstantSource clock) {
                 manager,
                 clock,
                 LogQuery.ofRequests(call),
-                state ->
-                    Optional.of(state.nodes().values().stream().map(LogSource::of).toList()))));
+                state -> Optional.of(state.nodes().values().stream().map(LogSource::of).toList()),
+                _ -> true)));
   }
 
   private CompletableFuture<ApiResponse> logs(
-      ManagerAccess manager, Call call, Function<ClusterState, Optional<List<Task>>> tasks) {
+      ManagerAccess manager,
+      Call call,
+      Function<ClusterState, Optional<List<Task>>> tasks,
+      Predicate<ClusterState> awaitsTasks) {
     var query = LogQuery.of(call);
     boolean isTty =
         tasks.apply(manager.state()).orElse(List.of()).stream()
@@ -105,7 +99,8 @@ public record LogEndpoints(InstantSource clock) {
                 manager,
                 clock,
                 query,
-                state -> tasks.apply(state).map(all -> all.stream().map(LogSource::of).toList())));
+                state -> tasks.apply(state).map(all -> all.stream().map(LogSource::of).toList()),
+                awaitsTasks));
     return CompletableFuture.completedFuture(isTty ? stream.withHeader(TTY, "true") : stream);
   }
 }

@@ -11,12 +11,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import skep.api.ApiResponse.LineSource;
 import skep.api.LogQuery;
 import skep.api.LogSelector;
 import skep.api.ManagerAccess;
 import skep.client.LogLine;
+import skep.engine.QueueFeed;
 import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -49,6 +51,7 @@ final class LogStream implements LineSource {
   private final InstantSource clock;
   private final LogQuery query;
   private final Function<ClusterState, Optional<List<LogSource>>> sources;
+  private final Predicate<ClusterState> awaitsSources;
   private final TimeMerge<LogLine> merge;
   private final List<NodeLog> logs = new ArrayList<>();
   private final TreeSet<String> covered = new TreeSet<>();
@@ -63,17 +66,24 @@ final class LogStream implements LineSource {
   private volatile boolean isClosed;
 
   /// @param sources the logs to read; empty when there will be no more
+  /// @param awaitsSources whether more may come although all present ones are complete
   LogStream(
       ManagerAccess manager,
       InstantSource clock,
       LogQuery query,
-      Function<ClusterState, Optional<List<LogSource>>> sources) {
+      Function<ClusterState, Optional<List<LogSource>>> sources,
+      Predicate<ClusterState> awaitsSources) {
+    this.awaitsSources = awaitsSources;
     this.manager = manager;
     this.clock = clock;
     this.query = query;
     this.sources = sources;
     var delay = query.saved().isPresent() ? LogQuery.SEARCH_MERGE_DELAY : MERGE_DELAY;
-    this.merge = new TimeMerge<>(LogLine::time, query.isFollowing() ? FOLLOW_MERGE_DELAY : delay);
+    this.merge =
+        new TimeMerge<>(
+            LogLine::time,
+            line -> QueueFeed.weight(line.text()),
+            query.isFollowing() ? FOLLOW_MERGE_DELAY : delay);
   }
 
   @Override
@@ -87,7 +97,7 @@ final class LogStream implements LineSource {
         return end();
       }
       if (!lines.get().isEmpty() || left.isZero()) {
-        return lines.map(list -> list.stream().map(ModelJson::write).toList());
+        return lines.map(list -> list.stream().map(query::shown).map(ModelJson::write).toList());
       }
     }
   }
@@ -107,7 +117,6 @@ final class LogStream implements LineSource {
       return;
     }
     boolean isFirst = !hasPolled;
-    hasPolled = true;
     polledNanos = now;
     var state = manager.state();
     settle(state);
@@ -115,7 +124,8 @@ final class LogStream implements LineSource {
     if (isFirst || query.isFollowing()) {
       open(state, wanted.orElse(List.of()), query.saved().filter(_ -> isFirst));
     }
-    if (!isSealed && (!query.isFollowing() || isOver(wanted))) {
+    hasPolled = true;
+    if (!isSealed && (!query.isFollowing() || (!awaitsSources.test(state) && isOver(wanted)))) {
       isSealed = true;
       merge.seal();
     }
@@ -218,22 +228,22 @@ final class LogStream implements LineSource {
     var name = node.map(Node::hostname).orElse(nodeId);
     boolean hasGap = gaps.containsKey(nodeId);
     var known = gaps.getOrDefault(nodeId, Optional.empty());
-    Optional<String> reason =
-        node.isEmpty()
-            ? Optional.of("the node was removed from the swarm")
-            : isDown(state, nodeId)
-                ? Optional.of(
-                    "the node is down: " + NodeHealth.cause(node.get().status().message()))
-                : Optional.empty();
-    var lane = merge.lane();
-    if (reason.isPresent()) {
+    if (node.isEmpty() || isReplaced(state, node.get())) {
+      covered.addAll(of.keySet());
+      var why = node.isEmpty() ? "it was removed from the swarm" : "its host has joined again";
+      report(
+          LogLine.note(
+              clock.instant(), LogLine.NOTE, nodeId, name, "earlier logs are gone: " + why));
+      return;
+    } else if (isDown(state, nodeId)) {
       if (!hasGap) {
         gaps.put(nodeId, Optional.empty());
-        lane.put(LogLine.note(clock.instant(), LogLine.GAP, nodeId, name, reason.get()));
+        var why = "the node is down: " + NodeHealth.cause(node.get().status().message());
+        report(LogLine.note(clock.instant(), LogLine.GAP, nodeId, name, why));
       }
-      lane.end();
       return;
     }
+    var lane = merge.lane();
     if (hasGap) {
       gaps.remove(nodeId);
     }
@@ -252,6 +262,10 @@ final class LogStream implements LineSource {
     logs.add(log);
     var parameters = query.of(of.keySet(), from);
     parameters.putAll(more);
+    if (hasPolled && !hasGap) {
+      // These began while the log was followed, so all their lines are new.
+      parameters.remove("tail");
+    }
     log.open(manager.nodeCalls(), query.path(), parameters, hasGap);
   }
 
@@ -265,6 +279,16 @@ final class LogStream implements LineSource {
     return Optional.ofNullable(of.get(id))
         .flatMap(LogSource::task)
         .or(() -> manager.state().task(id));
+  }
+
+  /// A host that has joined again leaves a node behind that stays down.
+  private static boolean isReplaced(ClusterState state, Node node) {
+    return isDown(state, node.id())
+        && state.nodes().values().stream()
+            .anyMatch(
+                other ->
+                    other.name().equals(node.name())
+                        && other.createdAt().isAfter(node.createdAt()));
   }
 
   private static boolean isDown(ClusterState state, String nodeId) {

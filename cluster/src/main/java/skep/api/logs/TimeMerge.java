@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 
 /// Merges several ordered sources (lanes) by time. An item is returned when every open lane has a
 /// later one, or after a time limit, so a slow or silent lane delays the others only briefly. Items
@@ -19,13 +20,16 @@ public final class TimeMerge<T> implements AutoCloseable {
   private static final int AT_ONCE = 500;
 
   private final Function<T, Instant> timeOf;
+  private final ToIntFunction<T> weightOf;
   private final Duration maxDelay;
   private final List<Lane> lanes = new ArrayList<>();
   private boolean isSealed;
   private boolean isClosed;
 
   /// @param maxDelay longest wait for a silent lane
-  public TimeMerge(Function<T, Instant> timeOf, Duration maxDelay) {
+  /// @param weightOf how many items one counts as in the bounds
+  public TimeMerge(Function<T, Instant> timeOf, ToIntFunction<T> weightOf, Duration maxDelay) {
+    this.weightOf = weightOf;
     this.timeOf = timeOf;
     this.maxDelay = maxDelay;
   }
@@ -69,12 +73,16 @@ public final class TimeMerge<T> implements AutoCloseable {
 
   private List<T> due(long now) {
     var due = new ArrayList<T>();
+    int load = 0;
     for (var first = first(); first.isPresent(); first = first()) {
       var lane = first.get();
-      if (due.size() >= AT_ONCE || !(isComplete() || lane.isOverdue(now))) {
+      if (load >= AT_ONCE || !(isComplete() || lane.isOverdue(now))) {
         break;
       }
       due.add(lane.waiting.removeFirst().item());
+      int weight = weightOf.applyAsInt(due.getLast());
+      lane.load -= weight;
+      load += weight;
     }
     return due;
   }
@@ -118,6 +126,7 @@ public final class TimeMerge<T> implements AutoCloseable {
   /// An ordered source.
   public final class Lane {
     private final ArrayDeque<Waiting<T>> waiting = new ArrayDeque<>();
+    private int load;
     private boolean isEnded;
 
     private Lane() {}
@@ -127,13 +136,14 @@ public final class TimeMerge<T> implements AutoCloseable {
     /// @return false when nobody reads any more
     public boolean put(T item) throws InterruptedException {
       synchronized (TimeMerge.this) {
-        while (waiting.size() >= LANE_ITEMS_MAX && !isClosed && !isEnded) {
+        while (load >= LANE_ITEMS_MAX && !isClosed && !isEnded) {
           TimeMerge.this.wait();
         }
         if (isClosed || isEnded) {
           return false;
         }
         waiting.addLast(new Waiting<>(item, timeOf.apply(item), System.nanoTime()));
+        load += weightOf.applyAsInt(item);
         TimeMerge.this.notifyAll();
         return true;
       }

@@ -1,9 +1,7 @@
 package skep.api.users;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.access.AccessRules;
 import skep.access.ImageScope;
@@ -115,33 +113,28 @@ final class Scopes {
     };
   }
 
-  /// The parameter `of` names services and tasks. Without it, the user's own services are meant.
+  /// Refuses the services and tasks in `of` that are not the user's. The endpoint itself leaves out
+  /// the logs of other stacks, also of services that are created later.
   static Call logs(ScopeQuery asked) {
-    var call = asked.call();
+    var request = asked.call().request();
     var state = asked.state();
-    var ids = new ArrayList<String>();
-    var names = call.request().query("of").filter(text -> !text.isEmpty());
-    for (var name : names.map(text -> List.of(text.split(",", -1))).orElse(List.of())) {
-      var object =
-          state
-              .task(name)
-              .<ClusterObject>map(it -> it)
-              .orElseGet(() -> Lookup.service(state, name));
-      asked.require(object);
-      ids.add(object.id());
+    var of = request.query("of").filter(text -> !text.isEmpty());
+    boolean hasNames = request.query("names").filter(text -> !text.isEmpty()).isPresent();
+    for (var name : of.map(text -> List.of(text.split(",", -1))).orElse(List.of())) {
+      var object = state.task(name).<ClusterObject>map(it -> it).or(() -> state.service(name));
+      // A log that is followed by names outlasts the ids with which it began.
+      if (object.isPresent() || !hasNames) {
+        asked.require(object.orElseGet(() -> Lookup.service(state, name)));
+      }
     }
-    // Saved logs are limited to the user's stacks by `LogSelector`.
-    var saved = call.request().query(SavedLogs.PARAMETER);
-    if (names.isEmpty() && saved.orElse(SavedLogs.ALL).equals(SavedLogs.ALL)) {
-      asked.ownServices().forEach(service -> ids.add(service.id()));
-    }
-    if (ids.isEmpty() && saved.isEmpty()) {
+    if (of.isEmpty()
+        && !hasNames
+        && request.query(SavedLogs.PARAMETER).isEmpty()
+        && asked.ownServices().findAny().isEmpty()) {
       throw new ControlException(
           Kind.NOT_FOUND, "no service is in the stacks of the user " + asked.user().name());
     }
-    var query = new TreeMap<>(call.request().query());
-    query.put("of", String.join(",", ids));
-    return new Call(call.request().withQuery(query), call.id(), call.caller());
+    return asked.call();
   }
 
   /// Only host paths that an administrator has mounted in one of the user's stacks.

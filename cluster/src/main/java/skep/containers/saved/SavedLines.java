@@ -67,12 +67,12 @@ public final class SavedLines implements Closeable {
       int skipped = 0;
       if (isAtStart) {
         var _ = reader.next(FileHeader.class);
-        skipped = log.lines() - request.tail().orElse(log.lines());
+        skipped = request.tail().isPresent() ? linesOf(log) - request.tail().get() : 0;
       }
-      for (var piece = reader.next(LogPiece.class);
-          piece.isPresent();
-          piece = reader.next(LogPiece.class)) {
-        if (skipped-- <= 0 && request.includes(piece.get())) {
+      for (var piece = reader.nextLine(); piece.isPresent(); piece = reader.nextLine()) {
+        if (skipped > 0) {
+          skipped -= piece.get().isPartial() ? 0 : 1;
+        } else if (request.includes(piece.get()) && !request.tail().equals(Optional.of(0))) {
           open.add(new Head(log, reader, piece.get()));
           return;
         }
@@ -81,6 +81,22 @@ public final class SavedLines implements Closeable {
       damaged.add(log);
     }
     reader.close();
+  }
+
+  /// Counts them, because the names of earlier versions' files have the number of pieces.
+  private static int linesOf(SavedLog log) {
+    int lines = 0;
+    try (var reader = new LogReader(log.file())) {
+      var _ = reader.next(FileHeader.class);
+      boolean isOpen = false;
+      for (var piece = reader.nextLine(); piece.isPresent(); piece = reader.nextLine()) {
+        lines += isOpen ? 0 : 1;
+        isOpen = piece.get().isPartial();
+      }
+    } catch (IOException _) {
+      // The reader of the lines reports it.
+    }
+    return lines;
   }
 
   @Override

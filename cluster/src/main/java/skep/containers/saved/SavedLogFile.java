@@ -13,11 +13,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import skep.base.AtomicFile;
+import skep.engine.LineJoiner;
 import skep.engine.LogOwner;
 import skep.engine.TaskStreams.LogPiece;
 import skep.model.Fields;
@@ -65,6 +67,8 @@ final class SavedLogFile {
   /// Reads the lines of a file in turn.
   static final class LogReader implements Closeable {
     private final BufferedReader in;
+    private final LineJoiner joiner = new LineJoiner();
+    private final ArrayDeque<LogPiece> joined = new ArrayDeque<>();
 
     LogReader(Path file) throws IOException {
       var bytes = Files.newInputStream(file);
@@ -74,6 +78,20 @@ final class SavedLogFile {
         bytes.close();
         throw e;
       }
+    }
+
+    /// The next line after the header. Earlier versions saved lines in pieces of 1 KiB.
+    Optional<LogPiece> nextLine() throws IOException {
+      while (joined.isEmpty()) {
+        var next = next(LogPiece.class);
+        if (next.isEmpty()) {
+          joined.addAll(joiner.end());
+          break;
+        }
+        var piece = next.get();
+        joined.addAll(joiner.add(piece.time(), piece.isError(), piece.bytes(), !piece.isPartial()));
+      }
+      return Optional.ofNullable(joined.poll());
     }
 
     /// @throws IOException if the file is damaged from here on
@@ -99,6 +117,7 @@ final class SavedLogFile {
     private long firstMillis = Long.MAX_VALUE;
     private long lastMillis;
     private int lines;
+    private boolean isOpen;
 
     LogWriter(Path directory, FileHeader header) throws IOException {
       var mode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
@@ -119,18 +138,19 @@ final class SavedLogFile {
       long millis = Math.max(0, piece.time().toEpochMilli());
       firstMillis = Math.min(firstMillis, millis);
       lastMillis = Math.max(lastMillis, millis + 1);
-      lines++;
+      lines += piece.isPartial() ? 0 : 1;
+      isOpen = piece.isPartial();
       out.append(ModelJson.write(piece)).append('\n');
     }
 
     int lines() {
-      return lines;
+      return lines + (isOpen ? 1 : 0);
     }
 
     Path finish(boolean isCut) throws IOException {
       out.close();
       var name =
-          firstMillis + "-" + lastMillis + "-" + lines + (isCut ? "-cut-" : "-whole-") + taskId;
+          firstMillis + "-" + lastMillis + "-" + lines() + (isCut ? "-cut-" : "-whole-") + taskId;
       return AtomicFile.renameUnsynced(temporary, temporary.resolveSibling(name + ".gz"));
     }
 

@@ -123,7 +123,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
             () -> firstUserId,
             () -> node.engine().engineVersion(),
             store.localTags()::of);
-    this.streams = new DockerStreams(client, untimedClient, config, clusterId, threads);
+    this.streams = new DockerStreams(client, config, clusterId, threads);
     this.outputs = new HeldOutputs(config);
   }
 

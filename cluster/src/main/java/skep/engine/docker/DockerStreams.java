@@ -5,32 +5,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.Container;
-import com.github.dockerjava.api.model.Frame;
-import com.github.dockerjava.api.model.StreamType;
 import com.github.dockerjava.core.DockerClientConfig;
 import io.avaje.json.JsonException;
 import io.avaje.jsonb.Jsonb;
-import java.io.ByteArrayOutputStream;
-import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CodingErrorAction;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
-import skep.base.Closeables;
 import skep.client.HttpReader;
 import skep.engine.Engine.EngineException;
-import skep.engine.QueueFeed;
 import skep.engine.ScratchContainers;
 import skep.engine.TaskStreams;
 import skep.engine.TaskStreams.ContainerUsage;
@@ -43,46 +32,22 @@ import skep.model.SocketAccess;
 
 /// Logs, commands and usage of one engine's containers. Calls block on virtual threads.
 ///
-/// @param untimedClient a client without a response timeout
 /// @param config the engine's address, for requests that docker-java does not support
 record DockerStreams(
-    DockerClient client,
-    DockerClient untimedClient,
-    DockerClientConfig config,
-    String clusterId,
-    ExecutorService threads)
+    DockerClient client, DockerClientConfig config, String clusterId, ExecutorService threads)
     implements TaskStreams {
-  private static final int LINES_WAITING_MAX = 1_000;
-
   @Override
   public CompletableFuture<EngineFeed<LogPiece>> logs(String taskId, LogRequest request) {
     return async(() -> follow(containerOf(taskId), request));
   }
 
   private EngineFeed<LogPiece> follow(String containerId, LogRequest request) {
-    var frames = new LogFrames();
-    var opened = new CompletableFuture<Closeable>();
-    var feed =
-        new QueueFeed<LogPiece>(LINES_WAITING_MAX, () -> Closeables.closeUnchecked(opened.join()));
-    var responses = new ResponseStream<Frame>(frame -> put(frames.pieces(frame), request, feed));
-    opened.complete(responses);
-    var command =
-        untimedClient
-            .logContainerCmd(containerId)
-            .withTimestamps(true)
-            .withFollowStream(request.isFollowing())
-            .withStdOut(request.withOut())
-            .withStdErr(request.withErr());
-    request.since().ifPresent(since -> command.withSince(Math.toIntExact(since.getEpochSecond())));
-    request
-        .until()
-        .ifPresent(until -> command.withUntil(Math.toIntExact(until.getEpochSecond() + 1)));
-    request.tail().ifPresentOrElse(command::withTail, command::withTailAll);
+    var log = new DockerLogFeed(new EngineHttp(config, Optional.empty()), containerId, request);
+    var feed = log.feed();
     threads.execute(
         () -> {
-          try (responses) {
-            command.exec(responses).awaitEnd();
-            feed.end();
+          try {
+            log.copy();
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             feed.fail(EngineException.unreachable("interrupted"));
@@ -94,22 +59,6 @@ record DockerStreams(
           }
         });
     return feed;
-  }
-
-  /// Docker accepts whole seconds only.
-  private static void put(List<LogPiece> pieces, LogRequest request, QueueFeed<LogPiece> feed) {
-    try {
-      for (var piece : pieces) {
-        boolean isWanted =
-            request.since().filter(piece.time()::isBefore).isEmpty()
-                && request.until().filter(piece.time()::isAfter).isEmpty();
-        if (isWanted && !feed.put(piece)) {
-          return;
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   @Override
@@ -266,84 +215,6 @@ record DockerStreams(
         found = field(found, name);
       }
       return found instanceof Number number ? number.longValue() : 0;
-    }
-  }
-
-  /// Splits Docker's log frames into lines. Each frame begins with a timestamp. Without a terminal
-  /// a frame is a line, or a part of a line over 16 KB; with one, frames end anywhere.
-  static final class LogFrames {
-    private static final int LINE_BYTES_MAX = 16 << 10;
-
-    private final ByteArrayOutputStream raw = new ByteArrayOutputStream();
-    private Instant last = Instant.EPOCH;
-
-    List<LogPiece> pieces(Frame frame) {
-      var bytes = frame.getPayload();
-      if (bytes == null) {
-        return List.of();
-      }
-      if (frame.getStreamType() == StreamType.RAW) {
-        return rawLines(bytes);
-      }
-      return List.of(piece(bytes, frame.getStreamType() == StreamType.STDERR));
-    }
-
-    private List<LogPiece> rawLines(byte[] bytes) {
-      var pieces = new ArrayList<LogPiece>();
-      for (var b : bytes) {
-        raw.write(b);
-        if (b == '\n' || raw.size() >= LINE_BYTES_MAX) {
-          pieces.add(piece(raw.toByteArray(), false));
-          raw.reset();
-        }
-      }
-      return pieces;
-    }
-
-    private LogPiece piece(byte[] bytes, boolean isError) {
-      int end = bytes.length;
-      boolean isWhole = end > 0 && bytes[end - 1] == '\n';
-      if (isWhole) {
-        end--;
-      }
-      int start = afterTimestamp(bytes, end);
-      var line = Arrays.copyOfRange(bytes, start, end);
-      var text = text(line);
-      return new LogPiece(
-          last,
-          isError,
-          text.isEmpty() && line.length > 0 ? Base64.getEncoder().encodeToString(line) : text,
-          text.isEmpty() && line.length > 0,
-          !isWhole);
-    }
-
-    /// Stores the timestamp. A piece without one has the timestamp of the previous piece.
-    private int afterTimestamp(byte[] bytes, int end) {
-      for (int i = 0; i < end && i < 40; i++) {
-        if (bytes[i] == ' ') {
-          try {
-            last = Instant.parse(new String(bytes, 0, i, US_ASCII));
-            return i + 1;
-          } catch (DateTimeException _) {
-            return 0;
-          }
-        }
-      }
-      return 0;
-    }
-
-    /// Empty when the bytes are not UTF-8.
-    private static String text(byte[] line) {
-      try {
-        return UTF_8
-            .newDecoder()
-            .onMalformedInput(CodingErrorAction.REPORT)
-            .onUnmappableCharacter(CodingErrorAction.REPORT)
-            .decode(ByteBuffer.wrap(line))
-            .toString();
-      } catch (CharacterCodingException _) {
-        return "";
-      }
     }
   }
 }

@@ -13,12 +13,17 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import skep.access.Caller;
 import skep.api.ApiResponse;
 import skep.api.ApiResponse.LineSource;
 import skep.api.FakeManager;
@@ -29,10 +34,17 @@ import skep.client.AnsweredRequest;
 import skep.client.LogLine;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
+import skep.model.ClusterObject;
+import skep.model.ClusterObject.Version;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
+import skep.model.Task.TaskState;
+import skep.model.Task.TaskStatus;
+import skep.model.User;
+import skep.model.User.UserRole;
+import skep.model.UserGrants;
 
 /// The leader's part of logs: `web.1` runs on n1 (alpha), `web.2` on w1 (gamma).
 @Timeout(LIMIT_SECONDS)
@@ -170,11 +182,7 @@ class TaskLogsTest {
 
   @Test
   void a_node_that_is_down_is_not_asked() throws Exception {
-    manager.write(
-        draft -> {
-          var worker = draft.state().node("w1").orElseThrow();
-          draft.put(worker.withStatus(new NodeStatus(NodeState.DOWN, "heartbeat failure", "")));
-        });
+    markDown("w1");
     answers("n1", end());
 
     var lines = read(open("/services/web/logs?stdout=1&format=json"));
@@ -207,6 +215,109 @@ class TaskLogsTest {
             "back gamma the node answers again",
             "gamma web.2 c");
     assertThat(asked.getLast()).contains("since=2026-01-01T00:00:02.000000001Z");
+  }
+
+  private void markDown(String nodeId) {
+    manager.write(
+        draft ->
+            draft.put(
+                draft
+                    .state()
+                    .node(nodeId)
+                    .orElseThrow()
+                    .withStatus(new NodeStatus(NodeState.DOWN, "heartbeat failure", ""))));
+  }
+
+  @Test
+  void a_removed_node_is_only_a_note() throws Exception {
+    manager.write(draft -> draft.put(SampleSwarm.task("t2", "s1", 2, "old")));
+    answers("n1", end());
+
+    assertThat(read(open("/services/web/logs?stdout=1&format=json")))
+        .containsExactly("note old earlier logs are gone: it was removed from the swarm", "end");
+  }
+
+  @Test
+  void a_replaced_node_is_only_a_note() throws Exception {
+    markDown("w1");
+    var again = SampleSwarm.node("w2", "gamma", "worker", false).withCreatedAt(T.plusSeconds(9));
+    manager.write(draft -> draft.put(again));
+    answers("n1", end());
+
+    assertThat(read(open("/services/web/logs?stdout=1&format=json")))
+        .containsExactly("note gamma earlier logs are gone: its host has joined again", "end");
+  }
+
+  @Test
+  void a_part_that_matches_is_not_continued_by_the_next_match() throws Exception {
+    var part = ModelJson.write(LogLine.of(T, "t2", false, "error, and", false, true));
+    answers("w1", part, line(0, "t2", " more"), line(1, "t2", "last error"), end());
+
+    try (var lines = open("/skep/logs?stdout=1&of=t2&match=error")) {
+      var first =
+          ModelJson.read(LogLine.class, lines.next(Duration.ofSeconds(5)).orElseThrow().getFirst());
+      assertThat(first.text()).isEqualTo("error, and");
+      assertThat(first.isPartial()).isFalse();
+    }
+  }
+
+  @Test
+  void a_name_is_followed_to_a_service_that_is_created_later_from_its_first_line()
+      throws Exception {
+    answers("w1", line(2, "t3", "born"), end());
+
+    var found = new ArrayList<String>();
+    try (var lines = open("/skep/logs?stdout=1&follow=1&tail=0&of=gone&names=service:api")) {
+      assertThat(lines.next(Duration.ZERO)).contains(List.of());
+      manager.write(
+          draft -> {
+            draft.put(SampleSwarm.service("s2", "api", 1));
+            draft.put(SampleSwarm.task("t3", "s2", 1, "w1"));
+          });
+      while (found.isEmpty()) {
+        found.addAll(lines.next(Duration.ofSeconds(1)).orElseThrow());
+      }
+    }
+
+    assertThat(found.getFirst()).contains("born");
+    assertThat(asked).containsExactly("w1 /local/logs {follow=1, stderr=0, stdout=1, tasks=t3}");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "s1, SHUTDOWN, false",
+    "service:web, SHUTDOWN, true",
+    "service:web, COMPLETE, false",
+    "*, FAILED, false",
+    "stack:none, COMPLETE, true"
+  })
+  void a_followed_name_ends_only_with_services_that_have_ended_by_themselves(
+      String name, TaskState state, boolean awaits) {
+    manager.write(
+        draft ->
+            List.copyOf(draft.state().tasks().values())
+                .forEach(task -> draft.put(task.withStatus(TaskStatus.of(T, state, "")))));
+
+    assertThat(new LogTargets(List.of(name), Caller.OPERATOR).awaitsTasks(manager.state()))
+        .isEqualTo(awaits);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"*", "service:web,service:api", "stack:shop,stack:", "s1,s2", "t1,t3"})
+  void a_user_gets_only_the_tasks_of_granted_stacks(String names) {
+    var own = SampleSwarm.service("s2", "api", 1);
+    var labels = new TreeMap<>(Map.of(ClusterObject.STACK_LABEL, "shop"));
+    manager.write(
+        draft -> {
+          draft.put(own.withSpec(own.spec().withLabels(labels)));
+          draft.put(SampleSwarm.task("t3", "s2", 1, "w1"));
+        });
+    var grants = new UserGrants(List.of("shop"), List.of(), List.of(), List.of(), List.of());
+    var user = new User("ann", Version.NONE, T, UserRole.VIEW, List.of(), grants);
+
+    var targets = new LogTargets(List.of(names.split(",")), new Caller(Optional.of(user)));
+
+    assertThat(targets.tasks(manager.state())).map(task -> task.id()).containsExactly("t3");
   }
 
   @Test

@@ -28,7 +28,7 @@ class TimeMergeTest {
 
   @Test
   void what_has_ended_comes_in_the_order_of_time_and_lanes_decide_ties() throws Exception {
-    var merge = new TimeMerge<>(TimeMergeTest::at, LONG);
+    var merge = new TimeMerge<>(TimeMergeTest::at, _ -> 1, LONG);
     var a = merge.lane();
     var b = merge.lane();
     for (var item : List.of("a1", "a4", "a5")) {
@@ -46,7 +46,7 @@ class TimeMergeTest {
 
   @Test
   void a_lane_that_may_still_bring_something_older_is_waited_for() throws Exception {
-    var merge = new TimeMerge<>(TimeMergeTest::at, LONG);
+    var merge = new TimeMerge<>(TimeMergeTest::at, _ -> 1, LONG);
     var a = merge.lane();
     var b = merge.lane();
     a.put("a5");
@@ -60,7 +60,7 @@ class TimeMergeTest {
 
   @Test
   void a_silent_lane_holds_up_the_others_for_the_maximum_delay_only() throws Exception {
-    var merge = new TimeMerge<>(TimeMergeTest::at, Duration.ofMillis(50));
+    var merge = new TimeMerge<>(TimeMergeTest::at, _ -> 1, Duration.ofMillis(50));
     var a = merge.lane();
     merge.lane();
     a.put("a5");
@@ -70,7 +70,7 @@ class TimeMergeTest {
 
   @Test
   void who_brings_too_much_waits_for_the_reader() throws Exception {
-    var merge = new TimeMerge<>(TimeMergeTest::at, LONG);
+    var merge = new TimeMerge<>(TimeMergeTest::at, _ -> 1, LONG);
     var a = merge.lane();
     merge.seal();
     var writer =
@@ -93,11 +93,23 @@ class TimeMergeTest {
 
   @Test
   void closing_lets_everybody_go() throws Exception {
-    var merge = new TimeMerge<>(TimeMergeTest::at, LONG);
+    var merge = new TimeMerge<>(TimeMergeTest::at, _ -> 1, LONG);
     var a = merge.lane();
     merge.close();
 
     assertThat(a.put("a1")).isFalse();
     assertThat(merge.next(LONG)).isEmpty();
+  }
+
+  @Test
+  void heavy_items_come_in_smaller_batches() throws InterruptedException {
+    var merge = new TimeMerge<Integer>(_ -> Instant.EPOCH, _ -> 300, LONG);
+    for (int i = 0; i < 3; i++) {
+      var lane = merge.lane();
+      lane.put(i);
+      lane.end();
+    }
+
+    assertThat(merge.next(LONG)).contains(List.of(0, 1));
   }
 }

@@ -122,7 +122,7 @@ class DockerEngineTest implements TaskStreamsContract {
     var pieces = new ArrayList<LogPiece>();
     try (var feed = EngineContract.get(engine.streams().logs("bytes", request))) {
       while (pieces.stream().noneMatch(LogPiece::isError)
-          || pieces.stream().noneMatch(LogPiece::isPartial)) {
+          || pieces.stream().noneMatch(p -> p.text().endsWith(",9999"))) {
         pieces.addAll(feed.next(Await.LIMIT).orElseThrow());
       }
     }
@@ -130,7 +130,7 @@ class DockerEngineTest implements TaskStreamsContract {
 
     assertThat(pieces).anyMatch(p -> p.text().equals("o") && !p.isError() && !p.isPartial());
     assertThat(pieces).anyMatch(p -> p.text().equals("e") && p.isError());
-    assertThat(pieces).anyMatch(p -> p.text().startsWith("1,2,3,") && p.isPartial());
+    assertThat(pieces).anyMatch(p -> p.text().startsWith("1,2,3,") && !p.isPartial());
   }
 
   @Test

@@ -15,6 +15,7 @@ import java.util.function.Predicate;
 import skep.client.ApiPath;
 import skep.client.LogLine;
 import skep.client.LogPattern;
+import skep.client.SavedLogs;
 import skep.model.Service;
 import skep.model.Task;
 import skep.project.kit.Exit;
@@ -45,11 +46,12 @@ final class ComposeLogs implements MergedLog.Lines {
   private final BooleanSupplier hasEnded;
   private final int width;
   private List<String> saved = List.of();
+  private List<String> followed = List.of();
   private Instant nextCheck = Instant.EPOCH;
   private Instant lastCheck = Instant.EPOCH;
   private boolean isEnding;
 
-  /// The task whose line is not ended yet.
+  /// The source whose line is not ended yet.
   private String open = "";
 
   /// @param hasEnded whether a followed log is complete
@@ -111,15 +113,23 @@ final class ComposeLogs implements MergedLog.Lines {
       }
       hidden.addAll(saved.isEmpty() ? replaced(tasks, isTail) : List.of());
     }
+    var inactive = stack.inactive();
     var logs =
         new ComposeLogs(
             stack,
             services,
             line ->
                 !hidden.contains(line.taskId())
+                    && (!arguments.isOn("--follow") || !inactive.contains(serviceOf(line)))
                     && index.map(number -> line.task().endsWith("." + number)).orElse(true),
-            () -> arguments.isOn("--follow") && haveEnded(stack, services));
+            () ->
+                arguments.isOn("--follow")
+                    && haveEnded(stack, stack.refreshed(stack.name()).selected()));
     logs.saved = saved;
+    logs.followed =
+        arguments.positionals().isEmpty()
+            ? List.of("stack:" + stack.name())
+            : savedNames(stack).stream().map(SavedLogs::service).toList();
     return services.isEmpty() && saved.stream().noneMatch(name -> SavedLogClient.has(context, name))
         ? Exit.OK
         : MergedLog.print(context, arguments, logs);
@@ -133,6 +143,15 @@ final class ComposeLogs implements MergedLog.Lines {
   @Override
   public List<String> saved() {
     return saved;
+  }
+
+  @Override
+  public List<String> followed() {
+    return followed;
+  }
+
+  private static String serviceOf(LogLine line) {
+    return line.task().substring(0, Math.max(0, line.task().lastIndexOf('.')));
   }
 
   /// Compose keeps a log over restarts, and drops it with a recreated container.
@@ -211,12 +230,12 @@ final class ComposeLogs implements MergedLog.Lines {
       return;
     }
     var out = stack.context().console().out();
-    if (!open.equals(line.taskId())) {
+    if (!open.equals(MergedLog.source(line))) {
       endLine();
       out.print(prefix(line));
     }
     out.writeBytes(line.bytes());
-    open = line.isPartial() ? line.taskId() : "";
+    open = line.isPartial() ? MergedLog.source(line) : "";
     if (!line.isPartial()) {
       out.print('\n');
     }
@@ -241,10 +260,7 @@ final class ComposeLogs implements MergedLog.Lines {
     }
     int dot = line.task().lastIndexOf('.');
     var slot = line.task().substring(dot + 1);
-    var name =
-        stack.keyOf(line.task().substring(0, Math.max(0, dot)))
-            + "-"
-            + (slot.matches("\\d+") ? slot : line.node());
+    var name = stack.keyOf(serviceOf(line)) + "-" + (slot.matches("\\d+") ? slot : line.node());
     return name + " ".repeat(Math.max(0, width - name.length())) + "  | " + time;
   }
 }

@@ -158,12 +158,19 @@ record ComposeStack(
     if (!given().services().isEmpty()) {
       return given().services().stream().distinct().flatMap(key -> service(key).stream()).toList();
     }
-    var inactive = new TreeSet<>(files.complete().get("services").fields().keySet());
-    inactive.removeAll(files.chosen().get("services").fields().keySet());
+    var inactive = inactive();
+    return deployed.stream().filter(service -> !inactive.contains(service.name())).toList();
+  }
+
+  /// Names of the services that [#selected] leaves out for their profiles.
+  List<String> inactive() {
     boolean isByName = !given().name().isEmpty() && given().source().composeFiles().isEmpty();
-    return deployed.stream()
-        .filter(service -> isByName || !inactive.contains(keyOf(service.name())))
-        .toList();
+    if (isByName || !given().services().isEmpty()) {
+      return List.of();
+    }
+    var keys = new TreeSet<>(files.complete().get("services").fields().keySet());
+    keys.removeAll(files.chosen().get("services").fields().keySet());
+    return keys.stream().map(this::serviceName).toList();
   }
 
   /// Says so if the project, or a named service, is not deployed.

@@ -213,7 +213,8 @@ public final class DaemonApi implements Api {
   /// A daemon's stream with a queue between its thread and the command's. A command that is slow to
   /// read makes the daemon wait.
   static final class QueuedLines implements LineFeed, LineHandler {
-    private static final int WAITING_MAX = 1_000;
+    /// A line of a log may have 256 KiB.
+    private static final int WAITING_MAX = 100;
 
     private sealed interface Item {}
 

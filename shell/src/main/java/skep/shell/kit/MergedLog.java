@@ -48,7 +48,7 @@ public final class MergedLog {
   private boolean isComplete;
   private Optional<Instant> last = Optional.empty();
 
-  /// The tasks whose last line is not ended yet.
+  /// The [sources][#source] whose last line is not ended yet.
   private final Set<String> open = new TreeSet<>();
 
   /// What a command reads, and how it prints it.
@@ -58,6 +58,12 @@ public final class MergedLog {
 
     /// The saved logs to read too, see [SavedLogs]; empty: none.
     default List<String> saved() {
+      return List.of();
+    }
+
+    /// What a followed log keeps up with: `service:NAME`, `stack:NAME` and ids. Empty: what the
+    /// request names. Leaders of earlier versions ignore it.
+    default List<String> followed() {
       return List.of();
     }
 
@@ -113,8 +119,9 @@ public final class MergedLog {
       if (why.isEmpty()) {
         return footer();
       }
+      lines.endLine();
+      open.clear();
       if (!isFollowing) {
-        lines.endLine();
         context.warn("warning: incomplete log stream: " + why.get());
         var _ = footer();
         return Exit.PARTLY_FAILED;
@@ -161,6 +168,9 @@ public final class MergedLog {
     }
     if (arguments.isOn("--follow")) {
       query.with("follow", "1");
+      if (!lines.followed().isEmpty()) {
+        query.with("names", String.join(",", lines.followed()));
+      }
     }
     if (last.isPresent()) {
       return query.with("since", TimeFlag.seconds(last.get().plusNanos(1)));
@@ -187,11 +197,16 @@ public final class MergedLog {
         flag, text -> TimeFlag.parse(text, context.pacer().now(), context.pacer().zone()));
   }
 
+  /// The task and stream of a line. Only the same source continues a partial line.
+  public static String source(LogLine line) {
+    return line.taskId() + " " + line.stream();
+  }
+
   /// The parts of a long line stay as they are.
   private LogLine pretty(LogLine line) {
-    boolean isPart = open.remove(line.taskId()) || line.isPartial();
+    boolean isPart = open.remove(source(line)) || line.isPartial();
     if (line.isPartial()) {
-      open.add(line.taskId());
+      open.add(source(line));
     }
     return JsonLogLine.of(isPart || line.isBase64() ? "" : line.text())
         .map(json -> json.text(context.pacer().zone()))
@@ -239,8 +254,8 @@ public final class MergedLog {
 
   private Exit footer() {
     lines.endLine();
-    if (!lines.saved().isEmpty() && !context.console().out().checkError()) {
-      notes.print(isComplete);
+    if (!context.console().out().checkError()) {
+      notes.print(isComplete && !lines.saved().isEmpty());
     }
     if (missing.isEmpty()) {
       return Exit.OK;

@@ -42,14 +42,15 @@ public final class ServiceLogs implements MergedLog.Lines {
   private final Optional<LogPattern> pattern;
   private final int widest;
 
-  /// The task whose line is not ended yet.
-  private String open = "";
+  /// The line that is printed in part.
+  private Optional<LogLine> open = Optional.empty();
 
   /// @param path of its kind: `services` or `tasks`
   /// @param id empty if only saved logs are left
   /// @param saved the name of its saved logs
+  /// @param followed see [MergedLog.Lines#followed]; the id if that was given
   /// @param widest number of digits of its highest slot
-  private record LogSource(String path, String id, String saved, int widest) {}
+  private record LogSource(String path, String id, String saved, String followed, int widest) {}
 
   private ServiceLogs(CommandContext context, Arguments arguments, List<LogSource> sources) {
     this.context = context;
@@ -102,6 +103,12 @@ public final class ServiceLogs implements MergedLog.Lines {
           return print(context, arguments, left);
         }
       }
+      // Only a leader that reads one service at a time refuses names.
+      if (e.status() == NOT_FOUND && sources.size() == 1 && !logs.followed().isEmpty()) {
+        var one = sources.getFirst();
+        var byId = new LogSource(one.path(), one.id(), one.saved(), one.id(), one.widest());
+        return print(context, arguments, List.of(byId));
+      }
       if (e.status() == NOT_FOUND && !logs.isOfOne()) {
         throw new UserError(
             Exit.FAILED,
@@ -123,12 +130,14 @@ public final class ServiceLogs implements MergedLog.Lines {
       var sources = new ArrayList<LogSource>();
       for (var service : StackServices.find(context, name)) {
         int widest = service.at("Spec.Mode.Replicated.Replicas").text().length();
-        checkTty(arguments, service.at("Spec.TaskTemplate.ContainerSpec.TTY"));
         boolean isByStack =
             !service.at("Spec.Name").text().equals(name)
                 && service.at("Spec.Labels").get(ClusterObject.STACK_LABEL).text().equals(name);
         var saved = isByStack ? name : SavedLogs.service(service.at("Spec.Name").text());
-        sources.add(new LogSource("services", service.get("ID").text(), saved, widest));
+        var id = service.get("ID").text();
+        boolean isByName = service.at("Spec.Name").text().equals(name);
+        var followed = isByStack ? "stack:" + name : isByName ? saved : id;
+        sources.add(new LogSource("services", id, saved, followed, widest));
       }
       return sources;
     } catch (ApiException e) {
@@ -142,10 +151,9 @@ public final class ServiceLogs implements MergedLog.Lines {
     } catch (UserError absent) {
       return List.of(removed(context, arguments, name, absent));
     }
-    checkTty(arguments, task.at("Spec.ContainerSpec.TTY"));
     var id = task.get("ID").text();
     var saved = TaskNames.of(task).equals(name) ? name : id;
-    return List.of(new LogSource("tasks", id, saved, task.get("Slot").text().length()));
+    return List.of(new LogSource("tasks", id, saved, id, task.get("Slot").text().length()));
   }
 
   /// A service, stack or task of which only saved logs are left.
@@ -166,7 +174,7 @@ public final class ServiceLogs implements MergedLog.Lines {
           "no such task or service: " + name,
           "it was removed; `skep logs --since 14d %s` shows its saved logs".formatted(name));
     }
-    return new LogSource("", "", name, 1);
+    return new LogSource("", "", name, "", 1);
   }
 
   @Override
@@ -179,17 +187,24 @@ public final class ServiceLogs implements MergedLog.Lines {
         : sources.stream().map(LogSource::saved).distinct().toList();
   }
 
-  /// Whether Docker's own endpoint has what is wanted.
-  private boolean isOfOne() {
-    return sources.size() == 1 && pattern.isEmpty() && !sources.getFirst().id().isEmpty();
+  @Override
+  public List<String> followed() {
+    boolean hasNames = sources.stream().anyMatch(source -> !source.followed().equals(source.id()));
+    return hasNames && arguments.isOn("--follow")
+        ? sources.stream()
+            .map(LogSource::followed)
+            .filter(name -> !name.isEmpty())
+            .distinct()
+            .toList()
+        : List.of();
   }
 
-  private static void checkTty(Arguments arguments, Value tty) {
-    if (tty.equals(Value.of(true))
-        && !arguments.isOn("--raw")
-        && !arguments.text("--format").equals("json")) {
-      throw UserError.usage("tty service logs only supported with --raw", "");
-    }
+  /// Whether Docker's own endpoint has what is wanted.
+  private boolean isOfOne() {
+    return sources.size() == 1
+        && pattern.isEmpty()
+        && !sources.getFirst().id().isEmpty()
+        && followed().isEmpty();
   }
 
   @Override
@@ -214,17 +229,14 @@ public final class ServiceLogs implements MergedLog.Lines {
     var console = context.console();
     boolean isError = line.stream().equals(LogLine.ERR);
     var to = isError ? console.err() : console.out();
-    boolean isContinuation = open.equals(line.taskId());
-    if (!isContinuation) {
+    if (!open.map(MergedLog::source).equals(Optional.of(MergedLog.source(line)))) {
       endLine();
       to.print(prefix(line));
     }
     to.writeBytes(marked(line));
-    if (line.isPartial()) {
-      open = line.taskId();
-    } else {
-      open = "";
-      to.print('\n');
+    open = Optional.of(line);
+    if (!line.isPartial()) {
+      endLine();
     }
     if (isError) {
       console.out().flush();
@@ -245,10 +257,10 @@ public final class ServiceLogs implements MergedLog.Lines {
   /// A task need not end its last line itself.
   @Override
   public void endLine() {
-    if (!open.isEmpty()) {
-      context.console().out().print('\n');
-      open = "";
-    }
+    var console = context.console();
+    open.ifPresent(
+        line -> (line.stream().equals(LogLine.ERR) ? console.err() : console.out()).print('\n'));
+    open = Optional.empty();
   }
 
   private String prefix(LogLine line) {

@@ -45,6 +45,10 @@ class ServiceLogsTest {
         .on("GET /services/s1/logs", String.join("\n", lines));
   }
 
+  private static FakeApi followed(String... lines) {
+    return logs().on("GET /skep/logs", String.join("\n", lines));
+  }
+
   @Test
   void lines_tell_whose_they_are_and_errors_go_to_stderr() {
     Run.of(
@@ -99,7 +103,8 @@ class ServiceLogsTest {
     var back =
         ModelJson.write(LogLine.note(T, LogLine.BACK, "n2id", "node2", "the node answers again"));
     Run.of(
-            logs(gap(2, "the node's answer broke off"), back, line("stdout", 2, "b", false), end()),
+            followed(
+                gap(2, "the node's answer broke off"), back, line("stdout", 2, "b", false), end()),
             "service logs -f --raw web")
         .exits(0)
         .prints("b\n")
@@ -130,12 +135,12 @@ class ServiceLogsTest {
 
   @Test
   void what_is_asked_for_reaches_the_api() {
-    var api = logs(end());
+    var api = followed(end());
     Run.of(api, "service logs -f --since 42m --until 2026-01-01T11:59:00Z -n 5 web").exits(0);
 
     assertThat(api.calls.getLast())
         .isEqualTo(
-            "GET /services/s1/logs?follow=1&format=json&saved=service:web&since=1767266280.000000000&stderr=1&stdout=1"
+            "GET /skep/logs?follow=1&format=json&names=service:web&of=s1&saved=service:web&since=1767266280.000000000&stderr=1&stdout=1"
                 + "&tail=5&until=1767268740.000000000");
   }
 
@@ -241,5 +246,47 @@ class ServiceLogsTest {
             error: no such task or service: no
             hint:  `skep service ls` and `skep service ps SERVICE` show what there is
             """);
+  }
+
+  @Test
+  void a_terminal_needs_no_flag() {
+    var api =
+        new FakeApi()
+            .on(
+                "GET /services/web",
+                "{\"ID\":\"s1\",\"Spec\":{\"Name\":\"web\",\"TaskTemplate\":{\"ContainerSpec\":{\"TTY\":true}}}}")
+            .on(
+                "GET /services/s1/logs",
+                line("stdout", 1, "{\"level\":40,\"msg\":\"slow\"}\r", false) + "\n" + end());
+
+    Run.of(api, "service logs --no-task-ids --pretty web")
+        .exits(0)
+        .prints("web.1@node1    | WARN  slow\n");
+  }
+
+  @Test
+  void a_part_is_not_continued_by_the_other_stream() {
+    Run.of(
+            logs(line("stderr", 1, "part", true), line("stdout", 1, "other", false), end()),
+            "service logs --no-task-ids web")
+        .prints("web.1@node1     | other\n")
+        .complains("web.1@node1     | part\n");
+  }
+
+  @Test
+  void a_node_that_is_gone_is_only_a_note() {
+    var note = ModelJson.write(LogLine.note(T, LogLine.NOTE, "n2id", "node2", "it is gone"));
+
+    Run.of(logs(note, end()), "service logs web")
+        .exits(0)
+        .complains("note: node node2: it is gone\n");
+  }
+
+  @Test
+  void a_leader_that_reads_one_service_at_a_time_is_followed_by_id() {
+    var api =
+        logs(line("stdout", 1, "a", false), end()).refuse("GET /skep/logs", 404, "page not found");
+
+    Run.of(api, "service logs -f --raw web").exits(0).prints("a\n");
   }
 }

@@ -170,7 +170,11 @@ final class UsersInSwarmTest {
     assertThat(ann.get("/skep/logs?stdout=1&stderr=1").body())
         .contains(task("shop_web"))
         .doesNotContain(task("bank_web"));
+    assertThat(ann.get("/skep/logs?stdout=1&names=*,service:bank_web," + task("bank_web")).body())
+        .contains(task("shop_web"))
+        .doesNotContain(task("bank_web"));
     assertThat(as(3, "logs bank_web").exits(1).err()).contains("--stack bank");
+    assertThat(as(3, "logs -f bank").exits(1).err()).contains("--stack bank");
     assertThat(as(3, "exec shop_web id").exits(1).err()).contains("needs the role deploy");
     assertThat(as(3, "scale shop_web=2").exits(1).err()).contains("needs the role deploy");
     assertThat(as(3, "user add ann --role admin").exits(1).err()).contains("needs the role admin");

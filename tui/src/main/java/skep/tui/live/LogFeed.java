@@ -29,7 +29,11 @@ import skep.view.SafeText;
 final class LogFeed implements AutoCloseable {
   private static final int TAIL = 200;
   private static final int AT_ONCE = 500;
-  private static final int QUEUE = 5000;
+  private static final int QUEUE = 100;
+
+  /// Of a line. The dashboard keeps thousands of them.
+  private static final int SHOWN_CHARS_MAX = 8_000;
+
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(4);
   private static final int BUNCH_MS = 50;
   private static final int SETTLE_MS = 300;
@@ -230,14 +234,19 @@ final class LogFeed implements AutoCloseable {
     };
   }
 
-  private static String text(LogLine line) {
+  static String text(LogLine line) {
     var text = new String(line.bytes(), UTF_8);
     if (line.stream().equals(LogLine.BEGIN)) {
       return text.isEmpty() ? "the record begins here" : SafeText.line(text) + " before this";
     }
-    return JsonLogLine.of(text)
-        .map(JsonLogLine::withoutTime)
-        .orElseGet(() -> SafeText.quoted(text));
+    // A terminal ends its lines with a carriage return too.
+    var bare = text.endsWith("\r") ? text.substring(0, text.length() - 1) : text;
+    var shown =
+        JsonLogLine.of(bare).map(JsonLogLine::withoutTime).orElseGet(() -> SafeText.quoted(bare));
+    return shown.codePointCount(0, shown.length()) <= SHOWN_CHARS_MAX
+        ? shown
+        : shown.substring(0, shown.offsetByCodePoints(0, SHOWN_CHARS_MAX))
+            + " ... (`skep logs` shows the rest)";
   }
 
   /// @param lines empty: there is no more
