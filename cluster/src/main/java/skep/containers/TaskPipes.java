@@ -22,6 +22,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import skep.base.DiskBudget;
+import skep.base.DiskBudget.DiskUse;
 import skep.base.Failures;
 import skep.client.ExecChannel;
 import skep.client.ExecChannel.Packet;
@@ -57,7 +59,6 @@ public record TaskPipes(
   private static final int BUFFER_BYTES = 256 << 10;
 
   /// The spool shares a disk with the node's state.
-  private static final long FREE_BYTES_MIN = 256L << 20;
 
   @FunctionalInterface
   private interface Pipe {
@@ -232,15 +233,14 @@ public record TaskPipes(
   private void write(String taskId, TransferRequest request, TransferStream stream)
       throws IOException {
     var containers = containers();
-    var disk = Files.getFileStore(Files.createDirectories(spool));
-    long reserve = Math.min(FREE_BYTES_MIN, disk.getTotalSpace() / 20);
+    Files.createDirectories(spool);
     var path = spool.resolve(UUID.randomUUID() + ".tar");
     try (var file = FileChannel.open(path, CREATE_NEW, READ, WRITE, DELETE_ON_CLOSE)) {
       var out = Channels.newOutputStream(file);
       var buffer = new byte[BUFFER_BYTES];
       for (int n = stream.in().read(buffer); n >= 0; n = stream.in().read(buffer)) {
         // The container's copy is usually on the same disk.
-        if (disk.getUsableSpace() < reserve + file.position()) {
+        if (DiskBudget.of(spool).spareBytes(DiskUse.UPLOAD) < file.position()) {
           throw new IOException("the node needs free disk space for twice the size of the copy");
         }
         out.write(buffer, 0, n);

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import skep.base.AtomicFile;
 import skep.base.Directories;
+import skep.base.DiskBudget;
+import skep.base.DiskBudget.DiskUse;
 import skep.engine.EngineImages.ArchiveSource;
 import skep.oci.LayerExchange;
 import skep.text.ByteSize;
@@ -23,12 +25,6 @@ import skep.text.Sha256;
 /// `docker save`. A file appears only when it is complete. Thread-safe.
 final class LayerCache {
   private static final Duration LIFETIME = Duration.ofMinutes(10);
-
-  /// The log of a manager is on the same disk.
-  private static final long RESERVE_BYTES = 256L << 20;
-
-  /// With less free space, nothing is kept for later.
-  private static final long AMPLE_BYTES = 4L << 30;
 
   private static final int CHECK_EVERY_BYTES = 4 << 20;
 
@@ -89,7 +85,7 @@ final class LayerCache {
   void expire() throws IOException {
     var oldest = clock.instant().minus(LIFETIME);
     for (var file : files()) {
-      if (freeBytes() < AMPLE_BYTES
+      if (DiskBudget.of(directory).spareBytes(DiskUse.CACHE) < 0
           || Files.getLastModifiedTime(file).toInstant().isBefore(oldest)) {
         Files.delete(file);
       }
@@ -111,10 +107,6 @@ final class LayerCache {
     }
   }
 
-  private long freeBytes() {
-    return directory.toFile().getUsableSpace();
-  }
-
   private final class Guarded extends FilterOutputStream {
     private long unchecked = CHECK_EVERY_BYTES;
 
@@ -127,11 +119,11 @@ final class LayerCache {
       unchecked += length;
       if (unchecked >= CHECK_EVERY_BYTES) {
         unchecked = 0;
-        long reserve = Math.min(RESERVE_BYTES, directory.toFile().getTotalSpace() / 4);
-        if (freeBytes() < reserve) {
+        var disk = DiskBudget.of(directory);
+        if (disk.spareBytes(DiskUse.UPLOAD) < 0) {
           throw new IOException(
               "less than %s is free in %s; free disk space on that node"
-                  .formatted(ByteSize.format(reserve), directory));
+                  .formatted(ByteSize.format(disk.reserveBytes(DiskUse.UPLOAD)), directory));
         }
       }
       out.write(bytes, offset, length);

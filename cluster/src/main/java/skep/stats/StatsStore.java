@@ -25,8 +25,9 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import skep.base.Directories;
+import skep.base.DiskBudget;
+import skep.base.DiskBudget.DiskUse;
 import skep.base.Failures;
-import skep.client.NodeDisks.DiskSpace;
 
 /// A manager's frames, in one append-only file for each hour. Nothing is forced to disk: the other
 /// managers have copies. Hours count from 1970. Thread-safe; methods block.
@@ -36,13 +37,16 @@ public final class StatsStore implements AutoCloseable {
 
   private static final String SUFFIX = ".stats";
 
+  /// A day, and the hour that has begun.
+  private static final int EVIDENCE_HOURS = 25;
+
   /// Hours whose frames' ids stay in memory.
   private static final int INDEXED_HOURS = 3;
 
   private final Path directory;
   private final InstantSource clock;
   private final long bytesMax;
-  private final Supplier<DiskSpace> disk;
+  private final Supplier<DiskBudget> disk;
   private final TreeMap<Long, Long> sizes = new TreeMap<>();
   private final Map<Long, Long> digests = new HashMap<>();
   private final LinkedHashMap<Long, Set<Long>> indexed = new LinkedHashMap<>();
@@ -52,19 +56,18 @@ public final class StatsStore implements AutoCloseable {
 
   /// @param directory is created with the first frame; its parent exists
   public StatsStore(Path directory, InstantSource clock) {
-    this(directory, clock, BYTES_MAX, () -> spaceOf(directory.toAbsolutePath().resolveSibling("")));
+    this(
+        directory,
+        clock,
+        BYTES_MAX,
+        () -> DiskBudget.of(directory.toAbsolutePath().resolveSibling("")));
   }
 
-  StatsStore(Path directory, InstantSource clock, long bytesMax, Supplier<DiskSpace> disk) {
+  StatsStore(Path directory, InstantSource clock, long bytesMax, Supplier<DiskBudget> disk) {
     this.directory = directory;
     this.clock = clock;
     this.bytesMax = bytesMax;
     this.disk = disk;
-  }
-
-  private static DiskSpace spaceOf(Path path) {
-    var file = path.toFile();
-    return new DiskSpace(path.toString(), file.getTotalSpace(), file.getUsableSpace());
   }
 
   /// Stores the frames that are new and within the limits of age and size.
@@ -76,7 +79,7 @@ public final class StatsStore implements AutoCloseable {
         throw new IOException("the manager has stopped");
       }
       prune();
-      if (spareBytes() < 0) {
+      if (disk.get().spareBytes(DiskUse.EVIDENCE) < 0) {
         throw new IOException("its disk is nearly full");
       }
       long first = firstWantedHour();
@@ -119,11 +122,11 @@ public final class StatsStore implements AutoCloseable {
     }
   }
 
-  /// Deletes the oldest hours that exceed a limit, or whose room the Raft log may need.
+  /// Deletes the oldest hours that exceed a limit, or the [DiskBudget].
   public synchronized void prune() throws IOException {
     list();
     while (!sizes.isEmpty()
-        && (sizes.firstKey() < firstRetainedHour() || bytes() > bytesMax || spareBytes() < 0)) {
+        && (sizes.firstKey() < firstRetainedHour() || bytes() > bytesMax || mustFreeSpace())) {
       long hour = sizes.firstKey();
       Files.deleteIfExists(file(hour));
       sizes.remove(hour);
@@ -136,8 +139,10 @@ public final class StatsStore implements AutoCloseable {
   /// other managers would send again what was just deleted.
   public synchronized long firstWantedHour() throws IOException {
     list();
-    long margin = Math.min(bytesMax / 8, disk.get().size() / 20);
-    boolean hasRoom = bytes() < bytesMax - bytesMax / 8 && spareBytes() > margin;
+    var space = disk.get();
+    long margin = Math.min(bytesMax / 8, space.totalBytes() / 20);
+    boolean hasRoom =
+        bytes() < bytesMax - bytesMax / 8 && space.spareBytes(DiskUse.HISTORY) > margin;
     long current = StatsFrame.minuteOf(clock.instant().minus(Duration.ofMinutes(2))) / 60;
     long oldest = sizes.isEmpty() ? current : Math.min(current, sizes.firstKey());
     return hasRoom ? firstRetainedHour() : Math.max(firstRetainedHour(), oldest);
@@ -147,10 +152,12 @@ public final class StatsStore implements AutoCloseable {
     return StatsFrame.minuteOf(clock.instant().minus(RETENTION)) / 60;
   }
 
-  /// Free bytes beyond a reserve of 5 %, at most 512 MiB.
-  private long spareBytes() {
+  /// The last day of the record stays, not of the clock: a disk may be full for days.
+  private boolean mustFreeSpace() {
     var space = disk.get();
-    return space.free() - Math.min(space.size() / 20, 512L << 20);
+    return space.spareBytes(DiskUse.HISTORY) < 0
+        && sizes.size() > 1
+        && (sizes.size() > EVIDENCE_HOURS || bytes() > space.floorBytes());
   }
 
   private long bytes() {

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
-import skep.client.NodeDisks.DiskSpace;
+import skep.base.DiskBudget;
 import skep.client.PastMinute.PastNode;
 import skep.client.PastMinute.PastService;
 import skep.client.PastProblem;
@@ -30,7 +30,7 @@ public final class SampleFrames {
   /// A store on a disk with room.
   public static StatsStore store(Path directory, InstantSource clock) {
     return new StatsStore(
-        directory, clock, StatsStore.BYTES_MAX, () -> new DiskSpace("", 1L << 40, 1L << 39));
+        directory, clock, StatsStore.BYTES_MAX, () -> new DiskBudget(1L << 40, 1L << 39, 0));
   }
 
   /// A node with two cores, of which one is busy.

@@ -17,7 +17,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.NodeDisks.DiskSpace;
+import skep.base.DiskBudget;
 
 class StatsStoreTest {
   private static final Instant START = Instant.parse("2026-03-01T03:00:00Z");
@@ -33,13 +33,14 @@ class StatsStoreTest {
         .toList();
   }
 
-  /// On a disk of 2 MB, of which 100,000 bytes are the reserve.
+  /// On a disk of 2 MB. History leaves 50,000 bytes free; the floor and its reserve are 20,000.
   private StatsStore store(Path directory, long bytesMax) {
     return new StatsStore(
         directory,
         () -> now,
         bytesMax,
-        () -> new DiskSpace("", 2_000_000, 2_000_000 - othersBytes - bytes(directory)));
+        () ->
+            new DiskBudget(2_000_000, Math.max(0, 2_000_000 - othersBytes - bytes(directory)), 0));
   }
 
   private static long bytes(Path directory) {
@@ -122,24 +123,43 @@ class StatsStoreTest {
   }
 
   @Test
-  void a_full_disk_gets_its_room_back_and_recording_resumes(@TempDir Path directory)
+  void a_full_disk_keeps_the_last_day_and_recording_resumes(@TempDir Path directory)
       throws IOException {
     var store = store(directory, 1 << 20);
-    store.append(minutes(FIRST - 120, 150));
+    for (int hour = -39; hour <= 0; hour++) {
+      store.append(minutes(FIRST + hour * 60L, 1));
+    }
 
-    othersBytes = 1_900_001 - bytes(directory);
-    store.append(minutes(FIRST + 30, 1));
-    assertThat(store.hours()).containsExactly(HOUR - 1, HOUR);
+    othersBytes = 1_950_001 - bytes(directory);
+    store.prune();
+    assertThat(store.hours()).hasSize(39);
 
-    othersBytes = 1_950_000;
-    assertThatIOException().isThrownBy(() -> store.append(minutes(FIRST + 31, 1)));
-    assertThat(bytes(directory)).isZero();
+    othersBytes = 1_960_000;
+    store.append(minutes(FIRST + 1, 1));
+    assertThat(store.hours()).hasSize(25).endsWith(HOUR);
+
+    othersBytes = 2_000_000;
+    now = now.plus(Duration.ofDays(3));
+    assertThatIOException().isThrownBy(() -> store.append(minutes(FIRST + 2, 1)));
+    assertThat(store.hours()).hasSize(25);
     assertThat(store.trouble()).contains("its disk is nearly full");
 
     othersBytes = 0;
-    store.append(minutes(FIRST + 30, 2));
-    assertThat(store.read(HOUR)).hasSize(2);
+    store.append(minutes(FIRST + 2, 1));
+    assertThat(store.read(HOUR)).hasSize(3);
     assertThat(store.trouble()).isEmpty();
+  }
+
+  @Test
+  void a_day_above_the_floor_loses_its_oldest_hours(@TempDir Path directory) throws IOException {
+    var store = store(directory, 1 << 20);
+    store.append(minutes(FIRST - 600, 660));
+
+    othersBytes = 2_000_000;
+    store.prune();
+
+    assertThat(bytes(directory)).isBetween(10_000L, 20_000L);
+    assertThat(store.hours()).endsWith(HOUR).doesNotContain(HOUR - 10);
   }
 
   @Test

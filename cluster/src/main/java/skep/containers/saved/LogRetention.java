@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,9 +37,18 @@ final class LogRetention {
                 log -> log.last().isBefore(ended) && log.last().plus(SERIES_GAP).isAfter(ended));
   }
 
-  /// The logs to delete so that the rest fit into `budget`. Each is taken from the service that
-  /// uses most, so one service cannot displace the others.
-  static List<SavedLog> evicted(Collection<SavedLog> saved, long budget) {
+  /// The logs to delete so that the rest fit into `budget`. First failures stay as far as they fit
+  /// into `floor`, even beyond the budget.
+  static List<SavedLog> evicted(Collection<SavedLog> saved, long budget, long floor) {
+    var kept = new LinkedHashSet<>(saved.stream().filter(SavedLog::isFirstFailure).toList());
+    evicted(kept, floor).forEach(kept::remove);
+    return evicted(
+        saved.stream().filter(log -> !kept.contains(log)).toList(),
+        budget - kept.stream().mapToLong(LogRetention::cost).sum());
+  }
+
+  /// Each log is taken from the service that uses most, so one service cannot displace the others.
+  private static List<SavedLog> evicted(Collection<SavedLog> saved, long budget) {
     long used = saved.stream().mapToLong(LogRetention::cost).sum();
     if (used <= budget) {
       return List.of();

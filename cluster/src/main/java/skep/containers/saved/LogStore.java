@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import skep.base.AtomicFile;
 import skep.base.Directories;
-import skep.base.DiskReserve;
+import skep.base.DiskBudget;
+import skep.base.DiskBudget.DiskUse;
 import skep.containers.saved.SavedLogFile.FileHeader;
 import skep.containers.saved.SavedLogFile.LogWriter;
 import skep.engine.LogOwner;
@@ -29,7 +31,7 @@ public final class LogStore {
   private final Path root;
   private final Path directory;
   private final InstantSource clock;
-  private final Room room;
+  private final Supplier<DiskBudget> disk;
 
   /// By task id.
   private final TreeMap<String, SavedLog> logs = new TreeMap<>();
@@ -38,12 +40,6 @@ public final class LogStore {
   private Instant begin = Instant.EPOCH;
   private boolean isLoaded;
   private boolean isDeleted;
-
-  /// Tells how many more bytes may be written; negative if so many should be freed.
-  @FunctionalInterface
-  interface Room {
-    long bytes() throws IOException;
-  }
 
   /// Logs of a service that are missing, although they are not too old.
   ///
@@ -67,14 +63,14 @@ public final class LogStore {
 
   /// @param root has a directory for each swarm; those of other swarms are deleted
   public LogStore(Path root, String swarmId, InstantSource clock) {
-    this(root, swarmId, clock, () -> DiskReserve.of(root).spareBytes());
+    this(root, swarmId, clock, () -> DiskBudget.of(root));
   }
 
-  LogStore(Path root, String swarmId, InstantSource clock, Room room) {
+  LogStore(Path root, String swarmId, InstantSource clock, Supplier<DiskBudget> disk) {
     this.root = root;
     this.directory = root.resolve(swarmId);
     this.clock = clock;
-    this.room = room;
+    this.disk = disk;
   }
 
   private void load() throws IOException {
@@ -144,10 +140,11 @@ public final class LogStore {
   }
 
   synchronized LogWriter create(LogOwner owner, Instant ended) throws IOException {
-    if (budget() <= 0) {
+    boolean isFirstFailure = LogRetention.isFirstFailure(owner, ended, logs.values());
+    var space = disk.get();
+    if (space.spareBytes(DiskUse.EVIDENCE) <= 0 || (!isFirstFailure && budget(space) <= 0)) {
       throw new IOException("the disk is nearly full");
     }
-    boolean isFirstFailure = LogRetention.isFirstFailure(owner, ended, logs.values());
     return new LogWriter(directory, new FileHeader(owner, isFirstFailure));
   }
 
@@ -178,7 +175,8 @@ public final class LogStore {
     load();
     var expiry = expiry();
     delete(logs.values().stream().filter(log -> log.last().isBefore(expiry)).toList());
-    var evicted = LogRetention.evicted(logs.values(), budget());
+    var space = disk.get();
+    var evicted = LogRetention.evicted(logs.values(), budget(space), space.floorBytes());
     evicted.forEach(log -> note(new Loss(log.owner().withoutTask(), log.last(), false)));
     delete(evicted);
     if (losses.removeIf(loss -> loss.before().isBefore(expiry)) || !evicted.isEmpty()) {
@@ -210,9 +208,9 @@ public final class LogStore {
     }
   }
 
-  private long budget() throws IOException {
+  private long budget(DiskBudget space) {
     long used = logs.values().stream().mapToLong(SavedLog::bytes).sum();
-    return Math.min(LogRetention.BYTES_MAX, used + room.bytes());
+    return Math.min(LogRetention.BYTES_MAX, used + space.spareBytes(DiskUse.HISTORY));
   }
 
   private void note(Loss loss) {

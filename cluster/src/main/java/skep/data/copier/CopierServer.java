@@ -275,12 +275,12 @@ public final class CopierServer {
       if (leased.isEmpty() && call.directory().isPresent()) {
         throw new IOException("the copy is no longer held");
       }
-      // A repository or a cache may be on this disk. A backup must still work when space is short.
-      long minFreeBytes = Math.min(disk.reserveBytes(empty), disk.freeBytes(empty) / 2);
+      // A repository or a cache may be on this disk.
+      long minFreeBytes = disk.budget(empty).backupReserveBytes();
       Guard guard =
           () -> {
             daemon.requireConnected();
-            if (disk.freeBytes(store.root()) < minFreeBytes) {
+            if (disk.budget(store.root()).freeBytes() < minFreeBytes) {
               store.roomGuard().check();
             }
           };

@@ -17,6 +17,7 @@ import java.util.UUID;
 import org.apache.commons.io.output.ProxyOutputStream;
 import skep.base.AtomicFile;
 import skep.base.Directories;
+import skep.base.DiskBudget.DiskUse;
 import skep.client.TransferStream;
 import skep.data.copier.ChildProcess.Guard;
 import skep.data.copier.CopierCalls.ReceiveCall;
@@ -61,8 +62,7 @@ final class RoundReceiver {
         receive(store.draft(call.name(), bytes, offer.entries(), guard), volumes);
       } catch (IOException e) {
         // A draft shortens the next round over the network, but the services need the space more.
-        var disk = store.disk();
-        if (call.isLocal() || disk.freeBytes(store.root()) < 2 * disk.reserveBytes(store.root())) {
+        if (call.isLocal() || store.disk().budget(store.root()).spareBytes(DiskUse.DRAFT) < 0) {
           store.removeAll(store.unused(call.name()));
         }
         throw e;

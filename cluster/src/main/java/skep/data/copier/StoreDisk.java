@@ -8,12 +8,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import skep.base.AtomicFile;
+import skep.base.DiskBudget;
+import skep.base.DiskBudget.DiskUse;
 import skep.data.copier.ChildProcess.Guard;
 import skep.text.ByteSize;
 
 /// The durable steps of the store, and its free space. Tests make them fail.
 class StoreDisk {
-  private static final long RESERVE_BYTES_MAX = 2L << 30;
 
   /// Fewer new files are not worth a check.
   private static final long CHECKED_FILES_MIN = 1_000;
@@ -36,27 +37,22 @@ class StoreDisk {
     ChildProcess.run(Guard.NONE, "sync", "-f", path.toString());
   }
 
-  long freeBytes(Path path) {
-    return path.toFile().getUsableSpace();
-  }
-
-  /// What copies leave free for the services: 5 % of the disk, at most 2 GiB.
-  final long reserveBytes(Path path) {
-    return Math.min(path.toFile().getTotalSpace() / 20, RESERVE_BYTES_MAX);
+  DiskBudget budget(Path path) {
+    return DiskBudget.of(path);
   }
 
   final void requireRoom(Path path, long bytes) throws IOException {
-    long free = freeBytes(path);
-    if (free - reserveBytes(path) < Math.max(0, bytes)) {
+    var budget = budget(path);
+    if (budget.spareBytes(DiskUse.COPY) < Math.max(0, bytes)) {
+      var reserve = ByteSize.format(budget.reserveBytes(DiskUse.COPY));
       throw new IOException(
           "not enough disk space for the copy: %s has %s free, and needs %s; free some space"
               .formatted(
                   path,
-                  ByteSize.format(free),
+                  ByteSize.format(budget.freeBytes()),
                   bytes > 0
-                      ? "%s and a reserve of %s"
-                          .formatted(ByteSize.format(bytes), ByteSize.format(reserveBytes(path)))
-                      : "a reserve of " + ByteSize.format(reserveBytes(path))));
+                      ? "%s and a reserve of %s".formatted(ByteSize.format(bytes), reserve)
+                      : "a reserve of " + reserve));
     }
   }
 

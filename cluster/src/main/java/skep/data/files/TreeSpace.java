@@ -8,11 +8,12 @@ import java.util.Collection;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 import skep.base.Directories;
-import skep.base.DiskReserve;
+import skep.base.DiskBudget;
+import skep.base.DiskBudget.DiskUse;
 import skep.text.ByteSize;
 
 /// The disk space of a {@link TreeStore}. The Raft log is on the same disk, so stored files take at
-/// most half of it, and no write enters its {@link DiskReserve}. Thread-safe.
+/// most half of it, and no write exceeds the {@link DiskBudget}. Thread-safe.
 final class TreeSpace {
   /// By default ext4 has one inode for this many bytes, so small files cannot use them up.
   private static final long FILE_BYTES_MIN = 16 << 10;
@@ -21,12 +22,12 @@ final class TreeSpace {
   private static final long FILE_BYTES_MAX = 1L << 45;
 
   private final Path root;
-  private final Supplier<DiskReserve> disk;
+  private final Supplier<DiskBudget> disk;
 
   /// Stored files and those that are being received; empty until they are counted.
   private OptionalLong claimed = OptionalLong.empty();
 
-  TreeSpace(Path root, Supplier<DiskReserve> disk) {
+  TreeSpace(Path root, Supplier<DiskBudget> disk) {
     this.root = root;
     this.disk = disk;
   }
@@ -42,12 +43,12 @@ final class TreeSpace {
     var space = disk.get();
     long bytes = sizes.stream().mapToLong(size -> Math.min(size, FILE_BYTES_MAX)).sum();
     // A node that runs the task also unpacks the files.
-    if (2 * bytes > space.spareBytes()) {
+    if (2 * bytes > space.spareBytes(DiskUse.UPLOAD)) {
       throw new IOException(
           "%s of files need twice that much free space and a reserve of %s in %s, which has %s; free disk space on that node"
               .formatted(
                   ByteSize.format(bytes),
-                  ByteSize.format(space.bytes()),
+                  ByteSize.format(space.reserveBytes(DiskUse.UPLOAD)),
                   root,
                   ByteSize.format(space.freeBytes())));
     }
@@ -77,10 +78,10 @@ final class TreeSpace {
   /// @throws IOException if `bytes` more would enter the reserve
   void require(long bytes) throws IOException {
     var space = disk.get();
-    if (bytes > space.spareBytes()) {
+    if (bytes > space.spareBytes(DiskUse.UPLOAD)) {
       throw new IOException(
           "the disk of %s is full except for its reserve of %s; free disk space on that node"
-              .formatted(root, ByteSize.format(space.bytes())));
+              .formatted(root, ByteSize.format(space.reserveBytes(DiskUse.UPLOAD))));
     }
   }
 

@@ -32,7 +32,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 import skep.base.AtomicFile;
 import skep.base.Directories;
-import skep.base.DiskReserve;
+import skep.base.DiskBudget;
 import skep.base.Failures;
 import skep.model.ProjectMount;
 import skep.seal.DataKeys;
@@ -79,10 +79,10 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
 
   /// @param root is created with the first tree
   TreeStore(Path root, DataKeys dataKeys, InstantSource clock) {
-    this(root, dataKeys, clock, () -> DiskReserve.of(root));
+    this(root, dataKeys, clock, () -> DiskBudget.of(root));
   }
 
-  TreeStore(Path root, DataKeys dataKeys, InstantSource clock, Supplier<DiskReserve> disk) {
+  TreeStore(Path root, DataKeys dataKeys, InstantSource clock, Supplier<DiskBudget> disk) {
     this.root = root;
     this.space = new TreeSpace(root, disk);
     this.dataKeys = dataKeys;

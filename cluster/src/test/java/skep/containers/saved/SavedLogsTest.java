@@ -20,7 +20,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.Directories;
+import skep.base.DiskBudget;
 import skep.engine.Engine.EngineException;
+import skep.engine.LineJoiner;
 import skep.engine.LogOwner;
 import skep.engine.QueueFeed;
 import skep.engine.TaskContainer;
@@ -37,7 +39,7 @@ final class SavedLogsTest {
   private final Path root;
   private final Map<String, List<LogPiece>> containers = new TreeMap<>();
   private Instant now = T;
-  private long room = 1L << 40;
+  private DiskBudget disk = free(1L << 39, 0);
   private LogStore store;
 
   SavedLogsTest(@TempDir Path directory) {
@@ -46,7 +48,11 @@ final class SavedLogsTest {
   }
 
   private LogStore reopened() {
-    return new LogStore(root, "swarm", () -> now, () -> room);
+    return new LogStore(root, "swarm", () -> now, () -> disk);
+  }
+
+  private static DiskBudget free(long bytes, long rootBytes) {
+    return new DiskBudget(1L << 40, bytes, rootBytes);
   }
 
   private final class Streams implements TaskStreams {
@@ -183,21 +189,62 @@ final class SavedLogsTest {
   }
 
   @Test
-  void a_full_disk_costs_logs_and_says_so() throws IOException {
-    save("web", "a", List.of(line(1, "1")));
-    room = -1 << 20;
+  void a_full_disk_costs_all_logs_but_first_failures_and_says_so() throws IOException {
+    save("web", "a", List.of(line(1, "first")));
     now = T.plusSeconds(9);
-
+    save("web", "b", List.of(line(2, "second")));
+    disk = free(0, 0);
     store.sweep();
-    save("db", "b", List.of(line(2, "2")));
+    save("db", "c", List.of(line(3, "no room at all")));
 
-    assertThat(read(ALL)).isEmpty();
+    assertThat(read(ALL)).containsExactly("first");
     assertThat(reopened().losses(_ -> true))
         .extracting(loss -> loss.owner().service())
         .containsExactly("web", "db");
-    room = 1 << 20;
-    save("db", "c", List.of(line(3, "3")));
-    assertThat(read(ALL)).containsExactly("3");
+
+    disk = free(0, 1L << 30);
+    save("db", "d", List.of(line(4, "No space left on device")));
+    save("db", "e", List.of(line(5, "again")));
+    assertThat(read(ALL)).containsExactly("first", "No space left on device");
+
+    disk = free(1L << 30, 0);
+    save("db", "f", List.of(line(6, "later")));
+    assertThat(read(ALL)).endsWith("later");
+  }
+
+  @Test
+  void first_failures_above_their_floor_go_too() {
+    var logs = new ArrayList<SavedLog>();
+    for (int i = 0; i < 6; i++) {
+      var owner = owner(i == 0 ? "quiet" : "loud", "t" + i, true);
+      logs.add(new SavedLog(root, owner, T, T.plusSeconds(i), 1, 1 << 20, false, true));
+    }
+
+    assertThat(LogRetention.evicted(logs, -1, 3 << 20))
+        .extracting(log -> log.owner().taskId())
+        .containsExactly("t1", "t2", "t3");
+  }
+
+  @Test
+  void pieces_that_an_earlier_version_saved_are_read_and_counted_as_lines() throws IOException {
+    var huge = "x".repeat(LineJoiner.LINE_BYTES_MAX);
+    save(
+        "web",
+        "a",
+        List.of(
+            line(1, "one"),
+            new LogPiece(T.plusSeconds(2), false, "an err", false, true),
+            line(2, "or"),
+            new LogPiece(T.plusSeconds(3), false, huge, false, true),
+            line(3, "end")));
+
+    assertThat(store.find("a").orElseThrow().lines()).isEqualTo(3);
+    assertThat(read(ALL)).containsExactly("one", "an error", huge, "end");
+    assertThat(
+            read(
+                new LogRequest(
+                    false, Optional.empty(), Optional.empty(), Optional.of(2), true, true)))
+        .containsExactly("an error", huge, "end");
   }
 
   @Test
@@ -239,7 +286,7 @@ final class SavedLogsTest {
       var time = T.plusSeconds(300L * i);
       boolean isFirst = LogRetention.isFirstFailure(owner, time, kept);
       kept.add(new SavedLog(root, owner, time, time, 1, random.nextInt(4 << 20), false, isFirst));
-      kept.removeAll(LogRetention.evicted(kept, LogRetention.BYTES_MAX));
+      kept.removeAll(LogRetention.evicted(kept, LogRetention.BYTES_MAX, 64 << 20));
 
       assertThat(kept.stream().mapToLong(SavedLog::bytes).sum())
           .isLessThanOrEqualTo(LogRetention.BYTES_MAX);

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import skep.base.DiskBudget;
 
 /// Rounds that freeze only while they clone. A plain copy stands in where there are no reflinks.
 class ClonedPassTest extends CopierFixture {
@@ -33,13 +34,13 @@ class ClonedPassTest extends CopierFixture {
 
           // Asked before rsync starts to send a clone.
           @Override
-          long freeBytes(Path path) {
+          DiskBudget budget(Path path) {
             if (freezes.get() == 1
                 && read(state).equals("THAWED")
                 && read(data.resolve("a/table")).equals("2")) {
               unchecked(data, "echo 3 >a/table; touch -d 2001-01-01 a/table");
             }
-            return super.freeBytes(path);
+            return super.budget(path);
           }
         });
     source.beforeFreeze =

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import skep.base.DiskBudget;
 import skep.data.copier.CopyRound.Mode;
 import skep.data.copier.TestCopier.UnsyncedDisk;
 import skep.data.copier.WholeCopy.CopiedVolume;
@@ -176,8 +177,8 @@ class CopyCrashTest extends CopierFixture {
       target.restart(
           new UnsyncedDisk() {
             @Override
-            long freeBytes(Path path) {
-              return names(drafts).size() >= entries ? 1024 : Long.MAX_VALUE;
+            DiskBudget budget(Path path) {
+              return new DiskBudget(1L << 40, names(drafts).size() >= entries ? 1024 : 1L << 40, 0);
             }
           });
 

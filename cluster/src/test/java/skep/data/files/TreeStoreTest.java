@@ -27,7 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.base.Directories;
-import skep.base.DiskReserve;
+import skep.base.DiskBudget;
+import skep.base.DiskBudget.DiskUse;
 import skep.seal.SealKey;
 import skep.tree.FileTree;
 import skep.tree.FileTree.EntryKind;
@@ -170,10 +171,10 @@ final class TreeStoreTest {
   }
 
   /// A disk of 4 MiB, on which other programs have `foreign` bytes.
-  private DiskReserve smallDisk(long foreign) {
+  private DiskBudget smallDisk(long foreign) {
     try {
       long used = files().stream().mapToLong(file -> file.toFile().length()).sum();
-      return new DiskReserve(4 << 20, (4 << 20) - foreign - used);
+      return new DiskBudget(4 << 20, (4 << 20) - foreign - used, 0);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -206,7 +207,7 @@ final class TreeStoreTest {
               }
             })
         .hasMessageContaining(refusal);
-    assertThat(smallDisk(foreign).spareBytes()).isPositive();
+    assertThat(smallDisk(foreign).spareBytes(DiskUse.UPLOAD)).isPositive();
 
     sweepLater(Set.of(), Set.of());
     assertThat(store.has(put(numbered(99, bytes)).id())).isTrue();
@@ -221,7 +222,7 @@ final class TreeStoreTest {
     uploadDuringOthers(4, failures);
 
     assertThat(failures).hasSize(2).allMatch(e -> e.toString().contains("except for its reserve"));
-    assertThat(smallDisk(3_000_000).spareBytes()).isPositive();
+    assertThat(smallDisk(3_000_000).spareBytes(DiskUse.UPLOAD)).isPositive();
   }
 
   private void uploadDuringOthers(int number, List<IOException> failures) {
