@@ -59,7 +59,7 @@ final class AcmeSchedule {
     int failures = certificate.failures();
     var usual = afterRefusal(certificate, retryAfter, now);
     return failures < QUICK_RETRIES && retryAfter.isEmpty()
-        ? usual.withNextTry(Optional.of(now.plus(MINUTE.multipliedBy(1L << failures))))
+        ? usual.withNextTry(Optional.of(now.plus(Backoff.delay(MINUTE, HOUR, failures))))
         : usual;
   }
 
