@@ -57,7 +57,9 @@ class ThreeFacesTest {
     // these read or change the home, where one line sees what the others have done
     var all =
         commands()
-            .filter(command -> !command.path().getFirst().matches("context|uninstall"))
+            .filter(
+                command ->
+                    !command.fullName().matches("skep (context.*|uninstall|compose (un)?install)"))
             .flatMap(command -> lines(command).stream())
             .toList();
     var keys = new StringBuilder();
