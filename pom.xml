@@ -57,6 +57,8 @@
     <nullaway.version>0.14.3</nullaway.version>
     <!-- tests with one of these tags do not run; see the profiles `lab` and `slow` -->
     <skep.excluded.tags>lab,slow</skep.excluded.tags>
+    <!-- only ends a test that hangs, so that the run names it -->
+    <skep.test.timeout>8m</skep.test.timeout>
     <!-- test JVMs that run at once -->
     <skep.test.forks>2</skep.test.forks>
     <!-- the same in a module whose tests mostly wait for a swarm in their process -->
@@ -537,7 +539,7 @@
                Surefire hands on every property given there -->
           <forkCount>${skep.test.forks}</forkCount>
           <argLine>-XX:+UseSerialGC ${skep.test.jit} -Xmx1g --enable-native-access=ALL-UNNAMED
-            -Dskep.fork=${surefire.forkNumber}
+            -Dskep.fork=${surefire.forkNumber} -Djunit.jupiter.execution.timeout.default=${skep.test.timeout}
             "-Djava.util.logging.config.file=${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties"</argLine>
           <environmentVariables>
             <!-- no test falls back to the real download of a Java runtime -->
@@ -570,6 +572,7 @@
       <id>slow</id>
       <properties>
         <skep.excluded.tags />
+        <skep.test.timeout>1d</skep.test.timeout>
         <!-- benchmarks need an idle machine and the whole JIT -->
         <skep.test.forks>1</skep.test.forks>
         <skep.test.waiting.forks>1</skep.test.waiting.forks>
