@@ -32,6 +32,7 @@ class SwarmWatchTest {
     try (var daemon = new FakeDaemon(socket);
         var watch = SwarmWatch.of(ApiClient.unix(socket), false, seen::add)) {
       daemon.answer("/skep/status", ModelJson.write(Views.status(3)));
+      daemon.refuseWorker("/swarm");
       daemon.refuseWorker("/nodes");
 
       watch.start();
@@ -67,9 +68,10 @@ class SwarmWatchTest {
   }
 
   private SwarmView first(Predicate<SwarmView> wanted) throws InterruptedException {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
     while (true) {
-      var view = seen.poll(20, TimeUnit.SECONDS);
-      assertThat(view).as("a view within 20 s").isNotNull();
+      var view = seen.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      assertThat(view).as("such a view within 20 s").isNotNull();
       if (wanted.test(view)) {
         return view;
       }

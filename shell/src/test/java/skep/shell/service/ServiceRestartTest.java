@@ -10,7 +10,8 @@ import skep.shell.Run;
 final class ServiceRestartTest {
   private static final String SERVICE =
       """
-      {"ID":"s1","Version":{"Index":5},"Spec":{"Name":"web","TaskTemplate":{"ForceUpdate":2}}}\
+      {"ID":"s1","Version":{"Index":5},"Spec":{"Name":"web",
+       "TaskTemplate":{"ContainerSpec":{"Image":"nginx"},"ForceUpdate":2}}}\
       """;
   private static final String TASK =
       """
