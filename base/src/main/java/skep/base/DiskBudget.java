@@ -23,8 +23,8 @@ public record DiskBudget(long totalBytes, long freeBytes, long rootBytes) {
     UPLOAD(50, 1L << 30),
     /// Recorded numbers and saved logs.
     HISTORY(25, 512L << 20),
-    /// The history that explains a full disk: the last day's numbers and the logs of first
-    /// failures. Within its [floor][DiskBudget#floorBytes] it is never deleted for space.
+    /// The history that explains a full disk: the last day's numbers and the log of each first
+    /// failure. Within its [floor][DiskBudget#floorBytes] it is never deleted for space.
     EVIDENCE(10, 256L << 20);
 
     private final int reservePerMille;
