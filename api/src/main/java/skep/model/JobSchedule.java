@@ -14,6 +14,7 @@ public record JobSchedule(
     @Json.Property("Cron") String cron, @Json.Property("TimeZone") String timeZone) {
   public static final String LABEL = "skep.schedule";
   public static final String ZONE_LABEL = "skep.schedule.timezone";
+  public static final String TIME_LIMIT_LABEL = "skep.schedule.time-limit";
 
   public JobSchedule {
     // To the managers' parser `sun` is 7, which cannot begin a range. Every version reads 0.
@@ -29,7 +30,7 @@ public record JobSchedule(
         : Optional.of(new JobSchedule(cron, labels.getOrDefault(ZONE_LABEL, "")));
   }
 
-  /// Whether a label is one of the two, or a misspelling that begins like them.
+  /// Whether a label is one of a schedule, or a misspelling that begins like them.
   public static boolean isLabel(String name) {
     return name.equals(LABEL) || name.startsWith(LABEL + ".");
   }

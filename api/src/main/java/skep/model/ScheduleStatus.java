@@ -1,5 +1,6 @@
 package skep.model;
 
+import java.time.Duration;
 import io.avaje.jsonb.Json;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
@@ -17,6 +18,7 @@ import skep.model.ClusterObject.Version;
 /// @param lastRun when it began; absent: the job has not run
 /// @param lastSkipped the last time that was skipped because that run had not ended
 /// @param isRequested whether a user has asked for a run that has not begun
+/// @param exceededLimit the time limit at which the last run was stopped; it has failed then
 @Json
 @RecordBuilder
 public record ScheduleStatus(
@@ -27,9 +29,11 @@ public record ScheduleStatus(
     @Json.Property("LastRun") Optional<Instant> lastRun,
     @Json.Property("State") RunState state,
     @Json.Property("LastSkipped") Optional<Instant> lastSkipped,
-    @Json.Property("Requested") boolean isRequested)
+    @Json.Property("Requested") boolean isRequested,
+    @Json.Property("ExceededLimit") Optional<Duration> exceededLimit)
     implements ScheduleStatusBuilder.With {
 
+  @Json.Creator
   public ScheduleStatus {
     schedule = Fields.need(schedule, "Schedule");
     plannedAt = Fields.or(plannedAt, Instant.EPOCH);
@@ -38,6 +42,13 @@ public record ScheduleStatus(
     lastRun = Fields.option(lastRun);
     state = Fields.or(state, RunState.NONE);
     lastSkipped = Fields.option(lastSkipped);
+    exceededLimit = Fields.option(exceededLimit);
+  }
+
+  /// With a last run that has exceeded no time limit.
+  public ScheduleStatus(JobSchedule schedule, Instant plannedAt, Optional<Instant> nextRun, Version run,
+      Optional<Instant> lastRun, RunState state, Optional<Instant> lastSkipped, boolean isRequested) {
+    this(schedule, plannedAt, nextRun, run, lastRun, state, lastSkipped, isRequested, Optional.empty());
   }
 
   /// State of the last run.
@@ -45,7 +56,7 @@ public record ScheduleStatus(
     NONE,
     RUNNING,
     COMPLETE,
-    /// A task failed or was lost with its node, or no node was eligible.
+    /// A task failed or was lost with its node, no node was eligible, or the run took too long.
     FAILED,
     /// The job was scaled to zero during the run.
     STOPPED;

@@ -210,6 +210,11 @@ public record Service(
     return spec.mode().isJob() ? JobSchedule.of(spec.labels()) : Optional.empty();
   }
 
+  private boolean usesTimeLimit() {
+    return (schedule().isPresent() && labels().containsKey(JobSchedule.TIME_LIMIT_LABEL))
+        || scheduleStatus.flatMap(ScheduleStatus::exceededLimit).isPresent();
+  }
+
   /// The `SpecVersion` of its current tasks. Each run of a scheduled job has its own.
   public Version runVersion() {
     return scheduleStatus.isPresent() && schedule().isPresent()
@@ -355,6 +360,7 @@ public record Service(
   public Feature feature() {
     return (spec.mode().isJob() ? Feature.JOBS : Feature.NONE)
         .and(schedule().isEmpty() && scheduleStatus.isEmpty() ? Feature.NONE : Feature.SCHEDULES)
+        .and(usesTimeLimit() ? Feature.TIME_LIMITS : Feature.NONE)
         .and(spec.dependsOn().isEmpty() ? Feature.NONE : Feature.DEPENDS_ON)
         .and(hold.isEmpty() ? Feature.NONE : Feature.ORDERED_DEPLOYS)
         .and(confinedAuthServers.isEmpty() ? Feature.NONE : Feature.CONFINED_AUTH)

@@ -1,5 +1,7 @@
 package skep.view;
 
+import skep.text.GoDuration;
+import java.util.Optional;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -24,7 +26,15 @@ public final class ScheduleText {
   /// `complete`, `failed`, `running, skipped 2026-01-03 03:00`; empty before the first run.
   public static String result(ScheduleStatus status) {
     var skipped = status.lastSkipped().map(at -> ", skipped " + time(status, at)).orElse("");
-    return status.lastRun().isEmpty() ? "" : status.state().wire() + skipped;
+    var limit = status.exceededLimit().isPresent() ? " (time limit)" : "";
+    return status.lastRun().isEmpty() ? "" : status.state().wire() + limit + skipped;
+  }
+
+  /// Why the last run has failed, if it took too long.
+  public static Optional<String> exceededLimit(ScheduleStatus status) {
+    return status
+        .exceededLimit()
+        .map(limit -> "the run exceeded its time limit of " + GoDuration.format(limit));
   }
 
   /// `last run 2026-01-02 03:00 complete, next 2026-01-03 03:00 Europe/Berlin`.

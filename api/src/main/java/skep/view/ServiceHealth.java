@@ -254,7 +254,7 @@ public record ServiceHealth(
         completed,
         running + completed,
         state,
-        state == ServiceState.COMPLETE || state == ServiceState.SCHEDULED
+        state == ServiceState.COMPLETE || state == ServiceState.SCHEDULED || exceededLimit(service).isPresent()
             ? Optional.empty()
             : failed.or(() -> waiting));
   }
@@ -498,12 +498,20 @@ public record ServiceHealth(
     if (state != ServiceState.FAILING || service.schedule().isEmpty()) {
       return "";
     }
+    var exceeded = exceededLimit(service);
+    if (exceeded.isPresent()) {
+      return exceeded.get();
+    }
     return tasks.stream()
         .filter(row -> row.task().specVersion().equals(service.runVersion()))
         .filter(row -> row.task().state() != TaskState.COMPLETE && !row.node().isEmpty())
         .findFirst()
         .map(row -> "the last run was lost: %s was down, drained or removed".formatted(row.node()))
         .orElse("the last run found no node, or lost it");
+  }
+
+  private static Optional<String> exceededLimit(Service service) {
+    return service.scheduleStatus().flatMap(ScheduleText::exceededLimit);
   }
 
   /// Names of the nodes that run it, in order.

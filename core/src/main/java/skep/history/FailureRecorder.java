@@ -1,5 +1,6 @@
 package skep.history;
 
+import skep.view.ScheduleText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -137,7 +138,8 @@ public final class FailureRecorder {
           tasks(service)
               .filter(task -> task.specVersion().equals(run.get().run()))
               .filter(task -> task.state() != TaskState.COMPLETE);
-      count(service, "run failed", tasks.toList(), 1, this::cause);
+      var exceeded = ScheduleText.exceededLimit(run.get());
+      count(service, "run failed", tasks.toList(), 1, task -> exceeded.orElseGet(() -> cause(task)));
     }
   }
 

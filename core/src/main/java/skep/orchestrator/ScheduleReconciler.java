@@ -22,7 +22,7 @@ import skep.store.ClusterState;
 ///
 /// The next time is stored, and moves forward in the write that begins a run. So neither a new
 /// leader nor a clock that is set back repeats a run. Times that were missed result in one run; a
-/// time at which the last run has not ended is skipped.
+/// time at which the last run has not ended is skipped. A run that exceeds the job's time limit is stopped, and has failed.
 public final class ScheduleReconciler implements Reconciler {
   /// A plan that was made further in the future than this was made with a wrong clock.
   private static final Duration WRONG_CLOCK = Duration.ofDays(1);
@@ -49,6 +49,10 @@ public final class ScheduleReconciler implements Reconciler {
     }
     var before = service.scheduleStatus().orElseGet(() -> first(inputs, service, schedule.get()));
     var status = planned(inputs.now(), service, schedule.get(), ended(inputs, service, before));
+    if (isOverdue(inputs.now(), service, status)) {
+      stopRun(inputs, service, status, plan);
+      return;
+    }
     // A run keeps the template with which it began, so it begins only after a hold.
     boolean isPutOff = service.hold().isPresent() && !status.isRunning();
     boolean isDue =
@@ -66,6 +70,7 @@ public final class ScheduleReconciler implements Reconciler {
       status = (isDue ? advanced(status, inputs.now()) : status).withIsRequested(false);
       status.nextRun().ifPresent(next -> plan.wakeAt(service.id(), next));
     }
+    deadline(service, status).ifPresent(at -> plan.wakeAt(service.id(), at));
     if (!service.scheduleStatus().equals(Optional.of(status))) {
       var changed = service.withScheduleStatus(Optional.of(status)).withUpdatedAt(inputs.now());
       plan.put(service.name() + " -> " + what, changed);
@@ -73,6 +78,32 @@ public final class ScheduleReconciler implements Reconciler {
         JobReconciler.reconcile(inputs, changed, plan);
       }
     }
+  }
+
+  /// When the run in progress reaches the job's time limit.
+  private static Optional<Instant> deadline(Service service, ScheduleStatus status) {
+    if (!status.isRunning()) {
+      return Optional.empty();
+    }
+    return RunTimeLimit.of(service.labels())
+        .flatMap(limit -> status.lastRun().map(begin -> begin.plus(limit)));
+  }
+
+  private static boolean isOverdue(Instant now, Service service, ScheduleStatus status) {
+    return deadline(service, status).filter(at -> !at.isAfter(now)).isPresent();
+  }
+
+  /// A run that is due begins in the next pass, so that this failure is stored and recorded first.
+  private static void stopRun(Inputs inputs, Service service, ScheduleStatus status, PlanBuilder plan) {
+    var keeper = new SlotKeeper(inputs, service, plan);
+    for (var task : inputs.state().tasksOfService(service.id()).values()) {
+      keeper.stop(task, "the run has exceeded its time limit");
+    }
+    var failed = status.withState(RunState.FAILED).withExceededLimit(RunTimeLimit.of(service.labels()));
+    plan.put(
+        service.name() + " -> run failed   it has exceeded its time limit",
+        service.withScheduleStatus(Optional.of(failed)).withUpdatedAt(inputs.now()));
+    plan.wakeAt(service.id(), inputs.now());
   }
 
   /// Whether [JobReconciler] has already seen to the job's tasks in this pass.
@@ -137,7 +168,8 @@ public final class ScheduleReconciler implements Reconciler {
         .withRun(new Version(Math.max(highest, inputs.state().revision()) + 1))
         .withLastRun(Optional.of(inputs.now()))
         .withState(RunState.RUNNING)
-        .withLastSkipped(Optional.empty());
+        .withLastSkipped(Optional.empty())
+        .withExceededLimit(Optional.empty());
   }
 
   /// With the result of the run, once it has all its tasks and none of them is to run.

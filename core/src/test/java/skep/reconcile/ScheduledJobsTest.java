@@ -235,6 +235,60 @@ class ScheduledJobsTest {
     assertThat(world.run().tasks()).isEqualTo("web.1 n1 RUNNING -> RUNNING t1");
   }
 
+  @Test
+  void a_run_that_exceeds_its_time_limit_is_stopped_and_has_failed() {
+    limited("2h");
+    assertThat(job().feature()).isEqualTo(Feature.TIME_LIMITS);
+    hours(3);
+    assertThat(world.wakeAt()).containsEntry("job", Instant.parse("2026-01-01T05:00:00Z"));
+    hours(1);
+    assertThat(health()).isEqualTo(ServiceState.RUNNING);
+
+    hours(1);
+
+    assertThat(live()).isEmpty();
+    assertThat(world.state().tasks()).as("neither retried nor continued").hasSize(1);
+    assertThat(health()).isEqualTo(ServiceState.FAILING);
+    assertThat(List.of(CauseText.of(row()), row().reason()))
+        .containsOnly("the run exceeded its time limit of 2h0m0s");
+    assertThat(ScheduleText.result(status())).isEqualTo("failed (time limit)");
+    assertThat(world.wakeAt()).containsEntry("job", Instant.parse("2026-01-02T03:00:00Z"));
+    assertThat(world.reconcileAll()).isEmpty();
+
+    hours(22);
+    end(TaskState.COMPLETE);
+    end(TaskState.COMPLETE);
+    hours(3);
+    assertThat(ScheduleText.result(status())).isEqualTo("complete");
+  }
+
+  @Test
+  void a_run_that_is_due_when_the_limit_is_noticed_is_not_skipped() {
+    limited("2h");
+    hours(3);
+
+    hours(24);
+
+    assertThat(status().lastRun()).contains(Instant.parse("2026-01-02T03:00:00Z"));
+    assertThat(ScheduleText.result(status())).isEqualTo("running");
+    assertThat(live()).hasSize(1);
+  }
+
+  @Test
+  void an_invalid_limit_that_was_stored_unchecked_stops_nothing() {
+    limited("soon");
+    hours(3);
+    hours(20);
+
+    assertThat(live()).hasSize(1);
+  }
+
+  /// Two tasks, one after the other.
+  private void limited(String limit) {
+    var labels = Map.of(JobSchedule.LABEL, "0 3 * * *", JobSchedule.TIME_LIMIT_LABEL, limit);
+    world.service(World.spec("job", ServiceMode.job(1, 2)).withLabels(new TreeMap<>(labels))).run();
+  }
+
   private static ServiceSpec atThree(ServiceSpec spec) {
     return spec.withLabels(new TreeMap<>(Map.of(JobSchedule.LABEL, "0 3 * * *")));
   }

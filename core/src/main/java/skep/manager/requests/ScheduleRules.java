@@ -2,6 +2,8 @@ package skep.manager.requests;
 
 import static skep.manager.requests.ControlException.invalid;
 
+import skep.orchestrator.RunTimeLimit;
+import java.util.List;
 import java.util.Optional;
 import skep.cron.CronSchedule;
 import skep.manager.requests.ControlException.Kind;
@@ -12,6 +14,9 @@ import skep.model.ServiceSpec;
 /// What users may ask of a scheduled job. The way out is part of each message, because Docker's
 /// clients show no hint.
 final class ScheduleRules {
+  private static final List<String> LABELS =
+      List.of(JobSchedule.LABEL, JobSchedule.ZONE_LABEL, JobSchedule.TIME_LIMIT_LABEL);
+
   private ScheduleRules() {}
 
   /// @throws ControlException INVALID, with the reason
@@ -21,10 +26,11 @@ final class ScheduleRules {
       if (label.equals(JobSchedule.ZONE_LABEL) && schedule.isEmpty()) {
         throw invalid("a time zone needs a schedule; add the label " + JobSchedule.LABEL);
       }
-      if (label.startsWith(JobSchedule.LABEL + ".") && !label.equals(JobSchedule.ZONE_LABEL)) {
-        throw invalid(
-            "unknown label %s (valid: %s, %s)"
-                .formatted(label, JobSchedule.LABEL, JobSchedule.ZONE_LABEL));
+      if (label.equals(JobSchedule.TIME_LIMIT_LABEL) && schedule.isEmpty()) {
+        throw invalid("a time limit needs a schedule; add the label " + JobSchedule.LABEL);
+      }
+      if (JobSchedule.isLabel(label) && !LABELS.contains(label)) {
+        throw invalid("unknown label %s (valid: %s)".formatted(label, String.join(", ", LABELS)));
       }
     }
     if (schedule.isEmpty()) {
@@ -32,6 +38,7 @@ final class ScheduleRules {
     }
     try {
       var _ = CronSchedule.parse(schedule.get().cron(), schedule.get().timeZone());
+      var _ = RunTimeLimit.parse(spec.labels());
     } catch (IllegalArgumentException e) {
       throw invalid(String.valueOf(e.getMessage()));
     }

@@ -761,6 +761,7 @@ public final class ServiceCommands {
         --replicas uint  Number of tasks
         --schedule cron  Run as a job at these times ('0 3 * * *', @daily; none removes the schedule)
         --schedule-timezone string  Time zone of the schedule (Europe/Berlin; default UTC)
+        --time-limit duration  Stop a scheduled run after this time, and count it as failed (0 removes the limit)
         --volume-writers string  Tasks that may write a volume during an update (one, many; default one)
         --with-registry-auth  Send registry authentication details to swarm agents
         """;

@@ -1,5 +1,7 @@
 package skep.shell.service;
 
+import skep.text.GoDuration;
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,21 +118,32 @@ public final class ServiceSpecEdit {
     return spec.with("Labels", new Value.Fields(labels));
   }
 
-  /// A schedule is two labels of the service, so that it survives updates by Docker's client.
+  /// A schedule is labels of the service, so that it survives updates by Docker's client.
   private Value withSchedule(Value spec) {
-    if (!arguments.has("--schedule") && !arguments.has("--schedule-timezone")) {
+    var given = Stream.of("--schedule", "--schedule-timezone", "--time-limit").filter(arguments::has).findFirst();
+    if (given.isEmpty()) {
       return spec;
     }
     var labels = new LinkedHashMap<>(spec.get("Labels").fields());
     if (arguments.has("--schedule-timezone")) {
       labels.put(JobSchedule.ZONE_LABEL, Value.of(arguments.text("--schedule-timezone")));
     }
+    arguments
+        .parsed("--time-limit", GoDuration::parse)
+        .ifPresent(
+            limit -> {
+              if (limit.isZero()) {
+                labels.remove(JobSchedule.TIME_LIMIT_LABEL);
+              } else {
+                labels.put(JobSchedule.TIME_LIMIT_LABEL, Value.of(arguments.text("--time-limit")));
+              }
+            });
     if (arguments.text("--schedule").equals("none")) {
       labels.keySet().removeIf(JobSchedule::isLabel);
     } else if (arguments.has("--schedule")) {
       labels.put(JobSchedule.LABEL, Value.of(arguments.text("--schedule")));
     } else if (!labels.containsKey(JobSchedule.LABEL)) {
-      throw UserError.usage("--schedule-timezone needs a schedule", "add --schedule '0 3 * * *'");
+      throw UserError.usage(given.get() + " needs a schedule", "add --schedule '0 3 * * *'");
     }
     return spec.with("Labels", new Value.Fields(labels));
   }
