@@ -120,6 +120,8 @@ public final class VolumeBackups {
   /// @param swarm id of the swarm that made it
   /// @param isPlanned whether retention applies to it
   /// @param sizeBytes of its files; absent if restic has not stored it, see {@link #SIZE_OF}
+  /// @param lastGood present if retention was stopped when it was made: the short ID of the last
+  ///   snapshot before the change
   @Json
   public record BackupSnapshot(
       @Json.Property("ID") String id,
@@ -128,13 +130,29 @@ public final class VolumeBackups {
       @Json.Property("Dump") boolean isDump,
       @Json.Property("Planned") boolean isPlanned,
       @Json.Property("Swarm") String swarm,
-      @Json.Property("SizeBytes") Optional<Long> sizeBytes) {
+      @Json.Property("SizeBytes") Optional<Long> sizeBytes,
+      @Json.Property("LastGood") Optional<String> lastGood) {
+    /// The beginning of the restic tag that holds [#lastGood].
+    public static final String LAST_GOOD_TAG = "last-good=";
+
     private static final int SHORT_ID_CHARS = 8;
 
     @Json.Creator
     public BackupSnapshot {
       volumes = Fields.list(volumes);
       sizeBytes = Fields.option(sizeBytes);
+      lastGood = Fields.option(lastGood);
+    }
+
+    public BackupSnapshot(
+        String id,
+        Instant takenAt,
+        List<String> volumes,
+        boolean isDump,
+        boolean isPlanned,
+        String swarm,
+        Optional<Long> sizeBytes) {
+      this(id, takenAt, volumes, isDump, isPlanned, swarm, sizeBytes, Optional.empty());
     }
 
     public BackupSnapshot(
@@ -148,7 +166,16 @@ public final class VolumeBackups {
     }
 
     public BackupSnapshot withSizeBytes(long bytes) {
-      return new BackupSnapshot(id, takenAt, volumes, isDump, isPlanned, swarm, Optional.of(bytes));
+      return new BackupSnapshot(
+          id, takenAt, volumes, isDump, isPlanned, swarm, Optional.of(bytes), lastGood);
+    }
+
+    /// Reads [#lastGood] from restic's tags.
+    public static Optional<String> lastGoodOf(List<String> tags) {
+      return tags.stream()
+          .filter(tag -> tag.startsWith(LAST_GOOD_TAG))
+          .map(tag -> tag.substring(LAST_GOOD_TAG.length()))
+          .findFirst();
     }
 
     public static String shortId(String id) {

@@ -42,4 +42,12 @@ public record BackupInfo(
       String failure) {
     this(last, volume, plan, nextRun, runningSince, failure, Optional.empty(), Optional.empty());
   }
+
+  /// Why the last backup may lack data; empty if retention trusts it.
+  public Optional<String> doubt() {
+    return retention
+        .filter(
+            it -> it.isHeldUnder(plan) && !it.lastGood().equals(last.map(BackupResult::snapshot)))
+        .map(BackupRetention::hold);
+  }
 }

@@ -2,6 +2,7 @@ package skep.model;
 
 import io.avaje.jsonb.Json;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /// What a plan's last scheduled backup held, and what retention did after it. The next backup is
@@ -20,6 +21,10 @@ public record BackupRetention(
     @Json.Property("Hold") String hold,
     @Json.Property("Removed") List<String> removed) {
 
+  /// In a [#hold], precedes the ID of the last good snapshot, which ends it. Released versions
+  /// store the ID nowhere else.
+  public static final String SINCE = " since snapshot ";
+
   public BackupRetention {
     snapshot = Fields.text(snapshot);
     volumes = Fields.map(volumes);
@@ -29,6 +34,20 @@ public record BackupRetention(
 
   public boolean isHeld() {
     return !hold.isEmpty();
+  }
+
+  /// Whether a restore has to heed the hold. Under a plan that keeps everything, nobody is told of
+  /// a hold, so nobody ends it.
+  ///
+  /// @param plan absent once the volume was removed
+  public boolean isHeldUnder(Optional<BackupPlan> plan) {
+    return isHeld() && plan.filter(it -> it.keep().isEmpty()).isEmpty();
+  }
+
+  /// The short ID of the last snapshot before the change that has stopped retention.
+  public Optional<String> lastGood() {
+    int at = hold.lastIndexOf(SINCE);
+    return at < 0 ? Optional.empty() : Optional.of(hold.substring(at + SINCE.length()));
   }
 
   public BackupRetention withHold(String hold) {

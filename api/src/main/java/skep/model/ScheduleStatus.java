@@ -1,8 +1,8 @@
 package skep.model;
 
-import java.time.Duration;
 import io.avaje.jsonb.Json;
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
@@ -46,9 +46,25 @@ public record ScheduleStatus(
   }
 
   /// With a last run that has exceeded no time limit.
-  public ScheduleStatus(JobSchedule schedule, Instant plannedAt, Optional<Instant> nextRun, Version run,
-      Optional<Instant> lastRun, RunState state, Optional<Instant> lastSkipped, boolean isRequested) {
-    this(schedule, plannedAt, nextRun, run, lastRun, state, lastSkipped, isRequested, Optional.empty());
+  public ScheduleStatus(
+      JobSchedule schedule,
+      Instant plannedAt,
+      Optional<Instant> nextRun,
+      Version run,
+      Optional<Instant> lastRun,
+      RunState state,
+      Optional<Instant> lastSkipped,
+      boolean isRequested) {
+    this(
+        schedule,
+        plannedAt,
+        nextRun,
+        run,
+        lastRun,
+        state,
+        lastSkipped,
+        isRequested,
+        Optional.empty());
   }
 
   /// State of the last run.

@@ -14,6 +14,8 @@ import skep.model.ClusterObject.Version;
 /// @param id the stack's name
 /// @param source of the last deployment that changed a service
 /// @param inPlace present if the project's directory is bound on a node, and not copied
+/// @param hostData in a deployment, absent keeps what is stored. Earlier versions drop it without
+///   harm, so it does not raise the log's level
 @Json
 public record StackOrigin(
     @Json.Property("ID") String id,
@@ -22,7 +24,8 @@ public record StackOrigin(
     @Json.Property("Location") OriginLocation location,
     @Json.Property("Selection") FileSelection selection,
     @Json.Property("Source") Optional<RevisionSource> source,
-    @Json.Property("InPlace") Optional<InPlaceSite> inPlace)
+    @Json.Property("InPlace") Optional<InPlaceSite> inPlace,
+    @Json.Property("HostData") Optional<HostData> hostData)
     implements ClusterObject {
   public static final ObjectKind<StackOrigin> KIND =
       new ObjectKind<>("StackOrigin", "STACK_ORIGIN", StackOrigin.class, Access.HIDDEN);
@@ -36,9 +39,10 @@ public record StackOrigin(
     selection = Fields.need(selection, "Selection");
     source = Fields.option(source);
     inPlace = Fields.option(inPlace);
+    hostData = Fields.option(hostData);
   }
 
-  /// The origin of a project that does not run in place.
+  /// The origin of a project that does not run in place, and has no record of its host data.
   public StackOrigin(
       String id,
       Version version,
@@ -46,7 +50,29 @@ public record StackOrigin(
       OriginLocation location,
       FileSelection selection,
       Optional<RevisionSource> source) {
-    this(id, version, updatedAt, location, selection, source, Optional.empty());
+    this(id, version, updatedAt, location, selection, source, Optional.empty(), Optional.empty());
+  }
+
+  /// What a stack writes outside its own volumes. No copy of the project may write there, also
+  /// while the stack is down.
+  ///
+  /// @param project the project's name without `-p`, which its copies share
+  /// @param directories absolute paths on the hosts
+  /// @param devices what volumes' drivers mount, such as NFS exports
+  @Json
+  public record HostData(
+      @Json.Property("Project") String project,
+      @Json.Property("Directories") List<String> directories,
+      @Json.Property("Devices") List<String> devices) {
+    public HostData {
+      project = Fields.text(project);
+      directories = Fields.list(directories);
+      devices = Fields.list(devices);
+    }
+
+    public boolean isEmpty() {
+      return directories.isEmpty() && devices.isEmpty();
+    }
   }
 
   /// Where a project runs in place.
@@ -129,10 +155,14 @@ public record StackOrigin(
 
   @Override
   public StackOrigin withVersion(Version version) {
-    return new StackOrigin(id, version, updatedAt, location, selection, source, inPlace);
+    return new StackOrigin(id, version, updatedAt, location, selection, source, inPlace, hostData);
   }
 
   public StackOrigin withInPlace(Optional<InPlaceSite> site) {
-    return new StackOrigin(id, version, updatedAt, location, selection, source, site);
+    return new StackOrigin(id, version, updatedAt, location, selection, source, site, hostData);
+  }
+
+  public StackOrigin withHostData(Optional<HostData> data) {
+    return new StackOrigin(id, version, updatedAt, location, selection, source, inPlace, data);
   }
 }

@@ -1,13 +1,13 @@
 package skep.view;
 
-import skep.text.GoDuration;
-import java.util.Optional;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import skep.model.ScheduleStatus;
+import skep.text.GoDuration;
 
 /// The runs of a scheduled job in words. Times are in the job's time zone, like its cron line.
 public final class ScheduleText {

@@ -254,7 +254,9 @@ public record ServiceHealth(
         completed,
         running + completed,
         state,
-        state == ServiceState.COMPLETE || state == ServiceState.SCHEDULED || exceededLimit(service).isPresent()
+        state == ServiceState.COMPLETE
+                || state == ServiceState.SCHEDULED
+                || exceededLimit(service).isPresent()
             ? Optional.empty()
             : failed.or(() -> waiting));
   }

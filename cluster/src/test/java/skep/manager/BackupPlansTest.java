@@ -364,6 +364,11 @@ class BackupPlansTest {
         .asString()
         .endsWith("volume wal has shrunk from 100B to 10B since snapshot " + good);
     assertThat(shown("data")).endsWith("RETENTION STOPPED");
+    assertThat(RetentionGuard.forOrder(stored("data")).flatMap(BackupRetention::lastGood))
+        .contains(good);
+    var keepsAll =
+        stored("data").withPlan(stored("data").plan().map(it -> it.withKeep(new TreeMap<>())));
+    assertThat(RetentionGuard.forOrder(keepsAll).flatMap(BackupRetention::lastGood)).isEmpty();
 
     ask("data", new BackupChange.ResumeRetention());
     assertThat(problems()).isEmpty();

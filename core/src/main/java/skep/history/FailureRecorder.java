@@ -1,6 +1,5 @@
 package skep.history;
 
-import skep.view.ScheduleText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,6 +30,7 @@ import skep.store.Draft;
 import skep.store.StoreAction;
 import skep.view.NodeHealth;
 import skep.view.OomText;
+import skep.view.ScheduleText;
 
 /// Records the failures in one pass of the leader. Those of one service share an entry while they
 /// continue, so a pass writes at most one entry for all tasks of a service.
@@ -139,7 +139,8 @@ public final class FailureRecorder {
               .filter(task -> task.specVersion().equals(run.get().run()))
               .filter(task -> task.state() != TaskState.COMPLETE);
       var exceeded = ScheduleText.exceededLimit(run.get());
-      count(service, "run failed", tasks.toList(), 1, task -> exceeded.orElseGet(() -> cause(task)));
+      count(
+          service, "run failed", tasks.toList(), 1, task -> exceeded.orElseGet(() -> cause(task)));
     }
   }
 

@@ -18,7 +18,8 @@ public final class RunTimeLimit {
     var limit = of(labels);
     if (text != null && limit.isEmpty()) {
       throw new IllegalArgumentException(
-          "invalid time limit \"%s\"; use a duration of at least 1s, such as 30m or 2h".formatted(text));
+          "invalid time limit \"%s\"; use a duration of at least 1s, such as 30m or 2h"
+              .formatted(text));
     }
     return limit;
   }

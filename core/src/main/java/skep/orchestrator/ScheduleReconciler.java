@@ -22,7 +22,8 @@ import skep.store.ClusterState;
 ///
 /// The next time is stored, and moves forward in the write that begins a run. So neither a new
 /// leader nor a clock that is set back repeats a run. Times that were missed result in one run; a
-/// time at which the last run has not ended is skipped. A run that exceeds the job's time limit is stopped, and has failed.
+/// time at which the last run has not ended is skipped. A run that exceeds the job's time limit is
+/// stopped, and has failed.
 public final class ScheduleReconciler implements Reconciler {
   /// A plan that was made further in the future than this was made with a wrong clock.
   private static final Duration WRONG_CLOCK = Duration.ofDays(1);
@@ -94,12 +95,14 @@ public final class ScheduleReconciler implements Reconciler {
   }
 
   /// A run that is due begins in the next pass, so that this failure is stored and recorded first.
-  private static void stopRun(Inputs inputs, Service service, ScheduleStatus status, PlanBuilder plan) {
+  private static void stopRun(
+      Inputs inputs, Service service, ScheduleStatus status, PlanBuilder plan) {
     var keeper = new SlotKeeper(inputs, service, plan);
     for (var task : inputs.state().tasksOfService(service.id()).values()) {
       keeper.stop(task, "the run has exceeded its time limit");
     }
-    var failed = status.withState(RunState.FAILED).withExceededLimit(RunTimeLimit.of(service.labels()));
+    var failed =
+        status.withState(RunState.FAILED).withExceededLimit(RunTimeLimit.of(service.labels()));
     plan.put(
         service.name() + " -> run failed   it has exceeded its time limit",
         service.withScheduleStatus(Optional.of(failed)).withUpdatedAt(inputs.now()));

@@ -71,7 +71,9 @@ final class ProjectBackupsTest {
         .isEqualTo("12001\na");
 
     sh(lose).ok();
-    var skipped = sh("skep up -q --restore --restore-skip host--srv--lab-uploads").ok();
+    // Retention has been stopped since the first loss, and may have seen another backup.
+    var skipped =
+        sh("skep up -q --restore --restore-at 0s --restore-skip host--srv--lab-uploads").ok();
     assertThat(skipped).contains("restoring shop_rows on");
     assertThat(sh(IN_WEB + "cat /up/photo").ok()).isEqualTo("a");
     await("skep volume ls", "RETENTION STOPPED");

@@ -113,7 +113,7 @@ public final class BackupScheduler {
               RepositorySecrets.access(state, run.plan().repository()),
               state.cluster().map(Cluster::id).orElseThrow(),
               BackupRuns.mayCreateRepository(backup, run),
-              RetentionGuard.previous(backup),
+              RetentionGuard.forOrder(backup),
               new ProjectPlans(new VolumeFacts(state)).secrets(run));
     } catch (BackupObstacle e) {
       record(backup.id(), run, Optional.of(failure(run, String.valueOf(e.getMessage()))));

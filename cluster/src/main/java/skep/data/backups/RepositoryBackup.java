@@ -2,18 +2,20 @@ package skep.data.backups;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import skep.base.Failures;
 import skep.client.BackupCalls.BackupOrder;
@@ -30,7 +32,6 @@ import skep.model.BackupRetention;
 import skep.model.BackupRetention.BackedUpVolume;
 import skep.model.Volume.Marker;
 import skep.model.VolumeBackup;
-import skep.model.VolumeBackup.BackupSource;
 
 /// Makes backups to restic repositories.
 record RepositoryBackup(
@@ -41,7 +42,8 @@ record RepositoryBackup(
     Supplier<CompletableFuture<Backup>> state) {
   private static final System.Logger LOG = System.getLogger(RepositoryBackup.class.getName());
   private static final int REMOVED_NAMED_MAX = 20;
-  private static final String SPOOL = "umask 077 && cat >" + Restic.DUMP_FILE;
+  private static final String SPOOL =
+      "umask 077 && cat >%1$s && wc -c <%1$s".formatted(Restic.DUMP_FILE);
 
   /// Blocks; an interrupt cancels it.
   ///
@@ -68,15 +70,9 @@ record RepositoryBackup(
         : BackupProgress.of(uploaded.result());
   }
 
-  /// @param diskBytes of each volume's copy; empty for a dump
-  private record Uploaded(BackupResult result, Map<String, Long> diskBytes) {
-    BackupRetention described(BackupSource source) {
-      var volumes = new TreeMap<String, BackedUpVolume>();
-      for (var name : source.volumes()) {
-        var marker = Optional.ofNullable(source.markers().get(name)).map(Marker::id).orElse("");
-        volumes.put(
-            name, new BackedUpVolume(marker, diskBytes.getOrDefault(name, result.sizeBytes())));
-      }
+  /// @param volumes as retention compares them
+  private record Uploaded(BackupResult result, SortedMap<String, BackedUpVolume> volumes) {
+    BackupRetention described() {
       return new BackupRetention(result.snapshot(), result.sizeBytes(), volumes, "", List.of());
     }
   }
@@ -84,7 +80,7 @@ record RepositoryBackup(
   private static BackupProgress retain(
       BackupOrder order, Restic restic, Uploaded uploaded, Consumer<String> steps) {
     var result = uploaded.result();
-    var now = uploaded.described(order.run().source());
+    var now = uploaded.described();
     var hold = order.previous().flatMap(previous -> RetentionGuard.objection(previous, now));
     var removed = new ArrayList<String>();
     if (hold.isEmpty() && !order.run().plan().keep().isEmpty()) {
@@ -118,11 +114,18 @@ record RepositoryBackup(
         TemporaryCopies.BACKUP,
         order.run().source(),
         order.run().plan().maxPause(),
-        held ->
-            new Uploaded(
-                upload(order, restic, held, held.copy().instant(), steps),
-                held.copy().volumes().stream()
-                    .collect(Collectors.toMap(CopiedVolume::name, CopiedVolume::bytes))));
+        held -> {
+          var sizes =
+              held.copy().volumes().stream()
+                  .collect(Collectors.toMap(CopiedVolume::name, CopiedVolume::bytes));
+          return upload(
+              order,
+              restic,
+              held,
+              held.copy().instant(),
+              name -> sizes.getOrDefault(name, 0L),
+              steps);
+        });
   }
 
   /// The output goes to a file first: restic would take any end of its input, even by a crash, for
@@ -135,32 +138,52 @@ record RepositoryBackup(
       var takenAt = clock.instant();
       if (order.volume().equals(VolumeBackup.OF_SWARM)) {
         var sealed = SealedState.of(state, order.access());
-        Programs.shell(spool::run, SPOOL, new ByteArrayInputStream(sealed.bytes()));
-        return new Uploaded(
-            upload(order, restic, spool, takenAt, steps).withError(sealed.warning()), Map.of());
+        long bytes = spool(spool, new ByteArrayInputStream(sealed.bytes()));
+        var uploaded = upload(order, restic, spool, takenAt, _ -> bytes, steps);
+        return new Uploaded(uploaded.result().withError(sealed.warning()), uploaded.volumes());
       }
+      long bytes;
       try (var output = DumpOutput.start(streams, run.source().taskId(), run.plan().command())) {
-        Programs.shell(spool::run, SPOOL, output);
+        bytes = spool(spool, output);
         output.requireComplete();
       }
-      return new Uploaded(upload(order, restic, spool, takenAt, steps), Map.of());
+      return upload(order, restic, spool, takenAt, _ -> bytes, steps);
     }
   }
 
-  private static BackupResult upload(
+  /// @return the dump's length
+  private static long spool(CopyDirectory directory, InputStream dump) throws IOException {
+    return Long.parseLong(Programs.shell(directory::run, SPOOL, dump).strip());
+  }
+
+  /// A snapshot that may lack data gets a tag, for a restore that no longer has this swarm to ask.
+  ///
+  /// @param diskBytes by volume: of its copy, or of the dump
+  private static Uploaded upload(
       BackupOrder order,
       Restic restic,
       CopyDirectory directory,
       Instant takenAt,
+      ToLongFunction<String> diskBytes,
       Consumer<String> steps)
       throws IOException {
     steps.accept("uploading");
-    var summary = restic.backUp(directory, order, takenAt);
-    return order
-        .run()
-        .failed("")
-        .withTakenAt(Optional.of(takenAt))
-        .withSnapshot(BackupSnapshot.shortId(summary.snapshot()))
-        .withSizeBytes(summary.bytes());
+    var run = order.run();
+    var volumes = new TreeMap<String, BackedUpVolume>();
+    for (var name : run.source().volumes()) {
+      var marker = Optional.ofNullable(run.source().markers().get(name)).map(Marker::id).orElse("");
+      volumes.put(name, new BackedUpVolume(marker, diskBytes.applyAsLong(name)));
+    }
+    // Only restic knows the total size, and only after the upload.
+    var expected = new BackupRetention("", Long.MAX_VALUE, volumes, "", List.of());
+    var lastGood =
+        order.previous().flatMap(previous -> RetentionGuard.lastGood(run, previous, expected));
+    var summary = restic.backUp(directory, order, takenAt, lastGood);
+    var result =
+        run.failed("")
+            .withTakenAt(Optional.of(takenAt))
+            .withSnapshot(BackupSnapshot.shortId(summary.snapshot()))
+            .withSizeBytes(summary.bytes());
+    return new Uploaded(result, volumes);
   }
 }

@@ -166,7 +166,10 @@ final class Restic {
   }
 
   /// Makes a snapshot of everything in `directory`.
-  ResticSummary backUp(CopyDirectory directory, BackupOrder order, Instant takenAt)
+  ///
+  /// @param lastGood present if this snapshot may lack data
+  ResticSummary backUp(
+      CopyDirectory directory, BackupOrder order, Instant takenAt, Optional<String> lastGood)
       throws IOException {
     var run = order.run();
     var words = new ArrayList<>(List.of("backup", "--json", "--quiet", "--tag=" + OWN_TAG));
@@ -180,6 +183,7 @@ final class Restic {
     if (run.hasSchedule()) {
       words.add("--tag=" + PLAN_TAG + order.volume());
     }
+    lastGood.ifPresent(id -> words.add("--tag=" + BackupSnapshot.LAST_GOOD_TAG + id));
     words.add(".");
     var output = new Programs.BoundedOutput();
     var exit = whenUnlocked(directory::run, output, words);
@@ -259,7 +263,8 @@ final class Restic {
         found.tags().contains(DUMP_TAG),
         found.tags().stream().anyMatch(tag -> tag.startsWith(PLAN_TAG)),
         found.hostname(),
-        found.summary().map(ResticSummary::bytes));
+        found.summary().map(ResticSummary::bytes),
+        BackupSnapshot.lastGoodOf(found.tags()));
   }
 
   /// The snapshot with its size. For one without a summary, restic reads all its directories.

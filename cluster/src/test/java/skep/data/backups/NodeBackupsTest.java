@@ -378,7 +378,15 @@ class NodeBackupsTest {
     node.disk.mark("data", new Marker("old", 1));
     sh(data, "rm sparse");
     assertThat(scheduled("shrunk", second).retention().orElseThrow().hold()).contains("has shrunk");
-    assertThat(snapshots()).hasSize(3);
+    var good = Optional.of(second.orElseThrow().snapshot());
+    var held = second.map(it -> it.withHold("it has shrunk since snapshot 1a2b3c4d"));
+    scheduled(
+        "held",
+        held.map(
+            it -> new BackupRetention("x", Long.MAX_VALUE, it.volumes(), it.hold(), List.of())));
+    assertThat(snapshots())
+        .extracting(BackupSnapshot::lastGood)
+        .containsExactlyInAnyOrder(Optional.empty(), good, good, Optional.of("1a2b3c4d"));
   }
 
   @Test

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import skep.model.BackupRetention;
 import skep.model.VolumeBackup;
+import skep.model.VolumeBackup.BackupRun;
 import skep.text.ByteSize;
 
 /// Stops retention when backups of lost data would age out those of the good data. A hold lasts
@@ -28,6 +29,22 @@ public final class RetentionGuard {
                                 new TreeMap<>(),
                                 "",
                                 List.of())));
+  }
+
+  /// [#previous] for the node, with a hold only if restores are to heed it.
+  public static Optional<BackupRetention> forOrder(VolumeBackup backup) {
+    return previous(backup).map(it -> it.isHeldUnder(backup.plan()) ? it : it.withHold(""));
+  }
+
+  /// The last good snapshot, if the one that `run` is about to make of `next` may lack data.
+  public static Optional<String> lastGood(
+      BackupRun run, BackupRetention previous, BackupRetention next) {
+    if (previous.isHeld()) {
+      return run.isPlanned() ? previous.lastGood() : Optional.empty();
+    }
+    boolean isStopping =
+        run.hasSchedule() && !run.plan().keep().isEmpty() && change(previous, next).isPresent();
+    return isStopping ? Optional.of(previous.snapshot()) : Optional.empty();
   }
 
   /// Why `next` must not displace `previous`; empty if it may.
@@ -64,7 +81,7 @@ public final class RetentionGuard {
   }
 
   private static String since(String change, BackupRetention previous) {
-    return change + " since snapshot " + previous.snapshot();
+    return change + BackupRetention.SINCE + previous.snapshot();
   }
 
   /// With the report of a scheduled backup. The first hold stays: it names the last good snapshot.

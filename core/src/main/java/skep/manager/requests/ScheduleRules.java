@@ -2,7 +2,6 @@ package skep.manager.requests;
 
 import static skep.manager.requests.ControlException.invalid;
 
-import skep.orchestrator.RunTimeLimit;
 import java.util.List;
 import java.util.Optional;
 import skep.cron.CronSchedule;
@@ -10,6 +9,7 @@ import skep.manager.requests.ControlException.Kind;
 import skep.model.JobSchedule;
 import skep.model.Service;
 import skep.model.ServiceSpec;
+import skep.orchestrator.RunTimeLimit;
 
 /// What users may ask of a scheduled job. The way out is part of each message, because Docker's
 /// clients show no hint.

@@ -2,12 +2,14 @@ package skep.manager.requests;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import skep.manager.requests.ControlRequest.DeployStack;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.Feature;
 import skep.model.Service;
 import skep.model.StackOrigin;
+import skep.model.StackOrigin.HostData;
 import skep.model.Volume;
 import skep.revisions.Revisions;
 import skep.store.ClusterState;
@@ -16,11 +18,11 @@ import skep.store.StoreAction;
 
 /// Keeps where stacks were deployed from.
 public final class StackOrigins {
-  private static final int BYTES_MAX = 16 << 10;
+  private static final int BYTES_MAX = 64 << 10;
 
   private StackOrigins() {}
 
-  /// Those of stacks that still have a service or a volume, or that run in place.
+  /// Those of stacks that still have a service, a volume or data on a host, or that run in place.
   public static List<StackOrigin> current(ClusterState state) {
     return state.all(StackOrigin.KIND).values().stream()
         .filter(origin -> isInUse(state, origin.id()))
@@ -28,7 +30,10 @@ public final class StackOrigins {
   }
 
   private static boolean isInUse(ClusterState state, String stack) {
-    return state.object(StackOrigin.KIND, stack).flatMap(StackOrigin::inPlace).isPresent()
+    return state
+            .object(StackOrigin.KIND, stack)
+            .filter(it -> it.inPlace().isPresent() || it.hostData().isPresent())
+            .isPresent()
         || state.services().values().stream().anyMatch(service -> service.stack().equals(stack))
         || state.all(Volume.KIND).values().stream()
             .anyMatch(
@@ -44,9 +49,10 @@ public final class StackOrigins {
   static void deployed(ClusterState before, Draft draft, DeployStack request, Instant now) {
     var stack = request.stack();
     // Only the deployments of `skep up` have an origin.
-    var given = request.origin();
-    given.ifPresent(origin -> ServiceSpecCheck.size("origin", origin, BYTES_MAX));
+    request.origin().ifPresent(origin -> ServiceSpecCheck.size("origin", origin, BYTES_MAX));
     var stored = before.object(StackOrigin.KIND, stack);
+    var given =
+        request.origin().map(origin -> origin.withHostData(hostData(before, origin, stored)));
     boolean isChanged =
         draft.batch().actions().stream()
             .anyMatch(action -> action instanceof StoreAction.Put(Service _));
@@ -67,7 +73,8 @@ public final class StackOrigins {
               origin.location(),
               origin.selection(),
               source,
-              origin.inPlace()));
+              origin.inPlace(),
+              origin.hostData()));
     }
     // Only deployments that write anyway clean up, so that an unchanged one stays without an entry.
     if (!draft.batch().isEmpty()) {
@@ -79,9 +86,21 @@ public final class StackOrigins {
     }
   }
 
+  private static Optional<HostData> hostData(
+      ClusterState state, StackOrigin given, Optional<StackOrigin> stored) {
+    if (!state.managersWithout(Feature.HOST_DATA).isEmpty()) {
+      return Optional.empty();
+    }
+    return given
+        .hostData()
+        .or(() -> stored.flatMap(StackOrigin::hostData))
+        .filter(data -> !data.isEmpty());
+  }
+
   private static boolean isAlike(StackOrigin one, StackOrigin other) {
     return one.location().equals(other.location())
         && one.selection().equals(other.selection())
-        && one.inPlace().equals(other.inPlace());
+        && one.inPlace().equals(other.inPlace())
+        && one.hostData().equals(other.hostData());
   }
 }

@@ -48,7 +48,8 @@ class InPlaceRulesTest extends DeployerFixture {
             new OriginLocation("h/shop", "", "", ""),
             new FileSelection(List.of(), List.of(), List.of()),
             Optional.empty(),
-            site);
+            site,
+            Optional.empty());
     return request(Optional.empty(), Optional.of(origin), changesSite, specs);
   }
 

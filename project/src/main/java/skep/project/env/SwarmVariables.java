@@ -21,6 +21,9 @@ public final class SwarmVariables implements StoredVariables {
   private final ProjectContext context;
   private final SortedMap<String, ProjectVariables> known = new TreeMap<>();
 
+  /// By project: variables from a backup that only this command sees.
+  private final SortedMap<String, SortedMap<String, String>> assumed = new TreeMap<>();
+
   public SwarmVariables(ProjectContext context) {
     this.context = context;
   }
@@ -31,7 +34,9 @@ public final class SwarmVariables implements StoredVariables {
 
   @Override
   public SortedMap<String, String> of(String project) {
-    return known.computeIfAbsent(project, this::read).values();
+    var values = new TreeMap<>(assumed.getOrDefault(project, new TreeMap<>()));
+    values.putAll(known.computeIfAbsent(project, this::read).values());
+    return values;
   }
 
   /// The next reading asks the swarm again.
@@ -61,22 +66,28 @@ public final class SwarmVariables implements StoredVariables {
     }
   }
 
+  /// Lets this command read the project's files with variables from a backup, until [#restore].
+  public void assume(String project, SortedMap<String, String> backedUp) {
+    assumed.put(project, backedUp);
+  }
+
+  /// Whether the swarm has a variable.
+  public boolean isStored(String project, String name) {
+    return known.computeIfAbsent(project, this::read).values().containsKey(name);
+  }
+
   /// Adds variables from a backup that the project lacks.
   ///
   /// @param isDry whether only this command sees them
   public void restore(String project, SortedMap<String, String> backedUp, boolean isDry) {
+    assumed.clear();
     var lacking = new TreeMap<>(backedUp);
     lacking.keySet().removeAll(of(project).keySet());
     if (lacking.isEmpty()) {
       return;
     }
     if (isDry) {
-      var all = new TreeMap<>(lacking);
-      all.putAll(of(project));
-      known.computeIfPresent(
-          project,
-          (_, old) ->
-              new ProjectVariables(project, old.version(), old.updatedAt(), all, old.authors()));
+      assume(project, lacking);
     } else {
       var deployed = DeployedProject.read(context, project);
       var plan = new VariablePlan(deployed, lacking, List.of());

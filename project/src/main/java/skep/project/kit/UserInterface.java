@@ -1,6 +1,9 @@
 package skep.project.kit;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import skep.client.VolumeBackups.BackupSnapshot;
 
 /// How work on a project reports to the user and asks questions. Questions come only if [#canAsk].
 public interface UserInterface {
@@ -33,6 +36,12 @@ public interface UserInterface {
 
   /// The beginning of the ID of the swarm whose backups are to be restored.
   Optional<String> chooseSwarm();
+
+  /// Lists snapshots, and asks for one if it [#canAsk].
+  ///
+  /// @return empty unless the user names exactly one of them
+  Optional<BackupSnapshot> chooseSnapshot(
+      List<BackupSnapshot> offered, Function<BackupSnapshot, String> describe);
 
   /// Whether a renamed project, service or volume goes on with its data.
   enum DataDecision {

@@ -114,7 +114,8 @@ public final class OriginGuard {
     return NamedSwarm.of(context).name();
   }
 
-  private Optional<StackOrigin> stored() {
+  /// The origin that the swarm has.
+  public Optional<StackOrigin> stored() {
     return origins.stream().flatMap(List::stream).filter(it -> it.id().equals(stack)).findFirst();
   }
 

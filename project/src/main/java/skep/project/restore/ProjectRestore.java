@@ -2,6 +2,8 @@ package skep.project.restore;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -48,6 +50,7 @@ import skep.project.restore.RestorePlan.FoundSnapshot;
 import skep.project.restore.RestorePlan.RestoreStep;
 import skep.project.stack.StackWrite;
 import skep.project.stack.Stacks;
+import skep.project.volume.BackupClient;
 import skep.project.volume.MoveWait;
 import skep.project.volume.RepositoryClient;
 import skep.project.volume.VolumeClient;
@@ -64,8 +67,10 @@ import skep.view.ScheduleText;
 /// the swarm lacks. Each run looks at what exists, so it can be repeated. Used for one run.
 public final class ProjectRestore {
   /// @param swarm the beginning of the ID of the swarm that made the backups
+  /// @param at snapshots after this time are not used
   /// @param skipped volumes that start as they are, or empty
-  public record RestoreOptions(Optional<String> swarm, List<String> skipped, boolean isDry) {}
+  public record RestoreOptions(
+      Optional<String> swarm, Optional<Instant> at, List<String> skipped, boolean isDry) {}
 
   private final ProjectContext context;
   private final RestoreOptions options;
@@ -96,8 +101,8 @@ public final class ProjectRestore {
     }
   }
 
-  /// Restores the variables of a project that is not deployed. Comes before its files are read, for
-  /// they may require them.
+  /// Lets the files of a project that is not deployed be read with variables from its backups, for
+  /// they may require them. [#run] stores those that belong to the data, once it knows the volumes.
   ///
   /// @return `options` with the swarm that was chosen, whose volumes belong to these variables
   public static RestoreOptions variables(
@@ -118,13 +123,16 @@ public final class ProjectRestore {
     var snapshots =
         restore.snapshots(
             Set.of(), volume -> volume.equals(secrets) || volume.startsWith(stack + "_"));
-    var backedUp = restore.storedSecrets(snapshots).variables();
-    variables.restore(stack, backedUp, restore.isDry);
+    variables.assume(
+        stack, restore.history(snapshots).at(options.at().orElse(Instant.MAX)).variables());
     if (snapshots.isEmpty()) {
       return options;
     }
     return new RestoreOptions(
-        Optional.of(snapshots.getFirst().snapshot().swarm()), options.skipped(), options.isDry());
+        Optional.of(snapshots.getFirst().snapshot().swarm()),
+        options.at(),
+        options.skipped(),
+        options.isDry());
   }
 
   /// @param specs with their images
@@ -134,11 +142,13 @@ public final class ProjectRestore {
       DataGuard guard,
       StackSpecs specs,
       List<Service> deployed,
-      FileHandling handling) {
+      FileHandling handling,
+      SwarmVariables variables) {
     context.warn("Looking for the volumes of " + specs.stack());
     // Only the names of the volumes matter here. The plan that counts follows the restore.
     var files = ProjectFiles.locate(context, guard, specs, deployed, handling, options.isDry());
-    new ProjectRestore(context, options, files.specs()).restore(files.newHomes());
+    new ProjectRestore(context, options, files.specs())
+        .restore(files.newHomes(), variables, !deployed.isEmpty());
   }
 
   /// An interrupted run may have left a restore that the leader is still installing.
@@ -156,19 +166,36 @@ public final class ProjectRestore {
   }
 
   /// @param directories of hosts, each with the node that has it
-  private void restore(List<VolumeCreation> directories) {
+  /// @param isDeployed whether the project has services; it then keeps its variables
+  private void restore(
+      List<VolumeCreation> directories, SwarmVariables variables, boolean isDeployed) {
+    var stack = specs.stack();
     var wanted = wantedVolumes();
     var secrets = StoredNames.SECRETS.missing(context, specs);
     var configs = StoredNames.CONFIGS.missing(context, specs);
     boolean lacksFiles = !secrets.isEmpty() || !configs.isEmpty();
-    var snapshots = wanted.isEmpty() && !lacksFiles ? List.<FoundSnapshot>of() : snapshots(wanted);
-    var stored = storedSecrets(snapshots);
+    boolean takesVariables = !isDeployed && data.settings().isPresent();
+    var snapshots =
+        wanted.isEmpty() && !lacksFiles && !takesVariables
+            ? List.<FoundSnapshot>of()
+            : snapshots(wanted);
+    var history = history(snapshots);
     var homes = homes();
     directories.forEach(directory -> homes.putIfAbsent(directory.name(), directory.node()));
-    var aliases = VolumeAliases.ofLabels(stored.keptAs());
-    var plan = RestorePlan.of(data.uses(), wanted, homes, snapshots, aliases);
-    obstacles.putAll(plan.obstacles());
-    requireNoObstacle();
+    var aliases = VolumeAliases.ofLabels(history.at(Instant.MAX).keptAs());
+    var point =
+        new RestorePoint(
+            options.at(), context.ui(), each -> BackupClient.holdOn(context, each), this::describe);
+    var plan =
+        point.plan(
+            snapshots, usable -> RestorePlan.of(data.uses(), wanted, homes, usable, aliases));
+    requireNoObstacle(plan);
+    Predicate<String> lacksVariable = name -> takesVariables && !variables.isStored(stack, name);
+    var stored =
+        history.at(
+            point.timeOfSecrets(
+                plan, history, time -> lacking(history.at(time), secrets, configs, lacksVariable)));
+    variables.restore(stack, takesVariables ? stored.variables() : new TreeMap<>(), isDry);
     if (lacksFiles) {
       var files = new LinkedHashMap<StoredNames, List<FileSpec>>();
       files.put(StoredNames.SECRETS, among(stored.secrets(), StoredNames.SECRETS, secrets));
@@ -178,6 +205,25 @@ public final class ProjectRestore {
       context.line("nothing to restore");
     }
     plan.steps().forEach(this::restore);
+  }
+
+  /// The values that the swarm lacks, by their names for people.
+  private static SortedMap<String, Object> lacking(
+      ProjectSecrets stored,
+      Set<String> secrets,
+      Set<String> configs,
+      Predicate<String> lacksVariable) {
+    var values = new TreeMap<String, Object>();
+    stored.secrets().stream()
+        .filter(it -> secrets.contains(it.name()))
+        .forEach(it -> values.put("secret " + it.name(), it));
+    stored.configs().stream()
+        .filter(it -> configs.contains(it.name()))
+        .forEach(it -> values.put("config " + it.name(), it));
+    stored.variables().entrySet().stream()
+        .filter(it -> lacksVariable.test(it.getKey()))
+        .forEach(it -> values.put("variable " + it.getKey(), it.getValue()));
+    return values;
   }
 
   private void restore(RestoreStep step) {
@@ -365,38 +411,40 @@ public final class ProjectRestore {
             BackupText.ago(snapshot.takenAt(), context.pacer().now()));
   }
 
-  private void requireNoObstacle() {
+  private void requireNoObstacle(RestorePlan plan) {
+    obstacles.putAll(plan.obstacles());
     if (obstacles.isEmpty()) {
       return;
     }
-    var lines = new StringBuilder("nothing was restored or started, because of these volumes:");
+    var lines = new StringBuilder("nothing was restored or started, because of these volumes");
+    options.at().ifPresent(time -> lines.append(", as of " + time.truncatedTo(ChronoUnit.SECONDS)));
+    lines.append(':');
     obstacles.forEach((name, why) -> lines.append("\n  " + name + ": " + why));
     throw new UserError(
         Exit.CONFLICT,
         lines.toString(),
-        "check the project's name (-p); to start without their backups, add --restore-skip "
+        "check the project's name (-p)%s; to start without their backups, add --restore-skip "
+                .formatted(options.at().isPresent() ? " and --restore-at" : "")
             + String.join(" --restore-skip ", obstacles.keySet()));
   }
 
-  /// The newest that is whole: a crash can cut a snapshot short.
-  private ProjectSecrets storedSecrets(List<FoundSnapshot> snapshots) {
-    for (var found : snapshots.reversed()) {
-      var snapshot = found.snapshot();
-      if (snapshot.volumes().contains(ProjectBackup.secretsName(specs.stack()))) {
-        var bytes =
-            new RepositoryClient(context, found.repository())
-                .dump(snapshot, found.nodes().getFirst());
-        try {
-          return ModelJson.read(ProjectSecrets.class, bytes);
-        } catch (IllegalArgumentException _) {
-          // The parser's message may quote a secret.
-          context.warn(
-              "warning: the secrets in snapshot %s are incomplete; trying an older one"
-                  .formatted(BackupSnapshot.shortId(snapshot.id())));
-        }
-      }
+  private SecretHistory history(List<FoundSnapshot> snapshots) {
+    return new SecretHistory(specs.stack(), snapshots, this::storedSecrets);
+  }
+
+  private Optional<ProjectSecrets> storedSecrets(FoundSnapshot found) {
+    var bytes =
+        new RepositoryClient(context, found.repository())
+            .dump(found.snapshot(), found.nodes().getFirst());
+    try {
+      return Optional.of(ModelJson.read(ProjectSecrets.class, bytes));
+    } catch (IllegalArgumentException _) {
+      // The parser's message may quote a secret.
+      context.warn(
+          "warning: the secrets in snapshot %s are incomplete; trying another one"
+              .formatted(BackupSnapshot.shortId(found.snapshot().id())));
+      return Optional.empty();
     }
-    return new ProjectSecrets(specs.stack(), List.of(), List.of(), new TreeMap<>());
   }
 
   /// Leaves out what was created as a credential meanwhile.

@@ -1,19 +1,24 @@
 package skep.project.up;
 
-import static java.util.stream.Collectors.toSet;
+import static java.util.stream.Collectors.toCollection;
 import static skep.project.up.KeptLines.path;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import skep.compose.StackSpecs;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ProjectMount;
 import skep.model.Service;
 import skep.model.ServiceSpec;
+import skep.model.StackOrigin;
+import skep.model.StackOrigin.HostData;
 import skep.project.files.HostMounts;
+import skep.project.stack.SpecJson;
 import skep.spec.DataMounts;
 import skep.text.Value;
 import skep.tree.Utf8Paths;
@@ -24,14 +29,19 @@ final class DataClashes {
   private final Map<String, String> owners;
   private final ClashReport report;
 
-  /// What this project's deployed services write already.
+  /// What this stack writes already, or wrote before it went down.
   private final Set<DataStore> written;
 
-  /// What belongs to other copies, each with the first service that mounts it.
+  /// What belongs to other copies, each with the first service that mounts it, or its stack.
   private final Map<DataStore, String> taken = new LinkedHashMap<>();
 
   /// @param owners by the name of a volume, the project that has mounted it last
-  DataClashes(ProjectCopies copies, Map<String, String> owners, ClashReport report) {
+  /// @param origins of all stacks, which also know the host data of those that are down
+  DataClashes(
+      ProjectCopies copies,
+      Map<String, String> owners,
+      List<StackOrigin> origins,
+      ClashReport report) {
     this.copies = copies;
     this.owners = owners;
     this.report = report;
@@ -40,7 +50,7 @@ final class DataClashes {
             .flatMap(DataClashes::mounts)
             .filter(mount -> !mount.readOnly())
             .flatMap(mount -> stores(mount).stream())
-            .collect(toSet());
+            .collect(toCollection(HashSet::new));
     // A copy that only reads the original's data does not own it.
     for (var other : copies.services()) {
       mounts(other)
@@ -48,6 +58,48 @@ final class DataClashes {
           .flatMap(mount -> stores(mount).stream())
           .forEach(store -> taken.putIfAbsent(store, other.name()));
     }
+    for (var origin : origins) {
+      var recorded = origin.hostData().stream().flatMap(DataClashes::stores);
+      if (origin.id().equals(copies.app().name())) {
+        recorded.forEach(written::add);
+      } else if (origin.id().equals(copies.usualName())
+          || origin.hostData().filter(it -> it.project().equals(copies.usualName())).isPresent()) {
+        recorded.forEach(store -> taken.putIfAbsent(store, origin.id()));
+      }
+    }
+  }
+
+  /// The record of what a deployment writes on the hosts.
+  ///
+  /// @param specs with their final mounts
+  /// @param kept the stored record, if the deployment leaves services out
+  static HostData hostData(
+      String project, String directory, StackSpecs specs, Optional<HostData> kept) {
+    var stores =
+        Stream.concat(
+                kept.stream().flatMap(DataClashes::stores),
+                SpecJson.read(specs).values().stream()
+                    .flatMap(spec -> spec.taskTemplate().containerSpec().mounts().stream())
+                    .filter(mount -> !mount.readOnly())
+                    .flatMap(mount -> stores(directory, mount).stream()))
+            .toList();
+    return new HostData(
+        project, names(stores, StoreKind.HOST_PATH), names(stores, StoreKind.DEVICE));
+  }
+
+  private static List<String> names(List<DataStore> stores, StoreKind kind) {
+    return stores.stream()
+        .filter(it -> it.kind == kind)
+        .map(DataStore::name)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private static Stream<DataStore> stores(HostData data) {
+    return Stream.concat(
+        data.directories().stream().map(path -> new DataStore(StoreKind.HOST_PATH, path)),
+        data.devices().stream().map(device -> new DataStore(StoreKind.DEVICE, device)));
   }
 
   private enum StoreKind {
@@ -109,15 +161,19 @@ final class DataClashes {
   }
 
   private List<DataStore> stores(Mount mount) {
+    return stores(copies.app().directory(), mount);
+  }
+
+  private static List<DataStore> stores(String directory, Mount mount) {
     if (mount.type().equals("bind")) {
-      return hostPath(mount.source());
+      return hostPath(directory, mount.source());
     }
     if (!DataMounts.isNamedVolume(mount)) {
       return List.of();
     }
     var project = ProjectMount.of(mount).filter(ProjectMount::isHostDirectory);
     if (project.isPresent()) {
-      return hostPath(project.get().path() + "/" + project.get().subpath());
+      return hostPath(directory, project.get().path() + "/" + project.get().subpath());
     }
     var options = mount.volumeOptions().at("DriverConfig.Options");
     var device = options.get("device").text();
@@ -126,15 +182,15 @@ final class DataClashes {
         device.isEmpty() || options.get("type").text().equals("tmpfs")
             ? List.<DataStore>of()
             : options.get("o").text().contains("bind")
-                ? hostPath(device)
+                ? hostPath(directory, device)
                 : List.of(new DataStore(StoreKind.DEVICE, server + device));
     return Stream.concat(
             Stream.of(new DataStore(StoreKind.VOLUME, mount.source())), behind.stream())
         .toList();
   }
 
-  private List<DataStore> hostPath(String source) {
-    var path = Utf8Paths.of(copies.app().directory()).resolve(Utf8Paths.of(source)).normalize();
+  private static List<DataStore> hostPath(String directory, String source) {
+    var path = Utf8Paths.of(directory).resolve(Utf8Paths.of(source)).normalize();
     return HostMounts.isSystemPath(path)
         ? List.of()
         : List.of(new DataStore(StoreKind.HOST_PATH, Utf8Paths.text(path)));

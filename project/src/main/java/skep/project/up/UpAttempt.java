@@ -15,6 +15,7 @@ import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.StackOrigin;
+import skep.model.StackOrigin.HostData;
 import skep.project.data.DataGuard;
 import skep.project.data.MountRecorder;
 import skep.project.data.VolumeCensus;
@@ -127,7 +128,16 @@ final class UpAttempt {
 
   /// The leader checks where the files of a stack that runs in place come from, also in a dry run.
   private StackWrite write(StackSpecs specs) {
-    return new StackWrite(specs).from(origin).changingSite(site.isChange());
+    boolean isPartial =
+        !app.omitted().isEmpty()
+            || !leftOut().isEmpty()
+            || app.specs().services().keySet().stream().anyMatch(adjusted::withholds);
+    var kept =
+        isPartial ? guard.stored().flatMap(StackOrigin::hostData) : Optional.<HostData>empty();
+    var hostData = DataClashes.hostData(data.usualName(), app.directory(), specs, kept);
+    return new StackWrite(specs)
+        .from(origin.map(it -> it.withHostData(Optional.of(hostData))))
+        .changingSite(site.isChange());
   }
 
   private ComposeApp withOmissions(ComposeApp whole) {
@@ -137,7 +147,7 @@ final class UpAttempt {
   }
 
   void restore(RestoreOptions restore, StackSpecs specs) {
-    ProjectRestore.run(context, restore, data, specs, deployed, handling());
+    ProjectRestore.run(context, restore, data, specs, deployed, handling(), variables);
   }
 
   /// @throws OutdatedPlan if the stack has changed since it was read

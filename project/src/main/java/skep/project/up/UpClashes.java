@@ -20,6 +20,7 @@ import skep.project.kit.Exit;
 import skep.project.kit.ProjectContext;
 import skep.project.kit.UserError;
 import skep.project.kit.WorkingDirectory;
+import skep.project.origin.OriginList;
 import skep.project.stack.SpecJson;
 import skep.text.ShellWords;
 
@@ -45,9 +46,10 @@ final class UpClashes {
         .filter(service -> !isWithheld.test(service.getKey()))
         .forEach(service -> addresses.check(service.getValue()));
     if (!options.sharesData()) {
+      var origins = OriginList.read(context).orElse(List.of());
       SpecJson.read(app.specs())
           .values()
-          .forEach(new DataClashes(copies, data.volumeOwners(), report)::check);
+          .forEach(new DataClashes(copies, data.volumeOwners(), origins, report)::check);
     }
     if (!copies.services().isEmpty()) {
       checkNames(context, copies, report);

@@ -16,6 +16,8 @@ import skep.client.VolumeBackups.BackupRequest;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.client.VolumeBackups.RepositoryTicket;
 import skep.model.BackupResult;
+import skep.model.BackupRetention;
+import skep.model.Cluster;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -48,6 +50,17 @@ public record BackupClient(ProjectContext context, String volume) {
     return NewerManagers.requireRoute(
         "the swarm's version of skep does not back up volumes",
         () -> context.get(VolumeBackup.class, ApiPath.of("skep", "volume-backups", volume)));
+  }
+
+  /// The hold of retention on the plan that has made a snapshot, if this swarm has made it.
+  public static Optional<BackupRetention> holdOn(ProjectContext context, BackupSnapshot snapshot) {
+    if (!context.get(Cluster.class, ApiPath.of("swarm")).id().equals(snapshot.swarm())) {
+      return Optional.empty();
+    }
+    return snapshot.volumes().stream()
+        .map(name -> new BackupClient(context, name).stored())
+        .flatMap(backup -> backup.retention().filter(it -> it.isHeldUnder(backup.plan())).stream())
+        .findFirst();
   }
 
   public Optional<VolumeInfo> info() {

@@ -35,6 +35,7 @@ record ComposeDeploy(ComposeStack stack, UpTarget target, UpRun run) {
     var flags =
         new UpFlags(
             arguments,
+            context.pacer(),
             ComposeArguments.waitTimeout(arguments),
             arguments.isOn("--quiet") || arguments.isOn("--quiet-build"));
     return new ComposeDeploy(

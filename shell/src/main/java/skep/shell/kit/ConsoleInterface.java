@@ -3,6 +3,8 @@ package skep.shell.kit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
+import skep.client.VolumeBackups.BackupSnapshot;
 import skep.project.kit.UserInterface;
 import skep.project.kit.UserInterface.DataDecision;
 import skep.view.SafeText;
@@ -71,6 +73,16 @@ public record ConsoleInterface(Console console) implements UserInterface {
   @Override
   public Optional<String> chooseSwarm() {
     return Optional.of(word("ID of the swarm to restore: ")).filter(id -> !id.isEmpty());
+  }
+
+  @Override
+  public Optional<BackupSnapshot> chooseSnapshot(
+      List<BackupSnapshot> offered, Function<BackupSnapshot, String> describe) {
+    offered.forEach(
+        each -> warn("  " + BackupSnapshot.shortId(each.id()) + "  " + describe.apply(each)));
+    var id = canAsk() ? word("ID of the snapshot: ") : "";
+    var named = offered.stream().filter(each -> each.id().startsWith(id)).toList();
+    return id.isEmpty() || named.size() != 1 ? Optional.empty() : Optional.of(named.getFirst());
   }
 
   private String word(String prompt) {

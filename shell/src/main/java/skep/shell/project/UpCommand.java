@@ -63,6 +63,10 @@ public final class UpCommand {
                 "",
                 "First restore the volumes, secrets and variables that the swarm lacks"),
             Option.value(
+                "--restore-at",
+                "string",
+                "With --restore: use the last snapshots up to a time, or a duration ago (36h)"),
+            Option.value(
                 "--restore-from",
                 "string",
                 "With --restore: ID of the swarm that made the backups"),
@@ -86,7 +90,9 @@ public final class UpCommand {
   }
 
   private static Exit run(CommandContext context, Arguments arguments) {
-    var flags = new UpFlags(arguments, arguments.duration("--timeout"), arguments.isOn("--quiet"));
+    var flags =
+        new UpFlags(
+            arguments, context.pacer(), arguments.duration("--timeout"), arguments.isOn("--quiet"));
     var options =
         flags.options(
             arguments.positionals(),

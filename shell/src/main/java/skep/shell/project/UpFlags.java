@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import skep.project.files.ProjectFiles.FileOptions;
+import skep.project.kit.Pacer;
 import skep.project.kit.UserError;
 import skep.project.kit.UserInterface.DataDecision;
 import skep.project.restore.ProjectRestore.RestoreOptions;
@@ -12,6 +13,7 @@ import skep.project.up.UpOptions.ImageOptions;
 import skep.project.up.UpOptions.PullMode;
 import skep.project.up.UpOptions.ServiceOverrides;
 import skep.project.up.UpOptions.SiteWish;
+import skep.shell.flags.TimeFlag;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
 import skep.shell.stack.StackDeploy;
@@ -20,7 +22,8 @@ import skep.shell.stack.StackDeploy;
 ///
 /// @param timeout of the wait, if the user has given one
 /// @param isQuiet whether the builder and the wait show no progress
-public record UpFlags(Arguments arguments, Optional<Duration> timeout, boolean isQuiet) {
+public record UpFlags(
+    Arguments arguments, Pacer pacer, Optional<Duration> timeout, boolean isQuiet) {
   /// Longer than for other commands: a first start pulls images and initializes databases.
   static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
 
@@ -139,12 +142,14 @@ public record UpFlags(Arguments arguments, Optional<Duration> timeout, boolean i
 
   private Optional<RestoreOptions> restore(boolean isDry) {
     var swarm = arguments.parsed("--restore-from", id -> id);
+    var at =
+        arguments.parsed("--restore-at", text -> TimeFlag.parse(text, pacer.now(), pacer.zone()));
     var skipped = arguments.texts("--restore-skip");
     if (arguments.isOn("--restore")) {
-      return Optional.of(new RestoreOptions(swarm, skipped, isDry));
+      return Optional.of(new RestoreOptions(swarm, at, skipped, isDry));
     }
-    if (swarm.isPresent() || !skipped.isEmpty()) {
-      throw UserError.usage("--restore-from and --restore-skip need --restore", "");
+    if (swarm.isPresent() || at.isPresent() || !skipped.isEmpty()) {
+      throw UserError.usage("--restore-at, --restore-from and --restore-skip need --restore", "");
     }
     return Optional.empty();
   }

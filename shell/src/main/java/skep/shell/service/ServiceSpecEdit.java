@@ -1,7 +1,5 @@
 package skep.shell.service;
 
-import skep.text.GoDuration;
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import skep.model.JobSchedule;
 import skep.model.Volume;
 import skep.project.image.RegistryAuth;
@@ -20,6 +19,7 @@ import skep.project.stack.SpecJson;
 import skep.shell.flags.Environment;
 import skep.shell.kit.Arguments;
 import skep.spec.ServiceParts;
+import skep.text.GoDuration;
 import skep.text.ImageName;
 import skep.text.ShellWords;
 import skep.text.Value;
@@ -120,7 +120,10 @@ public final class ServiceSpecEdit {
 
   /// A schedule is labels of the service, so that it survives updates by Docker's client.
   private Value withSchedule(Value spec) {
-    var given = Stream.of("--schedule", "--schedule-timezone", "--time-limit").filter(arguments::has).findFirst();
+    var given =
+        Stream.of("--schedule", "--schedule-timezone", "--time-limit")
+            .filter(arguments::has)
+            .findFirst();
     if (given.isEmpty()) {
       return spec;
     }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import skep.base.ProcessResult;
 import skep.base.Subprocess;
@@ -17,6 +18,7 @@ import skep.model.VolumeBackup;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
 import skep.shell.kit.CommandContext;
+import skep.shell.volume.SnapshotChoice;
 import skep.text.JsonText;
 import skep.text.Value;
 import skep.view.SafeText;
@@ -52,8 +54,15 @@ final class LocalRestic {
   byte[] read(String wanted) {
     var all =
         JsonText.read(run(restic("snapshots", "--json", "--tag=volume=" + VolumeBackup.OF_SWARM)))
-            .items();
-    var id = chosen(all, wanted).get("id").text();
+            .items()
+            .stream()
+            .map(LocalRestic::snapshot)
+            .sorted(Comparator.comparing(BackupSnapshot::takenAt))
+            .toList();
+    var choice =
+        new SnapshotChoice(
+            VolumeBackup.OF_SWARM, context.console(), LocalRestic::describe, _ -> Optional.empty());
+    var id = choice.confirmed(chosen(all, wanted), all, !wanted.isEmpty()).id();
     try {
       // The file is sealed, and only its owner can read it.
       var file = Files.createTempFile("skep-", ".backup");
@@ -68,12 +77,27 @@ final class LocalRestic {
     }
   }
 
-  private Value chosen(List<Value> all, String wanted) {
-    var bySwarm = new TreeMap<String, Value>();
+  private static BackupSnapshot snapshot(Value listed) {
+    return new BackupSnapshot(
+        listed.get("id").text(),
+        OffsetDateTime.parse(listed.get("time").text()).toInstant(),
+        List.of(VolumeBackup.OF_SWARM),
+        true,
+        false,
+        listed.get("hostname").text(),
+        Optional.empty(),
+        BackupSnapshot.lastGoodOf(listed.get("tags").items().stream().map(Value::text).toList()));
+  }
+
+  private static String describe(BackupSnapshot snapshot) {
+    return SafeText.line("%s, made by swarm %s".formatted(snapshot.takenAt(), snapshot.swarm()));
+  }
+
+  private BackupSnapshot chosen(List<BackupSnapshot> all, String wanted) {
+    var bySwarm = new TreeMap<String, BackupSnapshot>();
     all.stream()
-        .filter(each -> each.get("id").text().startsWith(wanted))
-        .sorted(Comparator.comparing(each -> OffsetDateTime.parse(each.get("time").text())))
-        .forEach(each -> bySwarm.put(each.get(wanted.isEmpty() ? "hostname" : "id").text(), each));
+        .filter(each -> each.id().startsWith(wanted))
+        .forEach(each -> bySwarm.put(wanted.isEmpty() ? each.swarm() : each.id(), each));
     if (bySwarm.isEmpty()) {
       throw new UserError(
           Exit.NOT_FOUND,
@@ -82,13 +106,7 @@ final class LocalRestic {
     }
     if (bySwarm.size() > 1) {
       for (var each : bySwarm.values()) {
-        context.warn(
-            SafeText.line(
-                "%s  %s, made by swarm %s"
-                    .formatted(
-                        BackupSnapshot.shortId(each.get("id").text()),
-                        each.get("time").text(),
-                        each.get("hostname").text())));
+        context.warn(SafeText.line(BackupSnapshot.shortId(each.id())) + "  " + describe(each));
       }
       throw new UserError(
           Exit.NEEDS_CONFIRMATION,

@@ -5,25 +5,52 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import skep.client.VolumeBackups.BackupSnapshot;
+import skep.model.BackupRetention;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
+import skep.project.volume.SnapshotDoubt;
 import skep.shell.kit.Console;
+import skep.shell.kit.ConsoleInterface;
 
 /// Chooses the snapshot to restore. Staging and production often share a repository and their
-/// volumes' names, so "the newest" is a choice only while one swarm has made all of them.
+/// volumes' names, so "the newest" is a choice only while one swarm has made all of them, and
+/// retention trusts it.
 ///
 /// @param volume its name in the repository
 /// @param describe a snapshot's time, size and swarm
-record SnapshotChoice(String volume, Console console, Function<BackupSnapshot, String> describe) {
+/// @param holds see [skep.project.volume.BackupClient#holdOn]
+public record SnapshotChoice(
+    String volume,
+    Console console,
+    Function<BackupSnapshot, String> describe,
+    Function<BackupSnapshot, Optional<BackupRetention>> holds) {
 
   /// @param all the repository's snapshots, oldest first
   /// @param wanted an ID, its beginning or `latest`
   BackupSnapshot among(List<BackupSnapshot> all, Optional<String> wanted) {
     var own = all.stream().filter(each -> each.volumes().contains(volume)).toList();
-    return wanted
-        .filter(id -> !id.equals("latest"))
-        .map(id -> withId(own, id))
-        .orElseGet(() -> newest(own));
+    var id = wanted.filter(it -> !it.equals("latest"));
+    return confirmed(
+        id.map(it -> withId(own, it)).orElseGet(() -> newest(own)), all, id.isPresent());
+  }
+
+  /// `snapshot`, or the last good one if retention distrusts it and the user prefers that.
+  ///
+  /// @param isNamed whether the user has given its ID, and so gets only a warning
+  public BackupSnapshot confirmed(
+      BackupSnapshot snapshot, List<BackupSnapshot> all, boolean isNamed) {
+    var ui = new ConsoleInterface(console);
+    var doubt = SnapshotDoubt.of(snapshot, volume, all, holds.apply(snapshot));
+    if (doubt.isEmpty() || isNamed) {
+      doubt.ifPresent(it -> it.warn(ui));
+      return snapshot;
+    }
+    return doubt.get().ask(ui, describe).orElseThrow(() -> notChosen(doubt.get().snapshotHint()));
+  }
+
+  private static UserError notChosen(String hint) {
+    return new UserError(
+        Exit.NEEDS_CONFIRMATION, "no snapshot was chosen; nothing was changed", hint);
   }
 
   private BackupSnapshot withId(List<BackupSnapshot> own, String id) {
@@ -55,10 +82,7 @@ record SnapshotChoice(String volume, Console console, Function<BackupSnapshot, S
             ? console.keyboard().line("ID of the snapshot to restore: ").strip()
             : "";
     if (id.isEmpty()) {
-      throw new UserError(
-          Exit.NEEDS_CONFIRMATION,
-          "no snapshot was chosen; nothing was changed",
-          "name one with --snapshot ID");
+      throw notChosen("name one with --snapshot ID");
     }
     return withId(own, id);
   }

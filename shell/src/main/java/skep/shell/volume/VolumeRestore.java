@@ -208,7 +208,11 @@ final class VolumeRestore {
 
   private BackupSnapshot snapshot(Node node, SortedMap<String, String> options) {
     var wanted = Optional.of(arguments.text("--snapshot")).filter(_ -> arguments.has("--snapshot"));
-    return new SnapshotChoice(source(), context.console(), each -> describe(each, node, options))
+    return new SnapshotChoice(
+            source(),
+            context.console(),
+            each -> describe(each, node, options),
+            each -> BackupClient.holdOn(context, each))
         .among(client.snapshots(node, options), wanted);
   }
 

@@ -87,7 +87,8 @@ final class JobCommandsTest {
 
   @Test
   void a_run_that_hangs_fails_at_its_time_limit() {
-    skep("service create --name hung --schedule 'RARELY' --time-limit 1s registry.test/web:1").exits(0);
+    skep("service create --name hung --schedule 'RARELY' --time-limit 1s registry.test/web:1")
+        .exits(0);
 
     var cause = "the run exceeded its time limit of 1s";
     assertThat(skep("job run hung").exits(1).err()).contains("the job failed: " + cause);
@@ -95,17 +96,23 @@ final class JobCommandsTest {
     assertThat(skep("why hung").out()).contains(cause).doesNotContain("lost");
     assertThat(skep("changes hung").out()).contains("run failed", "time limit");
     skep("service update --time-limit 0 hung").exits(0);
-    assertThat(skep("service inspect --format '{{json .Spec.Labels}}' hung").out()).doesNotContain("time-limit");
+    assertThat(skep("service inspect --format '{{json .Spec.Labels}}' hung").out())
+        .doesNotContain("time-limit");
   }
 
   @Test
   void a_wrong_time_limit_is_refused() {
     var create = "service create --no-resolve-image %s registry.test/web:1";
-    assertThat(skep(create.formatted("--time-limit 1h")).exits(2).err()).contains("--time-limit needs a schedule");
-    assertThat(skep(create.formatted("-l skep.schedule.time-limit=1h")).exits(1).err()).contains("a time limit needs a schedule");
+    assertThat(skep(create.formatted("--time-limit 1h")).exits(2).err())
+        .contains("--time-limit needs a schedule");
+    assertThat(skep(create.formatted("-l skep.schedule.time-limit=1h")).exits(1).err())
+        .contains("a time limit needs a schedule");
     skep(create.formatted("--schedule @daily --time-limit soon")).exits(2);
     for (var limit : new String[] {"soon", "60", "-1h", "5ms", ""}) {
-      assertThat(skep(create.formatted("--schedule @daily -l skep.schedule.time-limit=" + limit)).exits(1).err())
+      assertThat(
+              skep(create.formatted("--schedule @daily -l skep.schedule.time-limit=" + limit))
+                  .exits(1)
+                  .err())
           .hasLineCount(1)
           .contains("invalid time limit", "such as 30m");
     }

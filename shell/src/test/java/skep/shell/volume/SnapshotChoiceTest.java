@@ -10,8 +10,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.VolumeBackups.BackupSnapshot;
+import skep.model.BackupRetention;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
 import skep.shell.kit.Console;
@@ -25,6 +30,8 @@ class SnapshotChoiceTest {
 
   private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
 
+  private Optional<BackupRetention> hold = Optional.empty();
+
   private static BackupSnapshot snapshot(String id, String volume, String swarm) {
     return new BackupSnapshot(id, Instant.EPOCH, List.of(volume), false, true, swarm);
   }
@@ -32,7 +39,7 @@ class SnapshotChoiceTest {
   private SnapshotChoice choice(Keyboard keyboard) {
     var stream = new PrintStream(printed, true, UTF_8);
     var console = new Console(stream, stream, false, Map.of(), keyboard);
-    return new SnapshotChoice("db", console, BackupSnapshot::swarm);
+    return new SnapshotChoice("db", console, BackupSnapshot::swarm, _ -> hold);
   }
 
   private static Keyboard typing(String text) {
@@ -82,5 +89,73 @@ class SnapshotChoiceTest {
     for (var id : List.of("", "a", "c")) {
       assertRefused(Keyboard.NOBODY, Optional.of(id), Exit.NOT_FOUND);
     }
+  }
+
+  /// `a3!a2` is a snapshot whose tag names `a2` as the last good one; `+` marks another volume's.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a1 a2 a3 a4       | a2 | a2
+          a1 a2 a3!a2 a4!a2 | -  | a2
+          a1 a2 a3 a4!a2    | -  | a2
+          a1 a2+ a3         | a2 | a1
+          a1 a3!a2 a4!a2    | -  | a1
+          a3!a2             | -  | none
+          a1 a2             | a2 | trusted
+          a1 a2             | f0 | trusted
+          a1 a2!a1 a3       | -  | trusted
+          """)
+  void the_last_good_snapshot_is_offered_while_the_newest_is_distrusted(
+      String listed, String held, String offered) {
+    var all = Stream.of(listed.split(" ")).map(SnapshotChoiceTest::parsed).toList();
+    var newest = all.getLast();
+    if (!held.equals("-")) {
+      hold =
+          Optional.of(
+              new BackupRetention(
+                  "", 0, new TreeMap<>(), "it has shrunk since snapshot " + held, List.of()));
+    }
+
+    if (offered.equals("trusted")) {
+      assertThat(choice(Keyboard.NOBODY).among(all, Optional.empty())).isEqualTo(newest);
+      assertThat(printed.toString(UTF_8)).isEmpty();
+      return;
+    }
+    for (var wanted : List.of(Optional.<String>empty(), Optional.of("latest"))) {
+      assertThatThrownBy(() -> choice(Keyboard.NOBODY).among(all, wanted))
+          .isInstanceOfSatisfying(
+              UserError.class,
+              error -> {
+                assertThat(error.exit()).isEqualTo(Exit.NEEDS_CONFIRMATION);
+                assertThat(error.hint())
+                    .startsWith(
+                        offered.equals("none")
+                            ? "take the newest"
+                            : "take the last good one with --snapshot " + offered);
+              });
+    }
+    assertThatThrownBy(() -> choice(typing("")).among(all, Optional.empty()))
+        .isInstanceOf(UserError.class);
+    for (var id : offered.equals("none") ? List.of(newest.id()) : List.of(offered, newest.id())) {
+      assertThat(choice(typing(id)).among(all, Optional.empty()).id()).isEqualTo(id);
+      printed.reset();
+      assertThat(choice(Keyboard.NOBODY).among(all, Optional.of(id)).id()).isEqualTo(id);
+      assertThat(printed.toString(UTF_8).contains("may lack data"))
+          .isEqualTo(id.equals(newest.id()));
+    }
+  }
+
+  private static BackupSnapshot parsed(String text) {
+    return new BackupSnapshot(
+        text.substring(0, 2),
+        Instant.EPOCH,
+        List.of(text.endsWith("+") ? "other" : "db"),
+        false,
+        true,
+        "production",
+        Optional.empty(),
+        text.contains("!") ? Optional.of(text.substring(3)) : Optional.empty());
   }
 }

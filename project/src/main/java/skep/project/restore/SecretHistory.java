@@ -1,0 +1,78 @@
+package skep.project.restore;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import skep.model.ProjectSecrets;
+import skep.model.StoredFile.FileSpec;
+import skep.project.restore.RestorePlan.FoundSnapshot;
+import skep.spec.ProjectBackup;
+
+/// The secrets, configs and variables that a project has had over time. Reads each snapshot at most
+/// once. Not thread-safe.
+final class SecretHistory {
+  private final String stack;
+  private final List<FoundSnapshot> snapshots;
+  private final Function<FoundSnapshot, Optional<ProjectSecrets>> reader;
+  private final Map<FoundSnapshot, Optional<ProjectSecrets>> read = new LinkedHashMap<>();
+
+  /// @param all of one swarm, oldest first
+  /// @param reader gives nothing for a snapshot that a crash has cut short
+  SecretHistory(
+      String stack,
+      List<FoundSnapshot> all,
+      Function<FoundSnapshot, Optional<ProjectSecrets>> reader) {
+    var name = ProjectBackup.secretsName(stack);
+    this.stack = stack;
+    this.snapshots = all.stream().filter(it -> it.snapshot().volumes().contains(name)).toList();
+    this.reader = reader;
+  }
+
+  /// The values that were current at `time`. Today's files may need names that did not exist yet,
+  /// so those come from later snapshots. The names of kept volumes are always the newest.
+  ProjectSecrets at(Instant time) {
+    var earlier = snapshots.stream().filter(it -> !storedAt(it).isAfter(time)).toList();
+    var later = snapshots.subList(earlier.size(), snapshots.size());
+    var secrets = new TreeMap<String, FileSpec>();
+    var configs = new TreeMap<String, FileSpec>();
+    var variables = new TreeMap<String, String>();
+    SortedMap<String, String> keptAs = new TreeMap<>();
+    for (var source :
+        Stream.of(earlier.reversed(), later, later.reversed())
+            .flatMap(it -> firstWhole(it).stream())
+            .toList()) {
+      source.secrets().forEach(file -> secrets.putIfAbsent(file.name(), file));
+      source.configs().forEach(file -> configs.putIfAbsent(file.name(), file));
+      source.variables().forEach(variables::putIfAbsent);
+      keptAs = source.keptAs();
+    }
+    return new ProjectSecrets(
+        stack, List.copyOf(secrets.values()), List.copyOf(configs.values()), variables, keptAs);
+  }
+
+  /// The latest point in time that has the same values as `time`; empty if they never changed
+  /// again.
+  Optional<Instant> unchangedUntil(Instant time) {
+    return snapshots.stream()
+        .map(SecretHistory::storedAt)
+        .filter(time::isBefore)
+        .findFirst()
+        .map(next -> next.minusSeconds(1));
+  }
+
+  /// A run stores the secrets just before its data, whose snapshot has only whole seconds.
+  private static Instant storedAt(FoundSnapshot found) {
+    return found.snapshot().takenAt().truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  private Optional<ProjectSecrets> firstWhole(List<FoundSnapshot> candidates) {
+    return candidates.stream().flatMap(it -> read.computeIfAbsent(it, reader).stream()).findFirst();
+  }
+}
