@@ -14,6 +14,7 @@ import skep.model.BackupVerification.VerifyPlan;
 import skep.model.VolumeBackup;
 import skep.model.VolumeInfo;
 import skep.text.ByteSize;
+import skep.view.ProblemStep.StepKind;
 
 /// The backups of a volume in words, the same in every interface.
 public final class BackupText {
@@ -54,32 +55,55 @@ public final class BackupText {
     var problems = new ArrayList<Problem>();
     trouble(volume, now)
         .ifPresent(
-            text -> problems.add(problem(name, "", Tone.BAD, text, "skep volume backup " + name)));
+            text ->
+                problems.add(
+                    problem(
+                        ProblemKind.BACKUP_FAILING,
+                        name,
+                        "",
+                        text,
+                        "skep volume backup " + name,
+                        StepKind.BACK_UP)));
     own.flatMap(BackupInfo::verification)
         .filter(verification -> !verification.failure().isEmpty())
         .map(verification -> "failed verification: " + verification.failure())
         .ifPresent(
             text ->
                 problems.add(
-                    problem(name, "/verify", Tone.BAD, text, "skep volume verify " + name)));
+                    problem(
+                        ProblemKind.VERIFICATION_FAILED,
+                        name,
+                        "/verify",
+                        text,
+                        "skep volume verify " + name,
+                        StepKind.VERIFY)));
     own.flatMap(BackupText::hold)
         .map(hold -> "removes no old snapshots: " + hold)
         .ifPresent(
             text ->
-                problems.add(problem(name, "/retention", Tone.WARNING, text, resumption(name))));
+                problems.add(
+                    problem(
+                        ProblemKind.RETENTION_STOPPED,
+                        name,
+                        "/retention",
+                        text,
+                        resumption(name),
+                        StepKind.RESUME_RETENTION)));
     return problems;
   }
 
-  private static Problem problem(String name, String idSuffix, Tone tone, String text, String fix) {
+  private static Problem problem(
+      ProblemKind kind, String name, String idSuffix, String text, String fix, StepKind step) {
     return new Problem(
-        Problem.Subject.BACKUP,
+        kind,
         name + idSuffix,
         name,
-        tone,
+        kind == ProblemKind.RETENTION_STOPPED ? Tone.WARNING : Tone.BAD,
         "backup " + text,
         "the backup of volume " + name + " " + text,
         fix,
-        List.of());
+        List.of(),
+        List.of(step.of(name)));
   }
 
   /// A hold matters only while the plan would remove snapshots.

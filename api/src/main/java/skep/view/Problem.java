@@ -2,6 +2,7 @@ package skep.view;
 
 import java.util.List;
 import java.util.Locale;
+import skep.view.ProblemStep.StepKind;
 
 /// One cause of trouble in a swarm, as every interface shows it.
 ///
@@ -12,6 +13,7 @@ import java.util.Locale;
 /// @param text a full sentence that includes the name
 /// @param fix the command that helps, or what else to do
 /// @param services names of the services that it affects
+/// @param steps that repair it, in the order in which to try them
 public record Problem(
     Subject subject,
     String id,
@@ -20,9 +22,9 @@ public record Problem(
     String cause,
     String text,
     String fix,
-    List<String> services) {
-
-  private static final String ROLLBACK = "skep service rollback ";
+    List<String> services,
+    ProblemKind kind,
+    List<ProblemStep> steps) {
 
   /// What has the problem.
   public enum Subject {
@@ -53,15 +55,56 @@ public record Problem(
 
   public Problem {
     services = List.copyOf(services);
+    steps = List.copyOf(steps);
+  }
+
+  /// With the subject of its kind.
+  public Problem(
+      ProblemKind kind,
+      String id,
+      String name,
+      Tone tone,
+      String cause,
+      String text,
+      String fix,
+      List<String> services,
+      List<ProblemStep> steps) {
+    this(kind.subject(), id, name, tone, cause, text, fix, services, kind, steps);
+  }
+
+  /// Of an unknown kind. Its only possible step is the one that [#rollbackOf] names.
+  public Problem(
+      Subject subject,
+      String id,
+      String name,
+      Tone tone,
+      String cause,
+      String text,
+      String fix,
+      List<String> services) {
+    this(
+        subject,
+        id,
+        name,
+        tone,
+        cause,
+        text,
+        fix,
+        services,
+        ProblemKind.UNKNOWN,
+        services.stream()
+            .filter(service -> fix.equals(rollbackOf(service)))
+            .map(StepKind.ROLL_BACK::of)
+            .toList());
   }
 
   /// The fix for a problem that the last update of `service` has caused.
   public static String rollbackOf(String service) {
-    return ROLLBACK + service;
+    return "skep service rollback " + service;
   }
 
   public boolean isFixedByRollback() {
-    return fix.startsWith(ROLLBACK);
+    return steps.stream().anyMatch(step -> step.kind() == StepKind.ROLL_BACK);
   }
 
   public boolean isError() {

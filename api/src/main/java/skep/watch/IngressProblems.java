@@ -13,10 +13,12 @@ import java.util.TreeSet;
 import skep.client.IngressPort;
 import skep.client.RouteInfo;
 import skep.model.Certificate;
+import skep.model.Certificate.CertificateSource;
 import skep.model.Node;
 import skep.model.StatusTexts;
 import skep.view.Problem;
-import skep.view.Problem.Subject;
+import skep.view.ProblemKind;
+import skep.view.ProblemStep.StepKind;
 import skep.view.QuorumText;
 import skep.view.ServiceHealth;
 import skep.view.Tone;
@@ -90,7 +92,7 @@ record IngressProblems(
         down.map(fault -> "serves no routes: " + fault.text())
             .orElse("does not serve all routes: " + String.join("; ", texts));
     return new Problem(
-        Subject.PROXY,
+        ProblemKind.PROXY_FAILING,
         first.nodeId(),
         first.node(),
         down.isPresent() || faults.stream().anyMatch(Fault::isError) ? Tone.BAD : Tone.WARNING,
@@ -99,7 +101,8 @@ record IngressProblems(
         down.isPresent()
             ? "read that log on " + first.node() + "; its daemon keeps trying"
             : "skep route ls",
-        faults.stream().map(Fault::service).distinct().toList());
+        faults.stream().map(Fault::service).distinct().toList(),
+        List.of());
   }
 
   /// One problem for a port, however many nodes fail to serve it.
@@ -117,14 +120,15 @@ record IngressProblems(
     var where = failed.stream().map(IngressPort.OnNode::node).collect(joining(", "));
     return Optional.of(
         new Problem(
-            Subject.PORT,
+            ProblemKind.PORT_FAILING,
             name,
             name,
             Tone.BAD,
             why + " on " + where,
             "%s is failed on %s: %s".formatted(name, where, why),
             "skep ingress inspect --pretty " + name,
-            List.of(port.service())));
+            List.of(port.service()),
+            List.of()));
   }
 
   private Optional<Problem> route(RouteInfo route, List<Problem> ofCertificates) {
@@ -160,22 +164,22 @@ record IngressProblems(
     var cause = notes.isEmpty() ? state : String.join("; ", notes);
     var fix =
         route.route().isEmpty() ? "skep route ls" : "skep route inspect --pretty " + route.route();
+    boolean isBlamed =
+        isFailing && health.filter(row -> UpdateBlame.isRecent(row.service(), now)).isPresent();
     if (isFailing) {
-      fix =
-          health.filter(row -> UpdateBlame.isRecent(row.service(), now)).isPresent()
-              ? Problem.rollbackOf(route.service())
-              : "skep service logs " + route.service();
+      fix = isBlamed ? Problem.rollbackOf(route.service()) : "skep service logs " + route.service();
     }
     return Optional.of(
         new Problem(
-            Subject.ROUTE,
+            isFailing ? ProblemKind.ROUTE_FAILING : ProblemKind.ROUTE_UNSERVED,
             name,
             name,
             isError ? Tone.BAD : Tone.WARNING,
             cause,
             name + ": " + cause,
             fix,
-            List.of(route.service())));
+            List.of(route.service()),
+            isBlamed ? List.of(StepKind.ROLL_BACK.of(route.service())) : List.of()));
   }
 
   private static boolean isFor(Certificate certificate, String host) {
@@ -197,7 +201,7 @@ record IngressProblems(
             : certificate.status(now);
     return Optional.of(
         new Problem(
-            Subject.CERTIFICATE,
+            ProblemKind.CERTIFICATE_FAILING,
             certificate.id(),
             name,
             isValid ? Tone.WARNING : Tone.BAD,
@@ -208,6 +212,9 @@ record IngressProblems(
                 .filter(route -> isFor(certificate, route.route().replaceFirst("/.*", "")))
                 .map(RouteInfo::service)
                 .distinct()
-                .toList()));
+                .toList(),
+            certificate.source() == CertificateSource.GIVEN
+                ? List.of(StepKind.ADD_CERTIFICATE.of(name))
+                : List.of()));
   }
 }

@@ -7,6 +7,8 @@ import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.PushedImage.ImageVariant;
 import skep.view.Problem;
+import skep.view.ProblemKind;
+import skep.view.ProblemStep.StepKind;
 import skep.view.Tone;
 
 /// The problems of pushed images that are needed, but that no node can supply.
@@ -54,13 +56,14 @@ final class LostImages {
             ? "run `skep up` in its project, or `skep image push %s`".formatted(image.name())
             : "push that build again with `skep image push`; the problem also ends with its revision";
     return new Problem(
-        Problem.Subject.IMAGE,
+        ProblemKind.IMAGE_LOST,
         image.reference(),
         image.name(),
         isRun ? Tone.BAD : Tone.WARNING,
         cause,
         "%s (%s) %s".formatted(image.name(), image.id(), cause),
         down.isEmpty() ? push : "start %s, or %s".formatted(down, push),
-        use.services());
+        use.services(),
+        List.of(StepKind.PUSH_IMAGE.of(image.name())));
   }
 }

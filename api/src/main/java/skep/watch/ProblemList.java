@@ -28,7 +28,9 @@ import skep.view.NaturalOrder;
 import skep.view.NodeHealth;
 import skep.view.OomText;
 import skep.view.Problem;
-import skep.view.Problem.Subject;
+import skep.view.ProblemKind;
+import skep.view.ProblemStep;
+import skep.view.ProblemStep.StepKind;
 import skep.view.QuorumText;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
@@ -129,10 +131,7 @@ public final class ProblemList {
         reports.data().volumes().stream()
             .filter(
                 volume -> StandbyText.isFirstOfGroup(volume) && StandbyText.isPromotable(volume))
-            .filter(
-                volume ->
-                    volume.copies(CopyRole.HOME).stream()
-                        .anyMatch(home -> home.nodeId().equals(node.id())))
+            .filter(volume -> hasHomeOn(volume, node))
             .toList();
     var rest =
         (detail.isEmpty() ? "" : ": " + detail)
@@ -143,14 +142,30 @@ public final class ProblemList {
             + promotable.stream().map(volume -> "; " + promotion(volume)).collect(joining());
     problems.add(
         new Problem(
-            Subject.NODE,
+            state == NodeState.DOWN ? ProblemKind.NODE_DOWN : ProblemKind.NODE_SILENT,
             node.id(),
             node.name(),
             state == NodeState.DOWN ? Tone.BAD : Tone.WARNING,
             state.wire().toUpperCase(Locale.ROOT) + rest,
             node.name() + " is " + state.wire() + rest,
             "check that %s is on and reachable, then run skep doctor there".formatted(node.name()),
-            waiting));
+            waiting,
+            state == NodeState.DOWN ? stepsWithout(node, waiting) : List.of()));
+  }
+
+  /// Data and services come first, because removing the node gives up what is on it.
+  private List<ProblemStep> stepsWithout(Node node, List<String> waiting) {
+    var steps = new ArrayList<ProblemStep>();
+    waiting.forEach(service -> steps.add(StepKind.MEET_CONSTRAINTS.of(service)));
+    reports.data().volumes().stream()
+        .filter(volume -> hasHomeOn(volume, node))
+        .forEach(volume -> steps.add(StepKind.RECOVER_VOLUME.of(volume.name())));
+    steps.add(StepKind.REPLACE_NODE.of(node.id()));
+    return steps;
+  }
+
+  private static boolean hasHomeOn(VolumeInfo volume, Node node) {
+    return volume.copies(CopyRole.HOME).stream().anyMatch(home -> home.nodeId().equals(node.id()));
   }
 
   private String promotion(VolumeInfo volume) {
@@ -169,14 +184,15 @@ public final class ProblemList {
             cause ->
                 problems.add(
                     new Problem(
-                        Subject.DISK,
+                        ProblemKind.DISK_FULL,
                         node.id(),
                         node.name(),
                         Tone.BAD,
                         cause + ": see `skep node df`",
                         node.name() + " " + cause,
                         NodeHealth.FREE_DISK,
-                        List.of())));
+                        List.of(),
+                        List.of(StepKind.PRUNE.of(node.id())))));
   }
 
   private static boolean isUnwell(ServiceHealth health) {
@@ -211,7 +227,9 @@ public final class ProblemList {
         .forEach(other -> affected.add(other.name()));
     problems.add(
         new Problem(
-            Subject.SERVICE,
+            health.state() == ServiceState.PAUSED
+                ? ProblemKind.UPDATE_PAUSED
+                : isFailing ? ProblemKind.SERVICE_FAILING : ProblemKind.SERVICE_PENDING,
             health.service().id(),
             name,
             isBroken(health) ? Tone.BAD : Tone.WARNING,
@@ -225,7 +243,8 @@ public final class ProblemList {
                     .filter(OomText::isFatal)
                     .map(OomText::fix)
                     .orElse((isFailing ? "skep service logs " : "skep service why ") + name),
-            affected));
+            affected,
+            ServiceSteps.of(health, reports.data())));
   }
 
   /// The service runs, but it has lost a task or a process to the kernel.
@@ -237,14 +256,15 @@ public final class ProblemList {
             : OomText.survived(task);
     problems.add(
         new Problem(
-            Subject.SERVICE,
+            ProblemKind.OOM_KILL,
             health.service().id(),
             health.name(),
             Tone.WARNING,
             cause,
             "%s: %s, in %s on %s".formatted(health.name(), cause, row.name(), row.node()),
             OomText.fix(task),
-            List.of(health.name())));
+            List.of(health.name()),
+            List.of(StepKind.RAISE_MEMORY.of(health.name()))));
   }
 
   /// A service whose tasks all run after one failure works, and so may one that waits for another
@@ -285,13 +305,14 @@ public final class ProblemList {
       if (!message.isEmpty() && explained.add(node.name())) {
         problems.add(
             new Problem(
-                Subject.NODE,
+                ProblemKind.ROLE_CHANGE_STUCK,
                 node.id(),
                 node.name(),
                 Tone.WARNING,
                 message,
                 node.name() + ": " + message,
                 "skep swarm status",
+                List.of(),
                 List.of()));
       }
     }
@@ -316,13 +337,16 @@ public final class ProblemList {
     var name = manager.name();
     problems.add(
         new Problem(
-            Subject.MANAGER,
+            manager.voter() && !manager.reachable()
+                ? ProblemKind.MANAGER_UNREACHABLE
+                : ProblemKind.MANAGER_CERTIFICATE,
             manager.id(),
             name,
             tone,
             cause,
             name + " " + cause,
             "on " + name + ": skep info",
+            List.of(),
             List.of()));
   }
 
@@ -342,13 +366,14 @@ public final class ProblemList {
       boolean isBroken = !report.network().isEmpty();
       problems.add(
           new Problem(
-              Subject.NETWORK,
+              ProblemKind.NETWORK_FAILING,
               report.nodeId(),
               report.node(),
               isBroken ? Tone.BAD : Tone.WARNING,
               (isBroken ? "network " + names + ": " : "") + report.explained(),
               (isBroken ? names + " on " : "") + report.node() + ": " + report.explained(),
               "on %s: the daemon's log says more".formatted(report.node()),
+              List.of(),
               List.of()));
     }
   }
@@ -366,13 +391,21 @@ public final class ProblemList {
           StandbyText.trouble(volume, now)
               .filter(_ -> StandbyText.isFirstOfGroup(volume) && !isHomeAbsent);
       if (obstacle.isPresent() && StandbyText.isPromotable(volume) && !isHomeAbsent) {
-        volume(volume, Tone.BAD, obstacle.get() + "; " + promotion(volume));
+        volume(
+            ProblemKind.VOLUME_UNAVAILABLE,
+            volume,
+            Tone.BAD,
+            obstacle.get() + "; " + promotion(volume));
       } else if (obstacle.isPresent() && !isExplained(volume)) {
         boolean isNeeded = volume.type() == VolumeType.LOCAL && !volume.services().isEmpty();
-        volume(volume, isNeeded ? Tone.BAD : Tone.WARNING, obstacle.get());
+        volume(
+            ProblemKind.VOLUME_UNAVAILABLE,
+            volume,
+            isNeeded ? Tone.BAD : Tone.WARNING,
+            obstacle.get());
       } else {
         late.or(() -> VolumeText.leftovers(volume))
-            .ifPresent(text -> volume(volume, Tone.WARNING, text));
+            .ifPresent(text -> volume(ProblemKind.VOLUME_COPY, volume, Tone.WARNING, text));
       }
       if (obstacle.isEmpty()) {
         diverged(volume);
@@ -383,26 +416,30 @@ public final class ProblemList {
         var text = warning.text();
         problems.add(
             new Problem(
-                Subject.BACKUP,
+                ProblemKind.BACKUP_FAILING,
                 warning.serviceId(),
                 "swarm",
                 Tone.BAD,
                 text,
                 text,
                 "skep swarm backup",
-                List.of()));
+                List.of(),
+                List.of(
+                    StepKind.BACK_UP.of(VolumeBackup.OF_SWARM),
+                    StepKind.RESUME_RETENTION.of(VolumeBackup.OF_SWARM))));
         continue;
       }
       problems.add(
           new Problem(
-              Subject.DATA,
+              ProblemKind.DATA_LEFT_BEHIND,
               warning.serviceId(),
               warning.service(),
               Tone.WARNING,
               warning.text(),
               warning.text(),
               "skep service why " + warning.service(),
-              List.of(warning.service())));
+              List.of(warning.service()),
+              List.of(StepKind.EXPLAIN.of(warning.service()))));
     }
   }
 
@@ -412,14 +449,15 @@ public final class ProblemList {
         .map(
             text ->
                 new Problem(
-                    Subject.VOLUME,
+                    ProblemKind.VOLUME_DIVERGED,
                     name,
                     name,
                     Tone.BAD,
                     text,
                     text,
                     DivergedText.fix(volume),
-                    List.of()))
+                    List.of(),
+                    List.of(StepKind.RECOVER_VOLUME.of(name))))
         .ifPresent(problems::add);
   }
 
@@ -435,17 +473,18 @@ public final class ProblemList {
             .anyMatch(health -> health.isHeld() && volume.services().contains(health.name()));
   }
 
-  private void volume(VolumeInfo volume, Tone tone, String text) {
+  private void volume(ProblemKind kind, VolumeInfo volume, Tone tone, String text) {
     var name = volume.name();
     problems.add(
         new Problem(
-            Subject.VOLUME,
+            kind,
             name,
             name,
             tone,
             text,
             text,
             "skep volume inspect --pretty " + name,
-            volume.services()));
+            volume.services(),
+            List.of(StepKind.RECOVER_VOLUME.of(name))));
   }
 }

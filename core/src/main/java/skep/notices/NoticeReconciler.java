@@ -25,8 +25,8 @@ import skep.store.ClusterState;
 import skep.text.ImageName;
 import skep.view.CauseText;
 import skep.view.Problem;
+import skep.view.ProblemKind;
 import skep.view.ServiceHealth;
-import skep.view.ServiceHealth.ServiceState;
 import skep.view.TaskHealth;
 
 /// Decides which notices the webhook gets: it compares the list of problems and the finished
@@ -104,7 +104,7 @@ public final class NoticeReconciler {
       var kind = problem.subject() == Problem.Subject.DISK ? "node" : problem.subject().word();
       var about = new About(kind, problem.id(), problem.name());
       if (open.add(about.key())) {
-        begin(about, problem, services);
+        begin(about, problem);
       }
     }
     for (var key : webhook.troubles().keySet()) {
@@ -143,20 +143,18 @@ public final class NoticeReconciler {
     return ServiceHealth.of(service, tasks, state::node, now);
   }
 
-  private void begin(About about, Problem problem, List<ServiceHealth> services) {
+  private void begin(About about, Problem problem) {
     var byTone = problem.isError() ? FAILING : "warning";
     Optional<String> event =
-        switch (problem.subject()) {
-          case NODE -> Optional.of("down").filter(_ -> problem.isError());
-          case DISK -> Optional.of(DISK_FULL);
-          // A paused update has a notice of its own.
-          case SERVICE ->
-              services.stream()
-                  .filter(health -> health.service().id().equals(problem.id()))
-                  .filter(health -> health.state() != ServiceState.PAUSED)
-                  .map(NoticeReconciler::event)
-                  .findFirst();
-          case CERTIFICATE ->
+        switch (problem.kind()) {
+          case NODE_DOWN -> Optional.of("down");
+          case DISK_FULL -> Optional.of(DISK_FULL);
+          case SERVICE_FAILING -> Optional.of(FAILING);
+          case SERVICE_PENDING -> Optional.of("pending");
+          case OOM_KILL -> Optional.of("out-of-memory");
+          // A silent node is soon ready or down, and a paused update has a notice of its own.
+          case NODE_SILENT, ROLE_CHANGE_STUCK, UPDATE_PAUSED -> Optional.empty();
+          case CERTIFICATE_FAILING ->
               state
                   .object(Certificate.KIND, problem.id())
                   .filter(
@@ -165,8 +163,7 @@ public final class NoticeReconciler {
                               || each.problem().isEmpty()
                               || each.failures() >= RENEWALS)
                   .map(each -> each.problem().isEmpty() ? byTone : FAILING);
-          case MANAGER, PROXY, PORT, ROUTE, NETWORK, VOLUME, BACKUP, DATA, IMAGE ->
-              Optional.of(byTone);
+          default -> Optional.of(byTone);
         };
     var noun =
         switch (problem.subject()) {
@@ -176,18 +173,9 @@ public final class NoticeReconciler {
           case VOLUME, BACKUP, DATA -> "";
         };
     boolean hasFix =
-        problem.subject() == Problem.Subject.DISK || problem.subject() == Problem.Subject.IMAGE;
+        problem.kind() == ProblemKind.DISK_FULL || problem.kind() == ProblemKind.IMAGE_LOST;
     var text = noun + problem.text() + (hasFix ? ": " + problem.fix() : "");
     event.ifPresentOrElse(word -> compare(about, word, text), () -> keep(about));
-  }
-
-  /// A service that neither fails nor waits has a problem only after a kill for lack of memory.
-  private static String event(ServiceHealth health) {
-    return switch (health.state()) {
-      case FAILING -> FAILING;
-      case PENDING -> "pending";
-      default -> "out-of-memory";
-    };
   }
 
   /// A problem that the receiver knows of is no longer in the list. Nothing is sent about a node,

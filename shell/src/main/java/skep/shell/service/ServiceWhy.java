@@ -41,6 +41,7 @@ import skep.view.DivergedText;
 import skep.view.NetworkHealth;
 import skep.view.NodeHealth;
 import skep.view.OomText;
+import skep.view.ProblemStep.StepKind;
 import skep.view.RunningImages;
 import skep.view.SafeText;
 import skep.view.ScheduleText;
@@ -147,7 +148,7 @@ public final class ServiceWhy {
     new Names().explain(problems.isEmpty());
     for (var problem : problems) {
       line("problem: " + problem.text());
-      if (!problem.fix().equals("skep service why " + health.name())) {
+      if (!problem.steps().contains(StepKind.EXPLAIN.of(health.name()))) {
         line("    " + problem.fix());
       }
     }

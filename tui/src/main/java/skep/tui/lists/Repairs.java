@@ -4,25 +4,20 @@ import static skep.text.ShellWords.quoted;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
-import skep.client.RouteInfo;
-import skep.model.Certificate.CertificateSource;
 import skep.model.Constraint;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
-import skep.model.Task.TaskState;
 import skep.model.VolumeBackup;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.tui.lists.RepairStep.Start;
 import skep.view.NodeHealth;
-import skep.view.OomText;
 import skep.view.Problem;
+import skep.view.ProblemStep;
 import skep.view.ServiceHealth;
-import skep.view.ServiceHealth.ServiceState;
-import skep.view.TaskHealth;
 
 /// Decides what can be done about a problem. It looks only at the present state, so a step that was
 /// taken, here or elsewhere, is gone from the list.
@@ -57,21 +52,70 @@ public final class Repairs {
   }
 
   private Repair repair() {
-    var name = problem.name();
-    if (problem.isFixedByRollback()) {
-      return new Repair("", affected().limit(1).map(Repairs::rollback).toList());
+    var advice = "";
+    var steps = new ArrayList<RepairStep>();
+    for (var step : problem.steps()) {
+      if (step.kind() == ProblemStep.StepKind.REPLACE_NODE) {
+        steps = new ArrayList<>(steps.stream().distinct().limit(STEPS_BEFORE_HOST).toList());
+      }
+      var part = part(step, steps.isEmpty());
+      advice = advice.isEmpty() ? part.advice() : advice;
+      steps.addAll(part.steps());
     }
-    return switch (problem.subject()) {
-      case NODE -> node(rows.health().node(problem.id()).orElseThrow());
-      case SERVICE -> service(rows.health().service(problem.id()).orElseThrow());
-      case VOLUME ->
+    return new Repair(advice.isEmpty() && !problem.isFixedByRollback() ? advice() : advice, steps);
+  }
+
+  /// What to do if no step says more.
+  private String advice() {
+    var name = problem.name();
+    return switch (problem.kind()) {
+      case SERVICE_FAILING, UPDATE_PAUSED -> "fix the error that it logs, and deploy again";
+      case SERVICE_PENDING ->
+          rows.health().service(problem.id()).filter(ServiceHealth::isHeld).isPresent()
+              ? "`skep service why` lists the copies of its data"
+              : "provide what it waits for, or let it ask for less";
+      case NODE_DOWN -> "if the host can be started, start it: then nothing is lost";
+      case NODE_SILENT -> "wait until it reports or counts as down";
+      case ROLE_CHANGE_STUCK -> "see `skep swarm status`";
+      case DISK_FULL -> "`skep node df` shows what else fills the disk";
+      case MANAGER_UNREACHABLE, MANAGER_CERTIFICATE -> "run `skep doctor` on " + name;
+      case PROXY_FAILING, NETWORK_FAILING ->
+          "fix this on %s; its daemon keeps trying".formatted(name);
+      case PORT_FAILING -> "free the port on that host, or publish another one";
+      case ROUTE_FAILING -> "fix the error that the service logs";
+      case ROUTE_UNSERVED -> "correct the route's labels, or wait if it is new";
+      case CERTIFICATE_FAILING ->
+          "let the name lead to the swarm's port 80; skep tries again by itself";
+      case VOLUME_UNAVAILABLE, VOLUME_COPY, VOLUME_DIVERGED ->
+          "remove the cause; skep tries again by itself";
+      case BACKUP_FAILING, VERIFICATION_FAILED -> "remove the cause first";
+      case RETENTION_STOPPED -> "first restore what is missing, if anything";
+      case DATA_LEFT_BEHIND -> "copy the files to the new node; this warning lasts a day";
+      default -> problem.fix();
+    };
+  }
+
+  /// @param isFirst whether no step precedes it
+  private Repair part(ProblemStep step, boolean isFirst) {
+    var target = step.target();
+    boolean isSwarm = target.equals(VolumeBackup.OF_SWARM);
+    var backup = isSwarm ? "swarm backup" : "volume backup";
+    var volume = isSwarm ? "" : " " + quoted(target);
+    return switch (step.kind()) {
+      case EXPLAIN -> new Repair("");
+      case ROLL_BACK -> forService(target, row -> new Repair("", rollback(row)));
+      case REPAIR_DEPENDENCY ->
+          new Repair("repair the service that it waits for, then run `skep up`");
+      case RAISE_MEMORY -> forService(target, Repairs::memory);
+      case ACTIVATE_NODE -> forService(target, row -> new Repair("", activations(row)));
+      case MEET_CONSTRAINTS -> forService(target, row -> new Repair("", unmetConstraints(row)));
+      case CHANGE_IMAGE -> forService(target, row -> new Repair("", newImage(row)));
+      case START_AGAIN -> forService(target, row -> new Repair("", restart(row)));
+      case RECOVER_VOLUME -> new Repair("", data(rows.swarm().data().volume(target).stream()));
+      case REPLACE_NODE -> new Repair("", host(rows.health().node(target).orElseThrow(), isFirst));
+      case PRUNE ->
           new Repair(
-              "remove the cause; skep tries again by itself",
-              data(rows.swarm().data().volume(problem.id()).stream()));
-      case BACKUP -> backup();
-      case DISK ->
-          new Repair(
-              "`skep node df` shows what else fills the disk",
+              "",
               new RepairStep(
                   "remove unused images from all nodes",
                   "Only those that skep pushed or pulled, and that no service or revision needs.",
@@ -82,65 +126,57 @@ public final class Repairs {
                   "Lists them first.",
                   "volume prune",
                   Start.ASKS));
-      case IMAGE ->
+      case PUSH_IMAGE ->
           new Repair(
-              problem.fix(),
+              "",
               new RepairStep(
-                  "push %s from this machine".formatted(name),
+                  "push %s from this machine".formatted(target),
                   "Helps if Docker here still has the same build.",
-                  "image push " + quoted(name),
+                  "image push " + quoted(target),
                   Start.CONFIRM));
-      case CERTIFICATE -> certificate();
-      case ROUTE ->
+      case ADD_CERTIFICATE ->
           new Repair(
-              isFailingRoute(rows, problem)
-                  ? "fix the error that the service logs"
-                  : "correct the route's labels, or wait if it is new");
-      case PORT -> new Repair("free the port on that host, or publish another one");
-      case PROXY, NETWORK -> new Repair("fix this on %s; its daemon keeps trying".formatted(name));
-      case MANAGER -> new Repair("run `skep doctor` on " + name);
-      case DATA -> new Repair("copy the files to the new node; this warning lasts a day");
+              "skep does not renew a certificate that was added",
+              new RepairStep(
+                  "add a new certificate ...",
+                  "Type the names of the files with its chain and its key.",
+                  "certificate add %s ".formatted(quoted(target)),
+                  Start.PROMPT));
+      case BACK_UP ->
+          new Repair(
+              "",
+              new RepairStep(
+                  "back up now", "To the planned repository.", backup + volume, Start.CONFIRM));
+      case VERIFY ->
+          new Repair(
+              "",
+              new RepairStep(
+                  "back up now, and verify that",
+                  "Restores the new snapshot into scratch space and checks it.",
+                  backup + volume + " && volume verify" + volume,
+                  Start.CONFIRM));
+      case RESUME_RETENTION ->
+          new Repair(
+              "",
+              new RepairStep(
+                  "resume retention, if it has stopped",
+                  "Accepts the data as it is. Old snapshots are then removed again, for good.",
+                  backup + " --resume-retention" + volume,
+                  Start.CONFIRM));
     };
   }
 
-  /// Whether the problem is that of a route whose requests get server errors.
-  static boolean isFailingRoute(DashRows rows, Problem problem) {
-    return problem.subject() == Problem.Subject.ROUTE
-        && rows.swarm().routes().stream()
-            .anyMatch(
-                route ->
-                    route.route().equals(problem.id()) && route.state().equals(RouteInfo.FAILING));
+  private Repair forService(String name, Function<ServiceHealth, Repair> repair) {
+    var found = rows.services().stream().filter(row -> row.name().equals(name)).findFirst();
+    return found.map(repair).orElse(new Repair(""));
   }
 
-  private Stream<ServiceHealth> affected() {
-    return rows.services().stream().filter(row -> problem.services().contains(row.name()));
-  }
-
-  private Repair node(NodeHealth node) {
-    var state = node.node().status().state();
-    if (state != NodeState.DOWN) {
-      return new Repair(
-          state == NodeState.READY
-              ? "see `skep swarm status`"
-              : "wait until it reports or counts as down");
-    }
-    var homed =
-        rows.swarm().data().volumes().stream()
-            .filter(
-                volume ->
-                    volume
-                        .copyOn(problem.id())
-                        .filter(copy -> copy.role() == CopyRole.HOME)
-                        .isPresent());
+  private List<RepairStep> host(NodeHealth node, boolean isFirst) {
     var steps = new ArrayList<RepairStep>();
-    Stream.concat(affected().flatMap(row -> unmetConstraints(row).stream()), data(homed).stream())
-        .distinct()
-        .limit(STEPS_BEFORE_HOST)
-        .forEach(steps::add);
     var name = word(rows, node);
     var left = rows.dataOn(node).removalEffects();
     var loss =
-        steps.isEmpty()
+        isFirst
             ? (left.isEmpty()
                 ? "No service needs data on it."
                 : "Note: " + String.join("; ", left) + ".")
@@ -158,7 +194,7 @@ public final class Repairs {
             (isManager ? "The swarm has one manager less. " : "") + loss,
             (isManager ? "node demote " + name + " && " : "") + "node rm " + name,
             Start.TYPE_NAME));
-    return new Repair("if the host can be started, start it: then nothing is lost", steps);
+    return steps;
   }
 
   private List<RepairStep> data(Stream<VolumeInfo> volumes) {
@@ -174,60 +210,34 @@ public final class Repairs {
     return steps;
   }
 
-  private Repair service(ServiceHealth row) {
-    var name = quoted(row.name());
-    if (row.service().hold().isPresent()) {
-      return new Repair("repair the service that it waits for, then run `skep up`");
-    }
-    if (row.isHeld()) {
-      return new Repair(
-          "`skep service why` lists the copies of its data",
-          data(rows.swarm().data().volumesOf(row.name()).stream()));
-    }
-    var killed =
-        row.trouble()
-            .map(task -> Optional.of(task).filter(it -> OomText.isFatal(it.task())))
-            .orElseGet(() -> OomText.recent(row, rows.now()));
-    if (killed.isPresent()) {
-      return memory(row, killed.get().task().spec().resources().limits().memoryBytes());
-    }
-    if (row.state() == ServiceState.PENDING) {
-      var steps = new ArrayList<RepairStep>();
-      rows.nodes().stream()
-          .filter(node -> isInactive(node) && Constraint.allMet(constraints(row), node.node()))
-          .forEach(node -> steps.add(activation(node)));
-      steps.addAll(unmetConstraints(row));
-      return new Repair("provide what it waits for, or let it ask for less", steps);
-    }
-    var steps = new ArrayList<RepairStep>();
-    var failed = row.trouble().map(TaskHealth::task);
-    if (failed.filter(task -> task.state() == TaskState.REJECTED).isPresent()) {
-      steps.add(
-          change(
-              row,
-              "change its image ...",
-              "If its name is wrong: " + row.image(),
-              "service update --detach %s --image ".formatted(name),
-              Start.PROMPT));
-    }
-    boolean hasEnded =
-        failed.isPresent()
-            && row.tasks().stream()
-                .noneMatch(task -> task.task().isLive() && task.isInSlotOf(failed.get()));
-    boolean isJob = row.service().spec().mode().isJob();
-    if (row.state() == ServiceState.PAUSED || (isJob ? row.hasGivenUp() : hasEnded)) {
-      steps.add(
-          change(
-              row,
-              isJob ? "run the job again" : "start it again",
-              "skep does not try again by itself. This helps once the cause is gone.",
-              (isJob ? "job run --detach " : "service update --detach --force ") + name,
-              Start.CONFIRM));
-    }
-    return new Repair("fix the error that it logs, and deploy again", steps);
+  private List<RepairStep> activations(ServiceHealth row) {
+    return rows.nodes().stream()
+        .filter(node -> isInactive(node) && Constraint.allMet(constraints(row), node.node()))
+        .map(this::activation)
+        .toList();
   }
 
-  private static Repair memory(ServiceHealth row, long limit) {
+  private static RepairStep newImage(ServiceHealth row) {
+    return change(
+        row,
+        "change its image ...",
+        "If its name is wrong: " + row.image(),
+        "service update --detach %s --image ".formatted(quoted(row.name())),
+        Start.PROMPT);
+  }
+
+  private static RepairStep restart(ServiceHealth row) {
+    boolean isJob = row.service().spec().mode().isJob();
+    return change(
+        row,
+        isJob ? "run the job again" : "start it again",
+        "skep does not try again by itself. This helps once the cause is gone.",
+        (isJob ? "job run --detach " : "service update --detach --force ") + quoted(row.name()),
+        Start.CONFIRM);
+  }
+
+  private static Repair memory(ServiceHealth row) {
+    long limit = row.service().spec().taskTemplate().resources().limits().memoryBytes();
     if (limit == 0) {
       return new Repair("give the node more memory, or its services limits");
     }
@@ -274,48 +284,6 @@ public final class Repairs {
               Start.CONFIRM));
     }
     return steps;
-  }
-
-  private Repair backup() {
-    boolean isSwarm = problem.id().equals(VolumeBackup.OF_SWARM);
-    var name = isSwarm ? "" : " " + quoted(problem.name());
-    var backup = isSwarm ? "swarm backup" : "volume backup";
-    var now =
-        new RepairStep("back up now", "To the planned repository.", backup + name, Start.CONFIRM);
-    var resume =
-        new RepairStep(
-            "resume retention, if it has stopped",
-            "Accepts the data as it is. Old snapshots are then removed again, for good.",
-            backup + " --resume-retention" + name,
-            Start.CONFIRM);
-    if (problem.id().endsWith("/retention")) {
-      return new Repair("first restore what is missing, if anything", resume);
-    }
-    var advice = "remove the cause first";
-    if (problem.id().endsWith("/verify")) {
-      return new Repair(
-          advice,
-          new RepairStep(
-              "back up now, and verify that",
-              "Restores the new snapshot into scratch space and checks it.",
-              now.command() + " && volume verify" + name,
-              Start.CONFIRM));
-    }
-    return isSwarm ? new Repair(advice, now, resume) : new Repair(advice, now);
-  }
-
-  private Repair certificate() {
-    var certificate = rows.swarm().objects().certificates().get(problem.id());
-    if (certificate != null && certificate.source() == CertificateSource.GIVEN) {
-      return new Repair(
-          "skep does not renew a certificate that was added",
-          new RepairStep(
-              "add a new certificate ...",
-              "Type the names of the files with its chain and its key.",
-              "certificate add %s ".formatted(quoted(problem.name())),
-              Start.PROMPT));
-    }
-    return new Repair("let the name lead to the swarm's port 80; skep tries again by itself");
   }
 
   private static RepairStep rollback(ServiceHealth row) {

@@ -9,6 +9,7 @@ import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.view.Problem;
 import skep.view.Problem.Subject;
+import skep.view.ProblemKind;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 import skep.view.Tone;
@@ -97,7 +98,11 @@ public final class TroubleTable {
     var failing = service.filter(row -> row.state() == ServiceState.FAILING);
     var repair = Repairs.of(sight, problem);
     var hint =
-        hint(sight, problem, repair, failing.isPresent() || Repairs.isFailingRoute(sight, problem));
+        hint(
+            sight,
+            problem,
+            repair,
+            failing.isPresent() || problem.kind() == ProblemKind.ROUTE_FAILING);
     return new Trouble(
         ref(problem),
         problem.tone(),

@@ -1,0 +1,66 @@
+package skep.view;
+
+import java.util.Arrays;
+import java.util.Locale;
+import skep.view.Problem.Subject;
+
+/// What is wrong with the subject of a [Problem]. Later versions add kinds.
+public enum ProblemKind {
+  SERVICE_FAILING(Subject.SERVICE),
+  /// Tasks find no node, or wait for data or for another service.
+  SERVICE_PENDING(Subject.SERVICE),
+  UPDATE_PAUSED(Subject.SERVICE),
+  /// The service runs, but the kernel has killed a task or a process of it.
+  OOM_KILL(Subject.SERVICE),
+  NODE_DOWN(Subject.NODE),
+  /// The node is not ready, and does not count as down yet.
+  NODE_SILENT(Subject.NODE),
+  /// A promotion or demotion cannot finish.
+  ROLE_CHANGE_STUCK(Subject.NODE),
+  DISK_FULL(Subject.DISK),
+  MANAGER_UNREACHABLE(Subject.MANAGER),
+  MANAGER_CERTIFICATE(Subject.MANAGER),
+  PROXY_FAILING(Subject.PROXY),
+  PORT_FAILING(Subject.PORT),
+  /// Requests get server errors.
+  ROUTE_FAILING(Subject.ROUTE),
+  /// The route is closed, or not served as its labels ask.
+  ROUTE_UNSERVED(Subject.ROUTE),
+  CERTIFICATE_FAILING(Subject.CERTIFICATE),
+  NETWORK_FAILING(Subject.NETWORK),
+  /// The data is missing, or its home is undecided.
+  VOLUME_UNAVAILABLE(Subject.VOLUME),
+  /// The standby copy fails or is late, or a copy is left over.
+  VOLUME_COPY(Subject.VOLUME),
+  VOLUME_DIVERGED(Subject.VOLUME),
+  BACKUP_FAILING(Subject.BACKUP),
+  VERIFICATION_FAILED(Subject.BACKUP),
+  RETENTION_STOPPED(Subject.BACKUP),
+  DATA_LEFT_BEHIND(Subject.DATA),
+  IMAGE_LOST(Subject.IMAGE),
+  /// Reported by a later version, or recorded without a kind.
+  UNKNOWN(Subject.SERVICE);
+
+  private final Subject subject;
+
+  ProblemKind(Subject subject) {
+    this.subject = subject;
+  }
+
+  /// [#UNKNOWN] for a word that this version does not know.
+  public static ProblemKind of(String word) {
+    return Arrays.stream(values())
+        .filter(kind -> kind.word().equals(word))
+        .findAny()
+        .orElse(UNKNOWN);
+  }
+
+  public Subject subject() {
+    return subject;
+  }
+
+  /// `node-down`
+  public String word() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}
