@@ -658,7 +658,7 @@ _skep() {
     flags='--dry-run --quiet -q --rotate --help'
     ;;
   'swarm update')
-    flags='--acme-ca --acme-eab-key --acme-eab-kid --acme-email --acme-host-check --acme-url --autolock --cert-expiry --default-addr-pool --default-addr-pool-mask-length --dispatcher-heartbeat --dry-run --encrypt-ports --ingress-deadline --ingress-grace --metrics-addr --proxy-protocol-from --socket-access --task-history-limit --trusted-proxies --webhook --worker-access --help'
+    flags='--acme-ca --acme-eab-key --acme-eab-kid --acme-email --acme-host-check --acme-url --autolock --cert-expiry --default-addr-pool --default-addr-pool-mask-length --detach -d --dispatcher-heartbeat --dry-run --encrypt-ports --ingress-deadline --ingress-grace --metrics-addr --proxy-protocol-from --socket-access --task-history-limit --trusted-proxies --webhook --worker-access --help'
     takes=' --acme-ca --acme-eab-key --acme-eab-kid --acme-email --acme-url --cert-expiry --default-addr-pool --default-addr-pool-mask-length --dispatcher-heartbeat --ingress-deadline --ingress-grace --metrics-addr --proxy-protocol-from --socket-access --task-history-limit --trusted-proxies --webhook --worker-access --external-ca --max-snapshots --snapshot-interval '
     ;;
   'swarm recover')

@@ -1403,6 +1403,7 @@ complete -c skep -n '__skep_typed swarm update' -l autolock -d 'Require an unloc
 complete -c skep -n '__skep_typed swarm update' -l cert-expiry -x -d 'Validity period for node certificates (default 2160h0m0s)'
 complete -c skep -n '__skep_typed swarm update' -l default-addr-pool -x -d 'Address pool for subnets of new networks in CIDR format'
 complete -c skep -n '__skep_typed swarm update' -l default-addr-pool-mask-length -x -d 'Prefix length of these subnets'
+complete -c skep -n '__skep_typed swarm update' -s d -l detach -d 'Do not wait for the first notice to a new webhook'
 complete -c skep -n '__skep_typed swarm update' -l dispatcher-heartbeat -x -d 'Dispatcher heartbeat period (default 1s)'
 complete -c skep -n '__skep_typed swarm update' -l dry-run -d 'Check and show what would change, and change nothing'
 complete -c skep -n '__skep_typed swarm update' -l encrypt-ports -d 'Encrypt connections to published ports between nodes (true|false)'

@@ -35,9 +35,10 @@ import skep.view.QuorumText;
 /// @param quorum managers that must answer before anything can be written
 /// @param tolerance how many more managers may fail before writes stop; 0 if they have stopped
 /// @param writable whether writes are acknowledged
-/// @param warnings problems that need attention, one sentence each
+/// @param warnings the text of each problem in `health`, followed by advice
 /// @param managers by raft id
 /// @param capacity absent when no manager answers, and from earlier versions
+/// @param health absent when no manager answers, and from earlier versions
 @Json
 public record SwarmStatus(
     @Json.Property("ClusterID") String clusterId,
@@ -61,7 +62,8 @@ public record SwarmStatus(
     @Json.Property("Writable") boolean writable,
     @Json.Property("Warnings") List<String> warnings,
     @Json.Property("Managers") List<Manager> managers,
-    @Json.Property("Capacity") Optional<TaskCapacity> capacity) {
+    @Json.Property("Capacity") Optional<TaskCapacity> capacity,
+    @Json.Property("Health") Optional<ReportedHealth> health) {
 
   @Json.Creator
   public SwarmStatus {
@@ -69,6 +71,57 @@ public record SwarmStatus(
     warnings = Fields.list(warnings);
     managers = Fields.list(managers);
     capacity = Fields.option(capacity);
+    health = Fields.option(health);
+  }
+
+  /// Without health.
+  public SwarmStatus(
+      String clusterId,
+      String source,
+      Instant now,
+      Instant asOf,
+      boolean linearizable,
+      long revision,
+      String state,
+      String self,
+      String role,
+      long term,
+      Optional<String> leader,
+      long leaderlessMs,
+      long commitIndex,
+      long lastIndex,
+      int voters,
+      int reachable,
+      int quorum,
+      int tolerance,
+      boolean writable,
+      List<String> warnings,
+      List<Manager> managers,
+      Optional<TaskCapacity> capacity) {
+    this(
+        clusterId,
+        source,
+        now,
+        asOf,
+        linearizable,
+        revision,
+        state,
+        self,
+        role,
+        term,
+        leader,
+        leaderlessMs,
+        commitIndex,
+        lastIndex,
+        voters,
+        reachable,
+        quorum,
+        tolerance,
+        writable,
+        warnings,
+        managers,
+        capacity,
+        Optional.empty());
   }
 
   /// Without a capacity.
@@ -117,6 +170,23 @@ public record SwarmStatus(
         warnings,
         managers,
         Optional.empty());
+  }
+
+  /// @param problems the part of the list of problems that only managers can see
+  /// @param waitingNotices that the webhook has not received yet; absent without a webhook
+  @Json
+  public record ReportedHealth(
+      @Json.Property("Problems") List<ReportedProblem> problems,
+      @Json.Property("WaitingNotices") Optional<Long> waitingNotices) {
+    public ReportedHealth {
+      problems = Fields.list(problems);
+      waitingNotices = Fields.option(waitingNotices);
+    }
+  }
+
+  /// Those of [#health]; empty without it.
+  public List<ReportedProblem> problems() {
+    return health.map(ReportedHealth::problems).orElse(List.of());
   }
 
   /// How full the managers' memory is.

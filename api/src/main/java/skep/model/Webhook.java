@@ -35,6 +35,9 @@ public record Webhook(
 
   public static final String ID = "webhook";
 
+  /// The event of the first notice, which shows that notices arrive.
+  public static final String SET_EVENT = "webhook-set";
+
   /// Limit of waiting notices. The oldest are dropped beyond it.
   public static final int WAITING_MAX = 100;
 

@@ -26,7 +26,7 @@ public final class NetworkWarnings {
       if (node.status().state() != NodeState.READY) {
         continue;
       }
-      address(node).ifPresent(warnings::add);
+      lostDataPath(node).or(() -> address(node)).ifPresent(warnings::add);
       for (var network : networks) {
         if (network.members().containsKey(node.id())) {
           mtu(node, network).ifPresent(warnings::add);
@@ -79,16 +79,23 @@ public final class NetworkWarnings {
     return Optional.empty();
   }
 
-  private static Optional<NetworkWarning> address(Node node) {
-    if (node.description().addresses().isEmpty()) {
-      return Optional.empty();
-    }
-    if (!node.dataPathAddress().equals(node.address()) && !owns(node, node.dataPathAddress())) {
+  /// Present if the host no longer has the address to which other nodes send overlay packets.
+  public static Optional<NetworkWarning> lostDataPath(Node node) {
+    if (!node.description().addresses().isEmpty()
+        && !node.dataPathAddress().equals(node.address())
+        && !owns(node, node.dataPathAddress())) {
       return Optional.of(
           new NetworkWarning(
               "%s no longer has its data path address %s: its tasks are cut off from other nodes"
                   .formatted(node.name(), node.dataPathAddress()),
               "on %s: skep swarm readdress --data-path-addr ADDRESS".formatted(node.name())));
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<NetworkWarning> address(Node node) {
+    if (node.description().addresses().isEmpty()) {
+      return Optional.empty();
     }
     var seen = node.status().addr();
     boolean isLeader = node.managerStatus().filter(Node.ManagerStatus::leader).isPresent();

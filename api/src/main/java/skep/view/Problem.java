@@ -14,6 +14,7 @@ import skep.view.ProblemStep.StepKind;
 /// @param fix the command that helps, or what else to do
 /// @param services names of the services that it affects
 /// @param steps that repair it, in the order in which to try them
+/// @param effects problems that follow from this one, and so are not listed themselves
 public record Problem(
     Subject subject,
     String id,
@@ -24,7 +25,8 @@ public record Problem(
     String fix,
     List<String> services,
     ProblemKind kind,
-    List<ProblemStep> steps) {
+    List<ProblemStep> steps,
+    List<Problem> effects) {
 
   /// What has the problem.
   public enum Subject {
@@ -46,7 +48,9 @@ public record Problem(
     /// Data outside of volumes that a task has left behind; the id is the service's.
     DATA,
     /// A pushed image; the id is its pinned reference.
-    IMAGE;
+    IMAGE,
+    /// A part of skep itself, such as the webhook; the id is the name.
+    SWARM;
 
     public String word() {
       return name().toLowerCase(Locale.ROOT);
@@ -56,6 +60,7 @@ public record Problem(
   public Problem {
     services = List.copyOf(services);
     steps = List.copyOf(steps);
+    effects = List.copyOf(effects);
   }
 
   /// With the subject of its kind.
@@ -69,7 +74,7 @@ public record Problem(
       String fix,
       List<String> services,
       List<ProblemStep> steps) {
-    this(kind.subject(), id, name, tone, cause, text, fix, services, kind, steps);
+    this(kind.subject(), id, name, tone, cause, text, fix, services, kind, steps, List.of());
   }
 
   /// Of an unknown kind. Its only possible step is the one that [#rollbackOf] names.
@@ -95,7 +100,8 @@ public record Problem(
         services.stream()
             .filter(service -> fix.equals(rollbackOf(service)))
             .map(StepKind.ROLL_BACK::of)
-            .toList());
+            .toList(),
+        List.of());
   }
 
   /// The fix for a problem that the last update of `service` has caused.

@@ -12,6 +12,8 @@ public enum ProblemKind {
   UPDATE_PAUSED(Subject.SERVICE),
   /// The service runs, but the kernel has killed a task or a process of it.
   OOM_KILL(Subject.SERVICE),
+  /// A scheduled job has missed a time, because its last run has not ended.
+  RUNS_SKIPPED(Subject.SERVICE),
   NODE_DOWN(Subject.NODE),
   /// The node is not ready, and does not count as down yet.
   NODE_SILENT(Subject.NODE),
@@ -20,6 +22,9 @@ public enum ProblemKind {
   DISK_FULL(Subject.DISK),
   MANAGER_UNREACHABLE(Subject.MANAGER),
   MANAGER_CERTIFICATE(Subject.MANAGER),
+  /// It takes part in the group, but cannot run commands. Only a checked status finds this.
+  MANAGER_UNUSABLE(Subject.MANAGER),
+  LEADER_STALLED(Subject.MANAGER),
   PROXY_FAILING(Subject.PROXY),
   PORT_FAILING(Subject.PORT),
   /// Requests get server errors.
@@ -28,6 +33,10 @@ public enum ProblemKind {
   ROUTE_UNSERVED(Subject.ROUTE),
   CERTIFICATE_FAILING(Subject.CERTIFICATE),
   NETWORK_FAILING(Subject.NETWORK),
+  /// The host no longer has the address to which other nodes send its tasks' packets.
+  DATA_PATH_LOST(Subject.NETWORK),
+  /// Published ports are encrypted, and the node cannot take part.
+  TUNNEL_MISSING(Subject.NETWORK),
   /// The data is missing, or its home is undecided.
   VOLUME_UNAVAILABLE(Subject.VOLUME),
   /// The standby copy fails or is late, or a copy is left over.
@@ -38,8 +47,13 @@ public enum ProblemKind {
   RETENTION_STOPPED(Subject.BACKUP),
   DATA_LEFT_BEHIND(Subject.DATA),
   IMAGE_LOST(Subject.IMAGE),
+  WEBHOOK_FAILING(Subject.SWARM),
+  /// Work of a manager's daemon keeps failing, such as fetching project files.
+  BACKGROUND_JOB(Subject.SWARM),
+  CLOCK_SKEW(Subject.SWARM),
+  CAPACITY_LOW(Subject.SWARM),
   /// Reported by a later version, or recorded without a kind.
-  UNKNOWN(Subject.SERVICE);
+  UNKNOWN(Subject.SWARM);
 
   private final Subject subject;
 

@@ -34,6 +34,9 @@ record IngressProblems(
     SwarmReports reports,
     Instant now) {
 
+  /// How long proxies, firewalls and the CA get to follow a change of a service.
+  private static final Duration SETTLING = Duration.ofMinutes(1);
+
   /// What one node reports about the port or route of a service.
   private record Fault(String nodeId, String node, String text, String service, boolean isError) {
     boolean isProxyDown() {
@@ -59,6 +62,14 @@ record IngressProblems(
     return absent.stream().anyMatch(node -> node.id().equals(nodeId));
   }
 
+  private boolean isSettling(String service) {
+    return services.stream()
+        .anyMatch(
+            row ->
+                row.name().equals(service)
+                    && row.service().updatedAt().plus(SETTLING).isAfter(now));
+  }
+
   private List<Fault> proxyFaults() {
     var faults = new ArrayList<Fault>();
     for (var route : reports.routes()) {
@@ -79,6 +90,8 @@ record IngressProblems(
           .forEach(faults::add);
     }
     faults.removeIf(fault -> isAbsent(fault.nodeId()));
+    faults.removeIf(
+        fault -> !fault.isError() && !fault.isProxyDown() && isSettling(fault.service()));
     return faults;
   }
 
@@ -151,6 +164,9 @@ record IngressProblems(
             .filter(each -> ofCertificates.stream().anyMatch(one -> one.id().equals(each.id())))
             .toList();
     if (!ofHost.isEmpty() && !isFailing && !state.equals(RouteInfo.CLOSED)) {
+      return Optional.empty();
+    }
+    if (state.equals(RouteInfo.ORDERING) && isSettling(route.service())) {
       return Optional.empty();
     }
     boolean isError =

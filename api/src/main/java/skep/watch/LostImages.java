@@ -2,6 +2,7 @@ package skep.watch;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import skep.client.PushedImages.ImageUse;
 import skep.model.Node;
 import skep.model.Node.NodeState;
@@ -15,11 +16,15 @@ import skep.view.Tone;
 final class LostImages {
   private LostImages() {}
 
-  static List<Problem> of(List<ImageUse> images, List<Node> nodes) {
-    return images.stream()
-        .filter(ImageUse::isNamed)
-        .flatMap(use -> lost(use, nodes).map(variant -> problem(use, variant, nodes)).stream())
-        .toList();
+  /// @param sink receives each problem with the nodes that have the image, which are all down
+  static void find(List<ImageUse> images, List<Node> nodes, BiConsumer<Problem, List<Node>> sink) {
+    for (var use : images) {
+      if (use.isNamed()) {
+        lost(use, nodes)
+            .ifPresent(
+                variant -> sink.accept(problem(use, variant, nodes), holders(variant, nodes)));
+      }
+    }
   }
 
   /// A holder whose state is not known yet, as after a change of leader, still counts.

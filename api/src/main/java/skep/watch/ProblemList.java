@@ -10,12 +10,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import skep.client.ReportedProblem;
 import skep.client.SwarmStatus.Manager;
 import skep.model.Certificate;
 import skep.model.Constraint;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.ScheduleStatus;
 import skep.model.TaskCause;
 import skep.model.VolumeBackup;
 import skep.model.VolumeInfo;
@@ -25,13 +30,16 @@ import skep.view.BackupText;
 import skep.view.CauseText;
 import skep.view.DivergedText;
 import skep.view.NaturalOrder;
+import skep.view.NetworkWarnings;
 import skep.view.NodeHealth;
 import skep.view.OomText;
 import skep.view.Problem;
+import skep.view.Problem.Subject;
 import skep.view.ProblemKind;
 import skep.view.ProblemStep;
 import skep.view.ProblemStep.StepKind;
 import skep.view.QuorumText;
+import skep.view.ScheduleText;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 import skep.view.StandbyText;
@@ -47,12 +55,18 @@ public final class ProblemList {
   /// Certificates are renewed long before.
   public static final Duration EXPIRES_SOON = Duration.ofDays(7);
 
+  /// How long a service may wait for another that is starting before that is a problem.
+  private static final Duration START_WAIT = Duration.ofMinutes(10);
+
   private final List<ServiceHealth> services;
   private final List<Node> nodes;
   private final List<Node> absent;
   private final SwarmReports reports;
   private final Instant now;
   private final List<Problem> problems = new ArrayList<>();
+
+  /// Problems that follow from the absence of a node, by its id.
+  private final SortedMap<String, List<Problem>> effects = new TreeMap<>();
 
   private ProblemList(
       List<ServiceHealth> services, Collection<Node> nodes, SwarmReports reports, Instant now) {
@@ -75,7 +89,7 @@ public final class ProblemList {
       SwarmReports reports,
       Instant now) {
     var list = new ProblemList(services, nodes, reports, now);
-    list.absent.forEach(list::absentNode);
+
     services.stream().filter(row -> row.state() == ServiceState.FAILING).forEach(list::service);
     nodes.forEach(list::disk);
     list.managers();
@@ -85,7 +99,8 @@ public final class ProblemList {
     list.networks();
     list.data();
     reports.data().volumes().forEach(list::backup);
-    list.problems.addAll(LostImages.of(reports.data().images(), list.nodes));
+    LostImages.find(reports.data().images(), list.nodes, list::add);
+    list.problems.addAll(0, list.absent.stream().map(list::absentNode).toList());
     // The sort is stable.
     list.problems.sort(Comparator.comparing(problem -> !problem.isError()));
     return List.copyOf(list.problems);
@@ -119,7 +134,20 @@ public final class ProblemList {
         .toList();
   }
 
-  private void absentNode(Node node) {
+  /// Lists the problem, unless the absence of one of `causes` explains it.
+  private void add(Problem problem, List<Node> causes) {
+    if (causes.isEmpty()) {
+      problems.add(problem);
+    }
+    causes.forEach(node -> effects.computeIfAbsent(node.id(), _ -> new ArrayList<>()).add(problem));
+  }
+
+  private List<Node> absent(Predicate<Node> test) {
+    return absent.stream().filter(test).toList();
+  }
+
+  private Problem absentNode(Node node) {
+    var caused = effects.getOrDefault(node.id(), List.of());
     var waiting =
         services.stream()
             .filter(health -> awaitedNodes(health, nodes, reports.data()).contains(node))
@@ -139,27 +167,44 @@ public final class ProblemList {
                 ? ""
                 : "; %s %s for it"
                     .formatted(String.join(", ", waiting), waiting.size() == 1 ? "waits" : "wait"))
-            + promotable.stream().map(volume -> "; " + promotion(volume)).collect(joining());
-    problems.add(
-        new Problem(
-            state == NodeState.DOWN ? ProblemKind.NODE_DOWN : ProblemKind.NODE_SILENT,
-            node.id(),
-            node.name(),
-            state == NodeState.DOWN ? Tone.BAD : Tone.WARNING,
-            state.wire().toUpperCase(Locale.ROOT) + rest,
-            node.name() + " is " + state.wire() + rest,
-            "check that %s is on and reachable, then run skep doctor there".formatted(node.name()),
-            waiting,
-            state == NodeState.DOWN ? stepsWithout(node, waiting) : List.of()));
+            + promotable.stream().map(volume -> "; " + promotion(volume)).collect(joining())
+            + names(caused, ProblemKind.BACKUP_FAILING, "; no backups of ")
+            + names(caused, ProblemKind.VOLUME_COPY, "; it has the standby copy of ")
+            + names(caused, ProblemKind.IMAGE_LOST, "; no other node can supply the image ");
+    return new Problem(
+        Subject.NODE,
+        node.id(),
+        node.name(),
+        state == NodeState.DOWN ? Tone.BAD : Tone.WARNING,
+        state.wire().toUpperCase(Locale.ROOT) + rest,
+        node.name() + " is " + state.wire() + rest,
+        "check that %s is on and reachable, then run skep doctor there".formatted(node.name()),
+        waiting,
+        state == NodeState.DOWN ? ProblemKind.NODE_DOWN : ProblemKind.NODE_SILENT,
+        state == NodeState.DOWN ? stepsWithout(node, waiting, caused) : List.of(),
+        caused);
+  }
+
+  private static String names(List<Problem> problems, ProblemKind kind, String prefix) {
+    var names =
+        problems.stream()
+            .filter(problem -> problem.kind() == kind)
+            .map(Problem::name)
+            .distinct()
+            .toList();
+    return names.isEmpty() ? "" : prefix + String.join(", ", names);
   }
 
   /// Data and services come first, because removing the node gives up what is on it.
-  private List<ProblemStep> stepsWithout(Node node, List<String> waiting) {
+  private List<ProblemStep> stepsWithout(Node node, List<String> waiting, List<Problem> caused) {
     var steps = new ArrayList<ProblemStep>();
     waiting.forEach(service -> steps.add(StepKind.MEET_CONSTRAINTS.of(service)));
     reports.data().volumes().stream()
         .filter(volume -> hasHomeOn(volume, node))
         .forEach(volume -> steps.add(StepKind.RECOVER_VOLUME.of(volume.name())));
+    caused.stream()
+        .filter(problem -> problem.kind() == ProblemKind.IMAGE_LOST)
+        .forEach(problem -> steps.addAll(problem.steps()));
     steps.add(StepKind.REPLACE_NODE.of(node.id()));
     return steps;
   }
@@ -204,10 +249,18 @@ public final class ProblemList {
 
   private void service(ServiceHealth health) {
     if (!isUnwell(health)) {
-      OomText.recent(health, now).ifPresent(row -> oomKill(health, row));
+      health
+          .service()
+          .scheduleStatus()
+          .filter(status -> status.isRunning() && status.lastSkipped().isPresent())
+          .ifPresentOrElse(
+              status -> skippedRuns(health, status),
+              () -> OomText.recent(health, now).ifPresent(row -> oomKill(health, row)));
       return;
     }
-    if (!awaitedNodes(health, nodes, reports.data()).isEmpty() || waitsForUnwellService(health)) {
+    if (!awaitedNodes(health, nodes, reports.data()).isEmpty()
+        || waitsForUnwellService(health)
+        || waitsForStart(health)) {
       return;
     }
     var name = health.name();
@@ -245,6 +298,26 @@ public final class ProblemList {
                     .orElse((isFailing ? "skep service logs " : "skep service why ") + name),
             affected,
             ServiceSteps.of(health, reports.data())));
+  }
+
+  private void skippedRuns(ServiceHealth health, ScheduleStatus status) {
+    var name = health.name();
+    var cause =
+        "skipped its time %s, because the run of %s has not ended"
+            .formatted(
+                ScheduleText.time(status.schedule().timeZone(), status.lastSkipped().orElseThrow()),
+                ScheduleText.last(status));
+    problems.add(
+        new Problem(
+            ProblemKind.RUNS_SKIPPED,
+            health.service().id(),
+            name,
+            Tone.BAD,
+            cause,
+            name + " " + cause,
+            "if the run hangs, end it: skep stop %1$s && skep scale %1$s=1".formatted(name),
+            List.of(name),
+            List.of()));
   }
 
   /// The service runs, but it has lost a task or a process to the kernel.
@@ -297,6 +370,21 @@ public final class ProblemList {
             .anyMatch(other -> isUnwell(other) && awaitedServices(other).isEmpty());
   }
 
+  /// Waiting for a service that is on its way up is part of every ordered deployment.
+  private boolean waitsForStart(ServiceHealth health) {
+    var awaited = awaitedServices(health);
+    return health
+            .trouble()
+            .filter(row -> row.task().createdAt().plus(START_WAIT).isAfter(now))
+            .isPresent()
+        && services.stream()
+            .filter(other -> awaited.contains(other.name()))
+            .anyMatch(
+                other ->
+                    other.state() == ServiceState.STARTING
+                        || other.state() == ServiceState.UPDATING);
+  }
+
   private void managers() {
     var explained = new TreeSet<String>();
     absent.forEach(node -> explained.add(node.name()));
@@ -319,8 +407,14 @@ public final class ProblemList {
     reports.managers().stream()
         .filter(manager -> !explained.contains(manager.name()))
         .forEach(this::manager);
+    reports.reported().stream()
+        .map(ReportedProblem::toProblem)
+        .filter(
+            problem -> problem.subject() != Subject.MANAGER || !explained.contains(problem.name()))
+        .forEach(problems::add);
   }
 
+  /// For daemons of earlier versions, which report no problems.
   private void manager(Manager manager) {
     var left = manager.certificateExpires().map(end -> Duration.between(now, end));
     if (manager.voter() && !manager.reachable()) {
@@ -353,6 +447,7 @@ public final class ProblemList {
   /// One problem for the networks that fail on a node for the same reason.
   private void networks() {
     var seen = new TreeSet<String>();
+    nodes.stream().filter(node -> !isAbsent(node.id())).forEach(this::dataPath);
     for (var report : reports.networks()) {
       if (isAbsent(report.nodeId()) || !seen.add(report.nodeId() + " " + report.explained())) {
         continue;
@@ -378,6 +473,23 @@ public final class ProblemList {
     }
   }
 
+  private void dataPath(Node node) {
+    NetworkWarnings.lostDataPath(node)
+        .map(
+            lost ->
+                new Problem(
+                    ProblemKind.DATA_PATH_LOST,
+                    node.id(),
+                    node.name(),
+                    Tone.WARNING,
+                    "no longer has its data path address",
+                    lost.text(),
+                    lost.hint(),
+                    List.of(),
+                    List.of()))
+        .ifPresent(problems::add);
+  }
+
   private boolean isAbsent(String nodeId) {
     return absent.stream().anyMatch(node -> node.id().equals(nodeId));
   }
@@ -391,21 +503,29 @@ public final class ProblemList {
           StandbyText.trouble(volume, now)
               .filter(_ -> StandbyText.isFirstOfGroup(volume) && !isHomeAbsent);
       if (obstacle.isPresent() && StandbyText.isPromotable(volume) && !isHomeAbsent) {
-        volume(
-            ProblemKind.VOLUME_UNAVAILABLE,
-            volume,
-            Tone.BAD,
-            obstacle.get() + "; " + promotion(volume));
+        problems.add(
+            volume(
+                ProblemKind.VOLUME_UNAVAILABLE,
+                volume,
+                Tone.BAD,
+                obstacle.get() + "; " + promotion(volume)));
       } else if (obstacle.isPresent() && !isExplained(volume)) {
         boolean isNeeded = volume.type() == VolumeType.LOCAL && !volume.services().isEmpty();
-        volume(
-            ProblemKind.VOLUME_UNAVAILABLE,
-            volume,
-            isNeeded ? Tone.BAD : Tone.WARNING,
-            obstacle.get());
+        problems.add(
+            volume(
+                ProblemKind.VOLUME_UNAVAILABLE,
+                volume,
+                isNeeded ? Tone.BAD : Tone.WARNING,
+                obstacle.get()));
+      } else if (late.isPresent()) {
+        var holder = volume.standby().orElseThrow().nodeId();
+        add(
+            volume(ProblemKind.VOLUME_COPY, volume, Tone.WARNING, late.get()),
+            absent(node -> node.id().equals(holder)));
       } else {
-        late.or(() -> VolumeText.leftovers(volume))
-            .ifPresent(text -> volume(ProblemKind.VOLUME_COPY, volume, Tone.WARNING, text));
+        VolumeText.leftovers(volume)
+            .ifPresent(
+                text -> problems.add(volume(ProblemKind.VOLUME_COPY, volume, Tone.WARNING, text)));
       }
       if (obstacle.isEmpty()) {
         diverged(volume);
@@ -461,9 +581,13 @@ public final class ProblemList {
         .ifPresent(problems::add);
   }
 
-  /// Not covered by the problem of the volume's home: backups are missing, whatever the cause.
+  /// Failed verification and stopped retention matter all the more when the home is lost.
   private void backup(VolumeInfo volume) {
-    problems.addAll(BackupText.problems(volume, now));
+    for (var problem : BackupText.problems(volume, now)) {
+      add(
+          problem,
+          absent(node -> problem.kind() == ProblemKind.BACKUP_FAILING && hasHomeOn(volume, node)));
+    }
   }
 
   /// Whether the problem of its home, or of a service that it holds back, covers the volume.
@@ -473,18 +597,17 @@ public final class ProblemList {
             .anyMatch(health -> health.isHeld() && volume.services().contains(health.name()));
   }
 
-  private void volume(ProblemKind kind, VolumeInfo volume, Tone tone, String text) {
+  private static Problem volume(ProblemKind kind, VolumeInfo volume, Tone tone, String text) {
     var name = volume.name();
-    problems.add(
-        new Problem(
-            kind,
-            name,
-            name,
-            tone,
-            text,
-            text,
-            "skep volume inspect --pretty " + name,
-            volume.services(),
-            List.of(StepKind.RECOVER_VOLUME.of(name))));
+    return new Problem(
+        kind,
+        name,
+        name,
+        tone,
+        text,
+        text,
+        "skep volume inspect --pretty " + name,
+        volume.services(),
+        List.of(StepKind.RECOVER_VOLUME.of(name)));
   }
 }

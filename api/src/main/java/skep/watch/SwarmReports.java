@@ -3,16 +3,21 @@ package skep.watch;
 import java.util.List;
 import skep.client.IngressPort;
 import skep.client.NetworkProblem;
+import skep.client.ReportedProblem;
 import skep.client.RouteInfo;
+import skep.client.SwarmStatus;
 import skep.client.SwarmStatus.Manager;
 
 /// What [ProblemList] needs besides the stored objects. A part that could not be read is empty.
+///
+/// @param managers to judge, if no daemon has done so in `reported`
 public record SwarmReports(
     List<Manager> managers,
     List<IngressPort> ports,
     List<RouteInfo> routes,
     List<NetworkProblem> networks,
-    SwarmData data) {
+    SwarmData data,
+    List<ReportedProblem> reported) {
 
   public static final SwarmReports NONE =
       new SwarmReports(List.of(), List.of(), List.of(), List.of(), SwarmData.NONE);
@@ -22,5 +27,22 @@ public record SwarmReports(
     ports = List.copyOf(ports);
     routes = List.copyOf(routes);
     networks = List.copyOf(networks);
+    reported = List.copyOf(reported);
+  }
+
+  /// Without reported problems.
+  public SwarmReports(
+      List<Manager> managers,
+      List<IngressPort> ports,
+      List<RouteInfo> routes,
+      List<NetworkProblem> networks,
+      SwarmData data) {
+    this(managers, ports, routes, networks, data, List.of());
+  }
+
+  /// With the problems of `status`, or with its managers if an earlier version has sent it.
+  public SwarmReports with(SwarmStatus status) {
+    var unjudged = status.health().isPresent() ? List.<Manager>of() : status.managers();
+    return new SwarmReports(unjudged, ports, routes, networks, data, status.problems());
   }
 }

@@ -201,12 +201,12 @@ public record SwarmView(
 
   /// Everything that is wrong in the swarm; see [ProblemList].
   public List<Problem> problemList(Instant now) {
-    var managers = status.map(SwarmStatus::managers).orElse(List.of());
+    var reports = new SwarmReports(List.of(), ports, routes, problems, data);
     return ProblemList.of(
         health.services(),
         objects.nodes().values(),
         objects.certificates().values(),
-        new SwarmReports(managers, ports, routes, problems, data),
+        status.map(reports::with).orElse(reports),
         now);
   }
 

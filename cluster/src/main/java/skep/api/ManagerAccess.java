@@ -2,10 +2,12 @@ package skep.api;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import skep.client.ManagerReport.PeerReport;
+import skep.client.ReportedProblem;
 import skep.ingress.table.IngressFacts;
 import skep.manager.LeaderLoop.Preview;
 import skep.manager.requests.ControlRequest;
@@ -80,6 +82,11 @@ public interface ManagerAccess {
 
   /// Problems of overlay networks by node id and network id; empty unless this manager leads.
   CompletableFuture<SortedMap<String, SortedMap<String, String>>> networkProblems();
+
+  /// The problems that only managers can see. Asks each of the others.
+  default CompletableFuture<List<ReportedProblem>> reportedProblems() {
+    return CompletableFuture.completedFuture(List.of());
+  }
 
   /// Sends requests to nodes; for the leader only.
   NodeCalls nodeCalls();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import skep.api.SampleSwarm;
 import skep.client.PushedImages.ImageUse;
@@ -38,6 +39,7 @@ class LostImagesTest {
             List.of(),
             new SwarmData(List.of(), List.of(), List.of(use)));
     return ProblemList.of(List.of(), nodes, List.of(), reports, Instant.EPOCH).stream()
+        .flatMap(problem -> Stream.concat(Stream.of(problem), problem.effects().stream()))
         .filter(problem -> problem.subject() == Problem.Subject.IMAGE)
         .toList();
   }

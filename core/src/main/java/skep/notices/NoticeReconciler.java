@@ -100,16 +100,23 @@ public final class NoticeReconciler {
   private NoticePlan plan(Function<List<ServiceHealth>, List<Problem>> listing) {
     var services = state.services().values().stream().map(this::health).toList();
     var open = new TreeSet<String>();
+    var covered = new TreeSet<String>();
     for (var problem : listing.apply(services)) {
-      var kind = problem.subject() == Problem.Subject.DISK ? "node" : problem.subject().word();
-      var about = new About(kind, problem.id(), problem.name());
+      var about = About.of(problem);
+      problem.effects().stream().map(About::of).forEach(effect -> covered.add(effect.key()));
       if (open.add(about.key())) {
         begin(about, problem);
       }
     }
     for (var key : webhook.troubles().keySet()) {
-      if (!open.contains(key)) {
-        end(key);
+      if (open.contains(key)) {
+        continue;
+      }
+      var about = About.ofKey(key);
+      if (covered.contains(key)) {
+        keep(about);
+      } else {
+        end(about);
       }
     }
     long notifiedRevision = webhook.revision();
@@ -151,6 +158,9 @@ public final class NoticeReconciler {
           case DISK_FULL -> Optional.of(DISK_FULL);
           case SERVICE_FAILING -> Optional.of(FAILING);
           case SERVICE_PENDING -> Optional.of("pending");
+          case RUNS_SKIPPED -> Optional.of("runs-skipped");
+          // This notice could only arrive when it is no longer true.
+          case WEBHOOK_FAILING -> Optional.empty();
           case OOM_KILL -> Optional.of("out-of-memory");
           // A silent node is soon ready or down, and a paused update has a notice of its own.
           case NODE_SILENT, ROLE_CHANGE_STUCK, UPDATE_PAUSED -> Optional.empty();
@@ -170,7 +180,7 @@ public final class NoticeReconciler {
           case SERVICE, NODE, MANAGER, PORT, ROUTE, CERTIFICATE, NETWORK, IMAGE ->
               about.kind() + " ";
           case DISK, PROXY -> "node ";
-          case VOLUME, BACKUP, DATA -> "";
+          case VOLUME, BACKUP, DATA, SWARM -> "";
         };
     boolean hasFix =
         problem.kind() == ProblemKind.DISK_FULL || problem.kind() == ProblemKind.IMAGE_LOST;
@@ -180,10 +190,10 @@ public final class NoticeReconciler {
 
   /// A problem that the receiver knows of is no longer in the list. Nothing is sent about a node,
   /// service or certificate that was removed.
-  private void end(String key) {
-    var kind = key.substring(0, key.indexOf('/'));
-    var id = key.substring(kind.length() + 1);
-    boolean wasFull = DISK_FULL.equals(webhook.troubles().get(key));
+  private void end(About known) {
+    var kind = known.kind();
+    var id = known.id();
+    boolean wasFull = DISK_FULL.equals(webhook.troubles().get(known.key()));
     switch (kind) {
       case "node" ->
           state
@@ -215,17 +225,18 @@ public final class NoticeReconciler {
             NONE,
             "image %s is back, or no longer needed".formatted(name));
       }
+      case "swarm" -> compare(known, NONE, "the %s problem has ended".formatted(id));
       default -> {
-        var name =
-            state
-                .node(id)
-                .map(Node::name)
-                .or(() -> state.service(id).map(Service::name))
-                .orElse(id);
-        compare(
-            new About(kind, id, name),
-            NONE,
-            "the %s problem of %s has ended".formatted(kind, name));
+        var node = state.node(id).or(() -> state.manager(id));
+        var name = node.map(Node::name).or(() -> state.service(id).map(Service::name)).orElse(id);
+        if (node.filter(host -> host.status().state() != NodeState.READY).isPresent()) {
+          keep(known); // The node's own problem hides it.
+        } else {
+          compare(
+              new About(kind, id, name),
+              NONE,
+              "the %s problem of %s has ended".formatted(kind, name));
+        }
       }
     }
   }
@@ -333,6 +344,17 @@ public final class NoticeReconciler {
   private record About(String kind, String id, String name) {
     static About of(ClusterObject object) {
       return new About(object.kind().word(), object.id(), object.name());
+    }
+
+    static About of(Problem problem) {
+      var kind = problem.subject() == Problem.Subject.DISK ? "node" : problem.subject().word();
+      return new About(kind, problem.id(), problem.name());
+    }
+
+    /// The reverse of [#key], with the id as its name.
+    static About ofKey(String key) {
+      var parts = key.split("/", 2);
+      return new About(parts[0], parts[1], parts[1]);
     }
 
     /// Its key in [Webhook#troubles].

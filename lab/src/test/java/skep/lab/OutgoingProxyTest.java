@@ -48,7 +48,7 @@ final class OutgoingProxyTest {
       run(
               host,
               """
-          echo %s | skep swarm update --acme-url https://outside.test:14000/dir \
+          echo %s | skep swarm update --detach --acme-url https://outside.test:14000/dir \
             --acme-eab-kid kid --acme-eab-key - --webhook https://outside.test:8443/TOKEN
           """
                   .formatted(HMAC_KEY))

@@ -13,8 +13,11 @@ import skep.api.usage.Metrics;
 import skep.client.DataWarning;
 import skep.client.IngressPort;
 import skep.client.NetworkProblem;
+import skep.client.ReportedProblem;
 import skep.client.RouteInfo;
+import skep.client.SwarmStatus;
 import skep.ingress.table.IngressFacts;
+import skep.model.BackupInfo;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.ClientAddress;
@@ -22,6 +25,8 @@ import skep.model.ClusterObject;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.OomKills;
+import skep.model.ScheduleStatus;
+import skep.model.ScheduleStatus.RunState;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceMode;
@@ -51,6 +56,7 @@ import skep.watch.SwarmView.SwarmNews;
 final class FaultySwarm {
   final List<NetworkProblem> networks = new ArrayList<>();
   final List<DataWarning> warnings = new ArrayList<>();
+  final List<ReportedProblem> reported = new ArrayList<>();
   private final Service db = Views.service("db", 0);
   private Service web = withChosenClientAddress(Views.service("web", 1));
   private List<Node> nodes = List.of(Views.node("m1", "ready"), Views.node("n2", "ready"));
@@ -147,6 +153,33 @@ final class FaultySwarm {
     return this;
   }
 
+  /// The run of 11:00 had not ended at 12:00.
+  FaultySwarm skipped(RunState state) {
+    var status =
+        json(
+            ScheduleStatus.class,
+            "{'Schedule':{'Cron':'@hourly','TimeZone':'UTC'},'LastRun':'2026-01-01T11:00:00Z','LastSkipped':'2026-01-01T12:00:00Z'}");
+    web = web.withScheduleStatus(Optional.of(status.withState(state)));
+    return this;
+  }
+
+  FaultySwarm changedAt(Instant time) {
+    web = web.withUpdatedAt(time);
+    return this;
+  }
+
+  /// A problem of the swarm that the managers report.
+  FaultySwarm reported(String kind, String name, String text) {
+    reported.add(new ReportedProblem(kind, name, name, true, text, text, "see the log"));
+    return this;
+  }
+
+  private SwarmStatus status() {
+    var problems = "{\"Health\":{\"Problems\":" + ModelJson.write(reported) + "},";
+    return ModelJson.read(
+        SwarmStatus.class, problems + ModelJson.write(Views.status(3)).substring(1));
+  }
+
   FaultySwarm updated(String state, Instant time) {
     var template = web.spec().taskTemplate();
     var before = template.withContainerSpec(template.containerSpec().withImage("nginx:1.26"));
@@ -221,6 +254,20 @@ final class FaultySwarm {
     return this;
   }
 
+  /// The last backup of the volume has failed.
+  FaultySwarm backupFailed() {
+    var backup = json(BackupInfo.class, "{'Volume':'data','Failure':'locked'}");
+    volumes =
+        List.of(
+            json(
+                VolumeInfo.class,
+                "{\"Backup\":"
+                    + ModelJson.write(backup)
+                    + ","
+                    + ModelJson.write(volumes.getFirst()).substring(1)));
+    return this;
+  }
+
   private static <T> T json(Class<T> type, String text) {
     return ModelJson.read(type, text.replace('\'', '"'));
   }
@@ -243,7 +290,8 @@ final class FaultySwarm {
         List.of(json(IngressPort.class, port)),
         List.of(json(RouteInfo.class, route)),
         networks,
-        new SwarmData(volumes, warnings));
+        new SwarmData(volumes, warnings),
+        reported);
   }
 
   private List<ClusterObject> objects() {
@@ -258,8 +306,7 @@ final class FaultySwarm {
     var live = new DaemonConnection.Live("m1", Duration.ofMillis(8), "");
     return SwarmView.UNKNOWN.after(
         List.of(
-            new SwarmNews.Observed(
-                Views.status(3), reports.ports(), reports.routes(), networks, live),
+            new SwarmNews.Observed(status(), reports.ports(), reports.routes(), networks, live),
             new SwarmNews.Loaded(SwarmObjects.of(1, objects())),
             new SwarmNews.DataRead(reports.data())),
         NOW);
@@ -270,7 +317,7 @@ final class FaultySwarm {
     return new FakeApi()
         .on("GET /version", "{\"Version\":\"1.2.3\"}")
         .on("GET /info", "{\"Name\":\"m1\",\"Swarm\":{\"LocalNodeState\":\"active\"}}")
-        .on("GET /skep/status", ModelJson.write(Views.status(3)))
+        .on("GET /skep/status", ModelJson.write(status()))
         .on("GET /nodes", ModelJson.write(nodes))
         .on("GET /services", ModelJson.write(List.of(db, web)))
         .on("GET /services/web", ModelJson.write(web))

@@ -16,6 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import skep.client.DataWarning;
 import skep.client.NetworkProblem;
+import skep.client.RouteInfo;
+import skep.model.ScheduleStatus.RunState;
 import skep.model.Service.UpdateStatus;
 import skep.model.Task.TaskState;
 import skep.model.Webhook;
@@ -30,6 +32,8 @@ import skep.tui.model.DashModel;
 import skep.tui.model.DashUpdate;
 import skep.tui.model.Popup;
 import skep.tui.screens.DashView;
+import skep.view.Problem;
+import skep.view.ProblemKind;
 import skep.view.TaskHealth;
 import skep.view.Tone;
 import skep.watch.SwarmView;
@@ -81,6 +85,28 @@ final class ProblemsEverywhereTest {
 
   static Stream<Fault> faults() {
     return Stream.of(
+        error(
+            "scheduled run hangs",
+            s -> s.skipped(RunState.RUNNING),
+            "skipped its time 2026-01-01 12:00",
+            "skep stop web && skep scale web=1",
+            "runs-skipped"),
+        new Fault(
+            "background job fails",
+            s -> s.reported("background-job", "background-jobs", "m1: fetching files fails"),
+            Tone.BAD,
+            "fetching files fails",
+            "see the log",
+            "failing",
+            false),
+        new Fault(
+            "a later version reports a new kind",
+            s -> s.reported("moon-phase", "moon", "the moon is full"),
+            Tone.BAD,
+            "the moon is full",
+            "see the log",
+            "failing",
+            false),
         new Fault(
             "disk is full",
             FaultySwarm::fullDisk,
@@ -324,6 +350,59 @@ final class ProblemsEverywhereTest {
     assertThat(swarm.metrics())
         .contains("skep_problems{severity=\"error\"} 0")
         .doesNotContain("skep_problem{");
+  }
+
+  @Test
+  void a_webhook_that_gets_no_notices_shows_everywhere_but_in_a_notice() {
+    var swarm = new FaultySwarm().reported("webhook-failing", "webhook", "connection refused");
+    var outgoing =
+        "{'Node':'%s','Target':'webhook','URL':'http://hook','Tested':true,'Problem':'refused'}"
+            .replace('\'', '"');
+    var api =
+        swarm
+            .api()
+            .on(
+                "GET /skep/outgoing",
+                "[%s,%s]".formatted(outgoing.formatted("m1"), outgoing.formatted("m2")));
+
+    var dashboard = dashboard(swarm.view());
+    assertThat(screen(dashboard))
+        .contains("1 PROBLEM", "connection refused")
+        .doesNotContain("HEALTHY");
+    assertThat(screen(pressed(dashboard, "i"))).containsIgnoringCase("see the log");
+    assertThat(swarm.metrics()).contains("skep_problem{kind=\"swarm\",name=\"webhook\"");
+    assertThat(Run.of(api, "doctor").exits(1).out())
+        .contains("1 problem, 0 notes", "http://hook from m1, m2: refused");
+    assertThat(swarm.notices(Webhook.of("http://hook", NOW, Long.MAX_VALUE)).waiting()).isEmpty();
+  }
+
+  @Test
+  void skipped_times_are_no_problem_once_the_run_has_ended() {
+    assertHealthy(new FaultySwarm().skipped(RunState.COMPLETE));
+  }
+
+  @Test
+  void a_new_route_gets_a_minute_for_its_certificate_and_the_firewalls() {
+    var swarm = new FaultySwarm().route(RouteInfo.ORDERING, "").proxy("opening 443/tcp in ufw");
+
+    assertHealthy(swarm.changedAt(NOW.minusSeconds(59)));
+    assertThat(swarm.changedAt(NOW.minusSeconds(60)).view().problemList(NOW))
+        .extracting(Problem::kind)
+        .containsExactly(ProblemKind.PROXY_FAILING, ProblemKind.ROUTE_UNSERVED);
+  }
+
+  @Test
+  void a_dead_node_takes_over_the_problems_that_it_explains_and_they_do_not_count_as_ended() {
+    var before = new FaultySwarm().proxy(NO_PROXY).volume("", "home").backupFailed();
+    var dead = new FaultySwarm().nodeDown().volume("", "home").backupFailed();
+
+    assertThat(dead.view().problemList(NOW))
+        .extracting(Problem::text)
+        .containsExactly("n2 is down: heartbeat failure; no backups of data");
+    assertThat(
+            dead.notices(before.notices(Webhook.of("http://hook", NOW, Long.MAX_VALUE))).waiting())
+        .extracting(Notice::event)
+        .containsExactly("failing", "failing", "down");
   }
 
   @Test

@@ -73,6 +73,12 @@ final class RepairOffersTest {
                       fault.inject().accept(swarm);
                       return swarm.view();
                     }));
+    REMEDIES.put(
+        "scheduled run hangs",
+        new ByHand("only the user knows whether it still works", "if the run hangs"));
+    var log = new ByHand("the cause is on a manager's host", "see the log");
+    REMEDIES.put("background job fails", log);
+    REMEDIES.put("a later version reports a new kind", log);
     keys("disk is full", "i1y", "image prune", "remove unused images");
     keys("task crashes", "i1y", AGAIN, "does not try again by itself");
     keys("image is missing", "i1web:2\n", "service update --detach web --image web:2", "--image");

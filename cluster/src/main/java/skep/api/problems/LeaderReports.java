@@ -11,34 +11,39 @@ import skep.api.networks.NetworkEndpoints;
 import skep.api.view.VolumeView;
 import skep.api.volumes.DataWarnings;
 import skep.client.NetworkProblem;
+import skep.client.ReportedProblem;
 import skep.ingress.table.IngressFacts;
 import skep.store.ClusterState;
 import skep.watch.SwarmData;
 import skep.watch.SwarmReports;
 
-/// Collects on the leader the reports that clients read through the API. The managers' status is
-/// left out, because it takes a request to each of them.
+/// Collects on the leader the reports that clients read through the API.
 public final class LeaderReports {
   private LeaderReports() {}
 
   public static CompletableFuture<SwarmReports> read(ManagerAccess manager, Instant now) {
-    return manager
-        .ingress()
-        .thenCombine(
-            NetworkEndpoints.reported(manager),
-            (facts, networks) -> of(manager.state(), facts, networks, now));
+    var networks = NetworkEndpoints.reported(manager);
+    var facts = manager.ingress();
+    var reported = manager.reportedProblems();
+    return CompletableFuture.allOf(networks, facts, reported)
+        .thenApply(_ -> of(manager.state(), facts.join(), networks.join(), reported.join(), now));
   }
 
   /// Computes on the caller's thread; [#read] may do so on the manager's loop.
   ///
   /// @throws java.util.concurrent.CompletionException if that loop does not answer
   public static SwarmReports readBlocking(ManagerAccess manager, Instant now) {
+    var reported = manager.reportedProblems().join();
     var networks = NetworkEndpoints.reported(manager).join();
-    return of(manager.state(), manager.ingress().join(), networks, now);
+    return of(manager.state(), manager.ingress().join(), networks, reported, now);
   }
 
   private static SwarmReports of(
-      ClusterState state, IngressFacts facts, List<NetworkProblem> networks, Instant now) {
+      ClusterState state,
+      IngressFacts facts,
+      List<NetworkProblem> networks,
+      List<ReportedProblem> reported,
+      Instant now) {
     return new SwarmReports(
         List.of(),
         new IngressView(state, facts).ports(),
@@ -47,6 +52,7 @@ public final class LeaderReports {
         new SwarmData(
             new VolumeView(state).all(),
             DataWarnings.ofSwarm(state, now),
-            PushedImageEndpoints.uses(state)));
+            PushedImageEndpoints.uses(state)),
+        reported);
   }
 }

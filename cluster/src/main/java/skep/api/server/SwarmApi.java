@@ -41,6 +41,7 @@ import skep.api.users.UserEndpoints.LoginAccount;
 import skep.api.users.UserGate;
 import skep.client.ApiException.ErrorBody;
 import skep.client.DaemonInfo.Peer;
+import skep.client.ReportedProblem;
 import skep.manager.StoreException;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
@@ -138,6 +139,11 @@ public final class SwarmApi {
   /// Sends requests to managers under this node's certificate.
   public PeerCalls peers() {
     return peers;
+  }
+
+  /// Like [ManagerAccess#reportedProblems].
+  public CompletableFuture<List<ReportedProblem>> problems(ManagerAccess here) {
+    return status.problems(here);
   }
 
   /// Empty on a worker.

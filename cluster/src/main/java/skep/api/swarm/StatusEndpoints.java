@@ -19,6 +19,7 @@ import skep.api.Route;
 import skep.api.Route.Answerer;
 import skep.api.swarm.ManagerReports.Reply;
 import skep.client.ManagerReport;
+import skep.client.ReportedProblem;
 import skep.client.SwarmStatus;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.ModelJson;
@@ -69,12 +70,29 @@ public final class StatusEndpoints {
   }
 
   CompletableFuture<ApiResponse> status(ManagerAccess here, boolean isChecked) {
+    return table(here, confirmed(here))
+        .thenCompose(
+            table ->
+                isChecked
+                    ? checks.problems(table.status()).thenApply(table::withProblems)
+                    : CompletableFuture.completedFuture(table))
+        .thenApply(table -> ApiResponse.json(200, table.status()));
+  }
+
+  /// The problems in the status.
+  public CompletableFuture<List<ReportedProblem>> problems(ManagerAccess here) {
+    return table(here, CompletableFuture.completedFuture(false))
+        .thenApply(table -> table.status().problems());
+  }
+
+  private CompletableFuture<StatusTable> table(
+      ManagerAccess here, CompletableFuture<Boolean> confirmed) {
     var addresses = addresses(here);
     var own = reportOf(here);
     var replies = new TreeMap<String, CompletableFuture<Reply>>();
     addresses.forEach((id, address) -> replies.put(id, reports.ask(address, RequestLimits.PROMPT)));
     return CompletableFuture.allOf(replies.values().toArray(CompletableFuture<?>[]::new))
-        .thenCombine(confirmed(here), (_, isConfirmed) -> isConfirmed)
+        .thenCombine(confirmed, (_, isConfirmed) -> isConfirmed)
         .thenApply(
             isConfirmed -> {
               var reported = new TreeMap<String, Reply.Reported>();
@@ -86,13 +104,7 @@ public final class StatusEndpoints {
                   });
               reported.put(own.id(), new Reply.Reported(own, Duration.ZERO));
               return tableOf(here, reported, isConfirmed);
-            })
-        .thenCompose(
-            table ->
-                isChecked
-                    ? checks.problems(table.status()).thenApply(table::withProblems)
-                    : CompletableFuture.completedFuture(table))
-        .thenApply(table -> ApiResponse.json(200, table.status()));
+            });
   }
 
   /// Stores a worker's response, to be shown when no manager is reachable.

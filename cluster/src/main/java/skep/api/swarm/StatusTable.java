@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 import skep.api.swarm.ManagerReports.Reply;
 import skep.client.ManagerReport;
+import skep.client.ReportedProblem;
 import skep.client.SwarmStatus;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
@@ -37,14 +38,8 @@ record StatusTable(
     SortedMap<String, String> problems,
     Moment moment) {
 
-  /// More than the difference of synchronised clocks.
-  private static final Duration SKEW_LIMIT = Duration.ofSeconds(5);
-
   /// How long the leader's last report is valid.
   private static final Duration LATE_LIMIT = Duration.ofSeconds(10);
-
-  /// Certificates are renewed before 80 % of their lifetime.
-  private static final double OVERDUE = 0.85;
 
   /// Warning for a swarm without the setting, which an earlier version created.
   private static final String WORKERS_MAY_ALL =
@@ -69,6 +64,7 @@ record StatusTable(
             ? QuorumState.DEGRADED
             : quorumState;
     var capacity = Capacity.of(state);
+    var found = StatusProblems.of(this, managers, quorumState, capacity);
     return new SwarmStatus(
         state.cluster().map(cluster -> cluster.id()).orElse(""),
         nameOf(sight.self()),
@@ -89,7 +85,9 @@ record StatusTable(
         quorum.needed(),
         quorum.tolerates(),
         sight.leader().isPresent() && quorum.isHeld() && quorumState != QuorumState.STALLED,
-        warnings(managers, quorum, quorumState, capacity),
+        Stream.concat(
+                found.stream().map(ReportedProblem::text), advice(quorum, quorumState).stream())
+            .toList(),
         managers,
         capacity
             .smallest()
@@ -100,7 +98,13 @@ record StatusTable(
                         capacity.possibleTasks(),
                         capacity.percent(),
                         node.name(),
-                        capacity.heapBytes())));
+                        capacity.heapBytes())),
+        Optional.of(
+            new SwarmStatus.ReportedHealth(
+                found,
+                state
+                    .object(Webhook.KIND, Webhook.ID)
+                    .map(webhook -> (long) webhook.waiting().size()))));
   }
 
   private static Quorum quorum(List<SwarmStatus.Manager> managers) {
@@ -225,23 +229,15 @@ record StatusTable(
     return Optional.ofNullable(reports.get(id)).map(known -> known.skew().minus(base));
   }
 
-  private List<String> warnings(
-      List<SwarmStatus.Manager> managers,
-      Quorum quorum,
-      QuorumState quorumState,
-      Capacity capacity) {
+  /// What is worth knowing, but is no problem of its own.
+  private List<String> advice(Quorum quorum, QuorumState quorumState) {
     var warnings = new ArrayList<String>();
-    managers.forEach(manager -> missing(manager).ifPresent(warnings::add));
-    managers.forEach(manager -> manager.problem().ifPresent(warnings::add));
     if (sight.leader().isEmpty() && quorum.isHeld()) {
       warnings.add(
           "no leader for %s: an election is under way"
               .formatted(QuorumText.age(sight.leaderless())));
     }
     var leader = sight.leader().map(this::nameOf);
-    if (quorumState == QuorumState.STALLED) {
-      leader.map(QuorumText::stalled).ifPresent(warnings::add);
-    }
     if (quorumState == QuorumState.DEGRADED && leadersReport().isEmpty() && quorum.isHeld()) {
       leader
           .map(name -> name + " leads and does not say whether it can write: is it very busy?")
@@ -257,90 +253,15 @@ record StatusTable(
           "%d managers tolerate no more losses than %d: add one or demote one"
               .formatted(quorum.voters(), quorum.voters() - 1));
     }
-    reports.forEach(
-        (id, reply) ->
-            reply.report().failingJobs().forEach(job -> warnings.add(nameOf(id) + ": " + job)));
-    managers.forEach(manager -> certificate(manager).ifPresent(warnings::add));
-    managers.forEach(manager -> clock(manager).ifPresent(warnings::add));
-    if (capacity.isNearlyFull()) {
-      warnings.add(
-          "the swarm uses %d %% of its capacity: %s"
-              .formatted(capacity.percent(), capacity.advice()));
-    }
     boolean isUndecided =
         state.cluster().filter(cluster -> cluster.spec().workerAccess().isEmpty()).isPresent();
     if (isUndecided && quorumState != QuorumState.NO_QUORUM) {
       warnings.add(WORKERS_MAY_ALL);
     }
-    state
-        .object(Webhook.KIND, Webhook.ID)
-        .filter(webhook -> !webhook.problem().isEmpty())
-        .map(
-            webhook ->
-                "the webhook %s does not get its notices (%d wait): %s"
-                    .formatted(
-                        Webhook.shown(webhook.url()), webhook.waiting().size(), webhook.problem()))
-        .ifPresent(warnings::add);
     return warnings;
   }
 
-  private Optional<String> missing(SwarmStatus.Manager manager) {
-    if (manager.role().equals("stopped")) {
-      return Optional.of(
-          manager.name() + " takes no part: its log failed or is damaged, see `skep info` there");
-    }
-    if (manager.reachable()) {
-      return Optional.empty();
-    }
-    if (reports.containsKey(manager.id())) {
-      return Optional.of(
-          manager.name() + " answers, but not in the manager group: is its raft port blocked?");
-    }
-    var seen =
-        manager
-            .lastContact()
-            .map(at -> "last seen " + QuorumText.age(Duration.between(at, moment.now())) + " ago")
-            .orElse("not seen since " + nameOf(sight.self()) + " started");
-    return Optional.of(manager.name() + " unreachable (" + seen + ")");
-  }
-
-  private Optional<String> certificate(SwarmStatus.Manager manager) {
-    Optional<ManagerReport> known = Optional.ofNullable(remembered.get(manager.id()));
-    return Optional.ofNullable(reports.get(manager.id()))
-        .map(Reply.Reported::report)
-        .or(() -> known)
-        .flatMap(report -> certificate(manager.name(), report));
-  }
-
-  private Optional<String> certificate(String name, ManagerReport report) {
-    var validity = Duration.between(report.certificateIssued(), report.certificateExpires());
-    var left = Duration.between(moment.now(), report.certificateExpires());
-    if (left.isNegative()) {
-      return Optional.of("the certificate of " + name + " has expired");
-    }
-    return left.toMillis() < validity.toMillis() * (1 - OVERDUE)
-        ? Optional.of(
-            "the certificate of %s expires in %s and should have been renewed by now"
-                .formatted(name, QuorumText.age(left)))
-        : Optional.empty();
-  }
-
-  private Optional<String> clock(SwarmStatus.Manager manager) {
-    return manager
-        .clockSkewMs()
-        .map(Duration::ofMillis)
-        .filter(skew -> skew.abs().compareTo(SKEW_LIMIT) > 0)
-        .map(
-            skew ->
-                "the clock of %s is %s %s %s"
-                    .formatted(
-                        manager.name(),
-                        QuorumText.age(skew.abs()),
-                        skew.isNegative() ? "behind" : "ahead of",
-                        sight.leader().isPresent() ? "the leader's" : nameOf(sight.self()) + "'s"));
-  }
-
-  private String nameOf(String raftId) {
+  String nameOf(String raftId) {
     var name = hostname(raftId);
     return name.isEmpty() ? raftId : name;
   }

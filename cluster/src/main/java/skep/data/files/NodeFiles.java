@@ -132,7 +132,7 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
     return jobs;
   }
 
-  private void sweep() {
+  private void sweep() throws IOException {
     var state = settings.state().get();
     // A manager that does not run cannot tell what the swarm needs.
     if (settings.isManager().getAsBoolean() && state.isEmpty()) {
@@ -145,8 +145,8 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
       if (!store.isEmpty()) {
         store.sweep(state.<Set<String>>map(UsedTrees::of).orElse(Set.of()), mountedTrees());
       }
-    } catch (IOException | EngineException e) {
-      LOG.log(Level.DEBUG, () -> "unused project files were not removed: " + e);
+    } catch (EngineException e) {
+      throw new IOException(e.getMessage(), e);
     }
   }
 

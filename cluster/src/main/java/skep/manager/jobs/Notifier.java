@@ -49,6 +49,10 @@ public final class Notifier implements Store.Listener {
   private SortedMap<String, TroubleChange> changes = new TreeMap<>();
   private String problem = "";
   private String url = "";
+
+  /// Id of the notice that the last setting of the webhook has added.
+  private String firstNotice = "";
+
   private NoticeRetries retries = new NoticeRetries();
   private SwarmReports reports = SwarmReports.NONE;
   private long ticks;
@@ -133,8 +137,16 @@ public final class Notifier implements Store.Listener {
     if (ticks++ % TICKS_PER_REPORT == 0) {
       var _ = reporter.get().thenAccept(latest -> loop.execute(() -> reported(latest)));
     }
-    if (!webhook.url().equals(url)) {
+    // Setting the same address again asks for a new attempt, without the last one's result.
+    var first =
+        webhook.waiting().stream()
+            .filter(notice -> notice.event().equals(Webhook.SET_EVENT))
+            .map(Notice::id)
+            .findFirst()
+            .orElse(firstNotice);
+    if (!webhook.url().equals(url) || !first.equals(firstNotice)) {
       url = webhook.url();
+      firstNotice = first;
       problem = webhook.problem();
       retries = new NoticeRetries();
     }
@@ -176,6 +188,7 @@ public final class Notifier implements Store.Listener {
   private void send(Webhook webhook) {
     isSending = true;
     var notices = webhook.waiting();
+    var first = firstNotice;
     var _ =
         sender
             .send(webhook.url(), notices.subList(0, Math.min(SENT_AT_ONCE, notices.size())))
@@ -184,7 +197,7 @@ public final class Notifier implements Store.Listener {
                     loop.execute(
                         () -> {
                           isSending = false;
-                          if (webhook.url().equals(url)) {
+                          if (webhook.url().equals(url) && first.equals(firstNotice)) {
                             arrived(delivery);
                           }
                         }));

@@ -42,6 +42,7 @@ import skep.api.stats.ManagerStats;
 import skep.ca.JoinToken;
 import skep.ca.RandomIds;
 import skep.ca.SwarmTls;
+import skep.client.ReportedProblem;
 import skep.dispatcher.Dispatcher;
 import skep.ingress.table.IngressFacts;
 import skep.loop.ThreadLoop;
@@ -120,6 +121,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   private final NodeServer server;
   private final QuorumWatch quorum;
   private final SwarmTls tls;
+  private final SwarmApi api;
   private final GroupReports reports;
   private final StatsStore stats;
   private final ManagerStats statsJobs;
@@ -169,6 +171,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
     var opened = new ArrayList<AutoCloseable>(List.of(managerLoop, raftLoop));
     try {
       tls = wiring.tls();
+      api = wiring.api();
       var directory = new StateDirectory(wiring.settings().state());
       // Before the log is opened, which may write to it.
       var written = directory.logWritten();
@@ -343,6 +346,11 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   @Override
   public CompletableFuture<SortedMap<String, SortedMap<String, String>>> networkProblems() {
     return answered(dispatcher.networkProblems());
+  }
+
+  @Override
+  public CompletableFuture<List<ReportedProblem>> reportedProblems() {
+    return api.problems(this);
   }
 
   @Override

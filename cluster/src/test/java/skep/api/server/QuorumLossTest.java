@@ -26,11 +26,13 @@ import skep.api.SampleSwarm;
 import skep.api.users.UserEndpoints.LoginAccount;
 import skep.client.ManagerReport;
 import skep.client.RegistryRequests;
+import skep.client.ReportedProblem;
 import skep.client.SwarmStatus;
 import skep.manager.StoreException;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
 import skep.model.ModelJson;
+import skep.model.Webhook;
 import skep.view.GroupView;
 import skep.view.GroupView.RaftRole;
 
@@ -136,14 +138,34 @@ class QuorumLossTest {
   }
 
   @Test
-  void a_failing_background_job_is_a_warning() {
+  void a_failing_background_job_is_a_problem() {
     node.failingJobs = List.of("fetching project files fails: no space");
 
     assertThat(status().warnings()).contains("alpha: fetching project files fails: no space");
+    assertThat(kinds(status())).contains("background-job");
     assertThat(
             ModelJson.read(ManagerReport.class, call("GET", "/skep/manager").text()).failingJobs())
         .isEqualTo(node.failingJobs);
     assertThat(call("GET", "/info").text()).contains("WARNING: fetching project files fails");
+  }
+
+  @Test
+  void undelivered_notices_are_a_problem_also_for_the_leaders_own_jobs() {
+    assertThat(status().health().orElseThrow().waitingNotices()).isEmpty();
+
+    manager.write(
+        draft -> draft.put(Webhook.of("http://hook/secret", NOW, 1).withProblem("refused")));
+
+    assertThat(status().health().orElseThrow().waitingNotices()).contains(0L);
+    assertThat(kinds(status())).containsExactly("manager-unreachable", "webhook-failing");
+    assertThat(api.problems(manager).join()).isEqualTo(status().problems());
+    assertThat(call("GET", "/skep/status").text())
+        .contains("http://hook/...")
+        .doesNotContain("secret");
+  }
+
+  private static List<String> kinds(SwarmStatus status) {
+    return status.problems().stream().map(ReportedProblem::kind).toList();
   }
 
   private void checkGets(String address, ApiResponse response) {
@@ -158,6 +180,7 @@ class QuorumLossTest {
     var status = checkedStatus();
     assertThat(status.state()).isEqualTo("DEGRADED");
     assertThat(status.warnings()).contains(problem);
+    assertThat(kinds(status)).contains("manager-unusable");
     assertThat(status.managers().stream().flatMap(each -> each.problem().stream()))
         .containsExactly(problem);
   }
@@ -247,6 +270,7 @@ class QuorumLossTest {
 
     assertThat(status.state()).isEqualTo("STALLED");
     assertThat(status.writable()).isFalse();
+    assertThat(kinds(status)).contains("leader-stalled");
     assertThat(status.warnings())
         .contains(
             "beta leads and acknowledges no write; it steps down after 20s. If this stays,"
@@ -299,8 +323,9 @@ class QuorumLossTest {
     assertThat(leader.certificateExpires()).contains(NOW.plus(Duration.ofDays(2)));
     assertThat(status.warnings())
         .contains(
-            "the certificate of beta expires in 2d and should have been renewed by now",
+            "beta has a certificate that expires in 2d and should have been renewed by now",
             "the clock of alpha is 9s behind the leader's");
+    assertThat(kinds(status)).containsExactly("manager-certificate", "clock-skew");
   }
 
   @Test

@@ -129,6 +129,23 @@ final class NotifierTest {
   }
 
   @Test
+  void setting_the_same_address_again_forgets_its_failures_and_tries_at_once() {
+    problem = "it answers with status 500";
+    lose("w1");
+    world.runFor(Duration.ofMinutes(30));
+    problem = "";
+    var first = new Notice("first", "again", SampleSwarm.T, "", Webhook.SET_EVENT, "swarm", "", "");
+
+    store.write(
+        draft ->
+            draft.put(Webhook.of("http://hook/secret", SampleSwarm.T, 1).withMore(List.of(first))));
+    world.runFor(Duration.ofSeconds(3));
+
+    assertThat(texts()).contains("first");
+    assertThat(webhook().problem()).isEmpty();
+  }
+
+  @Test
   void a_new_leader_sends_what_the_old_one_had_not_written_down() {
     lose("w1");
     world.runFor(Duration.ofSeconds(2));

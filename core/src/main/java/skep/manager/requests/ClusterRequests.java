@@ -73,7 +73,7 @@ final class ClusterRequests {
             ids.get(),
             now,
             cluster.id(),
-            "webhook-set",
+            Webhook.SET_EVENT,
             "swarm",
             cluster.id(),
             cluster.name());

@@ -113,6 +113,7 @@ public final class SwarmTrustCommands {
                 CERT_EXPIRY,
                 PoolFlags.RANGES,
                 PoolFlags.SIZE,
+                flag("--detach", "-d", "Do not wait for the first notice to a new webhook"),
                 value(
                     "--dispatcher-heartbeat",
                     "duration",
@@ -269,14 +270,22 @@ public final class SwarmTrustCommands {
     PoolFlags.verify(context, arguments);
     ExternalAccountFlags.verify(context, arguments);
     context.line("Swarm updated.");
-    if (!spec.get("SkepWebhook").text().isEmpty() && arguments.has(WEBHOOK)) {
-      context.line("It gets a first notice now; `skep swarm status` says if that fails.");
-    }
     if (arguments.has(SOCKET_ACCESS)) {
       reportRunning(context, swarm.at("Spec.SkepSocketAccess").text(), arguments);
     }
     if (arguments.isOn("--autolock") && !wasLocking) {
       printUnlock(context, unlockKey(context));
+    }
+    var webhook = spec.get("SkepWebhook").text();
+    if (webhook.isEmpty() || !arguments.has(WEBHOOK)) {
+      return Exit.OK;
+    }
+    if (webhook.equals(swarm.at("Spec.SkepWebhook").text())) {
+      context.line("The webhook is unchanged, so it gets no first notice.");
+    } else if (arguments.isOn("--detach")) {
+      context.line(FirstNotice.NOT_AWAITED);
+    } else {
+      return FirstNotice.await(context, swarm(context).at("Version.Index").number());
     }
     return Exit.OK;
   }

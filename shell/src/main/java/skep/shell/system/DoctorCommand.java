@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -56,8 +58,12 @@ import skep.shell.system.HostFindings.Dialled;
 import skep.shell.system.HostFindings.LocalPort;
 import skep.text.JsonText;
 import skep.view.NetworkWarnings;
+import skep.view.Problem;
+import skep.view.ProblemKind;
 import skep.view.SwarmHealth;
 import skep.view.SwarmObjects;
+import skep.watch.ProblemList;
+import skep.watch.SwarmReports;
 
 /// `skep doctor`: checks the daemon that is asked, its swarm, and this machine where that daemon is
 /// this machine's. Changes nothing; goes on when a check fails.
@@ -68,12 +74,20 @@ final class DoctorCommand {
   /// Twice what the leader gives a node.
   private static final int PROBE_TIMEOUT_SECONDS = 60;
 
+  /// The checks of the managers and the tunnels have rows for these, also with earlier versions.
+  private static final Set<ProblemKind> CHECKED_HERE =
+      Set.of(
+          ProblemKind.LEADER_STALLED,
+          ProblemKind.MANAGER_UNUSABLE,
+          ProblemKind.CLOCK_SKEW,
+          ProblemKind.TUNNEL_MISSING);
+
   private final CommandContext context;
   private final List<Finding> findings = new ArrayList<>();
   private Exit exit = Exit.OK;
   private boolean isSimulated;
   private boolean isManager;
-  private List<SwarmStatus.Manager> managers = List.of();
+  private Optional<SwarmStatus> checkedStatus = Optional.empty();
 
   /// Of the daemon's node.
   private String name = "";
@@ -95,7 +109,8 @@ final class DoctorCommand {
     if (context.api().isLocal()) {
       machine(isMember);
     } else if (answers) {
-      findings.add(Finding.unknown("host", "engine, disk and boot: run skep doctor on the host"));
+      findings.add(
+          Finding.unknown(DoctorCheck.HOST, "engine, disk and boot: run skep doctor on the host"));
     }
     if (isMember) {
       swarm();
@@ -108,20 +123,21 @@ final class DoctorCommand {
   private boolean daemon() {
     try {
       var daemon = context.get(DaemonVersion.class, ApiPath.of("version")).version();
-      findings.add(Finding.ok("daemon", "skep " + daemon + " at " + context.api().place()));
+      findings.add(
+          Finding.ok(DoctorCheck.DAEMON, "skep " + daemon + " at " + context.api().place()));
       findings.add(
           daemon.equals(context.version())
-              ? Finding.ok("program", "of the same version")
+              ? Finding.ok(DoctorCheck.PROGRAM, "of the same version")
               : Finding.note(
-                  "program",
+                  DoctorCheck.PROGRAM,
                   "this is skep " + context.version() + ", the daemon " + daemon,
                   "skep bootstrap apply brings all hosts to one version"));
       return true;
     } catch (UnreachableException e) {
       exit = Exit.UNREACHABLE;
-      findings.add(Finding.fail("daemon", String.valueOf(e.getMessage()), e.hint()));
+      findings.add(Finding.fail(DoctorCheck.DAEMON, String.valueOf(e.getMessage()), e.hint()));
     } catch (ApiException e) {
-      findings.add(Finding.fail("daemon", ApiException.reason(e), "skep info"));
+      findings.add(Finding.fail(DoctorCheck.DAEMON, ApiException.reason(e), "skep info"));
     }
     return false;
   }
@@ -139,12 +155,12 @@ final class DoctorCommand {
     var host = new LocalHost(context.console().environment());
     findings.addAll(
         isSimulated
-            ? List.of(Finding.ok("engine", "simulated, inside the daemon"))
+            ? List.of(Finding.ok(DoctorCheck.ENGINE, "simulated, inside the daemon"))
             : HostFindings.engine(host.engine()));
     try {
       findings.add(HostFindings.disk(host.state().toString(), host.free()));
     } catch (IOException e) {
-      findings.add(Finding.unknown("disk", host.state() + ": " + e.getMessage()));
+      findings.add(Finding.unknown(DoctorCheck.DISK, host.state() + ": " + e.getMessage()));
     }
     if (isMember) {
       var socket = Path.of(context.api().place());
@@ -163,11 +179,11 @@ final class DoctorCommand {
 
   private void swarm() {
     asked(
-        "quorum",
+        DoctorCheck.QUORUM,
         () -> {
           var status =
               context.get(SwarmStatus.class, ApiPath.of("skep", "status").with("check", "1"));
-          managers = status.managers();
+          checkedStatus = Optional.of(status);
           var now = context.pacer().now();
           if (status.state().equals("NO QUORUM")) {
             exit = Exit.NO_LEADER;
@@ -177,32 +193,34 @@ final class DoctorCommand {
           all.addAll(SwarmFindings.certificates(status));
           return all;
         });
-    asked("nodes", () -> SwarmFindings.nodes(list(Node.class, ApiPath.of("nodes"))));
+    asked(DoctorCheck.NODES, () -> SwarmFindings.nodes(list(Node.class, ApiPath.of("nodes"))));
     asked(
-        "tunnels",
+        DoctorCheck.TUNNELS,
         () ->
             SwarmFindings.tunnels(
                 context.get("info").at("Swarm.Cluster.Spec.SkepEncryptPorts").isTrue(),
                 list(Node.class, ApiPath.of("nodes"))));
-    asked("problems", this::problems);
-    asked("networks", this::networkWarnings);
+    asked(DoctorCheck.PROBLEMS, this::problems);
+    asked(DoctorCheck.NETWORKS, this::networkWarnings);
     if (isLimited()) {
-      asked("ingress", this::ingress);
-      notChecked("others", "sockets, outgoing connections, logins and probes need the role admin");
+      asked(DoctorCheck.INGRESS, this::ingress);
+      notChecked(
+          DoctorCheck.OTHERS,
+          "sockets, outgoing connections, logins and probes need the role admin");
       return;
     }
     var sockets = ApiPath.of("skep", "engine-sockets");
-    asked("sockets", () -> SwarmFindings.sockets(list(EngineSocketTask.class, sockets)));
-    var outgoing = ApiPath.of("skep", "outgoing");
-    asked("outgoing", () -> OutgoingFindings.of(list(OutgoingCheck.class, outgoing)));
-    asked("users", () -> SwarmFindings.logins(logins()));
-    asked("ingress", this::ingress);
-    asked("dns", this::routeNames);
-    asked("probes", this::probes);
+    asked(DoctorCheck.SOCKETS, () -> SwarmFindings.sockets(list(EngineSocketTask.class, sockets)));
+
+    asked(DoctorCheck.OUTGOING, this::outgoing);
+    asked(DoctorCheck.USERS, () -> SwarmFindings.logins(logins()));
+    asked(DoctorCheck.INGRESS, this::ingress);
+    asked(DoctorCheck.DNS, this::routeNames);
+    asked(DoctorCheck.PROBES, this::probes);
     if (context.api().isLocal()
-        && findings.stream().noneMatch(each -> each.check().equals("ports"))) {
+        && findings.stream().noneMatch(each -> each.check().word().equals("ports"))) {
       // Without a leader, and on a worker without access, this host can still test its own way.
-      asked("ports", () -> HostFindings.dialled(LocalHost.dial(status(), name)));
+      asked(DoctorCheck.OWN_PORTS, () -> HostFindings.dialled(LocalHost.dial(status(), name)));
     }
   }
 
@@ -211,7 +229,7 @@ final class DoctorCommand {
   }
 
   /// A daemon that refuses one question may answer the next.
-  private void asked(String check, Supplier<List<Finding>> question) {
+  private void asked(DoctorCheck check, Supplier<List<Finding>> question) {
     try {
       findings.addAll(question.get());
     } catch (ApiException e) {
@@ -232,22 +250,55 @@ final class DoctorCommand {
   /// The list that all interfaces show.
   private List<Finding> problems() {
     var reader = new ProblemReader(context, this::notChecked);
-    var nodes = list(Node.class, ApiPath.of("nodes"));
+    List<Node> nodes;
+    try {
+      nodes = list(Node.class, ApiPath.of("nodes"));
+    } catch (ApiException e) {
+      // Every node may read the status, which has a part of the list.
+      var reports = checkedStatus.map(SwarmReports.NONE::with).orElse(SwarmReports.NONE);
+      findings.addAll(
+          rows(ProblemList.of(List.of(), List.of(), List.of(), reports, context.pacer().now()))
+              .toList());
+      throw e;
+    }
     var objects = new ArrayList<ClusterObject>(nodes);
-    var stored = reader.list("services", Service.class, "services");
-    var tasks = reader.list("services", Task.class, "tasks");
+    var stored = reader.list(DoctorCheck.SERVICES, Service.class, "services");
+    var tasks = reader.list(DoctorCheck.SERVICES, Task.class, "tasks");
     objects.addAll(stored);
     objects.addAll(tasks);
     var services =
         SwarmHealth.of(SwarmObjects.of(1, objects), "", context.pacer().now()).services();
     return Stream.concat(
-            reader.read(services, nodes, managers).stream().map(SwarmFindings::of),
+            rows(reader.read(services, nodes, checkedStatus)),
             ClientAddressWarnings.ofGateways(stored, tasks, nodes).stream()
-                .map(warning -> Finding.note("clients", warning.text(), warning.fix())))
+                .map(warning -> Finding.note(DoctorCheck.CLIENTS, warning.text(), warning.fix())))
         .toList();
   }
 
-  private void notChecked(String check, String why) {
+  private static Stream<Finding> rows(List<Problem> problems) {
+    return problems.stream()
+        .filter(problem -> !CHECKED_HERE.contains(problem.kind()))
+        .map(SwarmFindings::of);
+  }
+
+  /// One row for a failing webhook: the test's if it fails too, because it names the managers.
+  private List<Finding> outgoing() {
+    var found =
+        new ArrayList<>(
+            OutgoingFindings.of(list(OutgoingCheck.class, ApiPath.of("skep", "outgoing"))));
+    if (found.stream().anyMatch(DoctorCommand::isWebhookFailure)) {
+      findings.removeIf(DoctorCommand::isWebhookFailure);
+    } else if (findings.stream().anyMatch(DoctorCommand::isWebhookFailure)) {
+      found.removeIf(finding -> finding.check() == DoctorCheck.WEBHOOK);
+    }
+    return found;
+  }
+
+  private static boolean isWebhookFailure(Finding finding) {
+    return finding.check() == DoctorCheck.WEBHOOK && finding.grade() == Grade.FAIL;
+  }
+
+  private void notChecked(DoctorCheck check, String why) {
     addOnce(Finding.unknown(check, why));
   }
 
@@ -280,7 +331,8 @@ final class DoctorCommand {
   private List<Finding> networkWarnings() {
     var networks = list(Network.class, ApiPath.of("skep", "networks"));
     return NetworkWarnings.of(list(Node.class, ApiPath.of("nodes")), networks).stream()
-        .map(warning -> Finding.note("networks", warning.text(), warning.hint()))
+        .map(warning -> Finding.note(DoctorCheck.NETWORKS, warning.text(), warning.hint()))
+        .filter(finding -> !findings.contains(finding))
         .toList();
   }
 
@@ -289,19 +341,19 @@ final class DoctorCommand {
         .map(
             one ->
                 one.isCertain()
-                    ? Finding.note("dns", one.text(), RouteNames.FIX)
-                    : Finding.unknown("dns", one.text()))
+                    ? Finding.note(DoctorCheck.DNS, one.text(), RouteNames.FIX)
+                    : Finding.unknown(DoctorCheck.DNS, one.text()))
         .toList();
   }
 
   /// A port that a firewall blocks is listed once, with the command that opens it.
   private List<Finding> ingress() {
     var found = new ArrayList<>(SwarmFindings.ingress(list(IngressPort.class, INGRESS)));
-    if (findings.stream().anyMatch(each -> each.check().equals("ingress"))) {
+    if (findings.stream().anyMatch(each -> each.check() == DoctorCheck.INGRESS)) {
       found.removeIf(finding -> finding.grade() == Grade.OK);
     }
     asked(
-        "firewall",
+        DoctorCheck.FIREWALL,
         () -> {
           var blocked = list(BlockedPort.class, FirewallWarnings.PATH);
           blocked.stream()
@@ -313,7 +365,7 @@ final class DoctorCommand {
                     findings.removeIf(same -> same.found().contains(port.problem()));
                   });
           return FirewallWarnings.of(blocked).stream()
-              .map(warning -> Finding.fail("ingress", warning.text(), warning.fix()))
+              .map(warning -> Finding.fail(DoctorCheck.INGRESS, warning.text(), warning.fix()))
               .toList();
         });
     return found;
@@ -335,7 +387,7 @@ final class DoctorCommand {
                 : DirectHosts.of(context.api().place(), context.console().environment());
         found.addAll(OutsideProbe.run(hosts, probes.workingPorts()));
       } catch (IOException e) {
-        found.add(Finding.unknown("outside", "not tested: " + e.getMessage()));
+        found.add(Finding.unknown(DoctorCheck.OUTSIDE, "not tested: " + e.getMessage()));
       }
     }
     return found;
@@ -364,7 +416,7 @@ final class DoctorCommand {
   private void show(Arguments arguments) {
     var listing =
         Listing.of(findings)
-            .column("Name", "CHECK", finding -> finding.check())
+            .column("Name", "CHECK", finding -> finding.check().word())
             .column("Result", finding -> finding.grade().word())
             .column("Found", finding -> finding.found())
             .wide("Fix", finding -> finding.fix());
@@ -382,7 +434,10 @@ final class DoctorCommand {
       for (var finding : findings) {
         if (finding.grade() == grade && !finding.fix().isEmpty()) {
           text.add(
-              (grade == Grade.FAIL ? " X " : " i ") + finding.check() + ": " + finding.found());
+              (grade == Grade.FAIL ? " X " : " i ")
+                  + finding.check().word()
+                  + ": "
+                  + finding.found());
           text.add("     " + finding.fix());
         }
       }

@@ -2,10 +2,16 @@ package skep.shell.system;
 
 /// Result of one check.
 ///
-/// @param check what was checked, one or two words
 /// @param found for people
 /// @param fix what to do, a command where there is one; empty: nothing is to be done
-public record Finding(String check, Grade grade, String found, String fix) {
+public record Finding(DoctorCheck check, Grade grade, String found, String fix) {
+
+  public Finding {
+    if (grade == Grade.FAIL && check.scope() == DoctorCheck.CheckScope.ADVICE) {
+      throw new IllegalArgumentException(
+          check + " gives advice; a failure needs a kind of problem");
+    }
+  }
 
   /// Severity of a finding.
   public enum Grade {
@@ -27,19 +33,19 @@ public record Finding(String check, Grade grade, String found, String fix) {
     }
   }
 
-  public static Finding ok(String check, String found) {
+  public static Finding ok(DoctorCheck check, String found) {
     return new Finding(check, Grade.OK, found, "");
   }
 
-  public static Finding note(String check, String found, String fix) {
+  public static Finding note(DoctorCheck check, String found, String fix) {
     return new Finding(check, Grade.NOTE, found, fix);
   }
 
-  public static Finding fail(String check, String found, String fix) {
+  public static Finding fail(DoctorCheck check, String found, String fix) {
     return new Finding(check, Grade.FAIL, found, fix);
   }
 
-  public static Finding unknown(String check, String why) {
+  public static Finding unknown(DoctorCheck check, String why) {
     return new Finding(check, Grade.UNKNOWN, why, "");
   }
 }

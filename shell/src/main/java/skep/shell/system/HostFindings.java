@@ -33,14 +33,14 @@ public final class HostFindings {
 
   public static List<Finding> engine(Engine engine) {
     return switch (engine) {
-      case Engine.Silent(var why, var fix) -> List.of(Finding.fail("engine", why, fix));
+      case Engine.Silent(var why, var fix) -> List.of(Finding.fail(DoctorCheck.ENGINE, why, fix));
       case Engine.Answers(var socket, var version, var swarm) ->
           List.of(
-              Finding.ok("engine", "Docker Engine " + version + " at " + socket),
+              Finding.ok(DoctorCheck.ENGINE, "Docker Engine " + version + " at " + socket),
               swarm.isEmpty() || swarm.equals("inactive")
-                  ? Finding.ok("swarm mode", "Docker's own is off")
+                  ? Finding.ok(DoctorCheck.SWARM_MODE, "Docker's own is off")
                   : Finding.fail(
-                      "swarm mode",
+                      DoctorCheck.SWARM_MODE,
                       "Docker's own is " + swarm + "; two swarms would run on this host",
                       "docker swarm leave --force"));
     };
@@ -51,9 +51,11 @@ public final class HostFindings {
     var found = "%d MiB free for %s".formatted(free / MIB, directory);
     var fix = "docker system df; du -xh -d1 " + directory;
     if (free < LEAST_FREE) {
-      return Finding.fail("disk", found + ", " + LEAST_FREE / MIB + " are needed", fix);
+      return Finding.fail(DoctorCheck.DISK, found + ", " + LEAST_FREE / MIB + " are needed", fix);
     }
-    return free < ROOMY ? Finding.note("disk", found, fix) : Finding.ok("disk", found);
+    return free < ROOMY
+        ? Finding.note(DoctorCheck.DISK, found, fix)
+        : Finding.ok(DoctorCheck.DISK, found);
   }
 
   /// Whether a member's daemon comes back after a reboot.
@@ -61,12 +63,12 @@ public final class HostFindings {
   /// @param isSystemd whether systemd runs the host: skep can only install a unit there
   public static Finding boot(boolean isStartedAtBoot, boolean isSystemd) {
     if (isStartedAtBoot) {
-      return Finding.ok("boot", "the daemon starts at boot");
+      return Finding.ok(DoctorCheck.BOOT, "the daemon starts at boot");
     }
     var found = "nothing starts the daemon after a reboot";
     return isSystemd
-        ? Finding.fail("boot", found, INSTALL_SERVICE)
-        : Finding.note("boot", found, "have this host's init system run `skep daemon`");
+        ? Finding.fail(DoctorCheck.BOOT, found, INSTALL_SERVICE)
+        : Finding.note(DoctorCheck.BOOT, found, "have this host's init system run `skep daemon`");
   }
 
   /// A port that may be in use.
@@ -78,10 +80,10 @@ public final class HostFindings {
   public static Finding ports(List<LocalPort> ports) {
     var held = ports.stream().filter(port -> !port.isFree()).toList();
     if (held.isEmpty()) {
-      return Finding.ok("ports", listed(ports) + " are free");
+      return Finding.ok(DoctorCheck.OWN_PORTS, listed(ports) + " are free");
     }
     return Finding.fail(
-        "ports",
+        DoctorCheck.OWN_PORTS,
         listed(held) + (held.size() == 1 ? " is" : " are") + " held by another program",
         "ss -ltnp 'sport = :%d'".formatted(held.getFirst().port()));
   }
@@ -102,7 +104,7 @@ public final class HostFindings {
       if (!one.trouble().isEmpty()) {
         findings.add(
             Finding.fail(
-                "ports",
+                DoctorCheck.OWN_PORTS,
                 one.manager() + " cannot be reached at " + one.address() + ": " + one.trouble(),
                 "on %s: let this host in to %s/tcp"
                         .formatted(
@@ -112,7 +114,9 @@ public final class HostFindings {
       }
     }
     if (findings.isEmpty() && !tries.isEmpty()) {
-      findings.add(Finding.ok("ports", "all " + tries.size() + " of the managers can be reached"));
+      findings.add(
+          Finding.ok(
+              DoctorCheck.OWN_PORTS, "all " + tries.size() + " of the managers can be reached"));
     }
     return findings;
   }

@@ -1,5 +1,9 @@
 package skep.shell.system;
 
+import static java.util.stream.Collectors.joining;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import skep.client.OutgoingCheck;
 
@@ -18,23 +22,35 @@ final class OutgoingFindings {
         .toList();
   }
 
+  /// At most one failure, however many managers have it.
   private static List<Finding> ofTarget(List<OutgoingCheck> checks) {
-    var failed = checks.stream().filter(check -> !check.problem().isEmpty()).toList();
     var first = checks.getFirst();
-    return failed.isEmpty()
-        ? List.of(Finding.ok(first.target(), "every manager reaches " + first.url()))
-        : failed.stream().map(OutgoingFindings::failure).toList();
-  }
-
-  private static Finding failure(OutgoingCheck check) {
-    if (!check.tested()) {
-      return Finding.unknown(
-          check.target(), "not tested on %s: %s".formatted(check.node(), check.problem()));
+    var check = first.target().equals(OutgoingCheck.ACME) ? DoctorCheck.ACME : DoctorCheck.WEBHOOK;
+    var findings = new ArrayList<Finding>();
+    var nodes = new LinkedHashMap<String, String>();
+    for (var each : checks) {
+      if (each.problem().isEmpty()) {
+        continue;
+      }
+      if (each.tested()) {
+        nodes.merge(each.problem(), each.node(), (names, name) -> names + ", " + name);
+      } else {
+        findings.add(
+            Finding.unknown(check, "not tested on %s: %s".formatted(each.node(), each.problem())));
+      }
     }
-    return Finding.fail(
-        check.target(),
-        "%s from %s: %s".formatted(check.url(), check.node(), check.problem()),
-        "check the URL, and on %s the CA bundle, the firewall and HTTPS_PROXY in /etc/default/skep"
-            .formatted(check.node()));
+    if (!nodes.isEmpty()) {
+      var causes =
+          nodes.entrySet().stream()
+              .map(cause -> " from %s: %s".formatted(cause.getValue(), cause.getKey()))
+              .collect(joining(";"));
+      var fix =
+          "check the URL, and on %s the CA bundle, the firewall and HTTPS_PROXY in /etc/default/skep"
+              .formatted(String.join(", ", nodes.values()));
+      findings.addFirst(Finding.fail(check, first.url() + causes, fix));
+    }
+    return findings.isEmpty()
+        ? List.of(Finding.ok(check, "every manager reaches " + first.url()))
+        : findings;
   }
 }

@@ -10,7 +10,7 @@ import skep.client.TcpProbe;
 /// Connects from the operator's machine to the published ports of the hosts that it reaches by SSH.
 /// This is the only test that passes a provider's firewall as clients do.
 final class OutsideProbe {
-  private static final String CHECK = "outside";
+  private static final DoctorCheck CHECK = DoctorCheck.OUTSIDE;
   private static final int CONCURRENCY = 50;
 
   private OutsideProbe() {}

@@ -56,37 +56,50 @@ final class ProbeFindings {
       return findings;
     }
     findings.addAll(firewalls());
-    findings.addAll(check("ports", Probe.MANAGER, "nodes reach the managers", this::manager));
     findings.addAll(
-        check("paths", Probe.PATH, "small and full-size packets pass between nodes", this::path));
+        check(DoctorCheck.MANAGER_PORTS, Probe.MANAGER, "nodes reach the managers", this::manager));
+    findings.addAll(
+        check(
+            DoctorCheck.PATHS,
+            Probe.PATH,
+            "small and full-size packets pass between nodes",
+            this::path));
     if (runs(Probe.PATH).isEmpty() && testers.size() > 1) {
       findings.add(
-          Finding.unknown("paths", "not tested: no overlay network is on two ready nodes"));
-    }
-    findings.addAll(check("names", Probe.NAME, "a service's name resolves", ProbeFindings::name));
-    if (runs(Probe.NAME).isEmpty()) {
-      findings.add(Finding.unknown("names", "not tested: no task runs in an overlay network"));
+          Finding.unknown(
+              DoctorCheck.PATHS, "not tested: no overlay network is on two ready nodes"));
     }
     findings.addAll(
-        check("published", Probe.PORT, "ports accept connections from nodes", ProbeFindings::port));
-    var untested = new ArrayList<>(published);
-    runs(Probe.PORT).forEach(run -> untested.remove(run.probe().subject()));
-    if (!untested.isEmpty()) {
-      findings.add(Finding.unknown("published", "not tested: " + String.join(", ", untested)));
+        check(DoctorCheck.NAMES, Probe.NAME, "a service's name resolves", ProbeFindings::name));
+    if (runs(Probe.NAME).isEmpty()) {
+      findings.add(
+          Finding.unknown(DoctorCheck.NAMES, "not tested: no task runs in an overlay network"));
     }
     findings.addAll(
         check(
-            "backends",
+            DoctorCheck.PUBLISHED,
+            Probe.PORT,
+            "ports accept connections from nodes",
+            ProbeFindings::port));
+    var untested = new ArrayList<>(published);
+    runs(Probe.PORT).forEach(run -> untested.remove(run.probe().subject()));
+    if (!untested.isEmpty()) {
+      findings.add(
+          Finding.unknown(DoctorCheck.PUBLISHED, "not tested: " + String.join(", ", untested)));
+    }
+    findings.addAll(
+        check(
+            DoctorCheck.BACKENDS,
             Probe.TASK,
             "tasks behind ports and routes accept connections",
             ProbeFindings::task));
     findings.addAll(
         check(
-            "egress",
+            DoctorCheck.EGRESS,
             Probe.EGRESS,
             "networks have their masquerading rules",
             ProbeFindings::egress));
-    findings.addAll(check("programs", Probe.PROGRAM, "", ProbeFindings::program));
+    findings.addAll(check(DoctorCheck.PROGRAMS, Probe.PROGRAM, "", ProbeFindings::program));
     return findings;
   }
 
@@ -107,10 +120,11 @@ final class ProbeFindings {
             .map(
                 tester ->
                     new Partial(
-                        tester.node().name(), notTested("probes", tester.report().error()))));
+                        tester.node().name(),
+                        notTested(DoctorCheck.PROBES, tester.report().error()))));
   }
 
-  private static Finding notTested(String check, String why) {
+  private static Finding notTested(DoctorCheck check, String why) {
     return Finding.unknown(check, "not tested (%s) on".formatted(why));
   }
 
@@ -123,7 +137,7 @@ final class ProbeFindings {
                         tester.report().firewall().stream()
                             .map(found -> new Partial(tester.node().name(), firewall(found)))));
     return active.isEmpty()
-        ? List.of(Finding.ok("firewall", "no active ufw or firewalld was found"))
+        ? List.of(Finding.ok(DoctorCheck.FIREWALL, "no active ufw or firewalld was found"))
         : active;
   }
 
@@ -133,14 +147,14 @@ final class ProbeFindings {
           firewall.isManaged()
               ? "skep keeps its ports open in %s on"
               : "skep leaves the rules of %s to you on";
-      return Finding.ok("firewall", text.formatted(firewall.name()));
+      return Finding.ok(DoctorCheck.FIREWALL, text.formatted(firewall.name()));
     }
     return firewall.isManaged()
         ? Finding.fail(
-            "firewall",
+            DoctorCheck.FIREWALL,
             "skep cannot change the rules (%s) on".formatted(firewall.error()),
             "there: fix that error, then sudo systemctl restart skep")
-        : notTested("firewall", firewall.error());
+        : notTested(DoctorCheck.FIREWALL, firewall.error());
   }
 
   private List<Run> runs(String kind) {
@@ -154,7 +168,7 @@ final class ProbeFindings {
 
   /// Says `success` only if every probe of the kind has run and passed.
   private List<Finding> check(
-      String check, String kind, String success, Function<Run, Finding> failure) {
+      DoctorCheck check, String kind, String success, Function<Run, Finding> failure) {
     var runs = runs(kind);
     var problems =
         merged(
@@ -191,7 +205,7 @@ final class ProbeFindings {
   private Finding manager(Run run) {
     var probe = run.probe();
     return Finding.fail(
-        "ports",
+        DoctorCheck.MANAGER_PORTS,
         "%s cannot be reached at %s:%d (%s) from"
             .formatted(probe.peer(), probe.address(), probe.port(), run.result().detail()),
         trust(probe.peer(), run.node().status().addr()).orElse(allow(probe.subject(), probe.peer()))
@@ -204,7 +218,7 @@ final class ProbeFindings {
     return switch (run.result().outcome()) {
       case Result.SMALL_ONLY ->
           Finding.fail(
-              "paths",
+              DoctorCheck.PATHS,
               "packets of %d bytes are lost, small ones are not, between %s and"
                   .formatted(probe.mtu(), place),
               "give the hosts' interfaces the MTU that their link carries, or create the network again with"
@@ -212,11 +226,12 @@ final class ProbeFindings {
                   + Math.min(1200, probe.mtu() - 100));
       case Result.NO_TCP ->
           Finding.fail(
-              "paths",
+              DoctorCheck.PATHS,
               "ICMP passes but TCP does not between %s and".formatted(place),
               "a network card may damage checksums; on both hosts: ethtool -K DEVICE tx-checksum-ip-generic off");
       default ->
-          Finding.fail("paths", "no packet passes between %s and".formatted(place), openPath(run));
+          Finding.fail(
+              DoctorCheck.PATHS, "no packet passes between %s and".formatted(place), openPath(run));
     };
   }
 
@@ -238,7 +253,7 @@ final class ProbeFindings {
 
   private static Finding name(Run run) {
     return Finding.fail(
-        "names",
+        DoctorCheck.NAMES,
         "%s does not resolve (%s) on".formatted(run.probe().subject(), run.result().detail()),
         "there: the daemon's log says more");
   }
@@ -246,7 +261,7 @@ final class ProbeFindings {
   private static Finding port(Run run) {
     var probe = run.probe();
     return Finding.fail(
-        "published",
+        DoctorCheck.PUBLISHED,
         "%s of %s cannot be reached (%s) from"
             .formatted(probe.subject(), probe.peer(), run.result().detail()),
         allow(probe.subject(), probe.peer()));
@@ -255,7 +270,7 @@ final class ProbeFindings {
   private static Finding task(Run run) {
     var probe = run.probe();
     return Finding.fail(
-        "backends",
+        DoctorCheck.BACKENDS,
         "%s on %s cannot be reached at %s:%d (%s) from"
             .formatted(
                 probe.subject(),
@@ -271,11 +286,11 @@ final class ProbeFindings {
   private static Finding egress(Run run) {
     return run.result().outcome().equals(Result.NO_FORWARDING)
         ? Finding.fail(
-            "egress",
+            DoctorCheck.EGRESS,
             "tasks cannot connect to the outside: IP forwarding is off on",
             "there: sudo sysctl -w net.ipv4.ip_forward=1")
         : Finding.fail(
-            "egress",
+            DoctorCheck.EGRESS,
             "tasks cannot connect to the outside: Docker's masquerading rules are missing on",
             "there: sudo systemctl restart docker (this restarts its containers)");
   }
@@ -283,7 +298,7 @@ final class ProbeFindings {
   private static Finding program(Run run) {
     var name = run.probe().subject();
     return Finding.note(
-        "programs",
+        DoctorCheck.PROGRAMS,
         "%s, which %s of volumes need, is missing on"
             .formatted(name, name.equals("restic") ? "backups" : "moves, copies and backups"),
         "there: install the package "

@@ -1,6 +1,7 @@
 package skep.shell.system;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -11,7 +12,7 @@ import skep.client.IngressPort;
 import skep.client.NetworkProblem;
 import skep.client.PushedImages.ImageUse;
 import skep.client.RouteInfo;
-import skep.client.SwarmStatus.Manager;
+import skep.client.SwarmStatus;
 import skep.model.Certificate;
 import skep.model.Node;
 import skep.model.VolumeInfo;
@@ -24,9 +25,9 @@ import skep.watch.SwarmReports;
 
 /// Reads the input of [ProblemList] once, for a command.
 ///
-/// @param refused receives the name of each part that the daemon refuses, and why. A part that an
+/// @param refused receives the check of each part that the daemon refuses, and why. A part that an
 ///   earlier version lacks is empty
-public record ProblemReader(CommandContext context, BiConsumer<String, String> refused) {
+public record ProblemReader(CommandContext context, BiConsumer<DoctorCheck, String> refused) {
   private static final int NOT_FOUND = 404;
 
   /// Requests what it reads in one round trip.
@@ -37,13 +38,14 @@ public record ProblemReader(CommandContext context, BiConsumer<String, String> r
   }
 
   public List<Problem> read(
-      List<ServiceHealth> services, List<Node> nodes, List<Manager> managers) {
-    return read(services, nodes, managers, list("volumes", VolumeInfo.class, "skep", "volumes"));
+      List<ServiceHealth> services, List<Node> nodes, Optional<SwarmStatus> status) {
+    return read(
+        services, nodes, status, list(DoctorCheck.VOLUMES, VolumeInfo.class, "skep", "volumes"));
   }
 
   /// The problems of one service. They give no advice about the volumes of others.
   public List<Problem> of(ServiceHealth service, List<Node> nodes) {
-    var volumes = list("volumes", VolumeInfo.class, "skep", "volumes");
+    var volumes = list(DoctorCheck.VOLUMES, VolumeInfo.class, "skep", "volumes");
     var own = new TreeSet<String>();
     for (var volume : volumes) {
       if (volume.services().contains(service.name())) {
@@ -52,7 +54,7 @@ public record ProblemReader(CommandContext context, BiConsumer<String, String> r
       }
     }
     var used = volumes.stream().filter(volume -> own.contains(volume.name())).toList();
-    return read(List.of(service), nodes, List.of(), used).stream()
+    return read(List.of(service), nodes, Optional.empty(), used).stream()
         .filter(problem -> problem.services().contains(service.name()))
         .toList();
   }
@@ -60,23 +62,28 @@ public record ProblemReader(CommandContext context, BiConsumer<String, String> r
   private List<Problem> read(
       List<ServiceHealth> services,
       List<Node> nodes,
-      List<Manager> managers,
+      Optional<SwarmStatus> status,
       List<VolumeInfo> volumes) {
     var reports =
         new SwarmReports(
-            managers,
-            list("ingress", IngressPort.class, "skep", "ingress"),
-            list("routes", RouteInfo.class, "skep", "routes"),
-            list("networks", NetworkProblem.class, "skep", "networks", "problems"),
+            List.of(),
+            list(DoctorCheck.INGRESS, IngressPort.class, "skep", "ingress"),
+            list(DoctorCheck.ROUTES, RouteInfo.class, "skep", "routes"),
+            list(DoctorCheck.NETWORKS, NetworkProblem.class, "skep", "networks", "problems"),
             new SwarmData(
                 volumes,
-                list("volumes", DataWarning.class, "skep", "data-warnings"),
-                list("images", ImageUse.class, "skep", "images")));
-    var certificates = list("certificates", Certificate.class, "certificates");
-    return ProblemList.of(services, nodes, certificates, reports, context.pacer().now());
+                list(DoctorCheck.VOLUMES, DataWarning.class, "skep", "data-warnings"),
+                list(DoctorCheck.IMAGES, ImageUse.class, "skep", "images")));
+    var certificates = list(DoctorCheck.CERTIFICATES, Certificate.class, "certificates");
+    return ProblemList.of(
+        services,
+        nodes,
+        certificates,
+        status.map(reports::with).orElse(reports),
+        context.pacer().now());
   }
 
-  <T> List<T> list(String part, Class<T> type, String... path) {
+  <T> List<T> list(DoctorCheck part, Class<T> type, String... path) {
     try {
       return context.list(type, ApiPath.of(path));
     } catch (ApiException e) {

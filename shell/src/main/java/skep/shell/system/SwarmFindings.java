@@ -35,13 +35,18 @@ public final class SwarmFindings {
     return switch (state) {
       case "active" ->
           error.isEmpty()
-              ? Finding.ok("swarm", info.name() + " is a part of it")
-              : Finding.fail("swarm", info.name() + why, "skep info");
+              ? Finding.ok(DoctorCheck.MEMBERSHIP, info.name() + " is a part of it")
+              : Finding.fail(DoctorCheck.MEMBERSHIP, info.name() + why, "skep info");
       case "inactive" ->
           Finding.note(
-              "swarm", info.name() + " is in none" + why, "skep swarm init, or skep swarm join");
-      case "locked" -> Finding.fail("swarm", info.name() + " is locked" + why, "skep swarm unlock");
-      case String other -> Finding.fail("swarm", info.name() + " is " + other + why, "skep info");
+              DoctorCheck.MEMBERSHIP,
+              info.name() + " is in none" + why,
+              "skep swarm init, or skep swarm join");
+      case "locked" ->
+          Finding.fail(
+              DoctorCheck.MEMBERSHIP, info.name() + " is locked" + why, "skep swarm unlock");
+      case String other ->
+          Finding.fail(DoctorCheck.MEMBERSHIP, info.name() + " is " + other + why, "skep info");
     };
   }
 
@@ -51,17 +56,23 @@ public final class SwarmFindings {
     var found = status.state() + "  " + QuorumText.count(quorum);
     findings.add(
         switch (status.state()) {
-          case "HEALTHY" -> Finding.ok("quorum", found);
-          case "DEGRADED" -> Finding.note("quorum", found, "skep swarm status");
-          case "NO QUORUM" -> Finding.fail("quorum", found, QuorumText.waysOut(quorum));
-          case String _ -> Finding.fail("quorum", status.state(), "skep swarm status");
+          case "HEALTHY" -> Finding.ok(DoctorCheck.QUORUM, found);
+          case "DEGRADED" -> Finding.note(DoctorCheck.QUORUM, found, "skep swarm status");
+          case "NO QUORUM" -> Finding.fail(DoctorCheck.QUORUM, found, QuorumText.waysOut(quorum));
+          case "STALLED" ->
+              Finding.fail(
+                  DoctorCheck.QUORUM,
+                  status.state(),
+                  QuorumText.stalled(status.leader().map(status::nameOf).orElse("a manager")));
+          case String _ -> Finding.fail(DoctorCheck.QUORUM, status.state(), "skep swarm status");
         });
     var notes = new ArrayList<>(status.warnings());
+    status.problems().forEach(problem -> notes.remove(problem.text()));
     for (var manager : status.managers()) {
       manager.problem().ifPresent(text -> findings.add(cannotRunCommands(manager.name(), text)));
       manager.problem().ifPresent(notes::remove);
     }
-    notes.forEach(text -> findings.add(Finding.note("managers", text, "")));
+    notes.forEach(text -> findings.add(Finding.note(DoctorCheck.MANAGERS, text, "")));
     return findings;
   }
 
@@ -72,7 +83,7 @@ public final class SwarmFindings {
 
   private static Finding cannotRunCommands(String manager, String found) {
     return Finding.fail(
-        "managers",
+        DoctorCheck.MANAGERS,
         found,
         "if the managers reach each other's swarm port, on %s: systemctl restart skep"
             .formatted(manager));
@@ -86,43 +97,30 @@ public final class SwarmFindings {
           .clockSkewMs()
           .map(Duration::ofMillis)
           .filter(skew -> skew.abs().compareTo(WORTH_KNOWING) > 0)
-          .ifPresent(skew -> findings.add(clock(manager.name(), skew)));
+          .ifPresent(skew -> findings.add(clock(DoctorCheck.CLOCKS, manager.name(), skew)));
     }
     var own = Duration.between(status.now(), here);
     if (own.abs().compareTo(WORTH_KNOWING) > 0) {
-      findings.add(clock("this machine", own));
+      findings.add(clock(DoctorCheck.OWN_CLOCK, "this machine", own));
     }
     return findings.isEmpty()
-        ? List.of(Finding.ok("clocks", "within a second of each other"))
+        ? List.of(Finding.ok(DoctorCheck.CLOCKS, "within a second of each other"))
         : findings;
   }
 
-  private static Finding clock(String name, Duration skew) {
+  private static Finding clock(DoctorCheck check, String name, Duration skew) {
     var found =
         "%s is %s %s"
             .formatted(name, QuorumText.age(skew.abs()), skew.isNegative() ? "behind" : "ahead");
     var fix = "on " + name + ": timedatectl set-ntp true";
     return skew.abs().compareTo(MOST_SKEW) > 0
-        ? Finding.fail("clocks", found, fix)
-        : Finding.note("clocks", found, fix);
+        ? Finding.fail(check, found, fix)
+        : Finding.note(check, found, fix);
   }
 
   /// The row for one entry of the list of problems.
   public static Finding of(Problem problem) {
-    var check =
-        switch (problem.subject()) {
-          case SERVICE -> "services";
-          case NODE -> "nodes";
-          case DISK -> "disks";
-          case MANAGER -> "manager";
-          case PROXY, PORT -> "ingress";
-          case ROUTE -> "routes";
-          case CERTIFICATE -> "certificates";
-          case NETWORK -> "networks";
-          case VOLUME, DATA -> "volumes";
-          case BACKUP -> "backups";
-          case IMAGE -> "images";
-        };
+    var check = DoctorCheck.of(problem);
     return problem.isError()
         ? Finding.fail(check, problem.text(), problem.fix())
         : Finding.note(check, problem.text(), problem.fix());
@@ -134,11 +132,13 @@ public final class SwarmFindings {
     var ends =
         status.managers().stream().flatMap(each -> each.certificateExpires().stream()).toList();
     if (ends.isEmpty()) {
-      return List.of(Finding.unknown("certificates", "no manager has told when its expires"));
+      return List.of(
+          Finding.unknown(DoctorCheck.CERTIFICATES, "no manager has told when its expires"));
     }
     return ends.stream().anyMatch(status.now().plus(soon)::isAfter)
         ? List.of()
-        : List.of(Finding.ok("certificates", "good for more than " + soon.toDays() + " days"));
+        : List.of(
+            Finding.ok(DoctorCheck.CERTIFICATES, "good for more than " + soon.toDays() + " days"));
   }
 
   /// Nodes that are not ready are in the list of problems.
@@ -150,7 +150,7 @@ public final class SwarmFindings {
       if (NodeHealth.lacksNetworks(node)) {
         findings.add(
             Finding.note(
-                "networks",
+                DoctorCheck.NETWORKS,
                 name
                     + " cannot have overlay networks: its systemd unit is of an earlier skep, or"
                     + " ip, nft or nsenter is missing",
@@ -163,18 +163,18 @@ public final class SwarmFindings {
     }
     if (findings.isEmpty()
         && nodes.stream().allMatch(node -> node.status().state() == NodeState.READY)) {
-      findings.add(Finding.ok("nodes", "all " + nodes.size() + " are ready"));
+      findings.add(Finding.ok(DoctorCheck.NODES, "all " + nodes.size() + " are ready"));
     }
     if (versions.size() > 1) {
       var parts = new ArrayList<String>();
       versions.forEach((version, on) -> parts.add(version + " on " + String.join(" ", on)));
       findings.add(
           Finding.note(
-              "engines",
+              DoctorCheck.ENGINES,
               "not the same: " + String.join(", ", parts),
               "bring them to one version, one node after the other: skep node drain NODE --wait"));
     } else if (!versions.isEmpty()) {
-      findings.add(Finding.ok("engines", "all " + versions.firstKey()));
+      findings.add(Finding.ok(DoctorCheck.ENGINES, "all " + versions.firstKey()));
     }
     return findings;
   }
@@ -183,18 +183,19 @@ public final class SwarmFindings {
   public static List<Finding> tunnels(boolean isEncrypted, List<Node> nodes) {
     var findings = new ArrayList<Finding>();
     for (var node : nodes) {
-      var obstacle = node.description().tunnelObstacle();
-      if (isEncrypted && !node.description().hasPortTunnel()) {
+
+      boolean isReady = node.status().state() == NodeState.READY;
+      if (isEncrypted && isReady && !node.description().hasPortTunnel()) {
         findings.add(
             Finding.fail(
-                "tunnels",
-                "%s gets no tasks with published ports, which are encrypted: it %s"
-                    .formatted(node.name(), obstacle.isEmpty() ? "has no tunnel yet" : obstacle),
+                DoctorCheck.TUNNELS,
+                node.name() + " " + NodeHealth.tunnelProblem(node),
                 "on %s: the daemon's log says more".formatted(node.name())));
       }
     }
     return isEncrypted && findings.isEmpty()
-        ? List.of(Finding.ok("tunnels", "published ports are encrypted between all nodes"))
+        ? List.of(
+            Finding.ok(DoctorCheck.TUNNELS, "published ports are encrypted between all nodes"))
         : findings;
   }
 
@@ -209,7 +210,7 @@ public final class SwarmFindings {
         (service, on) ->
             findings.add(
                 Finding.note(
-                    "sockets",
+                    DoctorCheck.SOCKETS,
                     "%s has the Docker Engine's socket on %s: it controls the host and sees no swarm"
                         .formatted(service, String.join(", ", on)),
                     "skep service update --force " + service)));
@@ -229,15 +230,12 @@ public final class SwarmFindings {
           var found = name + " is " + node.state() + " on " + node.node();
           var why = node.text().isEmpty() ? found : found + ": " + node.text();
           var fix = "skep ingress inspect --pretty " + name;
-          findings.add(
-              node.state().equals("serving") || node.state().equals("degraded")
-                  ? Finding.note("ingress", why, fix)
-                  : Finding.fail("ingress", why, fix));
+          findings.add(Finding.note(DoctorCheck.INGRESS, why, fix));
         }
         for (var source : node.strangers()) {
           findings.add(
               Finding.note(
-                  "ingress",
+                  DoctorCheck.INGRESS,
                   "%s, which is not a node, was blocked from the task behind %s on %s (%d packets dropped)"
                       .formatted(source.address(), name, node.node(), source.packets()),
                   "if it is a node: skep node update --label-add skep.address=%s NODE"
@@ -246,7 +244,8 @@ public final class SwarmFindings {
       }
     }
     return findings.isEmpty() && isServed
-        ? List.of(Finding.ok("ingress", ports.size() + " published, served by every node"))
+        ? List.of(
+            Finding.ok(DoctorCheck.INGRESS, ports.size() + " published, served by every node"))
         : findings;
   }
 
@@ -256,14 +255,15 @@ public final class SwarmFindings {
     for (var check : checks) {
       var on = check.node() + ": " + check.problem();
       if (!check.isChecked()) {
-        findings.add(Finding.unknown("users", on));
+        findings.add(Finding.unknown(DoctorCheck.USERS, on));
       } else if (!check.problem().isEmpty()) {
         var fix = "on %s: %s".formatted(check.node(), check.fix());
-        findings.add(Finding.fail("users", "cannot log in to " + on, fix));
+        findings.add(Finding.fail(DoctorCheck.USERS, "cannot log in to " + on, fix));
       }
     }
     return findings.isEmpty() && !checks.isEmpty()
-        ? List.of(Finding.ok("users", "every manager has their keys, and its sshd allows them"))
+        ? List.of(
+            Finding.ok(DoctorCheck.USERS, "every manager has their keys, and its sshd allows them"))
         : findings;
   }
 }

@@ -215,7 +215,7 @@ class DoctorCommandTest {
     assertThat(SwarmFindings.ingress(List.of(port)))
         .containsExactly(
             Finding.note(
-                "ingress",
+                DoctorCheck.INGRESS,
                 "203.0.113.9, which is not a node, was blocked from the task behind 8080/tcp on n1"
                     + " (4 packets dropped)",
                 "if it is a node: skep node update --label-add skep.address=203.0.113.9 NODE"));
@@ -292,13 +292,13 @@ class DoctorCommandTest {
         .last()
         .isEqualTo(
             Finding.fail(
-                "swarm mode",
+                DoctorCheck.SWARM_MODE,
                 "Docker's own is active; two swarms would run on this host",
                 "docker swarm leave --force"));
     assertThat(
             HostFindings.engine(
                 new HostFindings.Engine.Silent("no answer", "systemctl start docker")))
-        .containsExactly(Finding.fail("engine", "no answer", "systemctl start docker"));
+        .containsExactly(Finding.fail(DoctorCheck.ENGINE, "no answer", "systemctl start docker"));
   }
 
   @Test
@@ -309,11 +309,13 @@ class DoctorCommandTest {
     assertThat(HostFindings.ports(List.of(new LocalPort(2377, false), new LocalPort(7800, true))))
         .isEqualTo(
             Finding.fail(
-                "ports", "2377/tcp is held by another program", "ss -ltnp 'sport = :2377'"));
+                DoctorCheck.OWN_PORTS,
+                "2377/tcp is held by another program",
+                "ss -ltnp 'sport = :2377'"));
     assertThat(HostFindings.dialled(List.of(new Dialled("m2", "10.0.0.2:7800", "timed out"))))
         .containsExactly(
             Finding.fail(
-                "ports",
+                DoctorCheck.OWN_PORTS,
                 "m2 cannot be reached at 10.0.0.2:7800: timed out",
                 "on m2: let this host in to 7800/tcp" + HostFindings.READDRESS));
   }

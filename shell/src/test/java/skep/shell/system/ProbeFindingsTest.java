@@ -32,7 +32,9 @@ class ProbeFindingsTest {
             new ProbeReport(M1.id(), "", Optional.empty(), List.of(result)),
             new ProbeReport(M2.id(), "", Optional.of(UFW), List.of()));
     return new ProbeFindings(List.of(M1, M2), reports)
-        .all(List.of("53/udp")).stream().filter(finding -> finding.check().equals(check)).toList();
+        .all(List.of("53/udp")).stream()
+            .filter(finding -> finding.check().word().equals(check))
+            .toList();
   }
 
   @ParameterizedTest
@@ -75,8 +77,8 @@ class ProbeFindingsTest {
     assertThat(
             new ProbeFindings(List.of(M1, M2, Views.node("n3", "down")), List.of()).all(List.of()))
         .containsExactly(
-            Finding.unknown("probes", "not tested (no report arrived) on m1, m2"),
-            Finding.unknown("probes", "not tested (not ready) on n3"));
+            Finding.unknown(DoctorCheck.PROBES, "not tested (no report arrived) on m1, m2"),
+            Finding.unknown(DoctorCheck.PROBES, "not tested (not ready) on n3"));
   }
 
   @Test

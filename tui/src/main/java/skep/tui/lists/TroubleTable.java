@@ -141,7 +141,8 @@ public final class TroubleTable {
     return switch (problem.subject()) {
       case SERVICE, DATA -> Ref.service(problem.id());
       case NODE, DISK, PROXY, NETWORK -> Ref.node(problem.id());
-      case MANAGER -> new Ref(Ref.Kind.MANAGER, problem.id());
+      // The swarm has no page of its own, and no manager has such an id.
+      case MANAGER, SWARM -> new Ref(Ref.Kind.MANAGER, problem.id());
       case PORT -> new Ref(Ref.Kind.PORT, problem.id());
       case ROUTE -> new Ref(Ref.Kind.ROUTE, problem.id());
       case CERTIFICATE -> new Ref(Ref.Kind.CERTIFICATE, problem.name());

@@ -1,0 +1,37 @@
+package skep.client;
+
+import io.avaje.jsonb.Json;
+import java.util.List;
+import skep.model.Fields;
+import skep.view.Problem;
+import skep.view.ProblemKind;
+import skep.view.Tone;
+
+/// A [Problem] that only managers can see, as part of [SwarmStatus].
+///
+/// @param kind as [ProblemKind#word]; the list is open
+@Json
+public record ReportedProblem(
+    @Json.Property("Kind") String kind,
+    @Json.Property("ID") String id,
+    @Json.Property("Name") String name,
+    @Json.Property("Error") boolean isError,
+    @Json.Property("Cause") String cause,
+    @Json.Property("Text") String text,
+    @Json.Property("Fix") String fix) {
+
+  public ReportedProblem {
+    kind = Fields.text(kind);
+    id = Fields.text(id);
+    name = Fields.text(name);
+    cause = Fields.text(cause);
+    text = Fields.text(text);
+    fix = Fields.text(fix);
+  }
+
+  public Problem toProblem() {
+    var tone = isError ? Tone.BAD : Tone.WARNING;
+    return new Problem(
+        ProblemKind.of(kind), id, name, tone, cause, text, fix, List.of(), List.of());
+  }
+}
