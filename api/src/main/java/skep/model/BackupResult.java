@@ -44,4 +44,9 @@ public record BackupResult(
   public boolean isOnNode() {
     return !snapshot.isEmpty() && destination.startsWith("/");
   }
+
+  /// Whether it is a snapshot of files in a repository, which `skep volume restore` can install.
+  public boolean isRestorable() {
+    return takenAt.isPresent() && !snapshot.isEmpty() && !isDump;
+  }
 }

@@ -108,16 +108,27 @@ public final class StandbyText {
             .anyMatch(home -> List.of("down", CopyInfo.REMOVED).contains(home.nodeState()));
   }
 
-  /// The last snapshot of a lost volume's files outside the swarm, unless the standby copy is at
-  /// least as new.
-  public static Optional<BackupResult> newerBackup(VolumeInfo volume) {
-    var copied = volume.standby().flatMap(StandbyInfo::asOf).orElse(Instant.MIN);
+  /// The last snapshot of a lost volume's files, if a node can read it.
+  private static Optional<BackupResult> restorable(VolumeInfo volume) {
     return volume
         .backup()
         .flatMap(BackupInfo::last)
-        .filter(_ -> isLost(volume))
-        .filter(last -> !last.snapshot().isEmpty() && !last.isDump() && !last.isOnNode())
-        .filter(last -> last.takenAt().filter(copied::isBefore).isPresent());
+        .filter(last -> isLost(volume) && last.isRestorable())
+        .filter(
+            last ->
+                !last.isOnNode()
+                    || volume.copies().stream()
+                        .anyMatch(
+                            copy ->
+                                copy.node().equals(last.node())
+                                    && copy.nodeState().equals(CopyInfo.READY)));
+  }
+
+  /// The last snapshot of a lost volume's files that a node can read, unless the standby copy is at
+  /// least as new.
+  public static Optional<BackupResult> newerBackup(VolumeInfo volume) {
+    var copied = volume.standby().flatMap(StandbyInfo::asOf).orElse(Instant.MIN);
+    return restorable(volume).filter(last -> last.takenAt().filter(copied::isBefore).isPresent());
   }
 
   /// `the last backup is 2h old; restore it: ...`, if there is a [#newerBackup]. The command leaves
@@ -126,28 +137,64 @@ public final class StandbyText {
     return newerBackup(volume)
         .map(
             last ->
-                "the last backup is %s%s old; restore it: skep volume restore --node NODE %s%s"
+                "the last backup is %s%s; restore it: %s"
                     .formatted(
                         isPromotable(volume) ? "newer than the standby copy, " : "",
-                        age(last.takenAt().orElseThrow(), now),
-                        last.volumes().size() > 1 ? "--from " + volume.name() + " " : "",
-                        volume.name()));
+                        backupAge(volume, last, now),
+                        restoreCommand(volume, last, "NODE")));
   }
 
-  /// `the standby copy on n5 is 2m old`, if it can be promoted.
+  /// The newer of a promotable standby copy and the last backup, with both ages and its command.
+  public static String advice(VolumeInfo volume, Instant now) {
+    var newer = newerBackup(volume);
+    if (newer.isEmpty() || !isPromotable(volume)) {
+      return "%s: `%s`".formatted(offer(volume, now).orElse(""), promoteCommand(volume));
+    }
+    var standby = volume.standby().orElseThrow();
+    return "the last backup is %s (the standby copy on %s: %s old): `%s`"
+        .formatted(
+            backupAge(volume, newer.get(), now),
+            standby.node(),
+            age(standby.asOf().orElseThrow(), now),
+            restoreCommand(
+                volume,
+                newer.get(),
+                standby.nodeState().equals(CopyInfo.READY) ? standby.node() : "NODE"));
+  }
+
+  private static String backupAge(VolumeInfo volume, BackupResult last, Instant now) {
+    boolean isDoubted = volume.backup().flatMap(BackupInfo::doubt).isPresent();
+    return age(last.takenAt().orElseThrow(), now)
+        + (isDoubted ? " old, but may lack data" : " old");
+  }
+
+  /// @param node gets the data, unless only one can read the repository
+  private static String restoreCommand(VolumeInfo volume, BackupResult last, String node) {
+    return "skep volume restore --node %s %s%s"
+        .formatted(
+            last.isOnNode() ? last.node() : node,
+            last.volumes().size() > 1 ? "--from " + volume.name() + " " : "",
+            volume.name());
+  }
+
+  /// `the standby copy on n5 is 2m old (the last backup: 5h old)`, if it can be promoted.
   public static Optional<String> offer(VolumeInfo volume, Instant now) {
+    var backup =
+        restorable(volume)
+            .map(last -> " (the last backup: %s)".formatted(backupAge(volume, last, now)));
     return volume
         .standby()
         .filter(_ -> isPromotable(volume))
         .map(
             standby ->
-                "the standby copy on %s%s is %s old"
+                "the standby copy on %s%s is %s old%s"
                     .formatted(
                         standby.node(),
                         standby.nodeState().equals(CopyInfo.READY)
                             ? ""
                             : " (" + standby.nodeState() + ")",
-                        age(standby.asOf().orElseThrow(), now)));
+                        age(standby.asOf().orElseThrow(), now),
+                        backup.orElse("")));
   }
 
   public static String promoteCommand(VolumeInfo volume) {

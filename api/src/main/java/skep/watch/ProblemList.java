@@ -167,7 +167,9 @@ public final class ProblemList {
                 ? ""
                 : "; %s %s for it"
                     .formatted(String.join(", ", waiting), waiting.size() == 1 ? "waits" : "wait"))
-            + promotable.stream().map(volume -> "; " + promotion(volume)).collect(joining())
+            + promotable.stream()
+                .map(volume -> "; " + StandbyText.advice(volume, now))
+                .collect(joining())
             + names(caused, ProblemKind.BACKUP_FAILING, "; no backups of ")
             + names(caused, ProblemKind.VOLUME_COPY, "; it has the standby copy of ")
             + names(caused, ProblemKind.IMAGE_LOST, "; no other node can supply the image ");
@@ -211,13 +213,6 @@ public final class ProblemList {
 
   private static boolean hasHomeOn(VolumeInfo volume, Node node) {
     return volume.copies(CopyRole.HOME).stream().anyMatch(home -> home.nodeId().equals(node.id()));
-  }
-
-  private String promotion(VolumeInfo volume) {
-    return "%s: `%s`"
-            .formatted(
-                StandbyText.offer(volume, now).orElse(""), StandbyText.promoteCommand(volume))
-        + (StandbyText.newerBackup(volume).isPresent() ? " (its last backup is newer)" : "");
   }
 
   private void disk(Node node) {
@@ -508,7 +503,7 @@ public final class ProblemList {
                 ProblemKind.VOLUME_UNAVAILABLE,
                 volume,
                 Tone.BAD,
-                obstacle.get() + "; " + promotion(volume)));
+                obstacle.get() + "; " + StandbyText.advice(volume, now)));
       } else if (obstacle.isPresent() && !isExplained(volume)) {
         boolean isNeeded = volume.type() == VolumeType.LOCAL && !volume.services().isEmpty();
         problems.add(

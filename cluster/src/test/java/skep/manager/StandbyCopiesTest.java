@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import skep.api.view.VolumeView;
 import skep.data.volumes.CopyJobs;
 import skep.manager.requests.ControlRequest;
+import skep.model.BackupResult;
 import skep.model.CopyJob;
 import skep.model.CopyJob.CopyAction;
 import skep.model.Feature;
@@ -26,6 +27,7 @@ import skep.model.ServiceSpec;
 import skep.model.Standby;
 import skep.model.StandbyPolicy;
 import skep.model.Task;
+import skep.model.VolumeBackup;
 import skep.model.VolumeInfo;
 import skep.view.Problem;
 import skep.watch.ProblemList;
@@ -187,6 +189,25 @@ class StandbyCopiesTest {
     swarm.level(Feature.LEVEL, "n3");
     swarm.run();
     assertThat(jobs()).containsExactly("frozen-round n3");
+  }
+
+  @Test
+  void a_service_that_waits_for_lost_data_is_advised_a_newer_backup() {
+    start();
+    var taken = Optional.of(swarm.world.now().plus(Duration.ofMinutes(1)));
+    var last =
+        new BackupResult(
+            "run", "s3:store/shop", "n2", List.of("data"), taken, "1a2b", 9, false, "");
+    swarm.world.put(VolumeBackup.of("data").withLastBackup(Optional.of(last)));
+    swarm.set("n2", NodeState.DOWN);
+    after(Duration.ofHours(3));
+
+    assertThat(swarm.places("db")).contains("last backup is newer").doesNotContain("promote");
+    assertThat(problems())
+        .singleElement()
+        .asString()
+        .endsWith(
+            "the last backup is 3h old (the standby copy on n1: 3h old): `skep volume restore --node n1 data`");
   }
 
   @Test

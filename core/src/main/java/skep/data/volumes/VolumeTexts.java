@@ -1,5 +1,6 @@
 package skep.data.volumes;
 
+import java.time.Instant;
 import java.util.List;
 import skep.model.Constraint;
 import skep.model.Node;
@@ -8,6 +9,7 @@ import skep.model.Node.NodeState;
 import skep.model.Standby;
 import skep.model.TaskCause.CauseKind;
 import skep.model.Volume.Home;
+import skep.model.VolumeBackup;
 import skep.model.VolumeMove;
 import skep.store.TaskReason;
 
@@ -54,7 +56,8 @@ public final class VolumeTexts {
                     node.name()));
   }
 
-  /// `reason` with another way out, if the data of `home` is lost and has a standby copy.
+  /// `reason` with another way out, if the data of `home` is lost and has a standby copy. The text
+  /// is stored, so it has no ages.
   public static TaskReason orPromotion(
       VolumeFacts volumes, String name, Home home, TaskReason reason) {
     var facts = new CopyFacts(volumes);
@@ -68,10 +71,22 @@ public final class VolumeTexts {
             _ -> facts.isLost(home.nodeId()) || (!home.isInDoubt() && !facts.isIntact(name, home)))
         .map(
             copy ->
-                "%s; to continue from the standby copy on %s: `skep volume promote %s`"
+                (hasBackupAfter(volumes, name, copy.asOf(), facts.isLost(home.nodeId()))
+                        ? "%s; its last backup is newer than the standby copy on %s; see `skep volume inspect --pretty %s`"
+                        : "%s; to continue from the standby copy on %s: `skep volume promote %s`")
                     .formatted(reason.text().split("; ", 2)[0], copy.location().nodeName(), name))
         .map(text -> new TaskReason(reason.cause(), text))
         .orElse(reason);
+  }
+
+  /// @param isHomeLost whether a repository in a directory is out of reach too
+  private static boolean hasBackupAfter(
+      VolumeFacts volumes, String name, Instant time, boolean isHomeLost) {
+    return volumes.state().all(VolumeBackup.KIND).values().stream()
+        .flatMap(backup -> backup.lastBackup().stream())
+        .filter(last -> last.isRestorable() && last.volumes().contains(name))
+        .filter(last -> !(isHomeLost && last.isOnNode()))
+        .anyMatch(last -> last.takenAt().orElseThrow().isAfter(time));
   }
 
   /// A move holds the volume's tasks.

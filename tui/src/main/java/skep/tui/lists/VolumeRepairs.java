@@ -78,7 +78,7 @@ record VolumeRepairs(DashRows rows, VolumeInfo volume) {
 
   private Optional<RepairStep> restore() {
     return lastBackup()
-        .filter(last -> !last.snapshot().isEmpty() && !last.isDump())
+        .filter(BackupResult::isRestorable)
         .flatMap(last -> target(last).map(node -> restore(last, node)));
   }
 
@@ -94,16 +94,24 @@ record VolumeRepairs(DashRows rows, VolumeInfo volume) {
                             && (!canPromote(each) || StandbyText.newerBackup(each).isPresent()));
     var names = isWhole ? last.volumes() : List.of(volume.name());
     var first = quoted(names.getFirst());
+    // The command offers both snapshots, because only the repository knows the good one's age.
+    var doubt = volume.backup().flatMap(BackupInfo::doubt);
     return new RepairStep(
-        "restore %s on %s from the last backup".formatted(String.join(", ", names), node.name()),
-        "Loses what was written after " + when(last.takenAt().orElseThrow()),
+        "restore %s on %s from %s"
+            .formatted(
+                String.join(", ", names),
+                node.name(),
+                doubt.isPresent() ? "a backup that you choose" : "the last backup"),
+        doubt
+            .map("The last backup may lack data: %s. Offers that snapshot too."::formatted)
+            .orElse("Loses what was written after " + when(last.takenAt().orElseThrow())),
         "volume restore --node %s %s%s"
             .formatted(Repairs.word(rows, node), isWhole ? "" : "--from " + first + " ", first),
         Start.ASKS);
   }
 
   /// A node that can read the backup: if possible one that may run the services, then the home,
-  /// then the least busy.
+  /// then that of the standby copy, as the problem advises, then the least busy.
   private Optional<NodeHealth> target(BackupResult last) {
     var constraints =
         rows.services().stream()
@@ -115,6 +123,8 @@ record VolumeRepairs(DashRows rows, VolumeInfo volume) {
         .min(
             Comparator.comparing((NodeHealth node) -> !Constraint.allMet(constraints, node.node()))
                 .thenComparing(node -> volume.copyOn(node.node().id()).isEmpty())
+                .thenComparing(
+                    node -> volume.standby().filter(it -> it.node().equals(node.name())).isEmpty())
                 .thenComparingInt(NodeHealth::running));
   }
 

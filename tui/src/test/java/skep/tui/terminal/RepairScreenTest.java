@@ -74,6 +74,11 @@ final class RepairScreenTest {
             """);
 
     Golden.check("repair-newer-backup-160x45", steps(new Size(160, 45), volumes));
+
+    var hold = "\"Retention\":{\"Hold\":\"the data has shrunk since snapshot 1a2b\"},\"Last\":";
+    Golden.check(
+        "repair-distrusted-backup-160x45",
+        steps(new Size(160, 45), volumes.replace("\"Last\":", hold)));
   }
 
   @ParameterizedTest
