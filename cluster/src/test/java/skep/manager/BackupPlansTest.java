@@ -343,12 +343,18 @@ class BackupPlansTest {
     var hold =
         RetentionGuard.previous(stored("data"))
             .flatMap(previous -> RetentionGuard.objection(previous, now));
+    var tag =
+        RetentionGuard.forOrder(stored("data"))
+            .flatMap(previous -> RetentionGuard.lastGood(run, previous, now));
     var result =
         run.failed("")
             .withTakenAt(Optional.of(world.now()))
             .withSnapshot(run.id())
             .withSizeBytes(now.sizeBytes());
     world.put(runs().ended(stored("data"), result, Optional.of(now.withHold(hold.orElse("")))));
+    assertThat(tag)
+        .as("the snapshot's tag")
+        .isEqualTo(stored("data").retention().flatMap(BackupRetention::lastGood));
     return hold.isEmpty() && !run.plan().keep().isEmpty();
   }
 

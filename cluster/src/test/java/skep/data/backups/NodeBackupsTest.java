@@ -345,6 +345,17 @@ class NodeBackupsTest {
     assertThat(node.copies()).isEmpty();
   }
 
+  @Test
+  void the_first_snapshot_of_a_dump_that_has_shrunk_names_the_last_good_one() throws Exception {
+    var plain = order("night", "swarm", Map.of("schedule", "@daily", "keep", "last=1", "command", "echo rows"));
+    var volumes = new TreeMap<>(Map.of("data", new BackupRetention.BackedUpVolume("", 10)));
+    var previous = Optional.of(new BackupRetention("1a2b3c4d", 10, volumes, "", List.of()));
+
+    assertThat(run(new BackupOrder("data", plain.run(), plain.access(), "swarm", true, previous)).error()).isEmpty();
+
+    assertThat(snapshots()).extracting(BackupSnapshot::lastGood).containsExactly(Optional.of("1a2b3c4d"));
+  }
+
   private BackupProgress scheduled(String id, Optional<BackupRetention> previous) {
     var plain = order(id, "swarm", Map.of("schedule", "@daily", "keep", "last=1"));
     var source =
@@ -378,15 +389,7 @@ class NodeBackupsTest {
     node.disk.mark("data", new Marker("old", 1));
     sh(data, "rm sparse");
     assertThat(scheduled("shrunk", second).retention().orElseThrow().hold()).contains("has shrunk");
-    var good = Optional.of(second.orElseThrow().snapshot());
-    var held = second.map(it -> it.withHold("it has shrunk since snapshot 1a2b3c4d"));
-    scheduled(
-        "held",
-        held.map(
-            it -> new BackupRetention("x", Long.MAX_VALUE, it.volumes(), it.hold(), List.of())));
-    assertThat(snapshots())
-        .extracting(BackupSnapshot::lastGood)
-        .containsExactlyInAnyOrder(Optional.empty(), good, good, Optional.of("1a2b3c4d"));
+    assertThat(snapshots()).hasSize(3);
   }
 
   @Test

@@ -2,6 +2,9 @@ package skep.shell.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import skep.base.ChildProcess;
+import skep.base.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -185,5 +188,28 @@ class BackupCommandsTest {
             "swarm restore --repo /b " + file)) {
       Run.of(api(), line).exits(2);
     }
+  }
+
+  @Test
+  void a_state_that_has_shrunk_is_restored_only_by_its_id() throws IOException {
+    assumeTrue(ChildProcess.lookUp("restic").isPresent(), "no restic program on the PATH");
+    Files.writeString(directory.resolve("password"), "pw");
+    var script =
+        """
+        export RESTIC_REPOSITORY=repo RESTIC_PASSWORD=pw
+        store() { echo x | restic --no-cache backup --json --stdin --stdin-filename dump --tag volume=_swarm "$@"; }
+        restic --no-cache init >/dev/null
+        good=$(store | sed -n 's/.*"snapshot_id":"\\(.\\{8\\}\\).*/\\1/p')
+        store --tag "last-good=$good" >/dev/null
+        printf %s "$good"
+        """;
+    var good = Subprocess.of("sh", "-ec", script).in(directory).run().stdout();
+    var api = api();
+
+    var run = Run.of(api, "swarm restore --repo %1$s/repo --passphrase-file %1$s/password".formatted(directory));
+
+    assertThat(good).hasSize(8);
+    assertThat(run.exits(9).err()).contains("may lack data", "the last good one with --snapshot " + good);
+    assertThat(api.calls).isEmpty();
   }
 }
