@@ -58,7 +58,7 @@ final class ReplTest {
       screen.type("sh").press("Tab").shows("service inspect shop");
       screen.press("C-u").type("node inspect ").press("Tab");
       screen.shows("node1 +\\(leader ready, ").shows("node5 +\\(worker ready, ");
-      screen.press("C-u").line("service rm shop").shows("^shop$");
+      screen.press("C-u").line("service rm shop").shows("^shop\nlocal .*›$");
       screen.press("C-d").shows("ENDED 0");
     }
   }
@@ -159,7 +159,8 @@ final class ReplTest {
             30,
             environment("xterm-256color"),
             "stty -a >" + before + "; " + command("") + "; stty -a >" + after)) {
-      screen.shows(START, PROMPT).line("node ls").shows("node5").press("C-d").shows("ENDED 0");
+      screen.shows(START, PROMPT).line("node ls").shows("node5.*\nlocal .*›$");
+      screen.press("C-d").shows("ENDED 0");
       assertThat(Path.of(after)).hasSameTextualContentAs(Path.of(before));
     }
   }
