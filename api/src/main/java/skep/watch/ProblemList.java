@@ -370,7 +370,7 @@ public final class ProblemList {
             .anyMatch(other -> isUnwell(other) && awaitedServices(other).isEmpty());
   }
 
-  /// Waiting for a service that is on its way up is part of every ordered deployment.
+  /// Waiting for a service that starts, or runs to its end, is part of every ordered deployment.
   private boolean waitsForStart(ServiceHealth health) {
     var awaited = awaitedServices(health);
     return health
@@ -379,10 +379,10 @@ public final class ProblemList {
             .isPresent()
         && services.stream()
             .filter(other -> awaited.contains(other.name()))
+            .map(ServiceHealth::state)
             .anyMatch(
-                other ->
-                    other.state() == ServiceState.STARTING
-                        || other.state() == ServiceState.UPDATING);
+                List.of(ServiceState.STARTING, ServiceState.UPDATING, ServiceState.RUNNING)
+                    ::contains);
   }
 
   private void managers() {

@@ -190,6 +190,19 @@ class StandbyCopiesTest {
   }
 
   @Test
+  void a_copy_that_is_late_because_its_node_is_down_is_part_of_that_problem() {
+    start();
+    swarm.set("n1", NodeState.DOWN);
+    after(Duration.ofMinutes(12));
+
+    assertThat(problems())
+        .singleElement()
+        .asString()
+        .startsWith("n1 is down")
+        .endsWith("it has the standby copy of data");
+  }
+
+  @Test
   void a_lost_home_waits_for_a_person_and_never_runs_on_its_older_data() {
     start();
     var old = swarm.live("db").getFirst();

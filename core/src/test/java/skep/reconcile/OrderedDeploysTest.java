@@ -44,6 +44,7 @@ import skep.routing.IngressRouter;
 import skep.store.Draft;
 import skep.store.StoredObjects;
 import skep.store.TaskReason;
+import skep.view.Problem;
 import skep.view.ServiceHealth;
 import skep.watch.ProblemList;
 import skep.watch.SwarmReports;
@@ -422,6 +423,27 @@ final class OrderedDeploysTest {
     assertThat(hold("proxy")).isEqualTo("waits for migrate to complete successfully");
     end("migrate", TaskState.COMPLETE);
     assertThat(images("proxy")).containsExactly("proxy:2");
+  }
+
+  @Test
+  void waiting_for_a_dependency_that_starts_is_no_problem_for_ten_minutes() {
+    up(web(1), migrate(1));
+    world.run();
+    assertThat(problems()).isEmpty();
+
+    world.pass(Duration.ofMinutes(10));
+    assertThat(problems()).singleElement().asString().startsWith("web waits");
+  }
+
+  private List<String> problems() {
+    var nodes = List.copyOf(world.state().nodes().values());
+    var services =
+        world.state().services().values().stream()
+            .map(service -> ServiceHealth.of(service, tasks(service.name()), nodes, world.now()))
+            .toList();
+    return ProblemList.of(services, nodes, List.of(), SwarmReports.NONE, world.now()).stream()
+        .map(Problem::text)
+        .toList();
   }
 
   @Test

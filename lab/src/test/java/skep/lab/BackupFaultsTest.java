@@ -96,7 +96,7 @@ final class BackupFaultsTest {
         .ok();
     swarm.skep().host(2).kill();
     assertThat(cut.join().stderr()).contains("docker-node02 went down");
-    assertThat(swarm.typed("doctor").stdout()).contains("the backup of volume pgdata failed");
+    assertThat(swarm.typed("doctor").stdout()).contains("no backups of pgdata");
     assertThat(swarm.sh(3, "ls /var/tmp/sftp/locks").ok()).as("a stale lock").isNotEmpty();
     reboot(swarm, 2);
     swarm.awaitPostgres();

@@ -24,6 +24,7 @@ import skep.model.ClientAddress;
 import skep.model.ClusterObject;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.model.NodeDescription;
 import skep.model.OomKills;
 import skep.model.ScheduleStatus;
 import skep.model.ScheduleStatus.RunState;
@@ -205,6 +206,15 @@ final class FaultySwarm {
         List.of(
             nodes.getFirst(),
             node.withDescription(node.description().withFullDisk(Optional.of("/data"))));
+    return this;
+  }
+
+  FaultySwarm lostDataPath() {
+    var node = nodes.getLast();
+    var path = json(NodeDescription.DataPath.class, "{'Addr':'10.9.0.2'}");
+    var description =
+        node.description().withAddresses(List.of("192.0.2.2/24")).withDataPath(Optional.of(path));
+    nodes = List.of(nodes.getFirst(), node.withDescription(description));
     return this;
   }
 

@@ -108,6 +108,14 @@ final class ProblemsEverywhereTest {
             "failing",
             false),
         new Fault(
+            "data path address is gone",
+            FaultySwarm::lostDataPath,
+            Tone.WARNING,
+            "no longer has its data path address",
+            "skep swarm readdress --data-path-addr",
+            "warning",
+            false),
+        new Fault(
             "disk is full",
             FaultySwarm::fullDisk,
             Tone.BAD,

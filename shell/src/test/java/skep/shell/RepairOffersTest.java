@@ -79,6 +79,9 @@ final class RepairOffersTest {
     var log = new ByHand("the cause is on a manager's host", "see the log");
     REMEDIES.put("background job fails", log);
     REMEDIES.put("a later version reports a new kind", log);
+    REMEDIES.put(
+        "data path address is gone",
+        new ByHand("only the user knows the right address", "skep swarm readdress"));
     keys("disk is full", "i1y", "image prune", "remove unused images");
     keys("task crashes", "i1y", AGAIN, "does not try again by itself");
     keys("image is missing", "i1web:2\n", "service update --detach web --image web:2", "--image");

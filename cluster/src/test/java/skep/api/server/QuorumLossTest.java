@@ -164,6 +164,17 @@ class QuorumLossTest {
         .doesNotContain("secret");
   }
 
+  @Test
+  void a_node_without_a_tunnel_is_a_problem_once_ports_are_encrypted() {
+    assertThat(kinds(status())).doesNotContain("tunnel-missing");
+    var cluster = manager.state().cluster().orElseThrow();
+
+    manager.write(
+        draft -> draft.put(cluster.withSpec(cluster.spec().withEncryptPorts(Optional.of(true)))));
+
+    assertThat(kinds(status())).contains("tunnel-missing");
+  }
+
   private static List<String> kinds(SwarmStatus status) {
     return status.problems().stream().map(ReportedProblem::kind).toList();
   }
