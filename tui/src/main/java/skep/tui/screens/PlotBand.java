@@ -124,18 +124,22 @@ final class PlotBand {
     if (deploys.stream().anyMatch(at -> !at.isBefore(since) && !at.isAfter(until))) {
       line = line.plus(" ▲", Style.STRONG).plus(" deploy ", Style.DIM);
     }
-    if (recorded.filter(PlotBand::lacksNodes).isPresent()) {
-      line = line.plus(" some minutes lack a node ", Style.WARN);
+    // No warning: the minute in which a node joins is incomplete, and an absent node is a problem.
+    var incomplete = recorded.flatMap(PlotBand::lastIncomplete);
+    if (incomplete.isPresent()) {
+      line = line.plus(" sums of " + sight.minute(incomplete.get()) + " lack a node ", Style.DIM);
     }
     var notes = recorded.map(SeriesInRange::history).map(StatsHistory::notes).orElse(List.of());
     return notes.isEmpty() ? line : line.plus(" " + String.join("; ", notes) + " ", Style.WARN);
   }
 
-  /// Whether a step has all its minutes and is still incomplete, so that its sums may be too low.
-  private static boolean lacksNodes(SeriesInRange found) {
+  /// The last step that has all its minutes and is still incomplete, so its sums may be too low.
+  private static Optional<Instant> lastIncomplete(SeriesInRange found) {
     long whole = found.history().step().toMinutes();
     return found.series().points().stream()
-        .anyMatch(point -> point.isPartial() && point.minutes() >= whole);
+        .filter(point -> point.isPartial() && point.minutes() >= whole)
+        .map(StatsPoint::time)
+        .max(Instant::compareTo);
   }
 
   private void addRecorded(SeriesInRange found) {

@@ -71,8 +71,8 @@ final class PastTest {
   }
 
   @Test
-  void plots_say_when_a_minute_lacks_a_node() {
-    assertThat(screen(at(after("1"), SampleRecord.PARTIAL))).contains("some minutes lack a node");
+  void plots_say_which_minute_lacks_a_node() {
+    assertThat(screen(at(after("1"), SampleRecord.PARTIAL))).contains("sums of 08:01 lack a node");
     assertThat(screen(at(after("1"), SampleRecord.BURST))).doesNotContain("lack a node");
   }
 
