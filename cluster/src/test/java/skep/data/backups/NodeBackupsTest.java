@@ -347,13 +347,22 @@ class NodeBackupsTest {
 
   @Test
   void the_first_snapshot_of_a_dump_that_has_shrunk_names_the_last_good_one() throws Exception {
-    var plain = order("night", "swarm", Map.of("schedule", "@daily", "keep", "last=1", "command", "echo rows"));
+    var plain =
+        order(
+            "night",
+            "swarm",
+            Map.of("schedule", "@daily", "keep", "last=1", "command", "echo rows"));
     var volumes = new TreeMap<>(Map.of("data", new BackupRetention.BackedUpVolume("", 10)));
     var previous = Optional.of(new BackupRetention("1a2b3c4d", 10, volumes, "", List.of()));
 
-    assertThat(run(new BackupOrder("data", plain.run(), plain.access(), "swarm", true, previous)).error()).isEmpty();
+    assertThat(
+            run(new BackupOrder("data", plain.run(), plain.access(), "swarm", true, previous))
+                .error())
+        .isEmpty();
 
-    assertThat(snapshots()).extracting(BackupSnapshot::lastGood).containsExactly(Optional.of("1a2b3c4d"));
+    assertThat(snapshots())
+        .extracting(BackupSnapshot::lastGood)
+        .containsExactly(Optional.of("1a2b3c4d"));
   }
 
   private BackupProgress scheduled(String id, Optional<BackupRetention> previous) {

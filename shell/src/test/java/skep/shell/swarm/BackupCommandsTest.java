@@ -1,10 +1,8 @@
 package skep.shell.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import skep.base.ChildProcess;
-import skep.base.Subprocess;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.backup.BackupFile;
+import skep.base.ChildProcess;
+import skep.base.Subprocess;
 import skep.client.SwarmRequests.Recovered;
 import skep.model.Backup;
 import skep.model.Epoch;
@@ -206,10 +206,14 @@ class BackupCommandsTest {
     var good = Subprocess.of("sh", "-ec", script).in(directory).run().stdout();
     var api = api();
 
-    var run = Run.of(api, "swarm restore --repo %1$s/repo --passphrase-file %1$s/password".formatted(directory));
+    var run =
+        Run.of(
+            api,
+            "swarm restore --repo %1$s/repo --passphrase-file %1$s/password".formatted(directory));
 
     assertThat(good).hasSize(8);
-    assertThat(run.exits(9).err()).contains("may lack data", "the last good one with --snapshot " + good);
+    assertThat(run.exits(9).err())
+        .contains("may lack data", "the last good one with --snapshot " + good);
     assertThat(api.calls).isEmpty();
   }
 }
