@@ -25,7 +25,7 @@ public record StackOrigin(
     @Json.Property("Selection") FileSelection selection,
     @Json.Property("Source") Optional<RevisionSource> source,
     @Json.Property("InPlace") Optional<InPlaceSite> inPlace,
-    @Json.Property("HostData") Optional<HostData> hostData)
+    @Json.Property("HostData") Optional<WrittenPaths> hostData)
     implements ClusterObject {
   public static final ObjectKind<StackOrigin> KIND =
       new ObjectKind<>("StackOrigin", "STACK_ORIGIN", StackOrigin.class, Access.HIDDEN);
@@ -60,11 +60,11 @@ public record StackOrigin(
   /// @param directories absolute paths on the hosts
   /// @param devices what volumes' drivers mount, such as NFS exports
   @Json
-  public record HostData(
+  public record WrittenPaths(
       @Json.Property("Project") String project,
       @Json.Property("Directories") List<String> directories,
       @Json.Property("Devices") List<String> devices) {
-    public HostData {
+    public WrittenPaths {
       project = Fields.text(project);
       directories = Fields.list(directories);
       devices = Fields.list(devices);
@@ -162,7 +162,7 @@ public record StackOrigin(
     return new StackOrigin(id, version, updatedAt, location, selection, source, site, hostData);
   }
 
-  public StackOrigin withHostData(Optional<HostData> data) {
+  public StackOrigin withHostData(Optional<WrittenPaths> data) {
     return new StackOrigin(id, version, updatedAt, location, selection, source, inPlace, data);
   }
 }

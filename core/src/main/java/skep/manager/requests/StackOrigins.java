@@ -9,7 +9,7 @@ import skep.model.ComposeLabels;
 import skep.model.Feature;
 import skep.model.Service;
 import skep.model.StackOrigin;
-import skep.model.StackOrigin.HostData;
+import skep.model.StackOrigin.WrittenPaths;
 import skep.model.Volume;
 import skep.revisions.Revisions;
 import skep.store.ClusterState;
@@ -86,7 +86,7 @@ public final class StackOrigins {
     }
   }
 
-  private static Optional<HostData> hostData(
+  private static Optional<WrittenPaths> hostData(
       ClusterState state, StackOrigin given, Optional<StackOrigin> stored) {
     if (!state.managersWithout(Feature.HOST_DATA).isEmpty()) {
       return Optional.empty();

@@ -16,7 +16,7 @@ import skep.model.ProjectMount;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.StackOrigin;
-import skep.model.StackOrigin.HostData;
+import skep.model.StackOrigin.WrittenPaths;
 import skep.project.files.HostMounts;
 import skep.project.stack.SpecJson;
 import skep.spec.DataMounts;
@@ -73,8 +73,8 @@ final class DataClashes {
   ///
   /// @param specs with their final mounts
   /// @param kept the stored record, if the deployment leaves services out
-  static HostData hostData(
-      String project, String directory, StackSpecs specs, Optional<HostData> kept) {
+  static WrittenPaths hostData(
+      String project, String directory, StackSpecs specs, Optional<WrittenPaths> kept) {
     var stores =
         Stream.concat(
                 kept.stream().flatMap(DataClashes::stores),
@@ -83,7 +83,7 @@ final class DataClashes {
                     .filter(mount -> !mount.readOnly())
                     .flatMap(mount -> stores(directory, mount).stream()))
             .toList();
-    return new HostData(
+    return new WrittenPaths(
         project, names(stores, StoreKind.HOST_PATH), names(stores, StoreKind.DEVICE));
   }
 
@@ -96,7 +96,7 @@ final class DataClashes {
         .toList();
   }
 
-  private static Stream<DataStore> stores(HostData data) {
+  private static Stream<DataStore> stores(WrittenPaths data) {
     return Stream.concat(
         data.directories().stream().map(path -> new DataStore(StoreKind.HOST_PATH, path)),
         data.devices().stream().map(device -> new DataStore(StoreKind.DEVICE, device)));

@@ -15,7 +15,7 @@ import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.StackOrigin;
-import skep.model.StackOrigin.HostData;
+import skep.model.StackOrigin.WrittenPaths;
 import skep.project.data.DataGuard;
 import skep.project.data.MountRecorder;
 import skep.project.data.VolumeCensus;
@@ -133,7 +133,7 @@ final class UpAttempt {
             || !leftOut().isEmpty()
             || app.specs().services().keySet().stream().anyMatch(adjusted::withholds);
     var kept =
-        isPartial ? guard.stored().flatMap(StackOrigin::hostData) : Optional.<HostData>empty();
+        isPartial ? guard.stored().flatMap(StackOrigin::hostData) : Optional.<WrittenPaths>empty();
     var hostData = DataClashes.hostData(data.usualName(), app.directory(), specs, kept);
     return new StackWrite(specs)
         .from(origin.map(it -> it.withHostData(Optional.of(hostData))))

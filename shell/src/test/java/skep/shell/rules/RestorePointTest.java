@@ -19,15 +19,6 @@ import skep.shell.Run;
 /// lost data. Each backup is dated to a day of January 2026.
 final class RestorePointTest {
   private static final Map<String, String> ENVIRONMENT = Map.of("HOME", "/nowhere", "RESTIC", "pw");
-  private static final String FILE =
-      """
-      services:
-        db: {<<: *base, volumes: ["data:/data"], environment: {PASSWORD: "${PASSWORD:?}"}, secrets: [key]}
-        web: {<<: *base, volumes: ["uploads:/up"]}
-      volumes: {data: {name: pgdata}, uploads: {}}
-      secrets: {key: {external: true}, restic: {environment: RESTIC}}
-      x-skep-backup: {repo: %s, password-secret: restic, schedule: "0 0 29 2 *", keep: last=9}
-      """;
 
   @TempDir Path directory;
   private int dated;
@@ -113,9 +104,20 @@ final class RestorePointTest {
     }
   }
 
+  private String composeFile() {
+    return """
+      services:
+        db: {<<: *base, volumes: ["data:/data"], environment: {PASSWORD: "${PASSWORD:?}"}, secrets: [key]}
+        web: {<<: *base, volumes: ["uploads:/up"]}
+      volumes: {data: {name: pgdata}, uploads: {}}
+      secrets: {key: {external: true}, restic: {environment: RESTIC}}
+      x-skep-backup: {repo: %s, password-secret: restic, schedule: "0 0 29 2 *", keep: last=9}
+      """.formatted(directory.resolve("repository"));
+  }
+
   private ScriptedSwarm deployed() throws IOException {
     ComposeDirectory.create(directory, "shop")
-        .compose(FILE.formatted(directory.resolve("repository")));
+        .compose(composeFile());
     var swarm = new ScriptedSwarm();
     swarm.skep("secret create key " + Files.writeString(directory.resolve("key"), "old")).exits(0);
     swarm.skep("env set -p shop PASSWORD=old").exits(0);

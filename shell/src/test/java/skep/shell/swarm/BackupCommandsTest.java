@@ -14,7 +14,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.backup.BackupFile;
-import skep.base.ChildProcess;
 import skep.base.Subprocess;
 import skep.client.SwarmRequests.Recovered;
 import skep.model.Backup;
@@ -192,7 +191,7 @@ class BackupCommandsTest {
 
   @Test
   void a_state_that_has_shrunk_is_restored_only_by_its_id() throws IOException {
-    assumeTrue(ChildProcess.lookUp("restic").isPresent(), "no restic program on the PATH");
+    assumeTrue(Subprocess.of("restic", "version").run().isOk(), "no restic program on the PATH");
     Files.writeString(directory.resolve("password"), "pw");
     var script =
         """
