@@ -112,12 +112,12 @@ final class RestorePointTest {
       volumes: {data: {name: pgdata}, uploads: {}}
       secrets: {key: {external: true}, restic: {environment: RESTIC}}
       x-skep-backup: {repo: %s, password-secret: restic, schedule: "0 0 29 2 *", keep: last=9}
-      """.formatted(directory.resolve("repository"));
+      """
+        .formatted(directory.resolve("repository"));
   }
 
   private ScriptedSwarm deployed() throws IOException {
-    ComposeDirectory.create(directory, "shop")
-        .compose(composeFile());
+    ComposeDirectory.create(directory, "shop").compose(composeFile());
     var swarm = new ScriptedSwarm();
     swarm.skep("secret create key " + Files.writeString(directory.resolve("key"), "old")).exits(0);
     swarm.skep("env set -p shop PASSWORD=old").exits(0);
