@@ -9,6 +9,7 @@ import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.view.Problem;
 import skep.view.Problem.Subject;
+import skep.view.ProblemKind;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 import skep.view.Tone;
@@ -97,7 +98,11 @@ public final class TroubleTable {
     var failing = service.filter(row -> row.state() == ServiceState.FAILING);
     var repair = Repairs.of(sight, problem);
     var hint =
-        hint(sight, problem, repair, failing.isPresent() || Repairs.isFailingRoute(sight, problem));
+        hint(
+            sight,
+            problem,
+            repair,
+            failing.isPresent() || problem.kind() == ProblemKind.ROUTE_FAILING);
     return new Trouble(
         ref(problem),
         problem.tone(),
@@ -136,7 +141,8 @@ public final class TroubleTable {
     return switch (problem.subject()) {
       case SERVICE, DATA -> Ref.service(problem.id());
       case NODE, DISK, PROXY, NETWORK -> Ref.node(problem.id());
-      case MANAGER -> new Ref(Ref.Kind.MANAGER, problem.id());
+      // The swarm has no page of its own, and no manager has such an id.
+      case MANAGER, SWARM -> new Ref(Ref.Kind.MANAGER, problem.id());
       case PORT -> new Ref(Ref.Kind.PORT, problem.id());
       case ROUTE -> new Ref(Ref.Kind.ROUTE, problem.id());
       case CERTIFICATE -> new Ref(Ref.Kind.CERTIFICATE, problem.name());
