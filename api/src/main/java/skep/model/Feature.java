@@ -80,6 +80,7 @@ public record Feature(String name, int level) {
   public static final Feature DEPLOYMENTS = new Feature("the verdict of a deployment", 44);
   public static final Feature UNHEALTHY_TASKS = new Feature("an unhealthy task that runs on", 44);
   public static final Feature OWN_ADDRESSES = new Feature("a task with its service's address", 44);
+  public static final Feature ORDERED_STOPS = new Feature("an ordered stop", 44);
   public static final Feature KEPT_IMAGES = new Feature("the images of removed services", 44);
   public static final Feature CONTAINER_NAMES = new Feature("the name of a container", 44);
   public static final Feature CREATED_SERVICES = new Feature("`compose create`", 44);

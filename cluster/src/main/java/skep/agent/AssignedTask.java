@@ -29,6 +29,7 @@ import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskCause.CauseKind;
 import skep.model.Volume;
+import skep.orchestrator.StopOrder;
 
 /// A task on this node: assigned by a manager, or known only by its container. Owned by the loop.
 final class AssignedTask {
@@ -160,7 +161,9 @@ final class AssignedTask {
 
   /// Whether its container has stopped or is to stop.
   boolean isLeaving() {
-    return task.map(AgentReconciler::wantsStop).orElse(true) || seen.status().state().isTerminal();
+    return task.map(known -> AgentReconciler.wantsStop(known) || StopOrder.isMarked(known))
+            .orElse(true)
+        || seen.status().state().isTerminal();
   }
 
   /// Includes a container that was not inspected since it was told to start.
@@ -191,7 +194,8 @@ final class AssignedTask {
   /// Accepts the manager's version of the task. The more advanced of the two statuses is kept.
   ///
   /// @param data of secrets and configs that came with it, by version id
-  void assign(Task assigned, SortedMap<String, FileSpec> data, NodeDescription node) {
+  void assign(Task sent, SortedMap<String, FileSpec> data, NodeDescription node) {
+    var assigned = task.map(known -> StopOrder.withEarlierLabels(sent, known)).orElse(sent);
     name = assigned.name();
     serviceName = assigned.serviceName();
     // A removed service has no labels, and its tasks may be sent again before they are to stop.

@@ -37,6 +37,7 @@ import skep.model.Volume;
 import skep.model.VolumeMove;
 import skep.orchestrator.ContainerNames;
 import skep.orchestrator.HealthOrder;
+import skep.orchestrator.StopOrder;
 import skep.routing.SourceAddresses;
 import skep.session.AgentMessage;
 import skep.session.AgentMessage.FromAgent;
@@ -241,6 +242,8 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
         case Task task -> task.nodeId().ifPresent(node -> touch(node, task.id()));
         case Service service
             when !looksSameToNodes(before, service)
+                || StopOrder.isLeaving(before, service.id())
+                    != StopOrder.isLeaving(after, service.id())
                 || SourceAddresses.differ(before.service(service.id()).orElse(service), service) ->
             touchTasks(after, service.id());
         case SlotHostnames names -> touchTasks(after, names.serviceId());
@@ -365,12 +368,12 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     var task = TaskHostnames.applied(state, stored);
     var service = state.service(task.serviceId());
     if (service.isEmpty()) {
-      return tables.shown(task);
+      return StopOrder.marked(state, tables.shown(task));
     }
     var complete =
         RegistryLogins.forNode(state, NodeOrders.withVolumeSettings(state, tables.shown(task)))
             .withServiceLabels(state.socketAccess().labelsFor(service.get().spec()));
-    var ordered = HealthOrder.applied(state, service.get(), complete);
+    var ordered = HealthOrder.applied(state, service.get(), StopOrder.marked(state, complete));
     var named = ContainerNames.applied(state, service.get(), ordered);
     return handovers.shown(state, service.get(), SourceAddresses.forNode(service.get(), named));
   }

@@ -21,6 +21,7 @@ import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.VolumeClaim;
+import skep.orchestrator.StopOrder;
 import skep.routing.SourceAddresses;
 import skep.session.AgentMessage;
 import skep.session.SessionLink;
@@ -52,6 +53,7 @@ final class NodeSession {
   /// @param maskedPorts see {@link SourceAddresses#maskedPorts}
   private record Sent(
       TaskState desiredState,
+      boolean isLeaving,
       String hostname,
       SortedMap<String, String> composeLabels,
       List<PortConfig> maskedPorts) {
@@ -59,6 +61,7 @@ final class NodeSession {
       var labels = task.serviceLabels();
       return new Sent(
           task.desiredState(),
+          StopOrder.isMarked(task),
           task.spec().containerSpec().hostname(),
           ComposeLabels.isMarked(labels) ? labels : Collections.emptySortedMap(),
           SourceAddresses.maskedPorts(task));

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import skep.model.Cluster;
 import skep.model.Network;
 import skep.model.Node;
+import skep.model.RemovedService;
 import skep.model.Service;
 import skep.model.Task;
 import skep.overlay.table.OverlayRouter;
@@ -52,7 +53,7 @@ final class OverlayFeed {
     places.clear();
     services.clear();
     networks.clear();
-    touchedServices.addAll(state.services().keySet());
+    touchedServices.addAll(OverlayRouter.serviceIds(state));
     isAllTouched = true;
     var before = table;
     update(state);
@@ -67,6 +68,7 @@ final class OverlayFeed {
       switch (after.subject(action, before).orElse(null)) {
         case Task task -> touchedServices.add(task.serviceId());
         case Service service -> touchedServices.add(service.id());
+        case RemovedService removed -> touchedServices.add(removed.id());
         case Network network -> touchedNetworks.add(network.id());
         case Cluster _ -> isAllTouched = true;
         case Node node -> {

@@ -175,7 +175,7 @@ public final class LeaderLoop implements Store.Listener {
             .result();
     addVolumeLists(draft, lists, now);
     var touched = Dirty.of(before, draft.state(), draft.batch());
-    var plan = Pass.dryRun(draft, touched, now, ids);
+    var plan = Pass.preview(before, draft, touched, now, ids);
     return new Preview(
         before,
         draft.batch(),

@@ -232,6 +232,21 @@ class AgentVolumesTest {
   }
 
   @Test
+  void a_task_waits_for_a_container_that_runs_on_for_its_dependents() {
+    var old = task("old");
+    assign(old);
+    var mark = new TreeMap<String, String>();
+    mark.put("skep.leaving", "true");
+    assign(old.withServiceLabels(mark));
+    assign(task("new").withServiceName("renamed"));
+    world.runFor(Duration.ofMinutes(1));
+    assertThat(engine.phase("new")).contains(Phase.CREATED);
+
+    managers.unassign("old");
+    assertWaitsForOld();
+  }
+
+  @Test
   void a_task_waits_for_a_container_that_only_the_engine_knows() {
     assign(task("old"));
     world.crash(loop);

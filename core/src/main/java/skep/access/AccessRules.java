@@ -22,6 +22,7 @@ import skep.model.Network;
 import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
 import skep.model.PushedImage;
+import skep.model.RemovedService;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.StackOrigin;
@@ -217,6 +218,8 @@ public final class AccessRules {
       case PushedImage _ ->
           image(old.map(PushedImage.class::cast), now.map(PushedImage.class::cast));
       case Certificate certificate when now.isEmpty() && isLeftOver(certificate) -> {}
+      // Written together with the removal of its service, which is checked.
+      case RemovedService _ -> {}
       case ProjectVariables _ -> isGranted(subject, object.get().stack());
       case StackOrigin _ when runsInPlace(old) || runsInPlace(now) ->
           forAdmins("stack %s, which runs in place".formatted(object.get().name()));

@@ -16,6 +16,7 @@ import skep.model.IpRange;
 import skep.model.Network;
 import skep.model.Network.IpamConfig;
 import skep.model.Network.NetworkMember;
+import skep.model.RemovedService;
 import skep.model.Service;
 import skep.model.Service.VirtualIp;
 import skep.model.Task;
@@ -286,6 +287,9 @@ public final class NetworkAddresses {
         usersOf(ip.networkId()).addresses.add(ip.address());
       }
       service.taskAddresses().forEach(ip -> usersOf(ip.networkId()).lent.add(ip.address()));
+    }
+    for (var removed : state.all(RemovedService.KIND).values()) {
+      removed.virtualIps().forEach(ip -> usersOf(ip.networkId()).addresses.add(ip.address()));
     }
     for (var task : state.tasks().values()) {
       for (var attachment : task.networks()) {

@@ -14,6 +14,7 @@ import skep.model.Network;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.NodeVolumes;
+import skep.model.RemovedService;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -44,6 +45,7 @@ public record Dirty(
   public static Dirty everything(ClusterState state) {
     var services = new TreeSet<>(state.services().keySet());
     services.addAll(state.tasksOfService().keySet());
+    services.addAll(state.all(RemovedService.KIND).keySet());
     var nodes = new TreeSet<>(state.nodes().keySet());
     nodes.addAll(state.tasksOfNode().keySet());
     nodes.addAll(state.all(NodeVolumes.KIND).keySet());
@@ -123,6 +125,9 @@ public record Dirty(
     }
     ServiceTie.addTied(after, services);
     addDependents(before, after, services);
+    if (!services.isEmpty()) {
+      services.addAll(StopOrder.waiting(after));
+    }
     return new Dirty(services, nodes, volumes);
   }
 

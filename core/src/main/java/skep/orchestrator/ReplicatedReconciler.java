@@ -54,7 +54,11 @@ public final class ReplicatedReconciler implements Reconciler {
     if (occupied.size() > replicas) {
       var gone = new TreeSet<Integer>();
       for (var slot : victims(inputs.state(), service, occupied, replicas)) {
-        keeper.remove(slot, "scaled down to " + replicas);
+        if (replicas == 0) {
+          keeper.removeInOrder(slot, "scaled down to 0");
+        } else {
+          keeper.remove(slot, "scaled down to " + replicas);
+        }
         gone.add(slot.number());
       }
       occupied.removeIf(slot -> gone.contains(slot.number()));

@@ -30,6 +30,7 @@ final class SlotKeeper {
   private final Inputs inputs;
   private final Service service;
   private final PlanBuilder plan;
+  private final StopOrder stopOrder;
   private OptionalInt eligibleNodes = OptionalInt.empty();
   private Optional<Blueprint> blueprint = Optional.empty();
 
@@ -37,6 +38,7 @@ final class SlotKeeper {
     this.inputs = inputs;
     this.service = service;
     this.plan = plan;
+    this.stopOrder = new StopOrder(inputs.state(), inputs.now());
   }
 
   /// Restarts, moves or starts the slot's task if needed; does not update its template. For slots
@@ -59,7 +61,10 @@ final class SlotKeeper {
       return restart(slot, task);
     }
     var reason = NodeFitness.evictionReason(inputs.state(), task);
-    return reason.isPresent() ? move(slot, task, reason.get()) : promote(slot, task);
+    if (reason.isEmpty()) {
+      return promote(slot, task);
+    }
+    return stopOrder.holds(task, plan) ? task : move(slot, task, reason.get());
   }
 
   /// Creates a task from the current template that replaces the one in the slot. A running task is
@@ -92,6 +97,12 @@ final class SlotKeeper {
         put(task.withDesiredState(TaskState.REMOVE), "remove", cause);
       }
     }
+  }
+
+  /// The same for a service without replicas. A task may have to wait, see [StopOrder].
+  void removeInOrder(Slot slot, String cause) {
+    var free = slot.tasks().stream().filter(task -> !stopOrder.holds(task, plan)).toList();
+    remove(new Slot(slot.number(), slot.nodeId(), free), cause);
   }
 
   /// Shuts down the slot's task without replacing it.

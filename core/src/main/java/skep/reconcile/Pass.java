@@ -1,6 +1,7 @@
 package skep.reconcile;
 
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -31,11 +32,13 @@ import skep.orchestrator.RootRotationReconciler;
 import skep.orchestrator.ScheduleReconciler;
 import skep.orchestrator.SlotNodesReconciler;
 import skep.orchestrator.StandbyReconciler;
+import skep.orchestrator.StopOrder;
 import skep.orchestrator.TaskReaper;
 import skep.orchestrator.VolumeReconciler;
 import skep.scheduler.Scheduler;
 import skep.scheduler.SuccessorPlacement;
 import skep.spec.DataMounts;
+import skep.store.ClusterState;
 import skep.store.Draft;
 import skep.store.StoreAction;
 
@@ -71,6 +74,9 @@ public final class Pass {
           new TaskReaper(),
           new FileVersionReaper());
 
+  /// Each round of a preview stops one level of `depends_on`.
+  private static final int STOP_ROUNDS_MAX = 20;
+
   private Pass() {}
 
   /// A large batch is written in pieces. A task must not reach its node in an earlier piece than
@@ -86,7 +92,28 @@ public final class Pass {
     }
   }
 
-  /// Runs passes until nothing more is decided, to preview a change before it is made.
+  /// A [#dryRun] that also has the stops that wait for others, and what follows from them.
+  ///
+  /// @param before the state without the change
+  public static Plan preview(
+      ClusterState before, Draft draft, Dirty dirty, Instant now, Supplier<String> ids) {
+    var whole = new PlanBuilder();
+    var next = dirty;
+    var time = now;
+    for (int round = 0; round < STOP_ROUNDS_MAX && !next.isEmpty(); round++) {
+      var plan = dryRun(draft, next, time, ids);
+      whole.addAll(plan);
+      var waiting = StopOrder.waiting(draft.state());
+      waiting.removeAll(StopOrder.waiting(before));
+      next = new Dirty(waiting, new TreeSet<>());
+      for (var id : waiting) {
+        time = Collections.max(List.of(time, plan.wakeAt().getOrDefault(id, time)));
+      }
+    }
+    return whole.plan();
+  }
+
+  /// Runs passes until nothing more is decided while time stands still.
   public static Plan dryRun(Draft draft, Dirty dirty, Instant now, Supplier<String> ids) {
     var whole = new PlanBuilder();
     var next = dirty;

@@ -18,6 +18,7 @@ import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskCause.CauseKind;
 import skep.orchestrator.Dirty;
+import skep.orchestrator.StopOrder;
 import skep.reconcile.Pass;
 import skep.scheduler.Scheduler;
 import skep.store.ClusterState;
@@ -82,8 +83,9 @@ final class Aftermath {
       var draft = new Draft(state);
       Pass.dryRun(draft, dirty, now, () -> "rehearsed-" + ++idCount);
       state = draft.state();
-      if (state.waiting().values().stream()
-          .allMatch(task -> waitedBefore.contains(task.id()) || isRefused(task))) {
+      if (StopOrder.waiting(state).isEmpty()
+          && state.waiting().values().stream()
+              .allMatch(task -> waitedBefore.contains(task.id()) || isRefused(task))) {
         return;
       }
       dirty = agentsAct(touched);

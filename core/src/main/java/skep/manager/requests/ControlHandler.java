@@ -39,6 +39,7 @@ import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.orchestrator.EarlierRuns;
+import skep.orchestrator.StopOrder;
 import skep.revisions.RevisionHistory;
 import skep.revisions.Revisions;
 import skep.store.Draft;
@@ -357,6 +358,10 @@ public final class ControlHandler {
                       user.name()));
         }
       }
+    }
+    if (object instanceof Service service) {
+      // First, because a large batch is written in pieces.
+      StopOrder.remainder(draft.state(), service, !isInDeployment, now).ifPresent(draft::put);
     }
     if (isLeaving && object instanceof Network network) {
       draft.put(network.withIsLeaving(true).withUpdatedAt(now));

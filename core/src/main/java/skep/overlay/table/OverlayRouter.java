@@ -2,9 +2,13 @@ package skep.overlay.table;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import skep.model.Cluster;
 import skep.model.ComposeLabels;
 import skep.model.HostRouting;
@@ -14,6 +18,7 @@ import skep.model.NetworkMtu;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
+import skep.model.RemovedService;
 import skep.model.Service;
 import skep.model.Service.VirtualIp;
 import skep.model.Task;
@@ -45,7 +50,7 @@ public final class OverlayRouter {
   /// The whole table, with version 0.
   public static OverlayTable table(ClusterState state) {
     var services = new TreeMap<String, List<OverlayService>>();
-    for (var serviceId : state.services().keySet()) {
+    for (var serviceId : serviceIds(state)) {
       places(state, serviceId)
           .forEach((id, place) -> services.computeIfAbsent(id, _ -> new ArrayList<>()).add(place));
     }
@@ -55,6 +60,13 @@ public final class OverlayRouter {
         state.all(Network.KIND).values().stream()
             .map(each -> network(state, each, services.getOrDefault(each.id(), List.of())))
             .toList());
+  }
+
+  /// The services that may have [#places].
+  public static SortedSet<String> serviceIds(ClusterState state) {
+    var ids = new TreeSet<>(state.services().keySet());
+    ids.addAll(state.all(RemovedService.KIND).keySet());
+    return ids;
   }
 
   /// The nodes that other nodes can reach.
@@ -102,7 +114,7 @@ public final class OverlayRouter {
   /// A service as it is in each of its networks, by network id; empty if there is no such service.
   public static SortedMap<String, OverlayService> places(ClusterState state, String serviceId) {
     var places = new TreeMap<String, OverlayService>();
-    var service = state.service(serviceId);
+    var service = state.service(serviceId).or(() -> removed(state, serviceId));
     if (service.isEmpty()) {
       return places;
     }
@@ -113,6 +125,20 @@ public final class OverlayRouter {
       ids.forEach(id -> places.put(id, service(id, service.get(), networks.aliasesIn(id), tasks)));
     }
     return places;
+  }
+
+  /// A removed service keeps its names while its dependents may still use one of its tasks.
+  private static Optional<Service> removed(ClusterState state, String serviceId) {
+    return state
+        .object(RemovedService.KIND, serviceId)
+        .flatMap(
+            removed ->
+                state.tasksOfService(serviceId).values().stream()
+                    .filter(
+                        task ->
+                            task.state() == TaskState.STARTING || task.state() == TaskState.RUNNING)
+                    .max(Comparator.comparing(Task::isLive).thenComparing(Task::createdAt))
+                    .map(removed::asService));
   }
 
   /// The tasks of a service that have a container, on nodes that are not Down.
