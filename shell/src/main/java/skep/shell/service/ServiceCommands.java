@@ -324,10 +324,11 @@ public final class ServiceCommands {
     for (var specifier : arguments.positionals()) {
       wanted.putAll(scaleOf(specifier));
     }
+    var names = List.copyOf(wanted.keySet());
     return changeEach(
         context,
         arguments,
-        List.copyOf(wanted.keySet()),
+        wanted.containsValue(0L) ? DependentsFirst.of(context, names) : names,
         (name, service) -> {
           long replicas = wanted.getOrDefault(name, 0L);
           scale(context, name, service, replicas);
@@ -415,7 +416,7 @@ public final class ServiceCommands {
     return changeEach(
         context,
         arguments,
-        arguments.positionals(),
+        DependentsFirst.of(context, arguments.positionals()),
         (name, service) -> {
           requireReplicas(name, service);
           var spec = StoppedReplicas.stopped(service.get("Spec"));
@@ -542,7 +543,7 @@ public final class ServiceCommands {
   private static Exit runRm(CommandContext context, Arguments arguments) {
     return ForEachName.run(
         context.console(),
-        arguments.positionals(),
+        DependentsFirst.of(context, arguments.positionals()),
         name -> {
           var volumes = new VolumeClient(context).leftByRemovalOf(name);
           context.api().delete(ApiPath.of("services", name));

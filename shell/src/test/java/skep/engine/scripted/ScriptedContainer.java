@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import skep.engine.TaskContainer;
 import skep.engine.TaskContainer.Health;
@@ -29,6 +30,7 @@ import skep.model.Task;
 /// | `healthy` | its health check passes from now on |
 /// | `unhealthy` | its health check has failed too often |
 /// | `exit CODE` | exits |
+/// | `linger` | a stop does not end it: it works on until `exit` |
 /// | `idle`, or none | runs without listening |
 public final class ScriptedContainer {
   private final Task task;
@@ -42,6 +44,8 @@ public final class ScriptedContainer {
 
   private volatile Health health = Health.STARTING;
   private volatile boolean isProbed;
+  private volatile boolean isToldToStop;
+  private volatile CompletableFuture<Void> work = CompletableFuture.completedFuture(null);
 
   /// @param files secrets and configs, by version id
   /// @param exit ends the container in its engine
@@ -122,10 +126,23 @@ public final class ScriptedContainer {
       case "exit" -> {
         closePorts();
         exit.accept(Integer.parseInt(words[1]));
+        work.complete(null);
       }
+      case "linger" -> work = new CompletableFuture<>();
       case "idle", "" -> {}
       default -> throw new IllegalArgumentException("unknown command: " + command);
     }
+  }
+
+  public boolean isToldToStop() {
+    return isToldToStop;
+  }
+
+  /// @return completes when the container may end
+  CompletableFuture<Void> stop() {
+    isToldToStop = true;
+    closePorts();
+    return work;
   }
 
   void start() {

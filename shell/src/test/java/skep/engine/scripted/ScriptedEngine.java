@@ -118,8 +118,10 @@ public final class ScriptedEngine implements Engine {
 
   @Override
   public CompletableFuture<Void> stop(String containerId, Duration grace) {
-    find(containerId).ifPresent(ScriptedContainer::closePorts);
-    return embedded.stop(containerId, grace);
+    return find(containerId)
+        .map(ScriptedContainer::stop)
+        .orElse(CompletableFuture.completedFuture(null))
+        .thenCompose(_ -> embedded.stop(containerId, grace));
   }
 
   @Override
