@@ -58,7 +58,8 @@ public final class ProxySupervisor implements ProxyProcess.Supervisor {
   /// Only properties that systemd 239 knows.
   private static final List<String> UNIT =
       List.of(
-          "Before=skep.service",
+          // Units stop in reverse order, and containers need both programs until they have ended.
+          "Before=skep.service docker.service",
           "After=network.target",
           "Restart=on-failure",
           "RestartSec=1",

@@ -16,6 +16,11 @@ final class WireGuard {
 
   private static final String PROBE = "skepwg0";
 
+  private static final String DESCRIPTION = "tunnel of skep's encrypted networks";
+
+  /// Units stop in reverse order, and containers need the tunnel until they have ended.
+  private static final String BEFORE_DOCKER = "--property=Before=docker.service";
+
   /// Only in memory, and in the device, from which the next daemon reads it.
   private Optional<String> privateKey = Optional.empty();
 
@@ -37,6 +42,9 @@ final class WireGuard {
 
   private synchronized void readKeys() {
     if (publicKey.isEmpty() && isSupported()) {
+      if (!isInKernel && LinuxOverlay.isUnderSystemd()) {
+        orderEarlierProgram();
+      }
       privateKey =
           output(LinuxOverlay.inside("", "wg", "show", DEVICE, "private-key"))
               .filter(key -> key.endsWith("="))
@@ -119,6 +127,32 @@ final class WireGuard {
     LinuxOverlay.done(Subprocess.system("ip", "link", "set", DEVICE, "netns", "skep").run());
   }
 
+  /// The program outlives an upgrade, and earlier releases did not order its unit. A running unit
+  /// cannot get an order, so an empty one goes between it and Docker. That fails if it exists.
+  private static void orderEarlierProgram() {
+    Subprocess.system(
+            "systemctl", "list-units", "--plain", "--no-legend", "--full", "run-*.service")
+        .run()
+        .stdout()
+        .lines()
+        .filter(line -> line.contains(DESCRIPTION))
+        .map(line -> line.strip().split(" ")[0])
+        .forEach(
+            unit ->
+                Subprocess.system(
+                        "systemd-run",
+                        "--quiet",
+                        "--collect",
+                        "--unit=skep-wireguard-order",
+                        "--description=stops skep's tunnel after Docker",
+                        "--remain-after-exit",
+                        "--property=BindsTo=" + unit,
+                        "--property=After=" + unit,
+                        BEFORE_DOCKER,
+                        "true")
+                    .run());
+  }
+
   /// Under systemd as a unit of its own: what runs in the daemon's unit ends with it, and encrypted
   /// networks must not.
   private static ProcessResult startProgram() {
@@ -129,7 +163,8 @@ final class WireGuard {
                 "--collect",
                 // The name exempts it from needrestart.
                 "--unit=skep-wireguard-" + UUID.randomUUID(),
-                "--description=tunnel of skep's encrypted networks",
+                "--description=" + DESCRIPTION,
+                BEFORE_DOCKER,
                 "--service-type=forking",
                 "wireguard-go",
                 DEVICE)
