@@ -108,7 +108,11 @@ public final class StopOrder {
       return task;
     }
     var labels = new TreeMap<>(task.serviceLabels());
-    labels.compute(LABEL, (_, _) -> isMarked ? "true" : null);
+    if (isMarked) {
+      labels.put(LABEL, "true");
+    } else {
+      labels.remove(LABEL);
+    }
     return task.withServiceLabels(labels);
   }
 
