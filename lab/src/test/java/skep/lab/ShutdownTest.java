@@ -15,17 +15,21 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @DeletesHosts
 final class ShutdownTest {
-  private static final String INVENTORY =
-      """
+  @TempDir Path home;
+
+  private static String inventory(Lab lab) {
+    return """
       cluster: lab
       ssh: {user: root}
       hosts:
         - {name: m1, address: %s, role: manager}
         - {name: w2, address: %s, role: worker}
-      """;
-
-  private static final String STACK =
       """
+        .formatted(lab.host(1).address(), lab.host(2).address());
+  }
+
+  private static String stack(Lab lab) {
+    return """
       services:
         db:
           image: %1$s
@@ -42,9 +46,9 @@ final class ShutdownTest {
           deploy: {placement: {constraints: [node.role == worker]}}
       networks:
         default: {driver_opts: {encrypted: ""}}
-      """;
-
-  @TempDir Path home;
+      """
+        .formatted(lab.image("nginx"));
+  }
 
   @Test
   void work_is_saved_at_a_removal_and_at_a_shutdown() {
@@ -53,11 +57,10 @@ final class ShutdownTest {
     try {
       var host = lab.host(2);
       var operator = Operator.at(home);
-      var inventory =
-          operator.write("hosts.yaml", INVENTORY.formatted(lab.host(1).address(), host.address()));
+      var inventory = operator.write("hosts.yaml", inventory(lab));
       operator.skep("bootstrap", "apply", "--yes", "-f", inventory.toString()).ok();
       host.exec("mkdir", "-p", "/srv/out").ok();
-      var stack = operator.write("stack.yaml", STACK.formatted(lab.image("nginx"))).toString();
+      var stack = operator.write("stack.yaml", stack(lab)).toString();
 
       operator.skep("stack", "deploy", "--detach=false", "-c", stack, "shop").ok();
       operator.skep("stack", "rm", "shop").ok();
