@@ -7,13 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The host of a database dies. At the operator's dashboard, over SSH, its standby copy is promoted
-/// and a new host takes its place.
+/// The host of a database dies, and the operator does only what the dashboard says.
 @Tag("lab")
 @Tag("slow")
 @Timeout(600)
@@ -73,6 +73,86 @@ final class DeadHostInDashTest {
         bare.host(2).start();
       }
     }
+  }
+
+  @Test
+  void the_site_comes_back_and_notices_and_changes_tell_the_story() {
+    assumeTrue(Tmux.isThere(), "no tmux on this machine");
+    try (var shop = new WatchedShop();
+        var tmux = dashboard(shop.skep.host(1))) {
+      var copied = shop.awaitCopy();
+      show(tmux, SOON, "HEALTHY");
+      assertThat(shop.isServing()).isTrue();
+      assertThat(shop.skep.leader()).isEqualTo(2);
+
+      shop.skep.host(2).kill();
+      try {
+        // The notice is what brings the operator to the dashboard.
+        awaitNotice(shop, "docker-node02 is down");
+        assertThat(shop.isServing()).isFalse();
+        tmux.press(read(tmux, "docker-node02 +DOWN.* (\\S) repair"));
+        tmux.press(read(tmux, "(\\d)  promote the standby copy of shop_data"));
+        tmux.type(read(tmux, "Type the name of the volume \\((\\S+)\\)") + "\n");
+        closeCommand(tmux);
+
+        shop.rows.assertHas(copied, "the promotion");
+        Await.within(SOON, "the site is back", shop::isServing);
+
+        tmux.press(read(tmux, "(\\d)  remove docker-node02"));
+        tmux.type(read(tmux, "Type (\\S+) and Enter") + "\n");
+        closeCommand(tmux);
+        show(tmux, SOON, "HEALTHY");
+
+        awaitNotice(shop, "shop_db is well again");
+        assertThat(String.join("\n", shop.notices()))
+            .containsSubsequence(
+                "this address gets the notices",
+                "node docker-node02 is down",
+                "shop_db waits for it",
+                "volume shop_data continues from its standby copy",
+                "shop_db is well again")
+            .containsOnlyOnce("is down")
+            .contains("node docker-node02 was removed");
+        assertThat(shop.ok("changes").replaceAll(" +", " "))
+            .containsSubsequence(
+                "create service shop_db",
+                "down node docker-node02",
+                "promote volume volume shop_data",
+                "promotion done volume shop_data",
+                "remove node docker-node02");
+      } finally {
+        System.out.println(tmux.screen());
+        shop.skep.host(2).start();
+      }
+    }
+  }
+
+  private static Tmux dashboard(Host host) {
+    var socket = host.root().resolve("run/skep/skep.sock");
+    var tmux = Tmux.open(100, 30, Map.of("SKEP_HOST", "unix://" + socket, "LANG", "C.UTF-8"));
+    tmux.type(String.join(" ", Skep.launch(Skep.jar(), "dash")) + "\n");
+    return tmux;
+  }
+
+  /// Waits until the screen matches, and returns the first group.
+  private static String read(Tmux tmux, String regex) {
+    var found = Pattern.compile(regex).matcher("");
+    Await.within(SOON, "the screen shows " + regex, () -> found.reset(tmux.screen()).find());
+    System.out.println(tmux.screen());
+    return found.group(1);
+  }
+
+  private static void closeCommand(Tmux tmux) {
+    var key = read(tmux, "(Enter) close");
+    assertThat(tmux.screen()).doesNotContain("FAILED: exit");
+    tmux.press(key);
+  }
+
+  private static void awaitNotice(WatchedShop shop, String text) {
+    Await.within(
+        SOON,
+        "a notice says " + text,
+        () -> shop.notices().stream().anyMatch(notice -> notice.contains(text)));
   }
 
   private static String login(BareHosts bare, int number) {
