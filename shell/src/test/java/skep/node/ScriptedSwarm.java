@@ -109,6 +109,10 @@ public final class ScriptedSwarm implements AutoCloseable {
     hosts.get(node - 1).engine().shareFiles();
   }
 
+  public ScriptedEngine engine(int node) {
+    return hosts.get(node - 1).engine();
+  }
+
   public InProcessCopier copier(int node) {
     return hosts.get(node - 1).copier();
   }
@@ -177,6 +181,23 @@ public final class ScriptedSwarm implements AutoCloseable {
   /// Stops a daemon without telling the others. Its containers keep running.
   public void killDaemon(int node) throws IOException {
     requireNonNull(daemons.remove(node)).close();
+  }
+
+  /// Stops the daemon of a worker, and returns once it is Down and the first node is Ready.
+  public void killHost(int node) throws IOException {
+    var update = "swarm update --ingress-deadline 100ms --dispatcher-heartbeat ";
+    Run.live(client(1), update + "200ms").exits(0);
+    killDaemon(node);
+    awaitState(node, "down");
+    Run.live(client(1), update + "10s").exits(0);
+    awaitState(1, "ready");
+  }
+
+  private void awaitState(int node, String state) {
+    var inspect = "node inspect -f {{.Status.State}} node" + node;
+    await(
+        "node%d is %s".formatted(node, state),
+        () -> Run.live(client(1), inspect).out().strip().equals(state));
   }
 
   public void startDaemon(int node) throws IOException {

@@ -4,11 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -23,11 +20,6 @@ import skep.Await;
 import skep.api.CommandHandler;
 import skep.client.ApiClient;
 import skep.node.Demo;
-import skep.shell.context.DaemonApi;
-import skep.tui.live.Dashboard.CommandRunner.Dialog;
-import skep.tui.model.DashCall;
-import skep.tui.model.DashEvent;
-import skep.tui.model.Transcript.Question;
 import skep.watch.SwarmView;
 import skep.watch.SwarmWatch;
 
@@ -41,8 +33,10 @@ final class RepairInSwarmTest {
 
   @AutoClose private static Demo demo;
   @AutoClose private static SwarmWatch watch;
-  @TempDir private Path home;
-  private final DashDriver dash = new DashDriver(Instant.now());
+  @TempDir private static Path home;
+  private final DashOperator operator =
+      new DashOperator(demo.socket(), VIEW::get, Map.of("HOME", home.toString()));
+  private final DashDriver dash = operator.dash;
 
   @BeforeAll
   static void start() throws IOException {
@@ -100,10 +94,10 @@ final class RepairInSwarmTest {
     fault.lines().forEach(RepairInSwarmTest::skep);
     awaitStep(fault.step());
 
-    press(fault.keys());
+    operator.press(fault.keys());
 
     skep("service wait " + fault.name());
-    awaitScreen("HEALTHY");
+    operator.awaitScreen("HEALTHY");
   }
 
   @Test
@@ -123,74 +117,28 @@ final class RepairInSwarmTest {
     awaitStep("1  promote the standby copy of copied");
     assertThat(dash.screen()).contains("Loses what was written after", "Loses ALL its data");
 
-    assertThat(press("1", "wrong")).containsSubsequence("LOST: everything", "Type the name");
+    assertThat(operator.press("1", "wrong"))
+        .containsSubsequence("LOST: everything", "Type the name");
     assertThat(dash.screen()).contains("error: not confirmed", "FAILED");
     assertThat(dash.model().echo().text()).startsWith("exit 9: error: not confirmed");
 
-    press("\n1", "copied");
+    operator.press("\n1", "copied");
     assertThat(dash.screen()).contains("copied is on node", "done");
     dash.type("\n");
-    awaitScreen("1  start single EMPTY");
-    assertThat(press("1node2\n", "single")).contains("starts EMPTY on node2");
+    operator.awaitScreen("1  start single EMPTY");
+    assertThat(operator.press("1node2\n", "single")).contains("starts EMPTY on node2");
     dash.type("\n");
-    awaitScreen("2  remove node4");
-    press("2node4\n");
+    operator.awaitScreen("2  remove node4");
+    operator.press("2node4\n");
 
     skep("service wait copied");
     skep("service wait single");
-    awaitScreen("HEALTHY");
-  }
-
-  private void refresh() {
-    dash.handle(new DashEvent.Ticked(Instant.now())).handle(new DashEvent.SwarmChanged(VIEW.get()));
-  }
-
-  private void awaitScreen(String text) {
-    Await.await(
-        () -> text + " in\n" + dash.screen(),
-        () -> {
-          refresh();
-          return dash.screen().contains(text);
-        });
+    operator.awaitScreen("HEALTHY");
   }
 
   private void awaitStep(String text) {
     Await.await(
         () -> text + " in\n" + dash.screen(),
-        () -> {
-          refresh();
-          return dash.type("i").screen().contains(text);
-        });
-  }
-
-  /// Presses the keys, and runs the command that they start.
-  ///
-  /// @return the screens with its questions
-  private String press(String keys, String... answers) {
-    var lines = dash.type(keys).takeCommands();
-    assertThat(lines).as(dash.screen()).hasSize(1);
-    var left = new ArrayDeque<>(List.of(answers));
-    var screens = new StringBuilder();
-    var dialog =
-        new Dialog() {
-          @Override
-          public void printed(List<String> printed) {
-            dash.handle(new DashEvent.Printed(printed));
-          }
-
-          @Override
-          public Optional<String> ask(String prompt, boolean isSecret) {
-            screens.append(
-                dash.handle(new DashEvent.Asked(new Question(prompt, isSecret))).screen());
-            dash.type(left.remove() + "\n");
-            return Optional.of(((DashCall.Answer) dash.calls.getLast()).text());
-          }
-        };
-    var daemon = new DaemonApi(ApiClient.unix(demo.socket()), _ -> {});
-    var commands = new DashboardCommands(Run.context(Map.of("HOME", home.toString())), daemon);
-    var outcome = commands.run(lines.getFirst(), dialog);
-    dash.handle(new DashEvent.Ran(lines.getFirst(), outcome.exit(), outcome.out(), outcome.err()));
-    assertThat(left).as(outcome.err()).isEmpty();
-    return screens.toString();
+        () -> operator.refresh().type("i").screen().contains(text));
   }
 }

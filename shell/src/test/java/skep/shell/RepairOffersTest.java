@@ -32,7 +32,7 @@ import skep.watch.SwarmView;
 import skep.watch.SwarmView.SwarmNews;
 
 /// Each fault of [ProblemsEverywhereTest], and each kind of problem, has a row here: the keys that
-/// repair it and their command, or why no key can. [RepairInSwarmTest] sees the problems end.
+/// repair it and their command, or why no key can. [RepairEndsTest] sees the problems end.
 final class RepairOffersTest {
   private static final String ROLLBACK = "service rollback --detach web";
   private static final String AGAIN = "service update --detach --force web";

@@ -40,6 +40,8 @@ public final class ScriptedEngine implements Engine {
   /// By task id. Removed ones stay, because a list that was taken earlier may still name them.
   private final Map<String, ScriptedContainer> scripted = new ConcurrentHashMap<>();
 
+  private volatile Optional<String> fullDisk = Optional.empty();
+
   public ScriptedEngine(String node, Path dataRoot) {
     this.embedded = new EmbeddedEngine(node, "test");
     this.volumes = new DirectoryVolumes(dataRoot, this::isMounted);
@@ -59,6 +61,19 @@ public final class ScriptedEngine implements Engine {
   /// From now on, its host has the files of this machine.
   public void shareFiles() {
     volumes.shareFiles();
+  }
+
+  public void fillDisk(boolean isFull) {
+    fullDisk = isFull ? Optional.of("/var/lib/docker") : Optional.empty();
+    // The agent then describes its node again, without waiting for its timer.
+    listeners.forEach(listener -> listener.reachable(false));
+    listeners.forEach(listener -> listener.reachable(true));
+  }
+
+  /// Ends a container as the kernel does at its memory limit.
+  public void killForMemory(ScriptedContainer container) {
+    listeners.forEach(listener -> listener.oomKilled(container.task().id()));
+    container.run("exit 137");
   }
 
   public Overlay overlay() {
@@ -176,7 +191,7 @@ public final class ScriptedEngine implements Engine {
 
   @Override
   public CompletableFuture<NodeDescription> describe() {
-    return embedded.describe();
+    return embedded.describe().thenApply(description -> description.withFullDisk(fullDisk));
   }
 
   @Override

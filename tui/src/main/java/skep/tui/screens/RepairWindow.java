@@ -38,8 +38,7 @@ final class RepairWindow {
       lines.addAll(wrapped("", row.problem().text(), Style.of(row.tone()), width));
       var advice = row.repair().advice();
       if (!advice.isEmpty()) {
-        var sentence = Character.toUpperCase(advice.charAt(0)) + advice.substring(1) + ".";
-        lines.addAll(wrapped("", sentence, Style.PLAIN, width));
+        lines.addAll(wrapped("", sentence(advice), Style.PLAIN, width));
       }
     }
     List<Line> steps = List.of();
@@ -53,6 +52,11 @@ final class RepairWindow {
     lines.addAll(steps);
     lines.replaceAll(line -> line.to(width));
     Popups.box(frame, area, "Repair " + troubles.getFirst().name(), lines);
+  }
+
+  private static String sentence(String advice) {
+    var first = advice.startsWith("skep ") ? 's' : Character.toUpperCase(advice.charAt(0));
+    return first + advice.substring(1) + ".";
   }
 
   private static List<Line> steps(DashModel model, Ref about, Detail detail, int width) {

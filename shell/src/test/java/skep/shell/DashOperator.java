@@ -1,0 +1,78 @@
+package skep.shell;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import skep.Await;
+import skep.client.ApiClient;
+import skep.node.ScriptedSwarm;
+import skep.shell.context.DaemonApi;
+import skep.tui.live.Dashboard.CommandRunner.Dialog;
+import skep.tui.model.DashCall;
+import skep.tui.model.DashEvent;
+import skep.tui.model.Transcript.Question;
+import skep.watch.SwarmView;
+
+/// A person at the dashboard of a real daemon. The commands that the keys start really run, and ask
+/// their questions in the dashboard.
+final class DashOperator {
+  final DashDriver dash = new DashDriver(Instant.now());
+
+  private final Path socket;
+  private final Supplier<SwarmView> view;
+  private final Map<String, String> environment;
+
+  DashOperator(Path socket, Supplier<SwarmView> view, Map<String, String> environment) {
+    this.socket = socket;
+    this.view = view;
+    this.environment = environment;
+  }
+
+  /// Shows the swarm as it is now.
+  DashDriver refresh() {
+    return dash.handle(new DashEvent.Ticked(Instant.now()))
+        .handle(new DashEvent.SwarmChanged(view.get()));
+  }
+
+  void awaitScreen(String text) {
+    Await.await(() -> text + " in\n" + dash.screen(), () -> refresh().screen().contains(text));
+  }
+
+  /// Presses the keys, and runs the command that they start.
+  ///
+  /// @return the screens with its questions
+  String press(String keys, String... answers) {
+    var lines = dash.type(keys).takeCommands();
+    assertThat(lines).as(dash.screen()).hasSize(1);
+    var left = new ArrayDeque<>(List.of(answers));
+    var screens = new StringBuilder();
+    var dialog =
+        new Dialog() {
+          @Override
+          public void printed(List<String> printed) {
+            dash.handle(new DashEvent.Printed(printed));
+          }
+
+          @Override
+          public Optional<String> ask(String prompt, boolean isSecret) {
+            screens.append(
+                dash.handle(new DashEvent.Asked(new Question(prompt, isSecret))).screen());
+            assertThat(left).as(dash.screen()).isNotEmpty();
+            dash.type(left.remove() + "\n");
+            return Optional.of(((DashCall.Answer) dash.calls.getLast()).text());
+          }
+        };
+    var client = ApiClient.unix(socket).withTimeout(ScriptedSwarm.REQUEST_TIMEOUT);
+    var commands = new DashboardCommands(Run.context(environment), new DaemonApi(client, _ -> {}));
+    var outcome = commands.run(lines.getFirst(), dialog);
+    dash.handle(new DashEvent.Ran(lines.getFirst(), outcome.exit(), outcome.out(), outcome.err()));
+    assertThat(left).as(outcome.err()).isEmpty();
+    return screens.toString();
+  }
+}
