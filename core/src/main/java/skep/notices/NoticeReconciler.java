@@ -44,6 +44,7 @@ public final class NoticeReconciler {
 
   private static final String DISK_FULL = "disk-full";
   private static final String FAILING = "failing";
+  static final String DOWN = "down";
 
   /// Failed attempts to renew a certificate before somebody should know.
   private static final int RENEWALS = 3;
@@ -134,6 +135,12 @@ public final class NoticeReconciler {
         notifiedRevision = state.revision();
       }
     }
+    for (var recovery : new Recoveries(state, webhook, now).all()) {
+      var entry = recovery.entry();
+      var about = new About(entry.objectKind(), recovery.id(), entry.name());
+      add(about, recovery.event(), recovery.text());
+      notifiedRevision = state.revision();
+    }
     return new NoticePlan(
         webhook.withMore(notices).withTroubles(troubles).withRevision(notifiedRevision), changes);
   }
@@ -147,7 +154,7 @@ public final class NoticeReconciler {
     var byTone = problem.isError() ? FAILING : "warning";
     Optional<String> event =
         switch (problem.kind()) {
-          case NODE_DOWN -> Optional.of("down");
+          case NODE_DOWN -> Optional.of(DOWN);
           case DISK_FULL -> Optional.of(DISK_FULL);
           case SERVICE_FAILING -> Optional.of(FAILING);
           case SERVICE_PENDING -> Optional.of("pending");
@@ -176,6 +183,19 @@ public final class NoticeReconciler {
         problem.kind() == ProblemKind.DISK_FULL || problem.kind() == ProblemKind.IMAGE_LOST;
     var text = noun + problem.text() + (hasFix ? ": " + problem.fix() : "");
     event.ifPresentOrElse(word -> compare(about, word, text), () -> keep(about));
+    if (DOWN.equals(troubles.get(about.key()))
+        && !DOWN.equals(webhook.troubles().get(about.key()))) {
+      expectRecovery(problem.services());
+    }
+  }
+
+  /// The notice of a dead node has named these services, so the receiver hears when they run again.
+  private void expectRecovery(List<String> names) {
+    state.services().values().stream()
+        .filter(service -> names.contains(service.name()))
+        .map(service -> About.of(service).key())
+        .filter(key -> !webhook.troubles().containsKey(key))
+        .forEach(key -> troubles.putIfAbsent(key, DOWN));
   }
 
   /// A problem that the receiver knows of is no longer in the list. Nothing is sent about a node,

@@ -13,15 +13,19 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
+import skep.model.ClusterObject;
 import skep.model.Deployment.DeploymentCause;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.DeploymentBuilder;
+import skep.model.HistoryEntry;
+import skep.model.HistoryEntry.EntryType;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Service;
 import skep.model.ServiceSpec.DependencyCondition;
 import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.Task.TaskState;
+import skep.model.Volume;
 import skep.model.Webhook;
 import skep.model.Webhook.Notice;
 import skep.notices.NoticeReconciler.TroubleChange;
@@ -179,6 +183,58 @@ class NoticeReconcilerTest {
     assertThat(during(Duration.ofMinutes(1))).isEmpty();
     world.nodeState("n2", NodeState.READY);
     assertThat(during(Duration.ofSeconds(20))).isEqualTo("node n2 is back");
+  }
+
+  @Test
+  void the_story_of_a_dead_host_is_told_to_its_end() {
+    pinWeb(List.of("node.id==n2"));
+    var node = world.state().node("n2").orElseThrow();
+    world.nodeState("n2", NodeState.DOWN);
+    world.run();
+    assertThat(during(Duration.ofMinutes(2))).isEqualTo("node n2 is down; web waits for it");
+
+    var volume = Volume.named("data", world.now());
+    record(EntryType.FAILURE, volume, "promotion failed", "n2 -> n1", "no space");
+    record(EntryType.INFO, volume, "move done", "n2 -> n1");
+    record(EntryType.INFO, volume, "restore done", "to n1");
+    assertThat(during(MOMENT))
+        .isEqualTo(
+            """
+            the promotion of volume data has failed: n2 -> n1; no space
+            the restore of volume data is done: to n1\
+            """);
+
+    pinWeb(List.of());
+    assertThat(during(Duration.ofMinutes(2))).endsWith("service web is well again (2/2 tasks run)");
+
+    record(EntryType.CHANGE, World.node("earlier"), "remove");
+    assertThat(during(MOMENT)).isEmpty();
+    world.remove(Node.KIND, "n2");
+    record(EntryType.CHANGE, node, "remove");
+    assertThat(during(Duration.ofMinutes(2))).isEqualTo("node n2 was removed");
+    assertThat(webhook().troubles()).isEmpty();
+  }
+
+  @Test
+  void a_restore_of_long_ago_is_not_reported_after_an_upgrade() {
+    record(EntryType.INFO, Volume.named("data", world.now()), "restore done", "to n1");
+    world.pass(Duration.ofDays(1));
+
+    assertThat(during(MOMENT)).isEmpty();
+  }
+
+  private void pinWeb(List<String> constraints) {
+    world.template(
+        "web", task -> task.withPlacement(task.placement().withConstraints(constraints)));
+    world.run();
+    world.pass(Duration.ofMinutes(1));
+    world.run();
+    reconcile();
+  }
+
+  private void record(EntryType type, ClusterObject object, String action, String... details) {
+    var entry = HistoryEntry.of(world.now(), type, object, action, List.of(details));
+    world.put(entry.withId("events.%04d".formatted(world.state().revision())));
   }
 
   @Test

@@ -109,7 +109,7 @@ final class DeadHostInDashTest {
                 "this address gets the notices",
                 "node docker-node02 is down",
                 "shop_db waits for it",
-                "volume shop_data continues from its standby copy",
+                "the promotion of volume shop_data is done",
                 "shop_db is well again")
             .containsOnlyOnce("is down")
             .contains("node docker-node02 was removed");

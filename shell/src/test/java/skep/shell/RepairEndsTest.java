@@ -168,7 +168,7 @@ final class RepairEndsTest {
 
     var engine = it.swarm.engine(2);
     engine.data().orElseThrow().create("data", new TreeMap<>());
-    it.repair("use the copy of data on node1", "y");
+    assertThat(it.repair("use the copy of data on node1", "y")).contains("Choose the data");
     it.awaitScreen("HEALTHY");
 
     engine.fillDisk(true);
@@ -190,10 +190,14 @@ final class RepairEndsTest {
 
     it.swarm.killHost(2);
     it.repair("promote the standby copy of data", "", "data");
+    Await.await(
+        "no promise that nothing is lost",
+        () -> it.operator().dash.type("i").screen().contains("Its volumes continue elsewhere"));
     it.swarm.startDaemon(2);
     var saved = Path.of("data-node2.tar");
     try {
-      it.repair("save the diverged data", "y", "delete");
+      assertThat(it.repair("save the diverged data", "y", "delete"))
+          .contains("return to that copy");
       assertThat(saved).content().contains("only on node2");
     } finally {
       Files.deleteIfExists(saved);
@@ -255,7 +259,7 @@ final class RepairEndsTest {
       skep("image push --input DIR/image.tar " + image);
     }
 
-    private DashOperator operator() {
+    DashOperator operator() {
       watch.refresh();
       LockSupport.parkNanos(REFRESH.toNanos());
       var environment = Map.of("HOME", directory.toString(), "PATH", directory + ":/usr/bin:/bin");
@@ -267,7 +271,8 @@ final class RepairEndsTest {
     /// Waits until one of the first two problems offers the step, and takes it.
     ///
     /// @param keys those after the step's number
-    void repair(String title, String keys, String... answers) {
+    /// @return the screens up to the last question
+    String repair(String title, String keys, String... answers) {
       var step = Pattern.compile("(\\d)  " + title).matcher("");
       var last = new AtomicReference<DashOperator>();
       var cursors = new ArrayList<>(List.of("", "j"));
@@ -283,6 +288,7 @@ final class RepairEndsTest {
       var shown = operator.dash.screen() + operator.press(step.group(1) + keys, answers);
       assertThat(operator.dash.screen()).contains("done").doesNotContain("FAILED: exit");
       assertThat(shown + operator.dash.screen()).doesNotContain("null", "Skep ");
+      return shown;
     }
 
     void awaitScreen(String text) {

@@ -74,7 +74,10 @@ public final class Repairs {
           rows.health().service(problem.id()).filter(ServiceHealth::isHeld).isPresent()
               ? "`skep service why` lists the copies of its data"
               : "provide what it waits for, or let it ask for less";
-      case NODE_DOWN -> "if the host can be started, start it: then nothing is lost";
+      case NODE_DOWN ->
+          hasDivergedData(problem.id())
+              ? "its volumes continue elsewhere; if the host returns, its data is kept to compare"
+              : "if the host can be started, start it: then nothing is lost";
       case NODE_SILENT -> "wait until it reports or counts as down";
       case ROLE_CHANGE_STUCK -> "see `skep swarm status`";
       case DISK_FULL -> "`skep node df` shows what else fills the disk";
@@ -86,13 +89,28 @@ public final class Repairs {
       case ROUTE_UNSERVED -> "correct the route's labels, or wait if it is new";
       case CERTIFICATE_FAILING ->
           "let the name lead to the swarm's port 80; skep tries again by itself";
-      case VOLUME_UNAVAILABLE, VOLUME_COPY, VOLUME_DIVERGED ->
-          "remove the cause; skep tries again by itself";
+      case VOLUME_UNAVAILABLE, VOLUME_COPY ->
+          rows.swarm().data().volume(problem.id()).filter(Repairs::needsChoice).isPresent()
+              ? "choose the data to continue with"
+              : "remove the cause; skep tries again by itself";
+      case VOLUME_DIVERGED ->
+          "`skep volume inspect --pretty %s` shows how to return to that copy".formatted(name);
       case BACKUP_FAILING, VERIFICATION_FAILED -> "remove the cause first";
       case RETENTION_STOPPED -> "first restore what is missing, if anything";
       case DATA_LEFT_BEHIND -> "copy the files to the new node; this warning lasts a day";
       default -> problem.fix();
     };
+  }
+
+  private boolean hasDivergedData(String nodeId) {
+    return problem.services().isEmpty()
+        && rows.swarm().data().volumes().stream()
+            .flatMap(volume -> volume.copyOn(nodeId).stream())
+            .anyMatch(copy -> copy.divergedAt().isPresent());
+  }
+
+  private static boolean needsChoice(VolumeInfo volume) {
+    return !volume.problem().isEmpty() || !volume.copies(CopyRole.LEFTOVER).isEmpty();
   }
 
   /// @param isFirst whether no step precedes it
