@@ -29,6 +29,7 @@ final class WatchedShop implements AutoCloseable {
         web:
           image: IMAGE
           init: true
+          depends_on: {db: {condition: service_healthy}}
           tmpfs: /var/lib/postgresql/data
           command: httpd -f -p 8000 -h /www
           configs: [{source: page, target: /www/cgi-bin/index.cgi, mode: 0555}]
@@ -40,8 +41,9 @@ final class WatchedShop implements AutoCloseable {
           content: |
             #!/bin/sh
             export PGCONNECT_TIMEOUT=2
-            rows=$$(psql -h db -Atc 'select count(*) from acknowledged') || echo 'Status: 500 Error'
-            printf 'Content-Type: text/plain\\n\\n%s rows\\n' "$$rows"
+            sql='create table if not exists acknowledged (n int); select count(*) from acknowledged'
+            rows=$$(psql -h db -qAtc "$$sql") || printf 'Status: 500 Internal Server Error\\r\\n'
+            printf 'Content-Type: text/plain\\r\\n\\r\\n%s rows\\n' "$$rows"
       volumes:
         data: {external: true, name: shop_data}
       """;
