@@ -366,7 +366,9 @@ class LayersTest {
   void pure_code_uses_only_the_pure_tools() {
     pure(
         "use a tool with effects",
-        access -> access.getTargetOwner().getName().matches("skep\\.base\\.(?!Backoff|Hashes).*"));
+        access ->
+            access.getTargetOwner().getName().matches("skep\\.base\\.(?!Backoff|Hashes).*")
+                && !targets(access, "skep.base.Failures", "message"));
   }
 
   /// These iterate in an order salted per JVM or given by the hash: two managers would decide

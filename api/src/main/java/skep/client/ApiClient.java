@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import skep.base.Closeables;
+import skep.base.Failures;
 import skep.client.ApiClient.LineHandler;
 import skep.model.ModelJson;
 
@@ -384,8 +385,7 @@ public final class ApiClient {
       if (watchdog.hasBitten()) {
         return "no answer within " + connectTimeout.toSeconds() + " s";
       }
-      var text = cause.getMessage();
-      return text == null ? cause.getClass().getSimpleName() : text;
+      return Failures.message(cause);
     }
   }
 

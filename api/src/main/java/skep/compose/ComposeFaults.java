@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import skep.base.Failures;
 import skep.compose.Interpolation.LimitExceeded;
 
 /// The faults and warnings of some compose files, each with its place, collected so that they can
@@ -167,7 +168,7 @@ public final class ComposeFaults {
   }
 
   void fault(ComposeNode.Place place, String path, IllegalArgumentException e) {
-    fault(place, path, Optional.ofNullable(e.getMessage()).orElseGet(e::toString));
+    fault(place, path, Failures.message(e));
   }
 
   void warn(ComposeNode.Place place, String path, String message) {

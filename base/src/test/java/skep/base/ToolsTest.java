@@ -4,17 +4,48 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.nio.channels.AsynchronousCloseException;
+import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ToolsTest {
+  @Test
+  void an_exception_without_a_message_is_described_by_its_cause_or_kind() {
+    assertThat(
+            Stream.of(
+                    new IOException("disk full", new TimeoutException()),
+                    new ExecutionException(new TimeoutException()),
+                    new IOException(null, new IOException("disk full")),
+                    new ConnectException().initCause(new UnresolvedAddressException()),
+                    new ConnectException(),
+                    new AsynchronousCloseException(),
+                    new EOFException(),
+                    new IllegalStateException())
+                .map(Failures::message))
+        .containsExactly(
+            "disk full",
+            "timed out",
+            "disk full",
+            "unknown host",
+            "cannot connect",
+            "the connection or file was closed",
+            "unexpected end of data",
+            "java.lang.IllegalStateException");
+  }
+
   @Test
   void a_link_to_settings_stays_a_link(@TempDir Path directory) throws IOException {
     var target = Files.writeString(directory.resolve("target"), "old");
@@ -93,7 +124,6 @@ class ToolsTest {
   void only_the_wrapper_of_a_future_is_removed() {
     var failure = new IOException(null, new IllegalStateException());
     assertThat(Failures.unwrap(new CompletionException(failure))).isSameAs(failure);
-    assertThat(Failures.message(failure)).isEqualTo("java.io.IOException");
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import skep.acme.NameProbe.NameResult;
+import skep.base.Failures;
 import skep.ca.RandomIds;
 import skep.ca.web.WebCertificate;
 import skep.ca.web.WebKey;
@@ -181,9 +182,7 @@ public final class AcmeWorker implements CertificateWorker {
     }
 
     private String reason(Exception e) {
-      var text = e.getMessage();
-      return "%s: %s"
-          .formatted(config.directory(), text == null ? e.getClass().getSimpleName() : text);
+      return config.directory() + ": " + Failures.message(e);
     }
 
     /// Something is in the way that may be gone soon; the order stays.

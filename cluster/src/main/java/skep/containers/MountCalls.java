@@ -137,7 +137,7 @@ public record MountCalls(Engine engine) {
     try {
       engine.pull(task, _ -> {}).get();
     } catch (ExecutionException e) {
-      throw new IOException(Optional.ofNullable(e.getCause()).orElse(e).getMessage(), e);
+      throw new IOException(Failures.message(Optional.ofNullable(e.getCause()).orElse(e)), e);
     } catch (EngineException e) {
       throw new IOException(e.getMessage(), e);
     } catch (InterruptedException e) {

@@ -263,6 +263,19 @@ final class RepairOffersTest {
     }
   }
 
+  /// The objects of these faults lack most of their fields.
+  @ParameterizedTest
+  @MethodSource("faults")
+  void no_view_of_a_fault_prints_null(Map.Entry<String, Supplier<SwarmView>> fault) {
+    var changed = new DashEvent.SwarmChanged(fault.getValue().get());
+    for (var view : "ov nodes svc tasks in raft map routes vol jobs img".split(" ", -1)) {
+      for (var key : List.of("i", "d", "\n")) {
+        var dash = new DashDriver(NOW).handle(changed).type(":" + view + "\n");
+        assertThat(dash.screen() + dash.type(key).screen()).as(view).doesNotContain("null");
+      }
+    }
+  }
+
   private static void parse(String line) {
     var words = ShellWords.split(line);
     var command = Commands.table().find(words.subList(0, 2)).orElseThrow();

@@ -46,6 +46,32 @@ final class SharedToolsTest {
         .containsExactly("UninstallCommand.java"); // The class path is relative to the start.
   }
 
+  /// An exception of the JDK or a library may have no message, which would be printed as "null".
+  /// skep's own have one, as does what parsers throw. The listed classes check for null themselves.
+  @Test
+  void messages_of_foreign_exceptions_are_read_by_failures() {
+    noClasses()
+        .that()
+        .haveNameNotMatching(
+            ".*\\.(Failures|ForwardClient|Joining|LeaderLoop|LinuxOverlay|ManagerReports|OutgoingHttp"
+                + "|ThreadedCopyWorker|TransferStream)(\\$.*)?")
+        .and()
+        // Not converted yet.
+        .haveNameNotMatching(
+            ".*\\.(ApiException|CertificateFile|DockerAccess|DockerDisks|KeyFile|MarkerFiles|Restic)(\\$.*)?")
+        .should()
+        .accessTargetWhere(
+            describe(
+                "getMessage of a foreign exception",
+                (JavaAccess<?> access) ->
+                    access.getName().matches("get(Localized)?Message")
+                        && access.getTargetOwner().isAssignableTo(Throwable.class)
+                        && !access.getTargetOwner().isAssignableTo(IllegalArgumentException.class)
+                        && !access.getTargetOwner().getName().startsWith("skep.")))
+        .because("Failures.message never gives null")
+        .check(CLASSES);
+  }
+
   @Test
   void sha256_comes_from_hashes() {
     onlyIn("MessageDigest\\.getInstance|DigestUtils\\.(sha256.*|get.*)|Hashing\\..*", "Hashes");

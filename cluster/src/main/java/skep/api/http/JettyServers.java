@@ -17,6 +17,7 @@ import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.jspecify.annotations.Nullable;
 import skep.api.ApiResponse;
+import skep.base.Failures;
 
 /// Creates, starts and stops this package's Jetty servers.
 final class JettyServers {
@@ -97,6 +98,6 @@ final class JettyServers {
     if (cause != null) {
       return reason(cause);
     }
-    return e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+    return Failures.message(e);
   }
 }

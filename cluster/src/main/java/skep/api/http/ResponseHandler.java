@@ -2,6 +2,7 @@ package skep.api.http;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -96,7 +97,10 @@ abstract class ResponseHandler extends Handler.Abstract {
       case StoreException _ -> ApiResponse.refused(ControlException.noLeader());
       // Errors that Jetty finds only when a request is read: in its query or in its body's
       // encoding.
-      case HttpException e -> ApiResponse.error(e.getCode(), "bad request: " + e.getReason());
+      case HttpException e ->
+          ApiResponse.error(
+              e.getCode(),
+              "bad request: " + Objects.requireNonNullElse(e.getReason(), "status " + e.getCode()));
       default -> {
         LOG.log(Level.ERROR, "bug in the API", failure);
         yield ApiResponse.error(500, "internal error: " + failure);

@@ -96,7 +96,7 @@ final class CopyChecks {
     try {
       return call.get();
     } catch (ExecutionException e) {
-      throw new IOException(Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
+      throw new IOException(Failures.message(Objects.requireNonNullElse(e.getCause(), e)), e);
     } catch (InterruptedException e) {
       throw Failures.interrupted("the copy was cancelled");
     }

@@ -313,7 +313,7 @@ public final class GroupMembership implements Store.Listener {
     }
 
     private static String reason(Throwable failure) {
-      return String.valueOf(Failures.unwrap(failure).getMessage());
+      return Failures.message(Failures.unwrap(failure));
     }
 
     private static String raftId(Node node) {

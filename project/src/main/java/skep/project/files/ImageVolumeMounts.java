@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.MountSources;
@@ -204,7 +205,8 @@ record ImageVolumeMounts(ProjectContext context, SwarmFacts facts, FilePlan plan
       throw new UserError(
           Exit.FAILED,
           "cannot pull the image of %s: %s"
-              .formatted(service.name(), Optional.ofNullable(e.getCause()).orElse(e).getMessage()),
+              .formatted(
+                  service.name(), Failures.message(Optional.ofNullable(e.getCause()).orElse(e))),
           "check the image's name and the registry login; nothing was changed");
     } catch (InterruptedException e) {
       throw UserError.interrupted("interrupted", "nothing was changed");

@@ -1,6 +1,7 @@
 package skep.shell.kit;
 
 import java.util.function.Supplier;
+import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.project.kit.Exit;
@@ -86,7 +87,6 @@ public record Failure(Exit exit, String text, String hint, boolean fromDaemon) {
   }
 
   private static String message(RuntimeException error) {
-    var message = error.getMessage();
-    return message == null ? error.getClass().getSimpleName() : message;
+    return Failures.message(error);
   }
 }

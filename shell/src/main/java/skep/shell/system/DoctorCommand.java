@@ -14,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import skep.base.Failures;
 import skep.base.ProcessDirectory;
 import skep.client.ApiClient;
 import skep.client.ApiException;
@@ -438,7 +439,7 @@ final class DoctorCommand {
               "the Docker Engine at " + path + " did not answer in time",
               "it is busy or stuck: check the host's load and `journalctl -u docker`");
         }
-        var cause = e.getCause() == null ? "" : ": " + e.getCause().getMessage();
+        var cause = e.getCause() == null ? "" : ": " + Failures.message(e.getCause());
         return new HostFindings.Engine.Silent(
             "no Docker Engine answers at " + path + cause, e.hint());
       } catch (ApiException e) {
