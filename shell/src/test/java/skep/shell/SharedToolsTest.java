@@ -55,10 +55,6 @@ final class SharedToolsTest {
         .haveNameNotMatching(
             ".*\\.(Failures|ForwardClient|Joining|LeaderLoop|LinuxOverlay|ManagerReports|OutgoingHttp"
                 + "|ThreadedCopyWorker|TransferStream)(\\$.*)?")
-        .and()
-        // Not converted yet.
-        .haveNameNotMatching(
-            ".*\\.(ApiException|CertificateFile|DockerAccess|DockerDisks|KeyFile|MarkerFiles|Restic)(\\$.*)?")
         .should()
         .accessTargetWhere(
             describe(

@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import skep.base.Failures;
 import skep.client.NodeDisks;
 import skep.client.NodeDisks.DiskSpace;
 import skep.client.NodeDisks.EngineUsage;
@@ -90,8 +91,7 @@ final class DockerDisks implements EngineDisks {
     } catch (ExecutionException e) {
       error =
           "its Docker Engine reports no usage: "
-              + Limits.shortened(
-                  String.valueOf(Optional.ofNullable(e.getCause()).orElse(e).getMessage()));
+              + Limits.shortened(Failures.message(Optional.ofNullable(e.getCause()).orElse(e)));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       error = "its daemon is stopping";
