@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import skep.base.Failures;
 import skep.bootstrap.relay.RelayProcess;
 import skep.node.DaemonMain;
 import skep.node.process.CopierProcess;
@@ -128,7 +129,7 @@ public final class Main {
       DaemonMain.train(environment, version());
       return Exit.OK.code();
     } catch (IOException e) {
-      console.warn("error: " + e.getMessage());
+      console.warn("error: " + Failures.message(e));
       console.err().flush();
       return Exit.FAILED.code();
     }

@@ -16,6 +16,7 @@ import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
+import skep.base.Failures;
 import skep.base.Hashes;
 import skep.model.Backup;
 import skep.model.Limits;
@@ -100,7 +101,7 @@ public final class BackupFile {
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every JDK has AES-256-GCM", e);
     } catch (IOException | IllegalArgumentException e) {
-      throw new BackupException("its content cannot be read: " + e.getMessage(), e);
+      throw new BackupException("its content cannot be read: " + Failures.message(e), e);
     }
   }
 

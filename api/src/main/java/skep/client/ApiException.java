@@ -2,6 +2,7 @@ package skep.client;
 
 import io.avaje.jsonb.Json;
 import java.util.Optional;
+import skep.base.Failures;
 import skep.model.Fields;
 import skep.model.ModelJson;
 
@@ -30,7 +31,7 @@ public final class ApiException extends RuntimeException {
   /// The message of a failure for people: without the `rpc error: code = ... desc = ` with which
   /// the API, like Docker's, begins some refusals.
   public static String reason(Exception failure) {
-    return withoutRpcPrefix(String.valueOf(failure.getMessage()));
+    return withoutRpcPrefix(Failures.message(failure));
   }
 
   /// The same for a text that may quote a refusal.

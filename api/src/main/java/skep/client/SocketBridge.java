@@ -40,7 +40,7 @@ public final class SocketBridge {
       stream.out().close();
       return true;
     } catch (IOException e) {
-      stream.fail(String.valueOf(e.getMessage()));
+      stream.fail(Failures.message(e));
       return false;
     }
   }

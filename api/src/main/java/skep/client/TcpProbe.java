@@ -6,6 +6,7 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.Optional;
+import skep.base.Failures;
 
 /// Opens a TCP connection and closes it without sending anything.
 public final class TcpProbe {
@@ -21,7 +22,7 @@ public final class TcpProbe {
     } catch (UnknownHostException _) {
       return Optional.of("unknown host");
     } catch (IOException e) {
-      return Optional.of(String.valueOf(e.getMessage()));
+      return Optional.of(Failures.message(e));
     }
   }
 }

@@ -27,6 +27,7 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
+import skep.base.Failures;
 import skep.compose.ComposeNode.Mapping;
 import skep.compose.ComposeNode.Scalar;
 import skep.compose.ComposeNode.Sequence;
@@ -92,7 +93,7 @@ final class ComposeYaml {
           "",
           "not YAML: " + context + e.getProblem());
     } catch (YamlEngineException e) {
-      faults.fault(start, "", "not YAML: " + e.getMessage());
+      faults.fault(start, "", "not YAML: " + Failures.message(e));
     }
     return Optional.empty();
   }

@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import skep.base.Failures;
 import skep.model.Certificate.CertificateSource;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterSpec.WorkerAccess;
@@ -179,7 +180,8 @@ public final class ModelJson {
   }
 
   private static IllegalArgumentException refusal(String what, RuntimeException cause) {
-    var why = cause instanceof NullPointerException ? "a value is missing" : cause.getMessage();
+    var why =
+        cause instanceof NullPointerException ? "a value is missing" : Failures.message(cause);
     return new IllegalArgumentException("not a " + what + ": " + why, cause);
   }
 

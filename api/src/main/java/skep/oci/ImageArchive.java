@@ -13,6 +13,7 @@ import java.util.Optional;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarFile;
 import org.apache.commons.io.FilenameUtils;
+import skep.base.Failures;
 import skep.model.ModelJson;
 import skep.oci.OciJson.DockerManifest;
 import skep.oci.OciJson.OciDescriptor;
@@ -45,7 +46,7 @@ public final class ImageArchive implements Closeable {
       return archive;
     } catch (IOException | IllegalArgumentException e) {
       archive.close();
-      throw new IOException(e.getMessage(), e);
+      throw new IOException(Failures.message(e), e);
     }
   }
 

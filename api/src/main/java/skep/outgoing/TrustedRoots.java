@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import skep.base.Failures;
 
 /// The root certificates of outgoing TLS. Independent of `javax.net.ssl.trustStore`.
 public final class TrustedRoots {
@@ -122,7 +123,7 @@ public final class TrustedRoots {
       context.init(null, trust.getTrustManagers(), null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new IOException("cannot load the CA certificates: " + e.getMessage(), e);
+      throw new IOException("cannot load the CA certificates: " + Failures.message(e), e);
     }
   }
 }

@@ -51,7 +51,7 @@ public final class Directories {
     try (var listed = Files.list(directory)) {
       children = listed.toList();
     } catch (UncheckedIOException e) {
-      throw new IOException(e.getMessage(), e);
+      throw new IOException(Failures.message(e), e);
     }
     for (var child : children) {
       deleteTree(child);

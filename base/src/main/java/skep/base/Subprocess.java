@@ -174,7 +174,7 @@ public final class Subprocess {
         }
       }
     } catch (IOException e) {
-      return ProcessResult.failed(Ending.NOT_RUN, name + ": " + e.getMessage());
+      return ProcessResult.failed(Ending.NOT_RUN, name + ": " + Failures.message(e));
     } finally {
       kill(process, TERM_TIMEOUT);
       if (isInterrupted) {

@@ -193,7 +193,7 @@ public final class AcmeWorker implements CertificateWorker {
     /// The CA refused, which ends the order.
     private Certificate refused(Certificate certificate, AcmeException refusal)
         throws InterruptedException {
-      var problem = String.valueOf(refusal.getMessage());
+      var problem = Failures.message(refusal);
       var ended = certificate.withOrder(Optional.empty());
       if (refusal.is("connection") && checkName() instanceof NameResult.Partly(var text)) {
         var explained =
@@ -455,7 +455,7 @@ public final class AcmeWorker implements CertificateWorker {
             ? next
             : next.withRenewAt(Optional.of(start.plusSeconds(random.nextLong(span))));
       } catch (IOException | RuntimeException e) { // by default, renew after 2/3 of the validity
-        LOG.log(Level.INFO, () -> "no renewal advice for " + host + ": " + e.getMessage());
+        LOG.log(Level.INFO, () -> "no renewal advice for " + host + ": " + Failures.message(e));
         return next;
       }
     }

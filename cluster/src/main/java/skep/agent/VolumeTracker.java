@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import skep.agent.TaskRunner.EngineCalls;
+import skep.base.Failures;
 import skep.engine.Engine.EngineException;
 import skep.engine.EngineVolumes;
 import skep.engine.TaskMounts;
@@ -251,7 +252,8 @@ final class VolumeTracker {
                 throw cause;
               }
               LOG.log(
-                  Level.WARNING, "cannot mark volume " + claim.name() + ": " + cause.getMessage());
+                  Level.WARNING,
+                  "cannot mark volume " + claim.name() + ": " + Failures.message(cause));
               return null;
             });
   }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import skep.base.Failures;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
 import skep.model.ClusterObject;
@@ -72,7 +73,7 @@ public final class Filters {
       var parsed = JSON.fromJson(text);
       return parsed == null ? Map.of() : parsed;
     } catch (JsonException | IllegalStateException | IllegalArgumentException e) {
-      throw new ControlException(Kind.INVALID, "invalid filters: " + e.getMessage());
+      throw new ControlException(Kind.INVALID, "invalid filters: " + Failures.message(e));
     }
   }
 

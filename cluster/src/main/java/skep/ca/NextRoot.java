@@ -4,6 +4,7 @@ import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.time.Instant;
 import java.util.Date;
+import skep.base.Failures;
 import skep.model.Cluster.JoinTokens;
 import skep.model.RootKey;
 import skep.model.RootKey.RootRotation;
@@ -34,7 +35,7 @@ public final class NextRoot {
     try {
       next.certificate().checkValidity(Date.from(now));
     } catch (CertificateException e) {
-      throw new CaException("the CA certificate is not valid now: " + e.getMessage(), e);
+      throw new CaException("the CA certificate is not valid now: " + Failures.message(e), e);
     }
     var usage = next.certificate().getKeyUsage();
     if (usage != null && !usage[RootCa.KEY_CERT_SIGN]) {

@@ -16,6 +16,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import skep.base.AtomicFile;
 import skep.base.Directories;
+import skep.base.Failures;
 import skep.model.Node.NodeRole;
 import skep.model.NodeDescription.TlsInfo;
 import skep.pem.CaException;
@@ -271,7 +272,7 @@ public final class NodeIdentity {
     } catch (NoSuchFileException e) {
       throw new CaException(file + " is missing" + HINT, e);
     } catch (IOException e) {
-      throw new CaException("cannot read " + file + ": " + e.getMessage(), e);
+      throw new CaException("cannot read " + file + ": " + Failures.message(e), e);
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.Date;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import skep.base.Failures;
 
 /// Verifies that a chain leads to one of the swarm's roots. The JDK's CAs are not trusted.
 final class TrustPath {
@@ -72,7 +73,7 @@ final class TrustPath {
       throw e;
     } catch (GeneralSecurityException e) {
       throw new CertificateException(
-          "certificate is not trusted in this swarm: " + e.getMessage(), e);
+          "certificate is not trusted in this swarm: " + Failures.message(e), e);
     }
   }
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import skep.api.ApiResponse.LineSource;
 import skep.api.LogQuery;
 import skep.api.logs.TimeMerge;
+import skep.base.Failures;
 import skep.client.LogLine;
 import skep.client.LogPattern;
 import skep.containers.SavedLogCalls.EarlierLogs;
@@ -91,7 +92,7 @@ final class LocalLogs implements LineSource {
             try {
               writer.write(lane);
             } catch (EngineException | IOException e) {
-              note(lane, LogLine.GAP, String.valueOf(e.getMessage()));
+              note(lane, LogLine.GAP, Failures.message(e));
             }
           } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

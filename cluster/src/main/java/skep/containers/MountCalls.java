@@ -41,7 +41,7 @@ public record MountCalls(Engine engine) {
       var images = asked.images().stream().flatMap(image -> declared(image).stream()).toList();
       return ApiResponse.json(200, new NodeSources("", "", paths, images));
     } catch (EngineException | IllegalArgumentException e) {
-      return ApiResponse.error(503, String.valueOf(e.getMessage()));
+      return ApiResponse.error(503, Failures.message(e));
     }
   }
 

@@ -95,7 +95,7 @@ public record TaskPipes(
       try {
         pipe.serve(grant.request().param(TaskTransfers.TASK), grant.request(), stream);
       } catch (EngineException | IllegalArgumentException e) {
-        throw new IOException(e.getMessage(), e);
+        throw new IOException(Failures.message(e), e);
       } catch (InterruptedException e) {
         throw Failures.interrupted("the node's daemon is stopping");
       }

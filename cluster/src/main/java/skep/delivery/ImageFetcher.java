@@ -45,8 +45,8 @@ record ImageFetcher(ImageLeader leader, Transfers transfers, ImageStore store) {
           fetchFrom(holder, reference, sources, progress);
           return;
         } catch (IOException e) {
-          if (!BUSY.equals(e.getMessage())) {
-            failures.put(holder, String.valueOf(e.getMessage()));
+          if (!BUSY.equals(Failures.message(e))) {
+            failures.put(holder, Failures.message(e));
           }
         }
       }

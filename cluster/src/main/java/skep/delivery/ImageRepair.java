@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import skep.base.Failures;
 import skep.engine.EngineImages;
 import skep.engine.EngineImages.EngineImage;
 
@@ -75,7 +76,7 @@ final class ImageRepair {
           return true;
         }
       } catch (IOException e) {
-        LOG.log(Level.WARNING, () -> "cannot remove %s: %s".formatted(name, e.getMessage()));
+        LOG.log(Level.WARNING, () -> "cannot remove %s: %s".formatted(name, Failures.message(e)));
       }
       throw new StillDamaged(name, damage.get());
     } finally {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
+import skep.base.Failures;
 import skep.client.PushedImages.PrunedImages;
 import skep.delivery.PulledImages.Pull;
 import skep.delivery.PulledImages.PulledImage;
@@ -92,7 +93,7 @@ final class ImageSweeper {
           removed.add(name);
         }
       } catch (IOException e) {
-        failures.add(name + ": " + e.getMessage());
+        failures.add(name + ": " + Failures.message(e));
       }
     }
     return new PrunedImages(removed, failures);

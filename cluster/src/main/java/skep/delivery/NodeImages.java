@@ -22,6 +22,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import skep.base.Directories;
+import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.PushedImages;
 import skep.client.PushedImages.CopyState;
@@ -227,7 +228,7 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
       fetches.remove(reference);
       var message =
           "cannot get the pushed image %s: %s"
-              .formatted(ImageName.withoutDigest(reference), e.getMessage());
+              .formatted(ImageName.withoutDigest(reference), Failures.message(e));
       fetch.done().completeExceptionally(new EngineException(kindOf(e), message));
     }
   }
@@ -274,7 +275,7 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
     } catch (StillDamaged e) {
       throw EngineException.refused(String.valueOf(e.getMessage()));
     } catch (IOException e) {
-      LOG.log(Level.WARNING, () -> "cannot check %s: %s".formatted(reference, e.getMessage()));
+      LOG.log(Level.WARNING, () -> "cannot check %s: %s".formatted(reference, Failures.message(e)));
       return false;
     }
   }
@@ -357,7 +358,7 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
         provide(reference, _ -> {})
             .exceptionally(
                 failure -> {
-                  LOG.log(Level.WARNING, () -> "no second copy: " + failure.getMessage());
+                  LOG.log(Level.WARNING, () -> "no second copy: " + Failures.message(failure));
                   return null;
                 });
   }
@@ -367,7 +368,7 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
     try {
       work.run();
     } catch (IOException | ApiException e) {
-      LOG.log(Level.DEBUG, () -> what + ": " + e.getMessage());
+      LOG.log(Level.DEBUG, () -> what + ": " + Failures.message(e));
     } catch (RuntimeException e) {
       LOG.log(Level.WARNING, what, e);
     }

@@ -3,6 +3,7 @@ package skep.loop;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
+import skep.base.Failures;
 
 /// Work that is repeated in the background. An exception ends one run, not the thread or the timer
 /// that repeats it, and is reported until a run succeeds. One thread at a time may run it.
@@ -37,7 +38,7 @@ public final class BackgroundJob implements Runnable {
       failures = 0;
       problem = Optional.empty();
     } catch (IOException e) {
-      var text = name + " fails: " + e.getMessage();
+      var text = name + " fails: " + Failures.message(e);
       LOG.log(++failures == REPORTED_FAILURES ? Level.WARNING : Level.DEBUG, text);
       if (failures >= REPORTED_FAILURES) {
         problem = Optional.of(text);

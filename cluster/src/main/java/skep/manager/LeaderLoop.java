@@ -606,7 +606,7 @@ public final class LeaderLoop implements Store.Listener {
       propose(proposal.halved(), replies, taken);
       return;
     }
-    LOG.log(Level.INFO, () -> "a batch was not acknowledged: " + cause.getMessage());
+    LOG.log(Level.INFO, () -> "a batch was not acknowledged: " + Failures.message(cause));
     isProposing = false;
     boolean isUnknown = cause instanceof StoreException.OutcomeUnknown || proposal.isBegun();
     var refusal = isUnknown ? outcomeUnknown() : ControlException.noLeader();

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import skep.api.SwarmTexts;
 import skep.api.http.JoinClient;
+import skep.base.Failures;
 import skep.client.ReaddressRequest;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
@@ -109,7 +110,7 @@ final class AddressKeeper {
     try {
       var _ = parts.renewal().issue();
     } catch (IOException e) {
-      LOG.log(Level.DEBUG, () -> "the new address is not recorded yet: " + e.getMessage());
+      LOG.log(Level.DEBUG, () -> "the new address is not recorded yet: " + Failures.message(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

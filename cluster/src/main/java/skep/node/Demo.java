@@ -26,6 +26,7 @@ import skep.agent.Ingress;
 import skep.api.CommandHandler;
 import skep.api.ManagerAccess;
 import skep.base.Directories;
+import skep.base.Failures;
 import skep.client.SwarmRequests.InitRequest;
 import skep.client.SwarmRequests.JoinRequest;
 import skep.engine.Engine;
@@ -303,7 +304,7 @@ public final class Demo implements AutoCloseable {
     try {
       return step.get(STEP_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      throw new IOException("the demo swarm could not be " + what + ": " + e.getMessage(), e);
+      throw new IOException("the demo swarm could not be " + what + ": " + Failures.message(e), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);

@@ -9,6 +9,7 @@ import java.util.function.Function;
 import skep.api.ApiRequest;
 import skep.api.ApiResponse;
 import skep.api.http.MetricsServer;
+import skep.base.Failures;
 import skep.model.MetricsAddress;
 
 /// The TCP port on which this node answers `GET /metrics`, while the swarm has one. A port that is
@@ -55,7 +56,7 @@ final class MetricsPort implements AutoCloseable {
             Level.WARNING,
             () ->
                 "no metrics of this node over TCP: %s; free the port, or: skep swarm update --metrics-addr ADDRESS:PORT"
-                    .formatted(e.getMessage()));
+                    .formatted(Failures.message(e)));
       }
       retry();
     }

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import skep.api.NodeControl.NodeInfo.LocalState;
 import skep.base.Directories;
+import skep.base.Failures;
 import skep.ca.NodeIdentity;
 import skep.model.Epoch;
 import skep.model.Node.NodeRole;
@@ -130,7 +131,7 @@ final class NodeSteps {
             Level.WARNING,
             () ->
                 "this node cannot become a %s yet, and tries again: %s"
-                    .formatted(wanted, e.getMessage()));
+                    .formatted(wanted, Failures.message(e)));
         step = NodeStep.WAIT;
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();

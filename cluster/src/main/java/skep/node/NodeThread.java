@@ -39,7 +39,7 @@ final class NodeThread implements AutoCloseable {
           } catch (ControlException refusal) {
             throw refusal;
           } catch (IOException e) {
-            throw new ControlException(Kind.NOT_IN_SWARM, String.valueOf(e.getMessage()));
+            throw new ControlException(Kind.NOT_IN_SWARM, Failures.message(e));
           } catch (Exception e) { // declared by Callable; passed on to the caller
             throw new CompletionException(e);
           }

@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import skep.api.Admission.JoinResponse;
 import skep.api.Admission.RenewAsk;
 import skep.api.http.JoinClient;
+import skep.base.Failures;
 import skep.ca.NodeCertificate;
 import skep.ca.NodeIdentity;
 import skep.ca.NodeKey;
@@ -118,7 +119,7 @@ final class Renewal implements AutoCloseable {
         try (var client = new JoinClient(tls.mutual(Set.of(NodeRole.MANAGER)))) {
           return client.renew(address, ask).get(RESPONSE_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
-          failures.add(address + ": " + e.getMessage());
+          failures.add(address + ": " + Failures.message(e));
         } catch (TimeoutException _) {
           failures.add(address + ": no answer within " + RESPONSE_SECONDS + " s");
         }
@@ -228,9 +229,9 @@ final class Renewal implements AutoCloseable {
           Level.WARNING,
           left.isNegative()
               ? "the certificate of this node has expired and was not renewed (%s): remove the node from the swarm and join it again"
-                  .formatted(e.getMessage())
+                  .formatted(Failures.message(e))
               : "certificate not renewed, it expires in %d min: %s"
-                  .formatted(left.toMinutes(), e.getMessage()));
+                  .formatted(left.toMinutes(), Failures.message(e)));
       planned(loop.now().plus(isIssuerWanted() ? retry(left) : ROTATION_RETRY));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -3,6 +3,7 @@ package skep.node;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import skep.base.Backoff;
+import skep.base.Failures;
 import skep.loop.ThreadLoop.KnownCauses;
 import skep.node.NodePlan.Part;
 
@@ -47,7 +48,7 @@ final class RestartPause {
     var pause = next();
     var text =
         "%s has failed and was stopped; it starts again in %d s: %s"
-            .formatted(part, pause.toSeconds(), cause.getMessage());
+            .formatted(part, pause.toSeconds(), Failures.message(cause));
     if (KnownCauses.add(part, cause)) {
       LOG.log(Level.ERROR, text, cause);
     } else {

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import skep.base.Failures;
 import skep.engine.Engine.EngineException;
 import skep.engine.TaskNetworks;
 import skep.engine.TaskNetworks.NetworkAddress;
@@ -103,7 +104,7 @@ final class SharedBridges implements AutoCloseable {
     return step.exceptionally(
         failure -> {
           synchronized (this) {
-            problems.put(networkId, String.valueOf(failure.getMessage()));
+            problems.put(networkId, Failures.message(failure));
           }
           return null;
         });

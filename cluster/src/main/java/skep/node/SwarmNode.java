@@ -21,6 +21,7 @@ import skep.api.NodeControl.NodeInfo.LocalState;
 import skep.api.NodeControl.RecoveryControl;
 import skep.api.SwarmTexts;
 import skep.api.server.SwarmApi;
+import skep.base.Failures;
 import skep.ca.SwarmTls;
 import skep.client.DaemonInfo.Peer;
 import skep.client.DryRun;
@@ -117,8 +118,8 @@ final class SwarmNode implements NodeControl, AutoCloseable {
           try {
             member.startUnlocked();
           } catch (IOException e) {
-            member.failed(String.valueOf(e.getMessage()));
-            throw new ControlException(Kind.NOT_IN_SWARM, String.valueOf(e.getMessage()));
+            member.failed(Failures.message(e));
+            throw new ControlException(Kind.NOT_IN_SWARM, Failures.message(e));
           }
           return null;
         });

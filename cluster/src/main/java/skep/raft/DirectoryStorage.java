@@ -19,6 +19,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import skep.base.Failures;
 import skep.raft.LogStorage.CorruptLogException;
 import skep.seal.DataKeys;
 import skep.seal.SealKey;
@@ -247,7 +248,7 @@ public final class DirectoryStorage implements LogStorage {
       } catch (ClosedChannelException stopping) {
         throw stopping;
       } catch (IOException badSector) {
-        throw new CorruptLogException(path.toString(), at, String.valueOf(badSector.getMessage()));
+        throw new CorruptLogException(path.toString(), at, Failures.message(badSector));
       }
     }
 

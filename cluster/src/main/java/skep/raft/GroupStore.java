@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import skep.base.Failures;
 import skep.loop.EventLoop;
 import skep.manager.Store;
 import skep.manager.StoreException;
@@ -193,7 +194,7 @@ public final class GroupStore implements Store, GroupMembers, RaftStateMachine, 
 
   @Override
   public void failed(Throwable cause) {
-    managerLoop.execute(() -> ended.failed("the manager's log failed: " + cause.getMessage()));
+    managerLoop.execute(() -> ended.failed("the manager's log failed: " + Failures.message(cause)));
   }
 
   @Override
@@ -280,6 +281,6 @@ public final class GroupStore implements Store, GroupMembers, RaftStateMachine, 
   }
 
   private static String message(Throwable e) {
-    return String.valueOf(e.getMessage());
+    return Failures.message(e);
   }
 }

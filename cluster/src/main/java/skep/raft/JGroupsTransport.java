@@ -45,6 +45,7 @@ import org.jgroups.stack.Protocol;
 import org.jgroups.util.ExtendedUUID;
 import org.jgroups.util.LazyThreadFactory;
 import org.jgroups.util.MessageBatch;
+import skep.base.Failures;
 import skep.raft.AuthenticatedTcp.AddressedMessage;
 import skep.raft.AuthenticatedTcp.AddressingBundler;
 import skep.raft.RaftCore.RaftLogging;
@@ -299,7 +300,7 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
     } catch (RuntimeException bug) {
       throw bug;
     } catch (Exception e) {
-      throw new IOException("manager group: " + what + ": " + e.getMessage(), e);
+      throw new IOException("manager group: " + what + ": " + Failures.message(e), e);
     }
   }
 

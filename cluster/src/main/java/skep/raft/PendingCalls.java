@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import skep.base.Failures;
 import skep.loop.EventLoop;
 
 /// Calls to MicroRaft that have no response yet. Each one ends with a response, after its time
@@ -85,10 +86,10 @@ final class PendingCalls {
           new RaftGroupException.Busy("this manager is not up to date yet");
       case MismatchingRaftGroupMembersCommitIndexException _ ->
           new RaftGroupException.Busy("the members changed meanwhile");
-      case TimeoutException e -> new RaftGroupException.Busy(String.valueOf(e.getMessage()));
+      case TimeoutException e -> new RaftGroupException.Busy(Failures.message(e));
       case IllegalArgumentException e ->
           new RaftGroupException.Refused(String.valueOf(e.getMessage()));
-      case IllegalStateException e -> new RaftGroupException.Busy(String.valueOf(e.getMessage()));
+      case IllegalStateException e -> new RaftGroupException.Busy(Failures.message(e));
       default ->
           // An IndeterminateStateException means that the leader stepped down meanwhile. Any other
           // failure during replication is unexpected, and its result is unknown.

@@ -27,6 +27,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
 import java.util.random.RandomGenerator;
+import skep.base.Failures;
 import skep.raft.RaftGroupConfig.RaftPorts;
 import skep.raft.WireReader.MalformedException;
 
@@ -326,7 +327,8 @@ final class RaftCore implements Transport {
         ports
             .log()
             .fail(
-                new IOException("entry %d cannot be read: %s".formatted(index, e.getMessage()), e));
+                new IOException(
+                    "entry %d cannot be read: %s".formatted(index, Failures.message(e)), e));
         throw new IndeterminateStateException();
       }
     }

@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import skep.base.Failures;
 import skep.raft.GroupStatus.LastContact;
 import skep.raft.LogStorage.LogEnd;
 import skep.raft.RaftCore.RaftLogging;
@@ -327,7 +328,7 @@ public final class RaftGroup {
 
   private void failed(Throwable cause) {
     LOG.log(Level.ERROR, config.self() + ": this manager stops, its log failed", cause);
-    stop("this manager's log failed: " + cause.getMessage());
+    stop("this manager's log failed: " + Failures.message(cause));
     ports.listener().failed(cause);
   }
 

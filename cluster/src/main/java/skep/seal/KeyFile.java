@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import skep.base.AtomicFile;
+import skep.base.Failures;
 import skep.model.ModelJson;
 import skep.seal.SealKey.SealException;
 
@@ -81,7 +82,7 @@ public final class KeyFile implements DataKeys {
       var wrapping = SealKey.of(decoder.decode(stored.wrapping()));
       return new KeyFile(file, stored, unwrapped(wrapped, wrapping));
     } catch (IllegalArgumentException | NullPointerException | SealException e) {
-      throw new IOException(file + " is damaged: " + e.getMessage() + HINT, e);
+      throw new IOException(file + " is damaged: " + Failures.message(e) + HINT, e);
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import skep.base.Failures;
 import skep.ca.PeerIdentity;
 import skep.ca.SwarmTls;
 import skep.client.ApiException.ErrorBody;
@@ -69,7 +70,8 @@ public final class TransferDialer implements Transfers.Dialer {
     } catch (IOException | CaException e) {
       socket.close();
       throw new IOException(
-          "cannot connect to the manager at %s: %s".formatted(grant.address(), e.getMessage()), e);
+          "cannot connect to the manager at %s: %s".formatted(grant.address(), Failures.message(e)),
+          e);
     }
   }
 }

@@ -207,7 +207,7 @@ public final class Transfers implements AutoCloseable {
             try {
               work.run();
             } catch (IOException e) {
-              LOG.log(Level.INFO, () -> "a transfer did not start: " + e.getMessage());
+              LOG.log(Level.INFO, () -> "a transfer did not start: " + Failures.message(e));
             }
           });
     } catch (RejectedExecutionException stopping) {

@@ -13,6 +13,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import skep.base.Failures;
 import skep.manager.jobs.Notifier.Delivery;
 import skep.manager.jobs.Notifier.NoticeSender;
 import skep.model.ModelJson;
@@ -65,7 +66,7 @@ public final class WebhookSender implements NoticeSender {
       }
       return new Delivery(received, "");
     } catch (IOException e) {
-      return new Delivery(received, String.valueOf(e.getMessage()));
+      return new Delivery(received, Failures.message(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return new Delivery(received, "interrupted");

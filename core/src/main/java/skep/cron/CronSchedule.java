@@ -17,6 +17,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import skep.base.Failures;
 
 /// A cron line in a time zone.
 ///
@@ -83,7 +84,7 @@ public final class CronSchedule {
       throw invalid(
           line,
           e instanceof IllegalArgumentException
-              ? String.valueOf(e.getMessage())
+              ? Failures.message(e)
                   .replace("Failed to parse cron expression. ", "")
                   .replaceFirst("[.!]$", "")
               : "a field is malformed");

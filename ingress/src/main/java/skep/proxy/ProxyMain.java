@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TimeZone;
 import javax.crypto.Cipher;
+import skep.base.Failures;
 import skep.ingress.boring.BoringTls;
 import skep.ingress.control.ProxyFiles;
 import skep.ingress.control.ProxyRequest;
@@ -126,7 +127,8 @@ public final class ProxyMain {
     try {
       return BoringTls.load(Files.createDirectories(cache));
     } catch (IOException e) {
-      LOG.log(Level.WARNING, "HTTPS uses the JDK's TLS, which costs more CPU: " + e.getMessage());
+      LOG.log(
+          Level.WARNING, "HTTPS uses the JDK's TLS, which costs more CPU: " + Failures.message(e));
       return new JdkTls();
     }
   }

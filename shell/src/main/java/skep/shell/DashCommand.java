@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.project.kit.Exit;
@@ -84,7 +85,7 @@ public final class DashCommand {
       return open(context, TtyDevice.open(), arguments.isOn(ASCII), arguments.isOn(READ_ONLY), at);
     } catch (IOException e) {
       throw UserError.usage(
-          "the dashboard needs a terminal: " + e.getMessage(),
+          "the dashboard needs a terminal: " + Failures.message(e),
           "in scripts, use commands: `skep node ls`, `skep service ls`");
     }
   }

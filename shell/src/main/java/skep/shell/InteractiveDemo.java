@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import skep.base.Failures;
 import skep.node.Demo;
 import skep.project.kit.Exit;
 import skep.shell.context.DaemonEndpoint;
@@ -69,7 +70,7 @@ final class InteractiveDemo implements Dashboard.DemoNodes {
         demo.makeUpPast(SampleStack.NAME + "_web", SampleStack.NAME + "_api");
       } catch (IOException e) {
         // A full disk, for example. The present is worth seeing without it.
-        running.night = "no night to explore (" + e.getMessage() + ")";
+        running.night = "no night to explore (" + Failures.message(e) + ")";
       }
       // The first node cannot be killed, and an election is worth seeing. Not needed otherwise.
       program.command(

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
+import skep.base.Failures;
 import skep.bootstrap.host.FactsScript;
 import skep.client.ApiClient;
 import skep.node.DaemonMain;
@@ -61,7 +62,7 @@ public final class NodeEntries implements NodeEntry {
           () -> FactsScript.resource("launch.sh"));
       return Exit.OK.code();
     } catch (IOException | IllegalArgumentException e) {
-      throw new UserError(Exit.FAILED, String.valueOf(e.getMessage()), "");
+      throw new UserError(Exit.FAILED, Failures.message(e), "");
     }
   }
 
@@ -94,7 +95,7 @@ public final class NodeEntries implements NodeEntry {
       new CountDownLatch(1).await();
       return Exit.OK.code();
     } catch (IOException e) {
-      throw new UserError(Exit.FAILED, String.valueOf(e.getMessage()), "");
+      throw new UserError(Exit.FAILED, Failures.message(e), "");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return Exit.INTERRUPTED.code();

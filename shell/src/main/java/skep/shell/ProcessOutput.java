@@ -6,6 +6,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
+import skep.base.Failures;
 
 /// An output of this process. A reader that goes away (`| head`) is not an error; a disk that is
 /// full is one, and what was to be written is lost.
@@ -55,7 +56,7 @@ public final class ProcessOutput extends OutputStream {
   }
 
   private IOException noted(IOException e) {
-    trouble = trouble.or(() -> Optional.of(String.valueOf(e.getMessage())));
+    trouble = trouble.or(() -> Optional.of(Failures.message(e)));
     return e;
   }
 }

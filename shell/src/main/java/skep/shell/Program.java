@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import skep.base.Failures;
 import skep.client.ApiClient;
 import skep.project.kit.Api;
 import skep.project.kit.Exit;
@@ -123,7 +124,7 @@ public final class Program {
     try {
       return new Training(version).run(kind);
     } catch (IOException e) {
-      console.warn("error: " + e.getMessage());
+      console.warn("error: " + Failures.message(e));
       return Exit.FAILED.code();
     }
   }

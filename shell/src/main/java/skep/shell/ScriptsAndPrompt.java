@@ -10,6 +10,7 @@ import java.util.SequencedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.project.kit.Exit;
@@ -61,8 +62,7 @@ final class ScriptsAndPrompt {
     } catch (UserError e) {
       return LineShell.show(e, console);
     } catch (IOException e) {
-      return LineShell.show(
-          new UserError(Exit.FAILED, String.valueOf(e.getMessage()), ""), console);
+      return LineShell.show(new UserError(Exit.FAILED, Failures.message(e), ""), console);
     }
   }
 

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import skep.api.ApiResponse;
 import skep.api.local.NodeApi;
 import skep.base.Closeables;
+import skep.base.Failures;
 import skep.engine.EngineDialer.EngineConnection;
 
 /// Passes requests on to the node's Docker Engine. Only the head of a request is read; then the
@@ -66,7 +67,7 @@ final class EngineTunnel extends Handler.Abstract implements AutoCloseable {
       response.getHeaders().put(HttpHeader.CONNECTION, "close");
       responder.write(
           ApiResponse.error(
-              503, "the Docker Engine of this node does not answer: " + reason.getMessage()),
+              503, "the Docker Engine of this node does not answer: " + Failures.message(reason)),
           response);
       callback.succeeded();
     } catch (IOException e) {

@@ -12,6 +12,7 @@ import skep.api.ApiRequest;
 import skep.api.ApiRequest.Origin;
 import skep.api.ApiResponse;
 import skep.api.ApiResponse.Body;
+import skep.base.Failures;
 import skep.model.MetricsAddress;
 
 /// Answers `GET /metrics` on a TCP port, for everybody who reaches it, and nothing else.
@@ -40,7 +41,7 @@ public final class MetricsServer implements AutoCloseable {
       JettyServers.start(server);
     } catch (IOException e) {
       close();
-      throw new IOException("cannot listen on " + address + ": " + e.getMessage(), e);
+      throw new IOException("cannot listen on " + address + ": " + Failures.message(e), e);
     }
   }
 

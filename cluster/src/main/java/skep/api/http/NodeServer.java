@@ -30,6 +30,7 @@ import skep.api.Admission;
 import skep.api.ApiRequest.Origin;
 import skep.api.ManagerAccess.GroupReporter;
 import skep.api.server.SwarmApi;
+import skep.base.Failures;
 import skep.ca.PeerIdentity;
 import skep.ca.SwarmTls;
 import skep.ca.UnauthenticatedLimit;
@@ -85,7 +86,8 @@ public final class NodeServer implements AutoCloseable {
       JettyServers.start(server);
     } catch (IOException e) {
       JettyServers.stop(server);
-      throw new IOException("cannot listen on %s:%d: %s".formatted(host, port, e.getMessage()), e);
+      throw new IOException(
+          "cannot listen on %s:%d: %s".formatted(host, port, Failures.message(e)), e);
     }
   }
 

@@ -13,6 +13,7 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import skep.api.ApiResponse;
 import skep.api.SwarmTexts;
+import skep.base.Failures;
 import skep.ca.PeerIdentity;
 import skep.client.ApiException;
 import skep.client.ApiException.ErrorBody;
@@ -100,7 +101,7 @@ final class TransferAcceptor extends Handler.Abstract {
       var body = new ErrorBody(String.valueOf(e.getMessage()), e.kind(), e.hint());
       refuse(ApiResponse.json(e.status(), body), response, callback);
     } catch (IOException e) {
-      refuse(ApiResponse.error(502, String.valueOf(e.getMessage())), response, callback);
+      refuse(ApiResponse.error(502, Failures.message(e)), response, callback);
     }
     return true;
   }

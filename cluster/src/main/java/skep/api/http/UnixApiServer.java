@@ -24,6 +24,7 @@ import skep.api.ApiRequest.Origin;
 import skep.api.ApiResponse;
 import skep.api.local.NodeApi;
 import skep.base.AtomicFile;
+import skep.base.Failures;
 
 /// The API of a node on its unix socket, with that of its Docker Engine. Everybody who can open the
 /// socket is an operator.
@@ -74,7 +75,7 @@ public final class UnixApiServer implements AutoCloseable {
       publish(socket, permissions());
     } catch (IOException | RuntimeException e) {
       close();
-      throw new IOException("cannot listen on " + socket + ": " + e.getMessage(), e);
+      throw new IOException("cannot listen on " + socket + ": " + Failures.message(e), e);
     }
   }
 

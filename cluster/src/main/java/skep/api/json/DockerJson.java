@@ -29,6 +29,7 @@ import skep.api.json.DockerType.ScalarType;
 import skep.api.json.DockerType.Sent;
 import skep.api.json.DockerType.Struct;
 import skep.api.json.DockerType.Use;
+import skep.base.Failures;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
 import skep.model.JsonSyntax;
@@ -505,7 +506,7 @@ public final class DockerJson {
     try (var reader = JSON.reader(text)) {
       return parse(reader, DEPTH_MAX);
     } catch (JsonException | IllegalStateException e) {
-      throw new IllegalArgumentException(String.valueOf(e.getMessage()), e);
+      throw new IllegalArgumentException(Failures.message(e), e);
     }
   }
 

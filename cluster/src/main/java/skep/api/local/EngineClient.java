@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 import skep.api.ApiRequest;
 import skep.api.ApiResponse;
 import skep.api.Route;
+import skep.base.Failures;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -77,7 +78,7 @@ final class EngineClient {
     var cause = failure.getCause() == null ? failure : failure.getCause();
     return ApiResponse.error(
         503,
-        "the Docker Engine of this node does not answer: " + cause.getMessage(),
+        "the Docker Engine of this node does not answer: " + Failures.message(cause),
         "the swarm's own requests still work; look at `systemctl status docker` on this host");
   }
 

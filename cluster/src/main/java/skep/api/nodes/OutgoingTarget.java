@@ -7,6 +7,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import skep.base.Failures;
 import skep.certificates.CertificateReconciler;
 import skep.client.OutgoingCheck;
 import skep.model.Webhook;
@@ -40,7 +41,7 @@ record OutgoingTarget(String name, String url, String caPem) {
       var uri = URI.create(url);
       return name.equals(OutgoingCheck.ACME) ? testCa(http, uri) : testWebhook(http, uri);
     } catch (IOException | IllegalArgumentException e) {
-      return String.valueOf(e.getMessage());
+      return Failures.message(e);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return "interrupted";

@@ -7,6 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import skep.api.ApiResponse;
+import skep.base.Failures;
 import skep.client.ApiException.ErrorBody;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
@@ -122,7 +123,7 @@ record LeaderRetry(Duration timeout) {
     return new ControlException(
         Kind.NO_LEADER,
         "%s None was elected within %d s; nothing was done."
-            .formatted(none.getMessage(), timeout.toSeconds()),
+            .formatted(Failures.message(none), timeout.toSeconds()),
         "try again; `skep swarm status` shows who answers");
   }
 }

@@ -53,7 +53,7 @@ final class DumpOutput extends InputStream {
       return new DumpOutput(streams.exec(taskId, request).get());
     } catch (ExecutionException | EngineException e) {
       var cause = Objects.requireNonNullElse(e.getCause(), e);
-      throw new IOException("cannot start the command: " + cause.getMessage(), e);
+      throw new IOException("cannot start the command: " + Failures.message(cause), e);
     } catch (InterruptedException e) {
       throw Failures.interrupted("the command was cancelled");
     }

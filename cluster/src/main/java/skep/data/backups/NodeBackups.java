@@ -16,6 +16,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import skep.base.Failures;
 import skep.client.BackupCalls.BackupOrder;
 import skep.client.BackupCalls.BackupProgress;
 import skep.client.BackupCalls.RepositoryAccess;
@@ -106,7 +107,8 @@ public final class NodeBackups implements AutoCloseable {
       trials.containers().ifPresent(ScratchContainers::removeLeftovers);
       trials.copier().removeLeftovers();
     } catch (IOException | EngineException e) {
-      LOG.log(Level.DEBUG, () -> "cannot remove what verifications have left: " + e.getMessage());
+      LOG.log(
+          Level.DEBUG, () -> "cannot remove what verifications have left: " + Failures.message(e));
     }
   }
 
@@ -115,7 +117,7 @@ public final class NodeBackups implements AutoCloseable {
     try {
       copies.sweep();
     } catch (IOException e) {
-      LOG.log(Level.DEBUG, () -> "cannot list the copies of backups: " + e.getMessage());
+      LOG.log(Level.DEBUG, () -> "cannot list the copies of backups: " + Failures.message(e));
     }
   }
 

@@ -243,7 +243,7 @@ final class Restic {
           .sorted(Comparator.comparing(BackupSnapshot::takenAt))
           .toList();
     } catch (IllegalArgumentException | DateTimeParseException e) {
-      throw new IOException("cannot read restic's list of snapshots: " + e.getMessage(), e);
+      throw new IOException("cannot read restic's list of snapshots: " + Failures.message(e), e);
     }
   }
 

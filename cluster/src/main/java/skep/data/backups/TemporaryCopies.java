@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import skep.base.Failures;
 import skep.data.copier.CopyRound;
 import skep.data.copier.VolumeCopier;
 import skep.data.copier.VolumeCopier.HeldCopy;
@@ -88,7 +89,8 @@ final class TemporaryCopies {
     try {
       copier.delete(name);
     } catch (IOException e) {
-      LOG.log(Level.WARNING, () -> "cannot delete copy %s: %s".formatted(name, e.getMessage()));
+      LOG.log(
+          Level.WARNING, () -> "cannot delete copy %s: %s".formatted(name, Failures.message(e)));
     } finally {
       if (isInterrupted) {
         Thread.currentThread().interrupt();

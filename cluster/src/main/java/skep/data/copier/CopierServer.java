@@ -93,7 +93,7 @@ public final class CopierServer {
         responder.respond(stream);
         stream.out().close();
       } catch (FileSystemException e) {
-        stream.fail(e.getReason() == null ? e.toString() : String.valueOf(e.getMessage()));
+        stream.fail(e.getReason() == null ? e.toString() : Failures.message(e));
       } catch (IOException e) {
         stream.fail(Failures.message(e));
       } catch (RuntimeException e) {

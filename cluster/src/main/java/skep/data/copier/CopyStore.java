@@ -20,6 +20,7 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import skep.base.AtomicFile;
 import skep.base.Directories;
+import skep.base.Failures;
 import skep.data.copier.ChildProcess.Guard;
 import skep.model.ModelJson;
 
@@ -294,7 +295,7 @@ final class CopyStore {
           }
         }
       } catch (IOException e) {
-        LOG.log(Level.WARNING, "cannot delete " + path + ": " + e.getMessage());
+        LOG.log(Level.WARNING, "cannot delete " + path + ": " + Failures.message(e));
       }
     }
   }

@@ -245,7 +245,7 @@ public final class NodeCopier implements VolumeCopier {
       var _ = ChildProcess.thread(() -> forward(sender, copier));
       copier.in().transferTo(sender.out());
     } catch (IOException e) {
-      throw new IOException("node %s: %s".formatted(grant.targetName(), e.getMessage()), e);
+      throw new IOException("node %s: %s".formatted(grant.targetName(), Failures.message(e)), e);
     }
   }
 

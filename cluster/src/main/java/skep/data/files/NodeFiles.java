@@ -25,6 +25,7 @@ import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.stream.Collectors;
 import skep.agent.MountPreparer;
+import skep.base.Failures;
 import skep.client.TransferGrant;
 import skep.client.TransferStream;
 import skep.data.volumes.SubpathBinds;
@@ -254,7 +255,8 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
       } catch (IOException e) {
         return Optional.of(
             "waiting for the files of %s: %s"
-                .formatted(mount.target(), e instanceof FileSystemException ? e : e.getMessage()));
+                .formatted(
+                    mount.target(), e instanceof FileSystemException ? e : Failures.message(e)));
       }
     }
     return Optional.empty();

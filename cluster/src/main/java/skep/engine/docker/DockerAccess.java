@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import skep.base.Failures;
 import skep.client.ApiPath;
 import skep.client.TaskTransfers.PathStat;
 import skep.engine.ContainerAccess;
@@ -212,7 +213,7 @@ record DockerAccess(DockerStreams streams, HeldOutputs outputs, DockerUses uses)
     try {
       return http().execute(Request.builder().method(method).path(path.toString()).build());
     } catch (UncheckedIOException e) {
-      throw new IOException("the engine does not respond: " + e.getMessage(), e);
+      throw new IOException("the engine does not respond: " + Failures.message(e), e);
     }
   }
 

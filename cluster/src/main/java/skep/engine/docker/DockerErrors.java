@@ -8,6 +8,7 @@ import io.avaje.jsonb.Jsonb;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import skep.base.Failures;
 import skep.engine.Engine.EngineException;
 
 /// Converts docker-java's exceptions to those of the port.
@@ -72,7 +73,7 @@ final class DockerErrors {
 
   /// The engine's own message, or what it means for the operator.
   static String words(RuntimeException error) {
-    var detail = message(String.valueOf(error.getMessage()));
+    var detail = message(Failures.message(error));
     return detail.contains("iptables") && detail.contains(NO_CHAIN) ? RULES_GONE : detail;
   }
 

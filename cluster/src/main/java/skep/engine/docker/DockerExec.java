@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import skep.base.Closeables;
+import skep.base.Failures;
 import skep.client.HttpReader;
 import skep.engine.Engine.EngineException;
 import skep.engine.QueueFeed;
@@ -134,7 +135,7 @@ final class DockerExec implements ExecProcess {
       Thread.currentThread().interrupt();
       events.fail(EngineException.unreachable("interrupted"));
     } catch (IOException e) {
-      failed(EngineException.refused(String.valueOf(e.getMessage())));
+      failed(EngineException.refused(Failures.message(e)));
     } catch (RuntimeException refusal) { // docker-java's have no other common type
       failed(DockerErrors.of(client, refusal));
     }

@@ -26,6 +26,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import skep.base.Failures;
 import skep.engine.Engine.EngineException;
 import skep.engine.EngineImages.ImageSupply;
 import skep.engine.RegistryLimits;
@@ -230,8 +231,7 @@ final class DockerImages {
           return;
         } catch (RuntimeException error) { // docker-java's exceptions have no other common type
           var typed = DockerErrors.of(client, error);
-          if (!delays.hasNext()
-              || !RegistryLimits.isRateLimit(String.valueOf(typed.getMessage()))) {
+          if (!delays.hasNext() || !RegistryLimits.isRateLimit(Failures.message(typed))) {
             throw typed;
           }
         }

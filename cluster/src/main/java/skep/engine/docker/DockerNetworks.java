@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import skep.base.Failures;
 import skep.engine.Engine.Connection;
 import skep.engine.Engine.EngineException;
 import skep.engine.Engine.PlainContainer;
@@ -230,7 +231,7 @@ final class DockerNetworks {
                     .withAliases(network.names().toArray(String[]::new)))
             .exec();
       } catch (DockerException e) {
-        if (!String.valueOf(e.getMessage()).contains("already exists in network")) {
+        if (!Failures.message(e).contains("already exists in network")) {
           throw e;
         }
       }

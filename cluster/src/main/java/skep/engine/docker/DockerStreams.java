@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 import skep.base.Closeables;
+import skep.base.Failures;
 import skep.client.HttpReader;
 import skep.engine.Engine.EngineException;
 import skep.engine.QueueFeed;
@@ -90,7 +91,7 @@ record DockerStreams(
             feed.fail(
                 lost instanceof RuntimeException failure
                     ? DockerErrors.of(client, failure)
-                    : EngineException.unreachable(String.valueOf(lost.getMessage())));
+                    : EngineException.unreachable(Failures.message(lost)));
           }
         });
     return feed;

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import skep.base.Failures;
 import skep.client.TaskTransfers;
 import skep.engine.Engine.EngineException;
 import skep.engine.docker.DockerExec.ExecConnection;
@@ -46,7 +47,7 @@ final class HeldOutputs {
               TaskTransfers.WITH_INPUT.equals(labels.get(TaskTransfers.ATTACH_LABEL)),
               Boolean.TRUE.equals(created.getConfig().getTty()));
     } catch (IOException e) {
-      throw EngineException.unreachable("cannot attach to the container: " + e.getMessage());
+      throw EngineException.unreachable("cannot attach to the container: " + Failures.message(e));
     }
     take(id).ifPresent(ExecConnection::close);
     held.put(id, connection);

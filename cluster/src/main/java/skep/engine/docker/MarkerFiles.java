@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import skep.base.AtomicFile;
+import skep.base.Failures;
 import skep.data.volumes.InPlaceVolumes;
 import skep.engine.Engine.EngineException;
 import skep.model.Fields;
@@ -82,7 +83,7 @@ final class MarkerFiles {
     try {
       AtomicFile.at(file(volume)).write(ModelJson.write(content) + "\n");
     } catch (IOException e) {
-      throw EngineException.refused("cannot write " + file(volume) + ": " + e.getMessage());
+      throw EngineException.refused("cannot write " + file(volume) + ": " + Failures.message(e));
     }
   }
 
@@ -96,7 +97,7 @@ final class MarkerFiles {
         Files.delete(removed);
       }
     } catch (IOException e) {
-      throw EngineException.refused("cannot delete " + file + ": " + e.getMessage());
+      throw EngineException.refused("cannot delete " + file + ": " + Failures.message(e));
     }
   }
 
@@ -111,7 +112,7 @@ final class MarkerFiles {
           ? Optional.empty()
           : Optional.of(content.marker());
     } catch (IOException | IllegalArgumentException e) {
-      LOG.log(Level.WARNING, "cannot read " + file(volume) + ": " + e.getMessage());
+      LOG.log(Level.WARNING, "cannot read " + file(volume) + ": " + Failures.message(e));
       return Optional.empty();
     }
   }

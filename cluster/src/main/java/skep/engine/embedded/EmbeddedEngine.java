@@ -28,6 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import skep.base.Failures;
 import skep.engine.Engine;
 import skep.engine.Engine.EngineException;
 import skep.engine.Engine.EngineListener;
@@ -333,7 +334,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
               .formatted(container.task().name(), server.getAddress().getPort(), node));
       return server;
     } catch (IOException e) {
-      throw EngineException.refused("cannot listen: " + e.getMessage());
+      throw EngineException.refused("cannot listen: " + Failures.message(e));
     }
   }
 

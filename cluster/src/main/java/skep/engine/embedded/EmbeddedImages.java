@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.io.FileUtils;
 import skep.base.Directories;
+import skep.base.Failures;
 import skep.engine.EngineImages;
 import skep.oci.ArchiveWriter;
 import skep.oci.ImageConfig;
@@ -104,7 +105,7 @@ final class EmbeddedImages implements EngineImages {
       try (var in = Files.newInputStream(file(layer))) {
         LayerExchange.unpack(in, layer, OutputStream.nullOutputStream());
       } catch (IOException e) {
-        return Optional.of(String.valueOf(e.getMessage()));
+        return Optional.of(Failures.message(e));
       }
     }
     return Optional.empty();

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import skep.base.Failures;
 import skep.engine.TaskNetworks;
 import skep.model.NodeDescription;
 import skep.model.Task;
@@ -132,7 +133,7 @@ final class EmbeddedOverlay implements Overlay {
         return new Printed(new String(body.readAllBytes(), StandardCharsets.UTF_8), false, 0);
       }
     } catch (IOException | IllegalArgumentException e) {
-      return new Printed("%s: %s\n".formatted(program, e.getMessage()), true, 1);
+      return new Printed("%s: %s\n".formatted(program, Failures.message(e)), true, 1);
     }
   }
 

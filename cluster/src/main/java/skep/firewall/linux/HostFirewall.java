@@ -11,6 +11,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import skep.base.Failures;
 import skep.firewall.rules.FirewallState;
 import skep.firewall.rules.Needs;
 import skep.firewall.rules.PortRange;
@@ -117,7 +118,7 @@ public final class HostFirewall implements AutoCloseable {
         rules = host.read();
       }
     } catch (IOException e) {
-      error = String.valueOf(e.getMessage());
+      error = Failures.message(e);
       if (!error.equals(state.error())) {
         LOG.log(Level.WARNING, "firewall: " + error);
       }

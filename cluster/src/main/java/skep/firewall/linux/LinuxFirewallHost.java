@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import skep.base.Failures;
 import skep.base.Subprocess;
 import skep.firewall.rules.Firewalld;
 import skep.firewall.rules.PortRange;
@@ -100,7 +101,7 @@ final class LinuxFirewallHost implements FirewallHost {
               name -> services.computeIfAbsent(name, _ -> query("--info-service=" + name)))
           .orElseThrow(() -> new IOException("firewall-cmd does not list its default zone"));
     } catch (UncheckedIOException e) {
-      throw new IOException(e.getMessage(), e);
+      throw new IOException(Failures.message(e), e);
     }
   }
 
@@ -108,7 +109,7 @@ final class LinuxFirewallHost implements FirewallHost {
     try {
       return output(List.of("firewall-cmd", option));
     } catch (IOException e) {
-      throw new UncheckedIOException(e.getMessage(), e);
+      throw new UncheckedIOException(Failures.message(e), e);
     }
   }
 

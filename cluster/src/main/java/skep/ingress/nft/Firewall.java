@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import skep.base.Failures;
 import skep.base.ProcessResult;
 import skep.base.Subprocess;
 
@@ -49,7 +50,7 @@ final class Firewall {
         return Optional.of("the node does not forward packets (sysctl net.ipv4.ip_forward=1)");
       }
     } catch (IOException e) {
-      return Optional.of(IP_FORWARD + " cannot be read: " + e.getMessage());
+      return Optional.of(IP_FORWARD + " cannot be read: " + Failures.message(e));
     }
     if (iptables("-C", ACCEPT).isOk()) {
       return Optional.empty();

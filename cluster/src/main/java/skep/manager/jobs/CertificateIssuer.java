@@ -169,7 +169,7 @@ public final class CertificateIssuer implements Store.Listener {
                                 Level.WARNING,
                                 () ->
                                     "certificate of %s is not stored: %s"
-                                        .formatted(step.host(), failure.getMessage()));
+                                        .formatted(step.host(), Failures.message(failure)));
                           }
                           if (failure == null || isRefused || !leader.isReady()) {
                             ended(step);

@@ -123,7 +123,7 @@ public final class GroupMembership implements Store.Listener {
                           if (failure != null) {
                             LOG.log(
                                 Level.INFO,
-                                () -> "not yet: " + done(step) + ": " + failure.getMessage());
+                                () -> "not yet: " + done(step) + ": " + Failures.message(failure));
                             return;
                           }
                           LOG.log(Level.INFO, () -> done(step));

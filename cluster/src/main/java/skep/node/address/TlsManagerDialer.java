@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import skep.base.Failures;
 import skep.ca.PeerIdentity;
 import skep.ca.SwarmTls;
 import skep.manager.jobs.GroupMembership.ManagerDialer;
@@ -57,7 +58,7 @@ public final class TlsManagerDialer implements ManagerDialer {
         throw new IOException("another node answers there");
       }
     } catch (IOException | CaException e) {
-      throw new IOException(address + ": " + e.getMessage(), e);
+      throw new IOException(address + ": " + Failures.message(e), e);
     }
   }
 }

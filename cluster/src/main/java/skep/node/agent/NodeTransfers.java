@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.function.UnaryOperator;
 import skep.api.ApiResponse;
 import skep.api.server.SwarmApi;
+import skep.base.Failures;
 import skep.ca.SwarmTls;
 import skep.client.TransferGrant;
 import skep.model.ModelJson;
@@ -37,7 +38,7 @@ final class NodeTransfers {
       transfers.announced(ModelJson.read(TransferGrant.class, call.body()));
       return ApiResponse.empty(204);
     } catch (IOException e) {
-      return ApiResponse.error(409, String.valueOf(e.getMessage()));
+      return ApiResponse.error(409, Failures.message(e));
     }
   }
 }

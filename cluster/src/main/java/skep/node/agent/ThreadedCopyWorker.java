@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import skep.agent.CopyWorker;
+import skep.base.Failures;
 import skep.containers.MountCalls;
 import skep.data.copier.CopyRound;
 import skep.data.copier.VolumeCopier;
@@ -81,7 +82,9 @@ record ThreadedCopyWorker(VolumeCopier copier, MountCalls images) implements Cop
         throw new IOException(
             "%s cannot get the image %s: %s"
                 .formatted(
-                    job.copy().nodeName(), ImageName.withoutDigest(image.name()), e.getMessage()),
+                    job.copy().nodeName(),
+                    ImageName.withoutDigest(image.name()),
+                    Failures.message(e)),
             e);
       }
     }

@@ -15,6 +15,7 @@ import skep.api.Admission.JoinAsk;
 import skep.api.Admission.JoinResponse;
 import skep.api.Admission.Standing;
 import skep.api.http.JoinClient;
+import skep.base.Failures;
 import skep.ca.JoinToken;
 import skep.ca.NodeCertificate;
 import skep.ca.NodeIdentity;
@@ -77,7 +78,7 @@ public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
             joined.identity(), joined.saved().withDataPath(dataPath), joined.epoch());
       } catch (IOException e) {
         lastFailure =
-            new IOException("cannot join through %s: %s".formatted(remote, e.getMessage()), e);
+            new IOException("cannot join through %s: %s".formatted(remote, Failures.message(e)), e);
       } catch (IllegalArgumentException e) {
         throw new ControlException(Kind.INVALID, remote + ": " + e.getMessage());
       }
@@ -143,7 +144,7 @@ public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
       if (cause instanceof UnresolvedAddressException) {
         reason = "unknown host";
       } else if (cause.getMessage() != null) {
-        reason = cause.getMessage();
+        reason = Failures.message(cause);
       } else if (cause instanceof ConnectException) {
         reason = "connection refused or host unreachable";
       }

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import skep.api.ManagerAccess.GroupReporter;
 import skep.api.http.GroupClient;
+import skep.base.Failures;
 import skep.ca.SwarmTls;
 import skep.client.ManagerReport.PeerReport;
 import skep.loop.EventLoop;
@@ -72,7 +73,7 @@ public final class GroupReports implements GroupReporter, AutoCloseable {
               if (failure == null) {
                 learn(report.epoch());
               } else {
-                LOG.log(Level.DEBUG, () -> "asking " + address + ": " + failure.getMessage());
+                LOG.log(Level.DEBUG, () -> "asking " + address + ": " + Failures.message(failure));
               }
             });
   }

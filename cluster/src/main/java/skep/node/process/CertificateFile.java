@@ -13,6 +13,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.function.BiConsumer;
 import skep.base.AtomicFile;
+import skep.base.Failures;
 import skep.model.Certificate;
 import skep.model.ModelJson;
 import skep.seal.DataKeys;
@@ -42,7 +43,8 @@ record CertificateFile(Path file, DataKeys keys) {
     } catch (IOException | IllegalArgumentException damaged) {
       // The file is damaged, or from an earlier membership whose key is gone.
       LOG.log(
-          Level.WARNING, () -> "HTTPS waits for a manager: " + file + ": " + damaged.getMessage());
+          Level.WARNING,
+          () -> "HTTPS waits for a manager: " + file + ": " + Failures.message(damaged));
     }
   }
 

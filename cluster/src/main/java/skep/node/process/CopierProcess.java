@@ -104,7 +104,7 @@ public final class CopierProcess implements DaemonDialer {
                 try {
                   dial().close();
                 } catch (IOException e) {
-                  LOG.log(Level.ERROR, "containers may be frozen: " + e.getMessage());
+                  LOG.log(Level.ERROR, "containers may be frozen: " + Failures.message(e));
                 }
               });
     }

@@ -12,6 +12,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import skep.base.AtomicFile;
 import skep.base.Directories;
+import skep.base.Failures;
 import skep.ingress.control.ProxyConnection;
 import skep.ingress.control.ProxyFiles;
 import skep.ingress.control.ProxyRequest;
@@ -168,7 +169,7 @@ public final class ProxyProcess {
       try (var connection = found.get()) {
         connection.call(ProxyRequest.DRAIN, DRAIN_REQUEST_TIMEOUT);
       } catch (IOException e) {
-        LOG.log(Level.WARNING, "killing proxy %s: %s".formatted(instance, e.getMessage()));
+        LOG.log(Level.WARNING, "killing proxy %s: %s".formatted(instance, Failures.message(e)));
         supervisor.kill(instance);
       }
     }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import skep.base.Failures;
 import skep.client.RouteInfo.RequestsOfNode;
 import skep.ingress.DataPath;
 import skep.ingress.control.ProxyConnection;
@@ -142,7 +143,7 @@ final class RemoteDataPath implements DataPath {
         call(request);
       }
     } catch (IOException e) {
-      lost(String.valueOf(e.getMessage()));
+      lost(Failures.message(e));
     }
   }
 
@@ -157,7 +158,7 @@ final class RemoteDataPath implements DataPath {
       close();
       if (e instanceof SocketTimeoutException && ++timeouts >= TIMEOUTS_BEFORE_KILL) {
         timeouts = 0;
-        LOG.log(Level.WARNING, "killing the proxy: " + e.getMessage());
+        LOG.log(Level.WARNING, "killing the proxy: " + Failures.message(e));
         process.killCurrent();
       }
       throw e;
@@ -185,7 +186,7 @@ final class RemoteDataPath implements DataPath {
   private List<PortProblem> unserved(IOException cause) {
     var text =
         "%s (%s); its log: %s"
-            .formatted(RequestsOfNode.NO_PROXY, cause.getMessage(), process.logHint());
+            .formatted(RequestsOfNode.NO_PROXY, Failures.message(cause), process.logHint());
     var ports = new TreeSet<>(table.byPort().keySet());
     table.httpRoutes().forEach(route -> ports.addAll(table.httpPorts().of(route.spec())));
     return ports.stream()

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.api.Admission.JoinResponse;
 import skep.base.AtomicFile;
+import skep.base.Failures;
 import skep.model.Fields;
 import skep.model.ModelJson;
 import skep.node.address.Addresses;
@@ -74,7 +75,7 @@ public record SavedNode(
     } catch (IOException | IllegalArgumentException | NullPointerException e) {
       throw new IOException(
           "%s is missing or damaged (%s): restore it from a backup, or delete %s and join this node to the swarm again"
-              .formatted(file, e.getMessage(), directory),
+              .formatted(file, Failures.message(e), directory),
           e);
     }
   }

@@ -10,6 +10,7 @@ import java.util.SortedSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import skep.base.Failures;
 import skep.loop.EventLoop;
 import skep.loop.ThreadLoop;
 import skep.model.Node.NodeRole;
@@ -98,7 +99,7 @@ public final class TrustKeeper implements AutoCloseable {
       keys.follow(wanted, revision, directory.keptKeyFiles());
       lockProblem = Optional.empty();
     } catch (IOException e) {
-      var text = "the lock of this manager's disk could not be changed: " + e.getMessage();
+      var text = "the lock of this manager's disk could not be changed: " + Failures.message(e);
       LOG.log(lockProblem.isEmpty() ? Level.ERROR : Level.DEBUG, text, e);
       lockProblem = Optional.of(text);
       retry = Optional.of(loop.schedule(RETRY, () -> lock(unlockKey, revision)));

@@ -14,6 +14,7 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import skep.base.Failures;
 import skep.client.Probe;
 import skep.client.Probe.Result;
 
@@ -94,7 +95,7 @@ public final class OverlayProbes {
     try {
       return new NetworkNamespace(LinuxOverlay.NAMESPACE).call(test);
     } catch (IOException e) {
-      return probe.result(Result.NOT_RUN, String.valueOf(e.getMessage()));
+      return probe.result(Result.NOT_RUN, Failures.message(e));
     }
   }
 }

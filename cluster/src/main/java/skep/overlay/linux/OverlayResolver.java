@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import skep.base.Closeables;
+import skep.base.Failures;
 import skep.overlay.linux.NameServer.Decision;
 import skep.overlay.table.OverlayTable;
 
@@ -102,7 +103,7 @@ final class OverlayResolver implements AutoCloseable {
         problems.putAll(opener.call(() -> open(wanted, served)));
         served.wakeup();
       } catch (IOException e) {
-        wanted.forEach(leg -> problems.put(leg.networkId(), String.valueOf(e.getMessage())));
+        wanted.forEach(leg -> problems.put(leg.networkId(), Failures.message(e)));
       }
     }
     return problems;
@@ -147,7 +148,7 @@ final class OverlayResolver implements AutoCloseable {
         legs.put(leg, channels);
       } catch (IOException e) {
         channels.forEach(Closeables::closeUnchecked);
-        problems.put(leg.networkId(), "%s: %s".formatted(leg.ip(), e.getMessage()));
+        problems.put(leg.networkId(), "%s: %s".formatted(leg.ip(), Failures.message(e)));
       }
     }
     return problems;

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.stream.Stream;
+import skep.base.Failures;
 import skep.base.ProcessResult;
 import skep.base.Subprocess;
 import skep.overlay.table.OverlayTable;
@@ -87,7 +88,8 @@ final class VirtualIps {
     try {
       new NetworkNamespace(namespace).forgetConnections(marks);
     } catch (IOException e) {
-      LOG.log(Level.WARNING, "clients by UDP may stay with tasks that left: " + e.getMessage());
+      LOG.log(
+          Level.WARNING, "clients by UDP may stay with tasks that left: " + Failures.message(e));
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import skep.allocator.NetworkAddresses;
+import skep.base.Failures;
 import skep.client.ProjectChange;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
@@ -148,8 +149,7 @@ final class StackDeployment {
     var first = refusals.getFirst();
     throw new ControlException(
         first.kind(),
-        String.join(
-            "\n", refusals.stream().map(each -> String.valueOf(each.getMessage())).toList()),
+        String.join("\n", refusals.stream().map(each -> Failures.message(each)).toList()),
         refusals.stream().flatMap(each -> each.hint().stream()).findFirst().orElse(""));
   }
 

@@ -22,6 +22,7 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
+import skep.base.Failures;
 import skep.ingress.http.AuthMessages.AuthField;
 import skep.ingress.table.IngressTable.AuthService;
 import skep.model.RouteGuards.AuthAddress;
@@ -93,7 +94,8 @@ public final class AuthClient implements AutoCloseable {
     try {
       tls.setSslContext(TrustedRoots.ofHost(System.getenv()));
     } catch (IOException e) {
-      LOG.log(Level.WARNING, () -> "forward auth trusts only the CAs of Java: " + e.getMessage());
+      LOG.log(
+          Level.WARNING, () -> "forward auth trusts only the CAs of Java: " + Failures.message(e));
     }
     return tls;
   }
@@ -207,7 +209,7 @@ public final class AuthClient implements AutoCloseable {
     if (now - last >= LOG_INTERVAL.toNanos() && loggedNanos.compareAndSet(last, now)) {
       var reason =
           failure.getClass() == IOException.class
-              ? failure.getMessage()
+              ? Failures.message(failure)
               : failure.getClass().getSimpleName();
       LOG.log(
           Level.WARNING,

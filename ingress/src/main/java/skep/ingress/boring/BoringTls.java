@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import skep.base.AtomicFile;
+import skep.base.Failures;
 import skep.ingress.tls.TlsConnection;
 import skep.ingress.tls.TlsException;
 import skep.ingress.tls.TlsLibrary;
@@ -53,7 +54,8 @@ public final class BoringTls implements TlsLibrary {
       // "provided": it is loaded already
       Library.initialize("provided", null);
     } catch (Exception | LinkageError e) { // what initialize declares
-      throw new IOException("BoringSSL cannot be loaded from " + file + ": " + e.getMessage(), e);
+      throw new IOException(
+          "BoringSSL cannot be loaded from " + file + ": " + Failures.message(e), e);
     }
     var library = new BoringTls();
     loaded = library;
@@ -107,7 +109,7 @@ public final class BoringTls implements TlsLibrary {
       chain = 0;
       return certificate;
     } catch (Exception e) { // what the library declares
-      throw new TlsException("the certificate cannot be used: " + e.getMessage(), e);
+      throw new TlsException("the certificate cannot be used: " + Failures.message(e), e);
     } finally {
       if (text != 0) {
         SSL.freeBIO(text);
@@ -148,7 +150,7 @@ public final class BoringTls implements TlsLibrary {
       if (ssl != 0) {
         SSL.freeSSL(ssl);
       }
-      throw new TlsException("a connection cannot begin: " + e.getMessage(), e);
+      throw new TlsException("a connection cannot begin: " + Failures.message(e), e);
     } finally {
       Reference.reachabilityFence(own);
     }

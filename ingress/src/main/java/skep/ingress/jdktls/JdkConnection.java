@@ -8,6 +8,7 @@ import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLException;
+import skep.base.Failures;
 import skep.ingress.tls.TlsConnection;
 import skep.ingress.tls.TlsException;
 
@@ -87,7 +88,7 @@ final class JdkConnection implements TlsConnection {
       partial = partial.hasRemaining() ? partial : NOTHING;
       return result;
     } catch (SSLException e) {
-      throw new TlsException(String.valueOf(e.getMessage()), e);
+      throw new TlsException(Failures.message(e), e);
     }
   }
 
@@ -124,7 +125,7 @@ final class JdkConnection implements TlsConnection {
       note(result);
       return result.bytesProduced() > 0;
     } catch (SSLException e) {
-      throw new TlsException(String.valueOf(e.getMessage()), e);
+      throw new TlsException(Failures.message(e), e);
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import skep.base.Failures;
 import skep.ingress.tls.TlsConnection;
 import skep.ingress.tls.TlsException;
 import skep.ingress.tls.TlsLibrary;
@@ -51,7 +52,7 @@ public final class JdkTls implements TlsLibrary {
       context.init(keys.getKeyManagers(), null, null);
       return new Loaded(context);
     } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
-      throw new TlsException("the certificate cannot be used: " + e.getMessage(), e);
+      throw new TlsException("the certificate cannot be used: " + Failures.message(e), e);
     }
   }
 

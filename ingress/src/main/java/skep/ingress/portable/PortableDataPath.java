@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
+import skep.base.Failures;
 import skep.ingress.DataPath;
 import skep.ingress.DataPath.AppliedTable;
 import skep.ingress.DataPath.DataPathSettings;
@@ -99,7 +100,7 @@ public final class PortableDataPath implements DataPath {
       } catch (IOException e) {
         throw new PortRefused(
             PortProblem.Kind.FAILED,
-            "port %s cannot be opened: %s".formatted(published, e.getMessage()));
+            "port %s cannot be opened: %s".formatted(published, Failures.message(e)));
       }
     }
 

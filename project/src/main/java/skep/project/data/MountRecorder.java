@@ -3,6 +3,7 @@ package skep.project.data;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.project.kit.ProjectContext;
@@ -67,7 +68,7 @@ public record MountRecorder(ProjectContext context, VolumeCensus swarm, String p
     } catch (ApiException | UnreachableException e) {
       context.warn(
           "warning: cannot record where the volumes are mounted, so a later rename may go unnoticed: "
-              + e.getMessage());
+              + Failures.message(e));
     }
   }
 }

@@ -25,6 +25,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import skep.base.Failures;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
 import skep.tree.FileTree;
@@ -177,7 +178,7 @@ final class LocalFiles implements BlobSource {
       listing.unreadable().put(path, e);
       return;
     } catch (UncheckedIOException e) {
-      listing.unreadable().put(path, new IOException(e.getMessage(), e));
+      listing.unreadable().put(path, new IOException(Failures.message(e), e));
       return;
     }
     for (var child : children) {

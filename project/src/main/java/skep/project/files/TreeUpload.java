@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
@@ -86,7 +87,7 @@ record TreeUpload(
   private static UserError failed(IOException e) {
     return new UserError(
         Exit.FAILED,
-        "cannot send the project files: " + e.getMessage(),
+        "cannot send the project files: " + Failures.message(e),
         "no service was changed; `skep up` continues with what is still missing");
   }
 }

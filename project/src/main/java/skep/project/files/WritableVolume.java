@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.TransferRequest;
 import skep.model.ProjectMount;
@@ -316,7 +317,7 @@ final class WritableVolume {
                     new UserError(
                         Exit.CONFLICT,
                         "cannot compare %s with volume %s: %s"
-                            .formatted(volume.display(), name, cause.getMessage()),
+                            .formatted(volume.display(), name, Failures.message(cause)),
                         "see `skep volume inspect --pretty %s`; nothing was changed"
                             .formatted(name)));
     parts.forEach(part -> mount(part, deployed(part).orElse(content)));

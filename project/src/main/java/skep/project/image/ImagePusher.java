@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.PushedImages;
 import skep.client.TransferRequest;
@@ -206,7 +207,7 @@ public final class ImagePusher {
       }
       exchange.awaitLoaded();
     } catch (IOException e) {
-      var reason = String.valueOf(e.getMessage()).replace(node.id(), node.name());
+      var reason = Failures.message(e).replace(node.id(), node.name());
       throw new IOException("node %s: %s".formatted(node.name(), reason), e);
     }
   }
@@ -225,7 +226,7 @@ public final class ImagePusher {
     }
     return new UserError(
         Exit.FAILED,
-        "cannot push %s: %s".formatted(name, cause.getMessage()),
+        "cannot push %s: %s".formatted(name, Failures.message(cause)),
         "no service was changed");
   }
 

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import skep.base.Failures;
 import skep.client.PushedImages.ImageUse;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeBuild;
@@ -133,7 +134,8 @@ public final class ProjectImages {
                     .formatted(name, removal.output().strip()));
       }
     } catch (IOException e) {
-      throw new UserError(Exit.FAILED, "cannot remove %s: %s".formatted(name, e.getMessage()), "");
+      throw new UserError(
+          Exit.FAILED, "cannot remove %s: %s".formatted(name, Failures.message(e)), "");
     }
   }
 

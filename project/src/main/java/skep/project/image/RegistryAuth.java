@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.base.Failures;
 import skep.base.ProcessResult.Ending;
 import skep.base.Subprocess;
 import skep.model.Limits;
@@ -72,7 +73,7 @@ public final class RegistryAuth {
     try {
       return Files.exists(file) ? JsonText.read(Files.readString(file)) : Value.noFields();
     } catch (IOException | IllegalArgumentException e) {
-      throw new UserError(Exit.FAILED, "cannot read " + file + ": " + e.getMessage(), "");
+      throw new UserError(Exit.FAILED, "cannot read " + file + ": " + Failures.message(e), "");
     }
   }
 
@@ -136,7 +137,7 @@ public final class RegistryAuth {
       var response = JsonText.read(ask(program, registry));
       return login(response.get("Username").text(), response.get("Secret").text());
     } catch (IOException e) {
-      throw failed(helper, registry, String.valueOf(e.getMessage()));
+      throw failed(helper, registry, Failures.message(e));
     } catch (IllegalArgumentException _) {
       // The parser's message may quote the password.
       throw failed(helper, registry, "its answer is not JSON");

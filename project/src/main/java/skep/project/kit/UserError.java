@@ -7,6 +7,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.Optional;
+import skep.base.Failures;
 
 /// Something the user can fix: shown as two lines, never with a stack trace.
 public final class UserError extends RuntimeException {
@@ -64,8 +65,8 @@ public final class UserError extends RuntimeException {
         case FileAlreadyExistsException _ -> "it exists already";
         case CharacterCodingException _ -> "it is not UTF-8 text";
         case FileSystemException at ->
-            Optional.ofNullable(at.getReason()).orElse(String.valueOf(at.getMessage()));
-        default -> String.valueOf(e.getMessage());
+            Optional.ofNullable(at.getReason()).orElse(Failures.message(at));
+        default -> Failures.message(e);
       };
     }
   }

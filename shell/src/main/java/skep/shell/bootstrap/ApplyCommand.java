@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.inventory.HostEntry;
@@ -262,7 +263,7 @@ final class ApplyCommand {
       tell(health, result.changeCount(), start, lines.uploading());
       return ended();
     } catch (IOException e) {
-      throw new UserError(Exit.FAILED, "cannot write a journal: " + e.getMessage(), "");
+      throw new UserError(Exit.FAILED, "cannot write a journal: " + Failures.message(e), "");
     } catch (HostException e) {
       throw Bootstrap.failed(e);
     }

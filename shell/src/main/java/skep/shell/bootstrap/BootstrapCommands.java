@@ -15,6 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import skep.base.Failures;
 import skep.bootstrap.host.FactsScript;
 import skep.bootstrap.host.HostFacts.DockerFacts;
 import skep.bootstrap.inventory.HostEntry;
@@ -247,7 +248,7 @@ public final class BootstrapCommands {
         return InventoryReader.read(file.toString(), Files.readString(file), _ -> "");
       } catch (IOException | InventoryException e) {
         throw new UserError(
-            Exit.FAILED, "cannot read the last run: " + e.getMessage(), "use -f hosts.yaml");
+            Exit.FAILED, "cannot read the last run: " + Failures.message(e), "use -f hosts.yaml");
       }
     }
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.HostFacts;
@@ -287,7 +288,7 @@ final class HostProbe implements AutoCloseable, OwnLogins.SshResolver {
       } catch (IOException e) {
         throw new HostException(
             Reason.FAILED,
-            "cannot store a host's key: " + e.getMessage(),
+            "cannot store a host's key: " + Failures.message(e),
             "see ~/.ssh/known_hosts");
       }
     }

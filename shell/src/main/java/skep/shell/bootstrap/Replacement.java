@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
@@ -105,7 +106,7 @@ final class Replacement {
     try {
       saved.shrinkTo(bootstrap.inventory().withHosts(remaining));
     } catch (IOException e) {
-      context.warn("warning: inventory and context were not saved: " + e.getMessage());
+      context.warn("warning: inventory and context were not saved: " + Failures.message(e));
     }
     if (!isInPlace) {
       bootstrap.swarmHosts().forget(bootstrap.inventory(), bootstrap.sights(), old.name());

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
@@ -172,7 +173,7 @@ final class ResetCommand {
         contexts.remove(inventory.cluster());
       }
     } catch (IOException e) {
-      context.warn("warning: the context is still there: " + e.getMessage());
+      context.warn("warning: the context is still there: " + Failures.message(e));
     }
   }
 }

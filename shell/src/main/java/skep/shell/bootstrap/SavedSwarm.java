@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import skep.base.AtomicFile;
+import skep.base.Failures;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.inventory.InventoryText;
@@ -133,7 +134,7 @@ final class SavedSwarm {
                         .orElse("")));
       }
     } catch (IOException e) {
-      context.warn("warning: the context was not saved: " + e.getMessage());
+      context.warn("warning: the context was not saved: " + Failures.message(e));
     }
   }
 

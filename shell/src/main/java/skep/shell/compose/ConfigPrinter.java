@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.compose.ComposeConfig;
@@ -97,7 +98,7 @@ record ConfigPrinter(ComposeConfig config, Arguments arguments) {
     try {
       return options.stored().of(project);
     } catch (ApiException | UnreachableException e) {
-      context.warn("warning: variables that a swarm stores are left out: " + e.getMessage());
+      context.warn("warning: variables that a swarm stores are left out: " + Failures.message(e));
       return new TreeMap<>();
     }
   }

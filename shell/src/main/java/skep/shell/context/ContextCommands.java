@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import skep.base.Failures;
 import skep.base.ProcessDirectory;
 import skep.bootstrap.relay.ConnectionBridge;
 import skep.project.kit.Exit;
@@ -155,7 +156,9 @@ public final class ContextCommands {
       return action.run(new Contexts(UserDirectories.of(context.console().environment())));
     } catch (IOException e) {
       throw new UserError(
-          Exit.FAILED, "cannot read or write contexts: " + e.getMessage(), "see ~/.config/skep");
+          Exit.FAILED,
+          "cannot read or write contexts: " + Failures.message(e),
+          "see ~/.config/skep");
     }
   }
 
@@ -192,7 +195,7 @@ public final class ContextCommands {
         contexts.remove(name);
         throw new UserError(
             Exit.UNREACHABLE,
-            "cannot keep a connection: " + e.getMessage(),
+            "cannot keep a connection: " + Failures.message(e),
             "without --keep-connection, the first command logs in");
       }
     }
@@ -296,7 +299,9 @@ public final class ContextCommands {
       return Exit.OK;
     } catch (IOException e) {
       throw new UserError(
-          Exit.UNREACHABLE, "no daemon at " + socket + ": " + e.getMessage(), "is it running?");
+          Exit.UNREACHABLE,
+          "no daemon at " + socket + ": " + Failures.message(e),
+          "is it running?");
     }
   }
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
+import skep.base.Failures;
 import skep.project.kit.Exit;
 import skep.project.kit.UserDirectories;
 import skep.project.kit.UserError;
@@ -69,7 +70,7 @@ public record DaemonEndpoint(String context, List<Contexts.Way> ways, List<Strin
           context.orElseThrow(() -> unknown(name.get(), names(environment))).managers(),
           words);
     } catch (IOException e) {
-      throw new UserError(Exit.FAILED, "cannot read contexts: " + e.getMessage(), "");
+      throw new UserError(Exit.FAILED, "cannot read contexts: " + Failures.message(e), "");
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.RemoteHost;
@@ -260,7 +261,7 @@ public final class RemoteDaemon implements DaemonDialer {
     try (var _ = dialer.dial()) {
       return hasChoice() ? channel.probe(true).result() : new Probed(channel, false);
     } catch (IOException e) {
-      throw new HostException(Reason.UNREACHABLE, String.valueOf(e.getMessage()), "");
+      throw new HostException(Reason.UNREACHABLE, Failures.message(e), "");
     }
   }
 

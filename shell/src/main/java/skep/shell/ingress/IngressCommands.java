@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.IngressPort;
@@ -279,7 +280,7 @@ public final class IngressCommands {
       } catch (SocketTimeoutException e) {
         return new Answer(node.node(), address, false, "no answer within " + millis + " ms");
       } catch (IOException e) {
-        return new Answer(node.node(), address, false, String.valueOf(e.getMessage()));
+        return new Answer(node.node(), address, false, Failures.message(e));
       }
     }
 

@@ -11,6 +11,7 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
+import skep.base.Failures;
 import skep.project.kit.UserError;
 import skep.shell.kit.Command.Option;
 import skep.text.ClosestWord;
@@ -41,7 +42,7 @@ public final class CommandLineReader {
       var flag = e.getMissing().isEmpty() ? "" : nameOf(e.getMissing().getFirst());
       throw UserError.usage("flag needs an argument: " + flag, see(command));
     } catch (CommandLine.ParameterException e) {
-      throw UserError.usage(e.getMessage() + " (" + flagOf(e) + ")", see(command));
+      throw UserError.usage(Failures.message(e) + " (" + flagOf(e) + ")", see(command));
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import skep.base.Failures;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
 import skep.shell.kit.CommandTable;
@@ -193,7 +194,7 @@ public final class LineShell {
     } catch (UserError e) {
       return show(e, console);
     } catch (IOException e) {
-      return show(new UserError(Exit.FAILED, String.valueOf(e.getMessage()), ""), console);
+      return show(new UserError(Exit.FAILED, Failures.message(e), ""), console);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return Exit.INTERRUPTED.code();

@@ -16,6 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import skep.base.Failures;
 import skep.client.ApiPath;
 import skep.client.RouteInfo;
 import skep.model.ComposeOrder;
@@ -252,7 +253,7 @@ final class CheckedAddresses {
     try (var _ = dialer.dial()) {
       return new ProbeReply.NotHttp();
     } catch (IOException e) {
-      return new ProbeReply.NoConnection(String.valueOf(e.getMessage()));
+      return new ProbeReply.NoConnection(Failures.message(e));
     }
   }
 }

@@ -17,6 +17,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import skep.base.Closeables;
+import skep.base.Failures;
 
 /// Sends one `GET` to a port and tells what is behind it.
 final class HttpProbe {
@@ -102,7 +103,7 @@ final class HttpProbe {
     try {
       socket = dialer.dial();
     } catch (IOException e) {
-      return new ProbeReply.NoConnection(String.valueOf(e.getMessage()));
+      return new ProbeReply.NoConnection(Failures.message(e));
     }
     var isLate = new AtomicBoolean();
     CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS)

@@ -36,6 +36,7 @@ import org.jline.utils.AttributedString;
 import org.jline.utils.AttributedStringBuilder;
 import org.jline.utils.AttributedStyle;
 import org.jline.utils.InfoCmp.Capability;
+import skep.base.Failures;
 import skep.bootstrap.run.Journal.Entry;
 import skep.project.kit.Exit;
 import skep.shell.kit.CommandTable;
@@ -363,7 +364,7 @@ public final class Repl implements AutoCloseable {
     try {
       history.save();
     } catch (IOException e) {
-      console.warn("warning: the history could not be written: " + e.getMessage());
+      console.warn("warning: the history could not be written: " + Failures.message(e));
     }
     terminal.handle(Signal.INT, Terminal.SignalHandler.SIG_DFL);
     terminal.flush();

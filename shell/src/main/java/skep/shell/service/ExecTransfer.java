@@ -5,6 +5,7 @@ import java.io.InterruptedIOException;
 import java.io.PrintStream;
 import java.util.Map;
 import java.util.Optional;
+import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.ExecChannel;
@@ -132,7 +133,7 @@ final class ExecTransfer {
       return Exit.INTERRUPTED;
     }
     requireKey(context);
-    throw ServiceExec.lost(String.valueOf(e.getMessage()));
+    throw ServiceExec.lost(Failures.message(e));
   }
 
   /// A revoked key ends a transfer like a broken connection.

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.SocketBridge;
 import skep.client.TaskTransfers;
@@ -84,7 +85,8 @@ public final class PortForward implements AutoCloseable {
         context.pacer().pause(Duration.ofHours(1));
       }
     } catch (IOException e) {
-      throw new UserError(Exit.FAILED, "cannot forward to " + name + ": " + e.getMessage(), "");
+      throw new UserError(
+          Exit.FAILED, "cannot forward to " + name + ": " + Failures.message(e), "");
     } catch (InterruptedException _) {
       return Exit.INTERRUPTED;
     }
@@ -96,7 +98,7 @@ public final class PortForward implements AutoCloseable {
     try {
       listener.bind(new InetSocketAddress(InetAddress.ofLiteral(LOOPBACK), pair.local()));
     } catch (IOException e) {
-      var reason = String.valueOf(e.getMessage());
+      var reason = Failures.message(e);
       int other = pair.local() < UNPRIVILEGED_MIN ? 8000 : 10_000;
       throw new UserError(
           Exit.CONFLICT,
@@ -124,7 +126,7 @@ public final class PortForward implements AutoCloseable {
         Thread.ofPlatform().daemon().name("skep-forward").start(() -> carry(client, port));
       } catch (IOException e) {
         if (!listener.isClosed()) {
-          context.warn("cannot accept a connection: " + e.getMessage());
+          context.warn("cannot accept a connection: " + Failures.message(e));
           LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
         }
       }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.ExecSpec;
@@ -281,7 +282,7 @@ public final class ServiceExec {
           at += n;
         }
       } catch (IOException e) {
-        onFailure.accept("cannot read standard input: " + e.getMessage());
+        onFailure.accept("cannot read standard input: " + Failures.message(e));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Map;
+import skep.base.Failures;
 import skep.base.ProcessDirectory;
 import skep.client.TaskTransfers;
 import skep.client.TaskTransfers.PathStat;
@@ -132,7 +133,7 @@ public final class TaskCopy {
     try {
       unpacker.close();
     } catch (IOException e) {
-      context.warn("cannot delete the temporary files: " + e.getMessage());
+      context.warn("cannot delete the temporary files: " + Failures.message(e));
     }
   }
 

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import skep.base.Failures;
 import skep.project.kit.UserError;
 import skep.shell.kit.CommandContext.DaemonStarter;
 
@@ -64,7 +65,7 @@ public final class DaemonService implements DaemonStarter {
     } catch (IOException | UserError e) {
       notes.accept(
           "warning: systemd cannot start the daemon (see journalctl -u skep): %s; it runs without"
-                  .formatted(e.getMessage())
+                  .formatted(Failures.message(e))
               + " systemd until this host is restarted");
       attempt(unit::stop);
       detached.ensureRunning();
@@ -142,7 +143,7 @@ public final class DaemonService implements DaemonStarter {
     try {
       change.run();
     } catch (IOException | UserError e) {
-      notes.accept("warning: " + BootUnit.NAME + " was not changed: " + e.getMessage());
+      notes.accept("warning: " + BootUnit.NAME + " was not changed: " + Failures.message(e));
     } catch (InterruptedException _) {
       throw interrupted();
     }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import skep.base.Failures;
 import skep.base.ProcessDirectory;
 import skep.base.Subprocess;
 import skep.client.ApiException;
@@ -63,7 +64,7 @@ public final class DetachedDaemon implements DaemonStarter {
     try {
       await(start(log), log);
     } catch (IOException e) {
-      throw new UserError(Exit.FAILED, "cannot start skep daemon: " + e.getMessage(), "");
+      throw new UserError(Exit.FAILED, "cannot start skep daemon: " + Failures.message(e), "");
     } catch (InterruptedException _) {
       throw UserError.interrupted("interrupted while skep daemon starts", "");
     }

@@ -161,7 +161,7 @@ final class DoctorCommand {
     try {
       findings.add(HostFindings.disk(host.state().toString(), host.free()));
     } catch (IOException e) {
-      findings.add(Finding.unknown(DoctorCheck.DISK, host.state() + ": " + e.getMessage()));
+      findings.add(Finding.unknown(DoctorCheck.DISK, host.state() + ": " + Failures.message(e)));
     }
     if (isMember) {
       var socket = Path.of(context.api().place());
@@ -388,7 +388,7 @@ final class DoctorCommand {
                 : DirectHosts.of(context.api().place(), context.console().environment());
         found.addAll(OutsideProbe.run(hosts, probes.workingPorts()));
       } catch (IOException e) {
-        found.add(Finding.unknown(DoctorCheck.OUTSIDE, "not tested: " + e.getMessage()));
+        found.add(Finding.unknown(DoctorCheck.OUTSIDE, "not tested: " + Failures.message(e)));
       }
     }
     return found;

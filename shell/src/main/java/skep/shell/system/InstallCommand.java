@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import skep.base.AtomicFile;
+import skep.base.Failures;
 import skep.base.ProcessDirectory;
 import skep.bootstrap.run.RuntimeImage;
 import skep.project.kit.Exit;
@@ -159,7 +160,9 @@ final class InstallCommand {
 
   private static UserError unwritable(IOException e) {
     return new UserError(
-        Exit.FAILED, "cannot write " + e.getMessage(), "run it as root, or use --prefix ~/.local");
+        Exit.FAILED,
+        "cannot write " + Failures.message(e),
+        "run it as root, or use --prefix ~/.local");
   }
 
   /// What is written beside the jar, by path under the prefix.

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 import skep.base.Directories;
+import skep.base.Failures;
 import skep.base.ProcessDirectory;
 import skep.base.Subprocess;
 import skep.project.kit.Exit;
@@ -86,7 +87,7 @@ final class UninstallCommand {
     } catch (InvalidPathException e) {
       throw UserError.usage("invalid path: " + e.getReason(), "check --prefix");
     } catch (IOException e) {
-      throw new UserError(Exit.FAILED, "cannot read " + e.getMessage(), "run it as root");
+      throw new UserError(Exit.FAILED, "cannot read " + Failures.message(e), "run it as root");
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.TransferRequest;
 import skep.client.UnreachableException;
@@ -271,7 +272,9 @@ public final class VolumeBackupCommands {
     } catch (ApiException | UnreachableException e) {
       client
           .context()
-          .warn("warning: the file is complete, but the swarm did not note it: " + e.getMessage());
+          .warn(
+              "warning: the file is complete, but the swarm did not note it: "
+                  + Failures.message(e));
     }
   }
 

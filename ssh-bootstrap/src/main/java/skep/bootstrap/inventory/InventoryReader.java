@@ -21,6 +21,7 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
+import skep.base.Failures;
 import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
 import skep.bootstrap.inventory.Inventory.InventoryException;
 import skep.bootstrap.inventory.Inventory.Role;
@@ -110,7 +111,7 @@ public final class InventoryReader {
       throw single(
           file, text, at, "not YAML: " + shown(e.getProblem().replaceAll("\\p{Cc}", "")), EXAMPLE);
     } catch (YamlEngineException e) {
-      throw single(file, text, 0, "not YAML: " + e.getMessage(), EXAMPLE);
+      throw single(file, text, 0, "not YAML: " + Failures.message(e), EXAMPLE);
     }
   }
 

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import skep.base.Closeables;
+import skep.base.Failures;
 import skep.client.DaemonDialer;
 
 /// Carries many connections over one byte stream. The client sends on a new connection without
@@ -245,7 +246,7 @@ public final class Multiplexer implements DaemonDialer, Closeable {
     try {
       far = target.orElseThrow().dial();
     } catch (IOException e) {
-      near.fail(new ConnectException(String.valueOf(e.getMessage())));
+      near.fail(new ConnectException(Failures.message(e)));
       return;
     }
     upstream.put(near.id(), far);

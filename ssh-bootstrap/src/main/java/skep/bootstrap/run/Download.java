@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import skep.base.Failures;
 import skep.outgoing.OutgoingHttp;
 
 /// HTTP GET that follows redirects and may be slow, but not stall.
@@ -59,7 +60,7 @@ record Download(Map<String, String> environment, Duration timeout) {
       }
       throw new IOException("too many redirects");
     } catch (IOException e) {
-      throw new IOException(url.getAuthority() + ": " + e.getMessage(), e);
+      throw new IOException(url.getAuthority() + ": " + Failures.message(e), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.HostFacts;
@@ -151,7 +152,7 @@ public final class ReleaseFiles {
 
   private static String reason(IOException e) {
     var prefix = e instanceof FileSystemException ? "cannot write " : "";
-    return prefix + String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+    return prefix + Failures.message(e).lines().findFirst().orElse("");
   }
 
   /// The files to upload, after {@link #prepare}.

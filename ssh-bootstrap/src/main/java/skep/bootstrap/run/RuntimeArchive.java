@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import skep.base.Failures;
 import skep.base.ProcessDirectory;
 import skep.base.ProcessResult.Ending;
 import skep.base.Subprocess;
@@ -53,7 +54,7 @@ final class RuntimeArchive {
     } catch (IOException e) {
       throw new HostException(
           Reason.FAILED,
-          "--runtime %s: %s".formatted(file, e.getMessage()),
+          "--runtime %s: %s".formatted(file, Failures.message(e)),
           "give the .tar.gz of a Java 25 JRE or JDK for Linux");
     }
   }

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.RemoteHost;
@@ -155,7 +156,8 @@ final class StepRunner {
     try {
       return Files.size(file);
     } catch (IOException e) {
-      throw new HostException(Reason.FAILED, "cannot read " + file + ": " + e.getMessage(), "");
+      throw new HostException(
+          Reason.FAILED, "cannot read " + file + ": " + Failures.message(e), "");
     }
   }
 

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.function.LongConsumer;
+import skep.base.Failures;
 import skep.base.Hashes;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
@@ -98,7 +99,8 @@ public final class Upload {
       }
       return HexFormat.of().formatHex(digest.digest());
     } catch (IOException e) {
-      throw new HostException(Reason.FAILED, "cannot read " + file + ": " + e.getMessage(), "");
+      throw new HostException(
+          Reason.FAILED, "cannot read " + file + ": " + Failures.message(e), "");
     }
   }
 }

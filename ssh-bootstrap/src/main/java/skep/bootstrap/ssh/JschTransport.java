@@ -16,6 +16,7 @@ import java.nio.channels.Pipe;
 import java.util.List;
 import java.util.Optional;
 import skep.base.Closeables;
+import skep.base.Failures;
 import skep.bootstrap.host.RemoteHost.Stream;
 
 /// A connection by the built-in client.
@@ -45,7 +46,7 @@ record JschTransport(List<SshConnector.Opened> hops) implements Transport {
       channel.setErrStream(errors);
       return connect(channel, Channels.newInputStream(pipe.source()), errors);
     } catch (JSchException e) {
-      throw new IOException(e.getMessage(), e);
+      throw new IOException(Failures.message(e), e);
     }
   }
 
@@ -58,7 +59,7 @@ record JschTransport(List<SshConnector.Opened> hops) implements Transport {
       return Optional.of(connect(channel, channel.getInputStream(), new ByteArrayOutputStream()));
     } catch (JSchException e) {
       if (!isConnected()) {
-        throw new IOException(e.getMessage(), e);
+        throw new IOException(Failures.message(e), e);
       }
       return Optional.empty();
     }

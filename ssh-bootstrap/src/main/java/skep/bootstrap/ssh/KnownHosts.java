@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import skep.base.Failures;
 import skep.base.Hashes;
 import skep.base.ProcessDirectory;
 import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
@@ -79,7 +80,7 @@ final class KnownHosts implements HostKeyRepository {
     try {
       jsch.setKnownHosts(path.toString());
     } catch (JSchException e) {
-      throw new IOException("cannot read " + path + ": " + e.getMessage(), e);
+      throw new IOException("cannot read " + path + ": " + Failures.message(e), e);
     }
     return jsch.getHostKeyRepository();
   }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
@@ -167,7 +168,7 @@ final class OpenSshLogin {
         return;
       }
     } catch (IOException e) {
-      throw unreachable(master.log() + "\n" + e.getMessage());
+      throw unreachable(master.log() + "\n" + Failures.message(e));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new HostException(Reason.FAILED, "interrupted", "");

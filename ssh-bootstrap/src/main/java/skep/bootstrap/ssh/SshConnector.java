@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.inventory.HostEntry.Login;
@@ -86,7 +87,7 @@ public final class SshConnector implements AutoCloseable {
       long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
       return new SshHost(target, transport, secrets, millis);
     } catch (IOException e) {
-      throw new HostException(Reason.UNREACHABLE, String.valueOf(e.getMessage()), "");
+      throw new HostException(Reason.UNREACHABLE, Failures.message(e), "");
     }
   }
 
@@ -280,7 +281,7 @@ public final class SshConnector implements AutoCloseable {
       case NoRouteToHostException _ -> "no route to it";
       case SocketTimeoutException _ ->
           "no answer within " + target.client().connectTimeout().toSeconds() + " s";
-      default -> String.valueOf(cause.getMessage());
+      default -> Failures.message(cause);
     };
   }
 

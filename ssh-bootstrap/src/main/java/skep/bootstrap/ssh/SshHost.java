@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.RemoteHost;
@@ -483,7 +484,7 @@ public final class SshHost implements RemoteHost {
     }
     return new HostException(
         Reason.UNREACHABLE,
-        transport.isConnected() ? String.valueOf(e.getMessage()) : "the connection broke",
+        transport.isConnected() ? Failures.message(e) : "the connection broke",
         "run it again");
   }
 

@@ -16,6 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import skep.base.Failures;
 import skep.base.ProcessDirectory;
 import skep.client.ApiClient;
 import skep.client.ApiException;
@@ -324,7 +325,7 @@ public final class Dashboard {
               "killed %s: it counts as down after about 15 s; %s revives it"
                   .formatted(name, DemoKeys.REVIVE)));
     } catch (IOException e) {
-      post(new DashEvent.Noticed("not killed: " + e.getMessage()));
+      post(new DashEvent.Noticed("not killed: " + Failures.message(e)));
     }
   }
 
@@ -335,7 +336,7 @@ public final class Dashboard {
           new DashEvent.Noticed(
               names.isEmpty() ? "no node was killed" : "revived " + String.join(", ", names)));
     } catch (IOException e) {
-      post(new DashEvent.Noticed("not revived: " + e.getMessage()));
+      post(new DashEvent.Noticed("not revived: " + Failures.message(e)));
     }
   }
 
@@ -369,7 +370,7 @@ public final class Dashboard {
       Files.writeString(file, String.join("\n", lines) + "\n", UTF_8);
       post(new DashEvent.Noticed("saved to " + file));
     } catch (IOException e) {
-      post(new DashEvent.Noticed("could not save to %s: %s".formatted(file, e.getMessage())));
+      post(new DashEvent.Noticed("could not save to %s: %s".formatted(file, Failures.message(e))));
     }
   }
 

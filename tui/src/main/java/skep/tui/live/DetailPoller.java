@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import skep.base.Failures;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -111,7 +112,7 @@ final class DetailPoller implements AutoCloseable {
       return Fetched.failed(
           request, isOlder ? "the managers need a newer skep" : String.valueOf(e.getMessage()));
     } catch (UnreachableException | IllegalArgumentException e) {
-      return Fetched.failed(request, String.valueOf(e.getMessage()));
+      return Fetched.failed(request, Failures.message(e));
     }
   }
 }

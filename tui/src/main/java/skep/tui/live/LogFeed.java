@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import skep.base.Failures;
 import skep.client.ApiClient;
 import skep.client.ApiClient.LineHandler;
 import skep.client.ApiException;
@@ -138,7 +139,7 @@ final class LogFeed implements AutoCloseable {
       var text = "the last %d minutes up to this time".formatted(LogBook.PAST.toMinutes());
       sink.accept(new DashEvent.LogsEnded(about, text));
     } catch (ApiException | UnreachableException e) {
-      sink.accept(new DashEvent.LogsEnded(about, String.valueOf(e.getMessage())));
+      sink.accept(new DashEvent.LogsEnded(about, Failures.message(e)));
     } catch (InterruptedException _) {
       // the log is no longer shown
     }

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import skep.base.Failures;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -139,7 +140,7 @@ final class RecordPoller implements AutoCloseable {
       isSupported = e.status() != NOT_FOUND || !e.kind().isEmpty();
       gap = isSupported ? "cannot be read now: " + e.getMessage() : RecordedData.UNSUPPORTED;
     } catch (UnreachableException | IllegalArgumentException e) {
-      gap = "cannot be read now: " + e.getMessage();
+      gap = "cannot be read now: " + Failures.message(e);
     }
     var entries =
         changes.get(
