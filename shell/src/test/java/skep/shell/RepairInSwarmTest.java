@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,10 +34,9 @@ final class RepairInSwarmTest {
 
   @AutoClose private static Demo demo;
   @AutoClose private static SwarmWatch watch;
-  @TempDir private static Path home;
-  private final DashOperator operator =
-      new DashOperator(demo.socket(), VIEW::get, Map.of("HOME", home.toString()));
-  private final DashDriver dash = operator.dash;
+  @TempDir private Path home;
+  private DashOperator operator;
+  private DashDriver dash;
 
   @BeforeAll
   static void start() throws IOException {
@@ -44,6 +44,12 @@ final class RepairInSwarmTest {
     skep("node wait node1 node2 node3 node4 node5");
     watch = SwarmWatch.of(ApiClient.unix(demo.socket()), false, VIEW::set);
     watch.start();
+  }
+
+  @BeforeEach
+  void open() {
+    operator = new DashOperator(demo.socket(), VIEW::get, Map.of("HOME", home.toString()));
+    dash = operator.dash;
   }
 
   private static String skep(String line) {
