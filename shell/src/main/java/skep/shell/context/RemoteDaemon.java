@@ -281,7 +281,7 @@ public final class RemoteDaemon implements DaemonDialer {
     static DaemonDialer.Connection dial(RemoteHost host) throws IOException {
       try {
         var stream = host.dial(SOCKET);
-        return new StreamConnection(stream.in(), stream.out(), stream::close);
+        return new StreamConnection(stream.in(), stream.out(), stream);
       } catch (HostException e) {
         throw new IOException(e.text(), e);
       }

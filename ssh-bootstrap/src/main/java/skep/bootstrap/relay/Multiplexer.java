@@ -153,6 +153,7 @@ public final class Multiplexer implements DaemonDialer, Closeable {
     }
   }
 
+  @SuppressWarnings("EnumOrdinal") // the wire format numbers the types in their order
   private void write() {
     try {
       var out = new DataOutputStream(new BufferedOutputStream(wire.out(), PAYLOAD_BYTES_MAX));
