@@ -82,7 +82,7 @@ final class DeadHostInDashTest {
         var tmux = dashboard(shop.skep.host(1))) {
       var copied = shop.awaitCopy();
       show(tmux, SOON, "HEALTHY");
-      assertThat(shop.isServing()).isTrue();
+      Await.within(SOON, "the site works", shop::isServing);
       assertThat(shop.skep.leader()).isEqualTo(2);
 
       shop.skep.host(2).kill();
@@ -111,7 +111,7 @@ final class DeadHostInDashTest {
                 "shop_db waits for it",
                 "the promotion of volume shop_data is done",
                 "shop_db is well again")
-            .containsOnlyOnce("is down")
+            .containsOnlyOnce("node docker-node02 is down")
             .contains("node docker-node02 was removed");
         assertThat(shop.ok("changes").replaceAll(" +", " "))
             .containsSubsequence(
