@@ -30,6 +30,7 @@ import skep.store.Draft;
 import skep.store.StoreAction;
 import skep.view.NodeHealth;
 import skep.view.OomText;
+import skep.view.ScheduleText;
 
 /// Records the failures in one pass of the leader. Those of one service share an entry while they
 /// continue, so a pass writes at most one entry for all tasks of a service.
@@ -137,7 +138,9 @@ public final class FailureRecorder {
           tasks(service)
               .filter(task -> task.specVersion().equals(run.get().run()))
               .filter(task -> task.state() != TaskState.COMPLETE);
-      count(service, "run failed", tasks.toList(), 1, this::cause);
+      var exceeded = ScheduleText.exceededLimit(run.get());
+      count(
+          service, "run failed", tasks.toList(), 1, task -> exceeded.orElseGet(() -> cause(task)));
     }
   }
 
