@@ -211,6 +211,11 @@ public final class NoticeReconciler {
   /// A problem that the receiver knows of is no longer in the list. Nothing is sent about a node,
   /// service or certificate that was removed.
   private void end(About known) {
+    if (known.kind().equals("service")
+        && DOWN.equals(webhook.troubles().get(known.key()))
+        && areDownNodesBack()) {
+      return; // The notice of their return covers the services that waited.
+    }
     var kind = known.kind();
     var id = known.id();
     boolean wasFull = DISK_FULL.equals(webhook.troubles().get(known.key()));
@@ -259,6 +264,15 @@ public final class NoticeReconciler {
         }
       }
     }
+  }
+
+  private boolean areDownNodesBack() {
+    var reported =
+        state.nodes().values().stream()
+            .filter(node -> DOWN.equals(webhook.troubles().get(About.of(node).key())))
+            .toList();
+    return !reported.isEmpty()
+        && reported.stream().allMatch(node -> node.status().state() == NodeState.READY);
   }
 
   /// @param isWell false while the object is still changing, or is part of another problem
