@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import skep.acme.NameProbe.NameResult;
+import skep.base.Failures;
 import skep.ca.RandomIds;
 import skep.ca.web.WebCertificate;
 import skep.ca.web.WebKey;
@@ -181,9 +182,7 @@ public final class AcmeWorker implements CertificateWorker {
     }
 
     private String reason(Exception e) {
-      var text = e.getMessage();
-      return "%s: %s"
-          .formatted(config.directory(), text == null ? e.getClass().getSimpleName() : text);
+      return config.directory() + ": " + Failures.message(e);
     }
 
     /// Something is in the way that may be gone soon; the order stays.
@@ -194,7 +193,7 @@ public final class AcmeWorker implements CertificateWorker {
     /// The CA refused, which ends the order.
     private Certificate refused(Certificate certificate, AcmeException refusal)
         throws InterruptedException {
-      var problem = String.valueOf(refusal.getMessage());
+      var problem = Failures.message(refusal);
       var ended = certificate.withOrder(Optional.empty());
       if (refusal.is("connection") && checkName() instanceof NameResult.Partly(var text)) {
         var explained =
@@ -456,7 +455,7 @@ public final class AcmeWorker implements CertificateWorker {
             ? next
             : next.withRenewAt(Optional.of(start.plusSeconds(random.nextLong(span))));
       } catch (IOException | RuntimeException e) { // by default, renew after 2/3 of the validity
-        LOG.log(Level.INFO, () -> "no renewal advice for " + host + ": " + e.getMessage());
+        LOG.log(Level.INFO, () -> "no renewal advice for " + host + ": " + Failures.message(e));
         return next;
       }
     }

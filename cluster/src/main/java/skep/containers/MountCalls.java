@@ -41,7 +41,7 @@ public record MountCalls(Engine engine) {
       var images = asked.images().stream().flatMap(image -> declared(image).stream()).toList();
       return ApiResponse.json(200, new NodeSources("", "", paths, images));
     } catch (EngineException | IllegalArgumentException e) {
-      return ApiResponse.error(503, String.valueOf(e.getMessage()));
+      return ApiResponse.error(503, Failures.message(e));
     }
   }
 
@@ -137,7 +137,7 @@ public record MountCalls(Engine engine) {
     try {
       engine.pull(task, _ -> {}).get();
     } catch (ExecutionException e) {
-      throw new IOException(Optional.ofNullable(e.getCause()).orElse(e).getMessage(), e);
+      throw new IOException(Failures.message(Optional.ofNullable(e.getCause()).orElse(e)), e);
     } catch (EngineException e) {
       throw new IOException(e.getMessage(), e);
     } catch (InterruptedException e) {

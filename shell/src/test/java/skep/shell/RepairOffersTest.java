@@ -32,7 +32,7 @@ import skep.watch.SwarmView;
 import skep.watch.SwarmView.SwarmNews;
 
 /// Each fault of [ProblemsEverywhereTest], and each kind of problem, has a row here: the keys that
-/// repair it and their command, or why no key can. [RepairInSwarmTest] sees the problems end.
+/// repair it and their command, or why no key can. [RepairEndsTest] sees the problems end.
 final class RepairOffersTest {
   private static final String ROLLBACK = "service rollback --detach web";
   private static final String AGAIN = "service update --detach --force web";
@@ -268,6 +268,19 @@ final class RepairOffersTest {
           assertThat(dash.type("q" + offered).calls)
               .contains(new DashCall.OpenLogs(Ref.service("web-id")));
         }
+      }
+    }
+  }
+
+  /// The objects of these faults lack most of their fields.
+  @ParameterizedTest
+  @MethodSource("faults")
+  void no_view_of_a_fault_prints_null(Map.Entry<String, Supplier<SwarmView>> fault) {
+    var changed = new DashEvent.SwarmChanged(fault.getValue().get());
+    for (var view : "ov nodes svc tasks in raft map routes vol jobs img".split(" ", -1)) {
+      for (var key : List.of("i", "d", "\n")) {
+        var dash = new DashDriver(NOW).handle(changed).type(":" + view + "\n");
+        assertThat(dash.screen() + dash.type(key).screen()).as(view).doesNotContain("null");
       }
     }
   }

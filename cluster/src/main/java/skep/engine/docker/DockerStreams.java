@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
+import skep.base.Failures;
 import skep.client.HttpReader;
 import skep.engine.Engine.EngineException;
 import skep.engine.ScratchContainers;
@@ -55,7 +56,7 @@ record DockerStreams(
             feed.fail(
                 lost instanceof RuntimeException failure
                     ? DockerErrors.of(client, failure)
-                    : EngineException.unreachable(String.valueOf(lost.getMessage())));
+                    : EngineException.unreachable(Failures.message(lost)));
           }
         });
     return feed;

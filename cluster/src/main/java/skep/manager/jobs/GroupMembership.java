@@ -123,7 +123,7 @@ public final class GroupMembership implements Store.Listener {
                           if (failure != null) {
                             LOG.log(
                                 Level.INFO,
-                                () -> "not yet: " + done(step) + ": " + failure.getMessage());
+                                () -> "not yet: " + done(step) + ": " + Failures.message(failure));
                             return;
                           }
                           LOG.log(Level.INFO, () -> done(step));
@@ -313,7 +313,7 @@ public final class GroupMembership implements Store.Listener {
     }
 
     private static String reason(Throwable failure) {
-      return String.valueOf(Failures.unwrap(failure).getMessage());
+      return Failures.message(Failures.unwrap(failure));
     }
 
     private static String raftId(Node node) {

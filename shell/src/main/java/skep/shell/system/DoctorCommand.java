@@ -16,6 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import skep.base.Failures;
 import skep.base.ProcessDirectory;
 import skep.client.ApiClient;
 import skep.client.ApiException;
@@ -160,7 +161,7 @@ final class DoctorCommand {
     try {
       findings.add(HostFindings.disk(host.state().toString(), host.free()));
     } catch (IOException e) {
-      findings.add(Finding.unknown(DoctorCheck.DISK, host.state() + ": " + e.getMessage()));
+      findings.add(Finding.unknown(DoctorCheck.DISK, host.state() + ": " + Failures.message(e)));
     }
     if (isMember) {
       var socket = Path.of(context.api().place());
@@ -387,7 +388,7 @@ final class DoctorCommand {
                 : DirectHosts.of(context.api().place(), context.console().environment());
         found.addAll(OutsideProbe.run(hosts, probes.workingPorts()));
       } catch (IOException e) {
-        found.add(Finding.unknown(DoctorCheck.OUTSIDE, "not tested: " + e.getMessage()));
+        found.add(Finding.unknown(DoctorCheck.OUTSIDE, "not tested: " + Failures.message(e)));
       }
     }
     return found;
@@ -493,7 +494,7 @@ final class DoctorCommand {
               "the Docker Engine at " + path + " did not answer in time",
               "it is busy or stuck: check the host's load and `journalctl -u docker`");
         }
-        var cause = e.getCause() == null ? "" : ": " + e.getCause().getMessage();
+        var cause = e.getCause() == null ? "" : ": " + Failures.message(e.getCause());
         return new HostFindings.Engine.Silent(
             "no Docker Engine answers at " + path + cause, e.hint());
       } catch (ApiException e) {

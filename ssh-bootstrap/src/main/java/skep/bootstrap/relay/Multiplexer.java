@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import skep.base.Closeables;
+import skep.base.Failures;
 import skep.client.DaemonDialer;
 
 /// Carries many connections over one byte stream. The client sends on a new connection without
@@ -152,6 +153,7 @@ public final class Multiplexer implements DaemonDialer, Closeable {
     }
   }
 
+  @SuppressWarnings("EnumOrdinal") // the wire format numbers the types in their order
   private void write() {
     try {
       var out = new DataOutputStream(new BufferedOutputStream(wire.out(), PAYLOAD_BYTES_MAX));
@@ -245,7 +247,7 @@ public final class Multiplexer implements DaemonDialer, Closeable {
     try {
       far = target.orElseThrow().dial();
     } catch (IOException e) {
-      near.fail(new ConnectException(String.valueOf(e.getMessage())));
+      near.fail(new ConnectException(Failures.message(e)));
       return;
     }
     upstream.put(near.id(), far);
