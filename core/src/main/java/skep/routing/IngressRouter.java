@@ -192,7 +192,7 @@ public final class IngressRouter {
     }
     var port = PortConfig.of("tcp", spec.targetPort(), 0, "ingress");
     var backends = backends(state, service, port, () -> MovedPorts.ofRoute(service, asked, shared));
-    return new HttpRoute(spec, service.id(), service.name(), backends, authServices);
+    return new HttpRoute(spec, service.id(), service.name(), backends, authServices, 0);
   }
 
   /// @param earlier for tasks that lack `port`

@@ -38,7 +38,12 @@ public final class ServedRoute {
   void leave() {
     update(
         new HttpRoute(
-            route.spec(), route.serviceId(), route.serviceName(), List.of(), route.authServices()));
+            route.spec(),
+            route.serviceId(),
+            route.serviceName(),
+            List.of(),
+            route.authServices(),
+            0));
   }
 
   /// Ids of tasks that are no longer in the table and have not answered all requests yet.
@@ -115,6 +120,7 @@ public final class ServedRoute {
         route.serviceName(),
         route.spec().targetPort(),
         RouteOptions.NONE,
-        route.backends());
+        route.backends(),
+        route.holdMillis());
   }
 }

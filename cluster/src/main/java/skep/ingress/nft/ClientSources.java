@@ -45,7 +45,8 @@ record ClientSources(IngressTable table, List<PortProblem> problems) {
               route.serviceName(),
               route.targetPort(),
               route.options(),
-              route.backends().stream().map(Backend::withoutClients).toList()));
+              route.backends().stream().map(Backend::withoutClients).toList(),
+              route.holdMillis()));
     }
     return new ClientSources(table.withRoutes(routes), problems);
   }

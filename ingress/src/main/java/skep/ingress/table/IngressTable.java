@@ -62,11 +62,13 @@ public record IngressTable(
     return Collections.unmodifiableSortedMap(byPort);
   }
 
-  /// A published port with its tasks. The port stays open without tasks: clients are refused at
-  /// once, and no other program can take the port meanwhile.
+  /// A published port with its tasks. The port stays open without tasks: clients are refused or
+  /// wait, and no other program can take the port meanwhile.
   ///
   /// @param targetPort inside the containers
   /// @param backends tasks that are running, healthy and should stay, in order of task id
+  /// @param holdMillis how long a connection may wait for a task, while skep itself replaces or
+  ///   moves the service's tasks; 0: it fails at once. Older nodes ignore it
   @Json
   public record PortRoute(
       @Json.Property("Published") PublishedPort published,
@@ -74,10 +76,23 @@ public record IngressTable(
       @Json.Property("ServiceName") String serviceName,
       @Json.Property("TargetPort") int targetPort,
       @Json.Property("Options") RouteOptions options,
-      @Json.Property("Backends") List<Backend> backends) {
+      @Json.Property("Backends") List<Backend> backends,
+      @Json.Property("HoldMs") int holdMillis) {
 
+    @Json.Creator
     public PortRoute {
       backends = backends.stream().sorted(Comparator.comparing(Backend::taskId)).toList();
+    }
+
+    /// Without a hold time.
+    public PortRoute(
+        PublishedPort published,
+        String serviceId,
+        String serviceName,
+        int targetPort,
+        RouteOptions options,
+        List<Backend> backends) {
+      this(published, serviceId, serviceName, targetPort, options, backends, 0);
     }
   }
 
@@ -85,13 +100,15 @@ public record IngressTable(
   ///
   /// @param backends tasks that are running, healthy and should stay, in order of task id
   /// @param authServices those of its auth servers that are services of the swarm
+  /// @param holdMillis see {@link PortRoute#holdMillis}
   @Json
   public record HttpRoute(
       @Json.Property("Spec") RouteSpec spec,
       @Json.Property("ServiceID") String serviceId,
       @Json.Property("ServiceName") String serviceName,
       @Json.Property("Backends") List<Backend> backends,
-      @Json.Property("AuthServices") List<AuthService> authServices) {
+      @Json.Property("AuthServices") List<AuthService> authServices,
+      @Json.Property("HoldMs") int holdMillis) {
 
     @Json.Creator
     public HttpRoute {
@@ -104,7 +121,7 @@ public record IngressTable(
     }
 
     public HttpRoute(RouteSpec spec, String serviceId, String serviceName, List<Backend> backends) {
-      this(spec, serviceId, serviceName, backends, List.of());
+      this(spec, serviceId, serviceName, backends, List.of(), 0);
     }
 
     public Match match() {
@@ -113,7 +130,8 @@ public record IngressTable(
 
     /// See {@link RouteSpec#forLevel}.
     public HttpRoute forLevel(int level) {
-      return new HttpRoute(spec.forLevel(level), serviceId, serviceName, backends, authServices);
+      return new HttpRoute(
+          spec.forLevel(level), serviceId, serviceName, backends, authServices, holdMillis);
     }
   }
 
