@@ -170,6 +170,7 @@ final class TraefikLabels {
       return;
     }
     noteUnusual(label(prefix + "entrypoints"), isTls);
+    middlewares.beginRouter();
     var known = Optional.<RouteSpec>empty();
     try {
       var draft = withRouterOptions(RouteSpec.of(new Match("*", "/"), 0), prefix);
@@ -191,7 +192,7 @@ final class TraefikLabels {
                 .formatted(name, prefix));
       }
       for (var match : read.matches()) {
-        var route = withPriorityOf(rule, draft).withMatch(match);
+        var route = middlewares.withWwwRedirect(withPriorityOf(rule, draft).withMatch(match));
         if (isRedirect) {
           routes.addRedirect(route);
         } else {

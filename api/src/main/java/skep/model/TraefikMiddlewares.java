@@ -55,6 +55,9 @@ final class TraefikMiddlewares {
   private final SortedSet<String> notes;
   private int steps;
 
+  /// Of the current router. Their effect depends on the host name, which its rule gives later.
+  private final List<TraefikWwwRedirect> redirects = new ArrayList<>();
+
   /// @param labels of the router's service, in lower case
   /// @param notes receives what is not done as Traefik does it
   TraefikMiddlewares(
@@ -125,6 +128,8 @@ final class TraefikMiddlewares {
       if (TraefikGuards.TYPES.contains(type) && !options.isEmpty()) {
         changed = withGuard(changed, type, prefix + type, options);
         options.clear();
+      } else if (type.equals("redirectregex") && readRedirect(prefix + type, options)) {
+        options.clear();
       }
     }
     for (var setting : settings.entrySet()) {
@@ -132,6 +137,34 @@ final class TraefikMiddlewares {
       changed = withOption(changed, option, setting.getKey(), setting.getValue(), prefix, depth);
     }
     return changed;
+  }
+
+  private boolean readRedirect(String label, SortedMap<String, String> options) {
+    var redirect =
+        TraefikWwwRedirect.of(
+            label,
+            options.getOrDefault(label + ".regex", ""),
+            options.getOrDefault(label + ".replacement", ""));
+    redirect.ifPresent(redirects::add);
+    return redirect.isPresent();
+  }
+
+  /// The middlewares that are applied from now on are another router's.
+  void beginRouter() {
+    redirects.clear();
+  }
+
+  /// A route of the current router, with the first of its redirects that concerns the host name.
+  RouteSpec withWwwRedirect(RouteSpec route) {
+    for (var redirect : redirects) {
+      var changed = redirect.applyTo(route);
+      if (changed.isEmpty()) {
+        leftOut(redirect.label());
+      } else if (!changed.get().equals(route)) {
+        return changed.get();
+      }
+    }
+    return route;
   }
 
   /// The provider that a reference names comes first. The other one stands in for it, so that a

@@ -277,6 +277,50 @@ class RouteLabelsTest {
     assertThat(routes(ofTraefik(text))).isEqualTo(expected);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = TILDE,
+      textBlock =
+          """
+          ^https?://www\\.(.+) ~ https://${1} ~ www.a.test>a.test
+          ^https://www\\.(.*)$ ~ https://$1 ~ www.a.test>a.test
+          ^https?://www.a.test/(.*) ~ https://a.test/${1} ~ www.a.test>a.test
+          ^https?:\\/\\/www\\.a\\.test(.*) ~ https://a.test$1 ~ www.a.test>a.test
+          ^(http|https)://www\\.(.+) ~ ${1}://${2} ~ www.a.test>a.test
+          ^https?://(?:www\\.)?(.+) ~ https://${1} ~ www.a.test>a.test
+          ^(https?)://(www\\.)?([^/]+)/(.*) ~ $1://$3/$4 ~ www.a.test>a.test
+          ^(http|https)://(?:www\\.)?(.+) ~ ${1}://www.${2} ~ a.test>www.a.test
+          ^https?://a.test/(.*) ~ https://www.a.test/${1} ~ a.test>www.a.test
+          ^http://www\\.(.+) ~ https://${1} ~ ''
+          ^https?://www.b.test/(.*) ~ https://b.test/${1} ~ ''
+          ^https?://www\\.(.+) ~ https://b.test/ ~ left out
+          ^https?://www.a.test/(.*) ~ https://a.test/new/${1} ~ left out
+          ^https?://www\\.(.+) ~ http://${1} ~ left out
+          ^https?://www\\.(.+) ~ https://${7} ~ left out
+          ^https?://www.a.test/old/(.*) ~ https://a.test/old/${1} ~ left out
+          ^https?://((a+)+)+x ~ https://${1} ~ left out
+          """)
+  void redirects_from_and_to_www_are_read(String regex, String replacement, String expected) {
+    var text =
+        "r.rule=Host(`a.test`) || Host(`www.a.test`) & r.tls=true & r.middlewares=n & n.chain.middlewares=m"
+            + " & m.redirectregex.permanent=true & m.redirectregex.regex=%s & m.redirectregex.replacement=%s"
+            + " & s.rule=Host(`www.c.test`) & s.tls=true";
+
+    var read =
+        RouteLabels.read(labels(ofTraefik(text.formatted(regex, replacement))), new TreeMap<>());
+
+    var seen = new StringJoiner(" ");
+    read.routes().stream()
+        .filter(route -> !route.redirect().isEmpty())
+        .forEach(route -> seen.add(route.match() + ">" + route.redirect()));
+    read.notes().stream()
+        .map(note -> note.replaceFirst(".*redirectregex.* and ", ""))
+        .distinct()
+        .forEach(seen::add);
+    assertThat(seen).hasToString(expected);
+    assertThat(read.routes()).extracting(RouteSpec::targetPort).containsExactly(80, 80, 80);
+  }
+
   private static String ofTraefik(String text) {
     return (text + " & lb.server.port=80")
         .replaceAll("(^| )([rst])\\.", "$1traefik.http.routers.$2.")
