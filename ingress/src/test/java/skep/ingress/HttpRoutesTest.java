@@ -101,6 +101,14 @@ class HttpRoutesTest extends DataPathFixture {
   }
 
   @Test
+  void a_task_gets_the_address_of_an_ipv6_client_in_its_short_form() throws IOException {
+    serve(route("a.test", "80/http", web("t1")));
+
+    assertThat(Client.ask("::1", port, "GET /headers HTTP/1.1\r\nHost: a.test\r\n\r\n"))
+        .contains("X-forwarded-for=[::1]", "X-real-ip=[::1]");
+  }
+
+  @Test
   void host_name_and_path_choose_the_service() throws IOException {
     serve(
         route("a.test", "80/http", web("a")),

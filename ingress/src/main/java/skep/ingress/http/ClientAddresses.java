@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntUnaryOperator;
 import java.util.regex.Pattern;
 import skep.model.IpRange;
 import skep.model.RouteGuards.AllowList;
@@ -121,7 +122,34 @@ public final class ClientAddresses {
       return UNKNOWN;
     }
     var text = parts.group(parts.start(1) >= 0 ? 1 : parts.start(2) >= 0 ? 2 : 3);
-    return IpRange.parse(text).isPresent() ? IpRange.canonical(text) : UNKNOWN;
+    return IpRange.parse(text)
+        .map(ip -> ip.isV4() ? ip.address(0) : ipv6(ip.octets()::get))
+        .orElse(UNKNOWN);
+  }
+
+  /// An IPv6 address as RFC 5952 writes it, with `::` for its longest run of zeros. [IpRange] takes
+  /// the first run, and stored addresses have that spelling.
+  ///
+  /// @param octet by its position, 0 to 15
+  public static String ipv6(IntUnaryOperator octet) {
+    var groups = new ArrayList<String>();
+    int longest = 0;
+    int end = 0;
+    int run = 0;
+    for (int i = 0; i < 16; i += 2) {
+      int group = octet.applyAsInt(i) << 8 | octet.applyAsInt(i + 1);
+      groups.add(Integer.toHexString(group));
+      run = group == 0 ? run + 1 : 0;
+      if (run > longest) {
+        longest = run;
+        end = groups.size();
+      }
+    }
+    return longest < 2
+        ? String.join(":", groups)
+        : String.join(":", groups.subList(0, end - longest))
+            + "::"
+            + String.join(":", groups.subList(end, groups.size()));
   }
 
   private static boolean contains(List<IpRange> ranges, String address) {

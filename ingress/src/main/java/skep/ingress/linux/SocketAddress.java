@@ -6,9 +6,11 @@ import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteOrder;
+import skep.ingress.http.ClientAddresses;
 
 /// A `struct sockaddr_in` or `sockaddr_in6` for one thread; system calls need it in native memory.
 final class SocketAddress {
@@ -66,7 +68,10 @@ final class SocketAddress {
   /// The address as text, an IPv4 address also when it is in IPv6 form.
   String host() {
     try {
-      return InetAddress.getByAddress(ip()).getHostAddress();
+      var ip = ip();
+      return InetAddress.getByAddress(ip) instanceof Inet4Address ipv4
+          ? ipv4.getHostAddress()
+          : ClientAddresses.ipv6(i -> Byte.toUnsignedInt(ip[i]));
     } catch (UnknownHostException e) {
       throw new IllegalStateException("an address of another length", e);
     }
