@@ -26,6 +26,7 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
       List.of(
           new KnownLabel("skep.client-address", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.error-threshold", HARMLESS, SetBy.USERS),
+          new KnownLabel("skep.hold-time", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.schedule", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.schedule.timezone", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.scratch", HARMLESS, SetBy.USERS),

@@ -192,7 +192,8 @@ public final class IngressRouter {
     }
     var port = PortConfig.of("tcp", spec.targetPort(), 0, "ingress");
     var backends = backends(state, service, port, () -> MovedPorts.ofRoute(service, asked, shared));
-    return new HttpRoute(spec, service.id(), service.name(), backends, authServices, 0);
+    int holdMillis = PlannedGaps.holdMillis(state, service, backends);
+    return new HttpRoute(spec, service.id(), service.name(), backends, authServices, holdMillis);
   }
 
   /// @param earlier for tasks that lack `port`
@@ -244,12 +245,7 @@ public final class IngressRouter {
 
   private static PortRoute route(
       ClusterState state, Service service, PortConfig port, List<Task> tasks) {
-    return new PortRoute(
-        new PublishedPort(port.publishedPort(), port.protocol()),
-        service.id(),
-        service.spec().name(),
-        port.targetPort(),
-        options(port),
+    var backends =
         tasks.stream()
             .flatMap(
                 task ->
@@ -259,7 +255,15 @@ public final class IngressRouter {
                         MovedPorts.ofPort(service, task, port),
                         SourceAddresses.ofPort(service, task, port))
                         .stream())
-            .toList());
+            .toList();
+    return new PortRoute(
+        new PublishedPort(port.publishedPort(), port.protocol()),
+        service.id(),
+        service.spec().name(),
+        port.targetPort(),
+        options(port),
+        backends,
+        port.protocol().equals("tcp") ? PlannedGaps.holdMillis(state, service, backends) : 0);
   }
 
   private static RouteOptions options(PortConfig port) {

@@ -30,6 +30,7 @@ import skep.model.SoftMemoryLimit;
 import skep.model.TaskSpec;
 import skep.model.TaskSpec.ResourceLimits;
 import skep.model.TmpfsOptions;
+import skep.routing.HoldTime;
 import skep.spec.StartTimeout;
 import skep.template.TaskTemplate;
 import skep.template.Template.TemplateException;
@@ -97,6 +98,7 @@ final class ServiceSpecCheck {
         .or(() -> ErrorThreshold.problem(spec.labels()))
         .or(() -> SharedNetwork.problem(spec))
         .or(() -> StartTimeout.problem(spec.labels()))
+        .or(() -> HoldTime.problem(spec.labels()))
         .or(() -> ComposeLabels.unhealthyProblem(spec.labels()))
         .or(() -> ComposeOrder.problem(spec))
         .or(() -> RolloutLabels.fault(spec.labels()))

@@ -120,8 +120,18 @@ public record IngressTable(
           Fields.list(backends).stream().sorted(Comparator.comparing(Backend::taskId)).toList();
     }
 
+    /// Without a hold time.
+    public HttpRoute(
+        RouteSpec spec,
+        String serviceId,
+        String serviceName,
+        List<Backend> backends,
+        List<AuthService> authServices) {
+      this(spec, serviceId, serviceName, backends, authServices, 0);
+    }
+
     public HttpRoute(RouteSpec spec, String serviceId, String serviceName, List<Backend> backends) {
-      this(spec, serviceId, serviceName, backends, List.of(), 0);
+      this(spec, serviceId, serviceName, backends, List.of());
     }
 
     public Match match() {
