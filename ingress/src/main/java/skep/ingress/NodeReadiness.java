@@ -31,7 +31,13 @@ public final class NodeReadiness {
     if (lacksPort) {
       return OwnResponse.refusal(503, "this node cannot open one of its HTTP ports");
     }
-    var withTasks = routes.stream().filter(route -> route.rotation().hasTasks()).toList();
+    // A new task that does not listen yet is unreachable from all nodes.
+    long now = System.nanoTime();
+    var withTasks =
+        routes.stream()
+            .filter(route -> route.rotation().hasTasks())
+            .filter(route -> route.rotation().reachesAny() || !route.hold().isOpen(now))
+            .toList();
     if (withTasks.isEmpty()
         || withTasks.stream().anyMatch(route -> route.rotation().reachesAny())) {
       return new OwnResponse(200, "Cache-Control: no-store\r\n", "ok\n");

@@ -105,6 +105,7 @@ public final class OpenPorts<L> {
   private void close(PublishedPort published) {
     var closing = open.remove(published);
     if (closing != null) {
+      closing.port().hold().close();
       closing.listeners().forEach(opener::close);
     }
   }

@@ -78,7 +78,7 @@ public final class Rotation {
   }
 
   /// False if the last connection to each task failed.
-  boolean reachesAny() {
+  public boolean reachesAny() {
     var targets = ready;
     return targets.length > 0 && !targets[0].isEjected();
   }

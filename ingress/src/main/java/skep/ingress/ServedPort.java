@@ -13,12 +13,14 @@ public final class ServedPort {
   private final PublishedPort published;
   private final String nodeId;
   private final Rotation rotation;
+  private final HoldWindow hold = new HoldWindow();
   private final AtomicLong accepted = new AtomicLong();
   private final AtomicLong closed = new AtomicLong();
   private final AtomicLong refused = new AtomicLong();
   private final AtomicLong bytesIn = new AtomicLong();
   private final AtomicLong bytesOut = new AtomicLong();
   private volatile RouteOptions options;
+  private volatile String serviceId;
   private volatile String serviceName;
 
   public ServedPort(PortRoute route, DataPathSettings settings) {
@@ -26,13 +28,16 @@ public final class ServedPort {
     this.nodeId = settings.nodeId();
     this.rotation = new Rotation(settings.ejection());
     this.options = route.options();
+    this.serviceId = route.serviceId();
     this.serviceName = route.serviceName();
     update(route);
   }
 
   void update(PortRoute route) {
     options = route.options();
+    serviceId = route.serviceId();
     serviceName = route.serviceName();
+    hold.update(route.holdMillis(), !route.backends().isEmpty(), System.nanoTime());
     rotation.replace(
         route.backends().stream().map(backend -> new Target(backend, nodeId)).toList());
   }
@@ -43,6 +48,14 @@ public final class ServedPort {
 
   public Rotation rotation() {
     return rotation;
+  }
+
+  public HoldWindow hold() {
+    return hold;
+  }
+
+  public String serviceId() {
+    return serviceId;
   }
 
   public RouteOptions options() {

@@ -85,6 +85,11 @@ public final class ServedRoutes {
     return Objects.requireNonNull(authClient);
   }
 
+  /// No more tables will come, so no request waits for one.
+  public synchronized void stopHolding() {
+    byMatch.values().forEach(route -> route.requests().hold().close());
+  }
+
   /// Ends the connections to auth servers.
   public synchronized void close() {
     if (authClient != null) {

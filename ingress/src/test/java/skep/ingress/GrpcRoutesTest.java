@@ -1,21 +1,22 @@
 package skep.ingress;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static skep.Await.await;
 
 import java.io.IOException;
 import java.net.Socket;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import skep.ingress.http.BadMessage;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.ingress.http2.HeadEncoder;
 import skep.ingress.http2.Http2Session;
 import skep.ingress.http2.Http2Stream;
-import skep.ingress.http2.Http2Violation;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.HttpPorts;
@@ -27,7 +28,11 @@ class GrpcRoutesTest extends DataPathFixture {
   private final AtomicInteger connections = new AtomicInteger();
 
   private void serve(String label) throws IOException {
-    var task = started(new TcpTask("t1", this::echo));
+    serve(label, this::echo);
+  }
+
+  private void serve(String label, TcpTask.Talk talk) throws IOException {
+    var task = started(new TcpTask("t1", talk));
     var route =
         new HttpRoute(RouteLabels.route("a.test", label), "s1", "web", List.of(task.backend()));
     var table = new IngressTable(7, List.of(), new HttpPorts(port, port + 1), List.of(route));
@@ -37,7 +42,7 @@ class GrpcRoutesTest extends DataPathFixture {
   /// A server that sends each message back at once, and a status at the end.
   private void echo(Socket client) throws IOException {
     connections.incrementAndGet();
-    var peer = new Peer(client, Http2Session.server(new HeadEncoder()));
+    var peer = new Http2Peer(client, Http2Session.server(new HeadEncoder()));
     var known = new ArrayList<Http2Stream>();
     @Nullable Http2Stream next;
     while ((next = peer.next()) != null) {
@@ -54,71 +59,6 @@ class GrpcRoutesTest extends DataPathFixture {
     }
   }
 
-  /// One side of a connection.
-  private record Peer(Socket socket, Http2Session session) {
-    /// A stream that has changed; null at the end of the connection.
-    @Nullable Http2Stream next() throws IOException {
-      var buffer = new byte[100_000];
-      int kept = 0;
-      while (true) {
-        var next = session.next();
-        if (next.isPresent()) {
-          return next.get();
-        }
-        flush();
-        int bytes = socket.getInputStream().read(buffer, kept, buffer.length - kept);
-        if (bytes < 0) {
-          return null;
-        }
-        kept += bytes;
-        try {
-          int used = session.receive(buffer, 0, kept, 0);
-          System.arraycopy(buffer, used, buffer, 0, kept - used);
-          kept -= used;
-        } catch (Http2Violation violation) {
-          throw new IOException(violation);
-        }
-      }
-    }
-
-    void flush() throws IOException {
-      socket.getOutputStream().write(session.unsent(), 0, session.unsentLength());
-      session.sent();
-    }
-
-    String read(Http2Stream stream) {
-      var text = new StringBuilder();
-      var buffer = new byte[1000];
-      int bytes;
-      while ((bytes = stream.read(buffer, buffer.length)) > 0) {
-        text.append(new String(buffer, 0, bytes, ISO_8859_1));
-      }
-      return text.toString();
-    }
-
-    /// Reads until the text ends so.
-    String readTo(Http2Stream stream, String end) throws IOException {
-      var text = new StringBuilder(read(stream));
-      while (!text.toString().endsWith(end)) {
-        if (next() == null) {
-          throw new IOException("the connection ended after " + text);
-        }
-        text.append(read(stream));
-      }
-      return text.toString();
-    }
-
-    void write(Http2Stream stream, String text) throws IOException {
-      var bytes = text.getBytes(ISO_8859_1);
-      try {
-        stream.write(bytes, 0, bytes.length);
-      } catch (BadMessage bad) {
-        throw new IOException(bad);
-      }
-      flush();
-    }
-  }
-
   private static final String CALL =
       "POST /s/m HTTP/1.1\r\nHost: a.test\r\nContent-Type: application/grpc\r\nTransfer-Encoding: chunked\r\n\r\n";
 
@@ -126,7 +66,7 @@ class GrpcRoutesTest extends DataPathFixture {
   void messages_pass_both_ways_before_the_call_ends() throws Exception {
     serve("80/http,to=h2c");
     try (var socket = Client.connect(port)) {
-      var client = new Peer(socket, Http2Session.client(new HeadEncoder()));
+      var client = new Http2Peer(socket, Http2Session.client(new HeadEncoder()));
       var calls = new ArrayList<Http2Stream>();
       for (int i = 0; i < 10; i++) {
         var call = client.session().open();
@@ -166,6 +106,50 @@ class GrpcRoutesTest extends DataPathFixture {
 
     assertThat(Client.ask(port, "GET / HTTP/1.1\r\nHost: a.test\r\n\r\n"))
         .startsWith("HTTP/1.1 502 ");
+  }
+
+  /// Reads a whole call on each of the first connections and sends `frame`, then echoes.
+  private void serveAfterRefusals(int refusals, String frame, boolean isReset) throws IOException {
+    var left = new AtomicInteger(refusals);
+    serve(
+        "80/http,to=h2c",
+        socket -> {
+          if (left.getAndDecrement() <= 0) {
+            echo(socket);
+            return;
+          }
+          var peer = new Http2Peer(socket, Http2Session.server(new HeadEncoder()));
+          peer.readTo(Objects.requireNonNull(peer.next()), "\r\n0\r\n\r\n");
+          peer.flush();
+          socket.getOutputStream().write(HexFormat.of().parseHex(frame.replace(" ", "")));
+          socket.setSoLinger(isReset, 0);
+        });
+  }
+
+  private String call(int bytes) throws IOException {
+    return Client.ask(port, CALL + "%x\r\n%s\r\n0\r\n\r\n".formatted(bytes, "z".repeat(bytes)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "GOAWAY below it, 000008 07 00 00000000 00000000 00000000, false, 2, 900, 200",
+    "the same and a reset, 000008 07 00 00000000 00000000 00000000, true, 2, 900, 200",
+    "REFUSED_STREAM, 000004 03 00 00000001 00000007, false, 2, 900, 200",
+    "endless refusals, 000004 03 00 00000001 00000007, false, 99, 900, 502",
+    "a body that was not kept, 000004 03 00 00000001 00000007, false, 1, 70000, 502",
+    "GOAWAY that includes it, 000008 07 00 00000000 00000001 00000000, false, 1, 900, 502",
+    "INTERNAL_ERROR, 000004 03 00 00000001 00000002, false, 1, 900, 502"
+  })
+  void a_call_is_repeated_only_if_the_task_has_not_processed_it(
+      String name, String frame, boolean isReset, int refusals, int bytes, int status)
+      throws Exception {
+    serveAfterRefusals(refusals, frame, isReset);
+
+    var response = call(bytes);
+
+    assertThat(response).as(name).startsWith("HTTP/1.1 " + status);
+    assertThat(response.chars().filter(c -> c == 'z')).hasSize(status == 200 ? bytes : 0);
+    assertThat(connections).hasValue(status == 200 ? 1 : 0);
   }
 
   private long active() {

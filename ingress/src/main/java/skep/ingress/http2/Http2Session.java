@@ -455,6 +455,9 @@ public final class Http2Session {
       var stream = opened(id);
       if (stream != null && isClient && stream.isReceived()) {
         stream.sendNoMore(); // the response is complete without the rest of the request
+      } else if (stream != null && isClient && error == Http2Error.REFUSED_STREAM.code()) {
+        stream.refused();
+        changed(stream);
       } else if (stream != null) {
         stream.broken();
         changed(stream);
@@ -509,7 +512,7 @@ public final class Http2Session {
         isLeaving = true;
         for (var stream : streams.values()) {
           if (stream.id() > last) {
-            stream.broken();
+            stream.refused();
             changed(stream);
           }
         }

@@ -51,6 +51,7 @@ public final class Http2Stream {
   private boolean isHeadComplete;
   private boolean isReceived;
   private boolean isBroken;
+  private boolean isUnprocessed;
 
   // What is sent.
   private final MessageBody body = new MessageBody();
@@ -88,6 +89,12 @@ public final class Http2Stream {
   /// Whether the other side, or a broken rule, has ended the stream before its time.
   public boolean isBroken() {
     return isBroken;
+  }
+
+  /// Whether the server has declared that it did nothing with the request, so that any request may
+  /// be sent again (RFC 9113, 8.7).
+  public boolean isUnprocessed() {
+    return isUnprocessed;
   }
 
   /// Memory for what was received and not read.
@@ -196,6 +203,12 @@ public final class Http2Stream {
   void broken() {
     isBroken = true;
     received.clear();
+  }
+
+  /// The other side has not taken the stream. That is not believed after a response has begun.
+  void refused() {
+    isUnprocessed = headBytes == 0;
+    broken();
   }
 
   /// The other side has all that it needs.

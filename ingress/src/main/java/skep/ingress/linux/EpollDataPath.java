@@ -54,6 +54,7 @@ final class EpollDataPath implements DataPath {
     listening.closeUnused();
     applied = new AppliedTable(applied.version(), problems);
     loops.all().forEach(loop -> loop.enqueue(loop.deadTaskCheck()::start));
+    loops.all().forEach(loop -> loop.enqueue(loop.held()::check));
     loops.settle();
     return withRefusals(applied, table);
   }

@@ -39,6 +39,7 @@ final class EpollLoop {
   private final PipePool pipes;
   private final Attempts attempts;
   private final TaskDialer dialer;
+  private final HeldClients held;
   private final DeadTaskCheck deadTaskCheck = new DeadTaskCheck(this);
   private final MemorySegment events = sys.allocate((long) MAX_EVENTS * Libc.EPOLL_EVENT_BYTES);
   private final MemorySegment buffer = sys.allocate(BUFFER_BYTES);
@@ -68,13 +69,19 @@ final class EpollLoop {
   private record Timed(long atNanos, Runnable task) {}
 
   /// @param memoryBytes its share of the memory for connections
-  EpollLoop(int number, FileBudget budget, long memoryBytes, DataPathSettings settings) {
+  EpollLoop(
+      int number,
+      FileBudget budget,
+      HoldLimit holdLimit,
+      long memoryBytes,
+      DataPathSettings settings) {
     this.budget = budget;
     this.memory = new MemoryBudget(memoryBytes, this::nowNanos);
     this.onBug = settings.onBug();
     this.pipes = new PipePool(sys, budget);
     this.attempts = new Attempts(settings.connectTimeout().toNanos());
     this.dialer = new TaskDialer(this);
+    this.held = new HeldClients(this, holdLimit);
     this.epoll = opened(sys.epollCreate());
     this.wake = opened(sys.eventFd());
     sys.epollControl(epoll, Libc.EPOLL_CTL_ADD, wake, Libc.EPOLLIN, slots.add(new Waking()));
@@ -108,6 +115,10 @@ final class EpollLoop {
 
   TaskDialer dialer() {
     return dialer;
+  }
+
+  HeldClients held() {
+    return held;
   }
 
   DeadTaskCheck deadTaskCheck() {

@@ -13,8 +13,9 @@ import skep.ingress.Target;
 /// A client's connection and the task's: forwards data in both directions until both sides have
 /// closed. If either breaks, the other is reset, as without a proxy. If a task closes without
 /// answering, the client's request is retried on another task, once, if it is {@link Repeatable} or
-/// the client has not sent anything yet. Loop thread only.
-final class EpollTcpPair implements Attempt.Dialing {
+/// the client has not sent anything yet. If no task accepts during a planned gap, the client waits
+/// among the {@link HeldClients}. Loop thread only.
+final class EpollTcpPair implements Attempt.Dialing, HeldClients.HeldClient {
   private final EpollLoop loop;
   private final ServedPort port;
   private final int clientFd;
@@ -22,6 +23,7 @@ final class EpollTcpPair implements Attempt.Dialing {
   private ConnectRetries retries;
   private Optional<ProxyEnd> client = Optional.empty();
   private Optional<Taken> taken = Optional.empty();
+  private Optional<HeldClients.Place> place = Optional.empty();
   private byte[] request = Repeatable.none();
   private boolean hasTraffic;
   private boolean isHandedOn;
@@ -57,6 +59,7 @@ final class EpollTcpPair implements Attempt.Dialing {
       loop.sys().close(fd);
       return;
     }
+    stopWaiting();
     port.rotation().answered(target);
     target.accepted();
     var task = new ProxyEnd(this, fd, bytes -> port.carriedOut(target, bytes));
@@ -91,6 +94,24 @@ final class EpollTcpPair implements Attempt.Dialing {
     }
   }
 
+  /// A client that has closed only its output cannot be told from one that has given up.
+  @Override
+  public boolean isStillWanted() {
+    return client.filter(ProxyEnd::isEndNear).isEmpty();
+  }
+
+  @Override
+  public void retry() {
+    retries = new ConnectRetries(port.rotation());
+    dialNext();
+  }
+
+  @Override
+  public void giveUp() {
+    port.refused();
+    abort();
+  }
+
   EpollLoop loop() {
     return loop;
   }
@@ -109,8 +130,9 @@ final class EpollTcpPair implements Attempt.Dialing {
     long pending =
         (client.isPresent() ? client.get().heldBytes() : 0L)
             + (taken.isPresent() ? taken.get().task().heldBytes() : 0);
+    var kind = pending > 0 ? MemoryBudget.Kind.BLOCKED : MemoryBudget.Kind.STREAM;
     account.set(
-        pending > 0 ? MemoryBudget.Kind.BLOCKED : MemoryBudget.Kind.STREAM,
+        place.isPresent() ? MemoryBudget.Kind.HELD : kind,
         MemoryBudget.CONNECTION_BYTES + request.length + pending);
   }
 
@@ -134,8 +156,7 @@ final class EpollTcpPair implements Attempt.Dialing {
     isHandedOn = true;
     leaveTask(true);
     client.ifPresent(ProxyEnd::hold);
-    retries = new ConnectRetries(port.rotation());
-    dialNext();
+    retry();
     return true;
   }
 
@@ -175,10 +196,28 @@ final class EpollTcpPair implements Attempt.Dialing {
     }
     if (retries.nextRound(loop.nowNanos())) {
       loop.schedule(ConnectRetries.PAUSE.toNanos(), this::dialNext);
+    } else if (place.isPresent()) {
+      place.get().waitAgain();
     } else {
-      port.refused();
-      abort();
+      holdOrGiveUp();
     }
+  }
+
+  private void holdOrGiveUp() {
+    place = loop.held().hold(this, port);
+    if (place.isEmpty()) {
+      giveUp();
+    } else if (client.isEmpty()) {
+      var newcomer = new ProxyEnd(this, clientFd, this::carriedIn);
+      client = Optional.of(newcomer);
+      newcomer.watch();
+    }
+    recount();
+  }
+
+  private void stopWaiting() {
+    place.ifPresent(HeldClients.Place::free);
+    place = Optional.empty();
   }
 
   /// Sends the PROXY header to the task. A new socket accepts it completely.
@@ -225,6 +264,7 @@ final class EpollTcpPair implements Attempt.Dialing {
       return;
     }
     isClosed = true;
+    stopWaiting();
     account.close();
     if (client.isPresent()) {
       client.get().release(isReset);

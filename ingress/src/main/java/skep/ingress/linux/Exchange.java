@@ -16,14 +16,18 @@ import skep.model.RouteSpec;
 /// One request on its way to a task, and the response on its way back. Loop thread only.
 ///
 /// A request that got no byte of a response is sent to another task if that is safe: a GET or HEAD,
-/// or one that no task has seen. Nothing is buffered beyond what one read gives, so a slow reader
-/// slows its sender.
+/// or one that no task has seen or processed. Nothing is buffered beyond what one read gives and a
+/// {@link KeptBody}, so a slow reader slows its sender.
 final class Exchange {
   /// Read of a response at once, though its client may take less now.
   private static final int READ_MIN = 4 * 1024;
 
   /// How often a request may be sent again after a task closed without responding.
   private static final int REPEATS = 2;
+
+  /// The same after a task has refused its stream. A busy task may retire several connections in a
+  /// row.
+  private static final int REFUSALS = 5;
 
   private final ServerConnection client;
   private final HttpLoop http;
@@ -39,6 +43,7 @@ final class Exchange {
   private final boolean isUpgrade;
 
   private @Nullable HttpTask task;
+  private @Nullable KeptBody keptBody;
   private byte[] head = HttpEnd.NOTHING;
 
   /// Values of `Set-Cookie` from auth servers.
@@ -51,6 +56,7 @@ final class Exchange {
   private boolean isAwaited;
   private boolean isClosed;
   private int repeatsLeft = REPEATS;
+  private int refusalsLeft = REFUSALS;
 
   Exchange(ServerConnection client, Forward<ServedRoute> decision, RequestHead request) {
     this.client = client;
@@ -63,6 +69,7 @@ final class Exchange {
     this.isVersion11 = request.isVersion11();
     this.isRepeatable = request.isRepeatable();
     this.isUpgrade = request.isUpgrade();
+    this.keptBody = spec.isTaskHttp2() ? new KeptBody() : null;
     var stickyTo = spec.cookie().isEmpty() ? "" : request.cookie(spec.cookie());
     this.connector =
         new TaskConnector(this, client, route.requests(), spec.isTaskHttp2(), stickyTo);
@@ -108,7 +115,15 @@ final class Exchange {
     return isResponding;
   }
 
+  /// Whether the route still has the options under which the request was admitted and rewritten.
+  boolean isRouteUnchanged() {
+    return route.spec().equals(spec);
+  }
+
   MemoryBudget.Kind kind() {
+    if (connector.isHeld()) {
+      return MemoryBudget.Kind.HELD;
+    }
     boolean isStream = isResponding && (!isAwaited || spec.isTaskHttp2());
     return isStream ? MemoryBudget.Kind.STREAM : MemoryBudget.Kind.EXCHANGE;
   }
@@ -118,7 +133,8 @@ final class Exchange {
     for (int i = 0; i < authCookies.size(); i++) {
       cookieBytes += authCookies.get(i).length();
     }
-    return head.length + cookieBytes + connector.heldBytes();
+    int bodyBytes = keptBody == null ? 0 : keptBody.heldBytes();
+    return head.length + cookieBytes + bodyBytes + connector.heldBytes();
   }
 
   /// Updates the memory budget for the task's connection.
@@ -137,6 +153,7 @@ final class Exchange {
   void close() {
     isClosed = true;
     head = HttpEnd.NOTHING;
+    connector.stopWaiting();
     leaveTask(false);
     route.requests().closed();
   }
@@ -148,6 +165,7 @@ final class Exchange {
   }
 
   void sendRequest(HttpTask to) {
+    connector.stopWaiting();
     task = to;
     isSent = false;
     isBodyRefused = false;
@@ -164,6 +182,10 @@ final class Exchange {
     }
     isSent = true;
     route.requests().carriedIn(to.target(), head.length);
+    if (keptBody != null) {
+      var again = keptBody.bytes();
+      sentBody(to, to.send(again, 0, again.length), again.length);
+    }
   }
 
   /// The task's connection can be read or written.
@@ -186,8 +208,11 @@ final class Exchange {
       client.abort();
       return;
     }
+    boolean isRefused = task != null && task.isUnprocessed();
     leaveTask(false);
-    if ((isRepeatable || !isSent) && repeatsLeft-- > 0) {
+    if (isRefused && keptBody != null && keptBody.isWhole() && refusalsLeft-- > 0) {
+      connector.reconnectToSame();
+    } else if ((isRepeatable || !isSent) && repeatsLeft-- > 0) {
       connector.reconnect();
     } else {
       fail(502, "the task closed the connection without a response");
@@ -229,6 +254,9 @@ final class Exchange {
           requestBody.isChunked()
               ? requestBody.take(client.in, client.inFrom, client.inTo)
               : requestBody.take(client.unused());
+      if (keptBody != null) {
+        keptBody.add(client.in, client.inFrom, taken);
+      }
       boolean isAccepted = by.send(client.in, client.inFrom, client.inFrom + taken);
       client.used(taken);
       return sentBody(by, isAccepted, taken);
@@ -246,6 +274,10 @@ final class Exchange {
     if (taken < bytes) {
       loop.bytes().get(taken, http.scratch, 0, bytes - taken);
       client.keep(http.scratch, 0, bytes - taken);
+    }
+    if (keptBody != null) {
+      loop.bytes().get(0, http.scratch, 0, taken);
+      keptBody.add(http.scratch, 0, taken);
     }
     return sentBody(by, by.sendBuffer(taken), taken);
   }
@@ -354,6 +386,7 @@ final class Exchange {
       throw new BadMessage(502, "101 without an Upgrade request");
     }
     isResponding = true;
+    keptBody = null;
     head = HttpEnd.NOTHING;
     isTaskKept = response.isKeptAlive();
     route.answered(response.status(), client.logged.nanos());

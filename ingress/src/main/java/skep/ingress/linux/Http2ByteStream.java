@@ -27,6 +27,11 @@ final class Http2ByteStream implements ClientStream {
     end.ready(stream.isBroken() ? events | Libc.EPOLLHUP : events);
   }
 
+  /// See {@link Http2Stream#isUnprocessed}.
+  boolean isUnprocessed() {
+    return stream.isUnprocessed();
+  }
+
   /// See {@link Http2Stream#respond}.
   int respond(ResponseHead head, SortedMap<String, String> added, List<String> cookies) {
     connection.soon();

@@ -66,7 +66,7 @@ abstract class Http2Connection extends HttpEnd {
   @Override
   void resume() {
     if (!flush()) {
-      end(true);
+      broken(false);
       return;
     }
     try {
@@ -127,21 +127,37 @@ abstract class Http2Connection extends HttpEnd {
   ///
   /// @return whether one of them can make more progress
   private boolean serve() {
-    isServing = true;
-    for (var next = session.next(); next.isPresent(); next = session.next()) {
-      tell(next.get());
-    }
-    isServing = false;
+    tellStreams();
     int length = session.unsentLength();
     if (length == 0 || isClosed() || !isDrained()) {
       return false;
     }
     if (!send(session.unsent(), 0, length)) {
-      end(true);
+      broken(false);
       return false;
     }
     session.sent();
     return isDrained();
+  }
+
+  /// Passes on what was received before the connection broke.
+  final void readRest() {
+    expectMore();
+    try {
+      while (!isOver && !isClosed() && read()) {
+        tellStreams();
+      }
+    } catch (Http2Violation violation) {
+      session.fail(violation);
+    }
+  }
+
+  private void tellStreams() {
+    isServing = true;
+    for (var next = session.next(); next.isPresent(); next = session.next()) {
+      tell(next.get());
+    }
+    isServing = false;
   }
 
   private void tell(Http2Stream changed) {
@@ -233,9 +249,6 @@ abstract class Http2Connection extends HttpEnd {
     release(isReset);
     http.remove(this);
     session.broken();
-    isServing = true;
-    for (var next = session.next(); next.isPresent(); next = session.next()) {
-      tell(next.get());
-    }
+    tellStreams();
   }
 }

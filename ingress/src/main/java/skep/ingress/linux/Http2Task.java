@@ -62,6 +62,15 @@ final class Http2Task extends Http2Connection {
     TaskDialer.keepAlive(loop.sys(), stream.fd());
   }
 
+  /// A task that closes with unread requests resets the connection. Its GOAWAY before that says
+  /// which ones it has not processed.
+  @Override
+  void broken(boolean isReadToEnd) {
+    session.leave();
+    readRest();
+    super.broken(isReadToEnd);
+  }
+
   @Override
   void end(boolean isReset) {
     http.forget(target, this);

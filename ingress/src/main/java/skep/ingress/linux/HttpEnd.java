@@ -150,6 +150,11 @@ abstract class HttpEnd implements ReadyHandler {
     return isEnded;
   }
 
+  /// Whether the other side has closed its output, even if not all of its data was read yet.
+  final boolean isEndNear() {
+    return isEndNear;
+  }
+
   final boolean isClosed() {
     return isClosed;
   }

@@ -76,6 +76,7 @@ final class HttpListeners {
   void stopAccepting() {
     open.values().forEach(EpollTcpListener::close);
     open.clear();
+    routes.stopHolding();
     byLoop.forEach((loop, http) -> loop.execute(http::leave));
     // Until then a loop may still accept a client, which would not be counted.
     loops.settle();

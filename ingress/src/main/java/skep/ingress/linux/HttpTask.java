@@ -32,6 +32,11 @@ final class HttpTask extends HttpEnd {
     exchange = next;
   }
 
+  /// Whether the task has refused the request's HTTP/2 stream without acting on it.
+  boolean isUnprocessed() {
+    return stream instanceof Http2ByteStream bytes && bytes.isUnprocessed();
+  }
+
   /// Whether the task has closed the idle connection, which epoll may not have reported yet. A task
   /// sends nothing without a request, so data is the end, too.
   boolean hasEnded() {

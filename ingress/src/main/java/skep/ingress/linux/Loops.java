@@ -21,9 +21,10 @@ final class Loops {
 
   Loops(FileBudget budget, long memoryBytes, DataPathSettings settings) {
     int count = Math.clamp(Runtime.getRuntime().availableProcessors(), 1, MAX_LOOPS);
+    var holdLimit = new HoldLimit(budget);
     var opened = new ArrayList<EpollLoop>();
     for (int i = 0; i < count; i++) {
-      opened.add(new EpollLoop(i, budget, memoryBytes / count, settings));
+      opened.add(new EpollLoop(i, budget, holdLimit, memoryBytes / count, settings));
     }
     loops = List.copyOf(opened);
     loops.forEach(EpollLoop::start);

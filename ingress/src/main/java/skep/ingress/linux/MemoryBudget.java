@@ -28,6 +28,8 @@ final class MemoryBudget {
     BLOCKED,
     /// A request is with a task, or its response flows.
     EXCHANGE,
+    /// A task has to become ready, see {@link HeldClients}.
+    HELD,
     /// Both sides may be quiet for hours: plain TCP, a WebSocket, an event stream, gRPC.
     STREAM,
     UDP

@@ -79,12 +79,22 @@ final class ProxyEnd implements ReadyHandler {
     isReadable = true;
     pump();
     if (!pair.isClosed()) {
-      ticket = loop.watch(fd, isWritable ? NARROW : TaskDialer.INTEREST, this);
-      isWide = !isWritable;
-      if (ticket < 0) {
-        pair.abort();
-      }
+      watch();
     }
+  }
+
+  /// Registers with epoll. Without another end, nothing is read.
+  void watch() {
+    ticket = loop.watch(fd, isWritable ? NARROW : TaskDialer.INTEREST, this);
+    isWide = !isWritable;
+    if (ticket < 0) {
+      pair.abort();
+    }
+  }
+
+  /// Whether this end has closed its output, even if not all of its data was read yet.
+  boolean isEndNear() {
+    return isEndNear || isEnded;
   }
 
   /// Whether this end has closed its output.

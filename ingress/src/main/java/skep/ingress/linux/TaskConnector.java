@@ -1,13 +1,15 @@
 package skep.ingress.linux;
 
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import skep.ingress.ConnectRetries;
 import skep.ingress.ServedPort;
 import skep.ingress.Target;
 
 /// Gets a connection to a task for one {@link Exchange}: an idle or shared one, or a new one, from
-/// one task after the other. Loop thread only.
-final class TaskConnector implements Attempt.Dialing {
+/// one task after the other. If none accepts during a planned gap, the request waits among the
+/// {@link HeldClients}. Loop thread only.
+final class TaskConnector implements Attempt.Dialing, HeldClients.HeldClient {
   private final Exchange exchange;
   private final ServerConnection client;
   private final HttpLoop http;
@@ -18,6 +20,7 @@ final class TaskConnector implements Attempt.Dialing {
   private String stickyTo;
   private boolean isFreshWanted;
   private ConnectRetries retries;
+  private HeldClients.@Nullable Place place;
 
   /// @param stickyTo id of the task that the client's cookie names; empty: none
   TaskConnector(
@@ -56,10 +59,56 @@ final class TaskConnector implements Attempt.Dialing {
 
   /// The same after a task has closed without a response. Other idle connections may be as stale.
   void reconnect() {
-    isFreshWanted = true;
     stickyTo = "";
+    reconnectToSame();
+  }
+
+  /// The same, but a client with a cookie stays with its task.
+  void reconnectToSame() {
+    isFreshWanted = true;
+    retry();
+  }
+
+  @Override
+  public void retry() {
     retries = new ConnectRetries(tasks.rotation());
     tryNextAndResume();
+  }
+
+  boolean isHeld() {
+    return place != null;
+  }
+
+  /// The request has a task, or is over.
+  void stopWaiting() {
+    if (place != null) {
+      place.free();
+      place = null;
+    }
+  }
+
+  /// A client that has closed only its output cannot be told from one that has given up. Such a
+  /// client may send its request again, so the task must not get this one later.
+  @Override
+  public boolean isStillWanted() {
+    return !client.isEndNear() && exchange.isRouteUnchanged();
+  }
+
+  @Override
+  public void giveUp() {
+    exchange.fail(503, "no task became ready for this request");
+    client.resumeLater();
+  }
+
+  private void holdOrFail(int status, String reason) {
+    if (place != null) {
+      place.waitAgain();
+      return;
+    }
+    place = loop.held().hold(this, tasks).orElse(null);
+    if (place == null) {
+      exchange.fail(status, reason);
+    }
   }
 
   private void tryNext() {
@@ -70,7 +119,7 @@ final class TaskConnector implements Attempt.Dialing {
     while (retries.take()) {
       var next = rotation.next(stickyTo);
       if (next.isEmpty()) {
-        exchange.fail(503, "no task is running");
+        holdOrFail(503, "no task is running");
         return;
       }
       var target = next.get();
@@ -97,7 +146,7 @@ final class TaskConnector implements Attempt.Dialing {
     if (retries.nextRound(loop.nowNanos())) {
       loop.schedule(ConnectRetries.PAUSE.toNanos(), this::tryNextAndResume);
     } else {
-      exchange.fail(502, "no task accepts connections");
+      holdOrFail(502, "no task accepts connections");
     }
   }
 

@@ -44,7 +44,8 @@ final class AttemptsTest {
         new PortRoute(PublishedPort.tcp(80), "s1", "web", 80, RouteOptions.NONE, List.of(backend));
     var settings = DataPathSettings.of("here", bugs::add);
     port = new ServedPort(route, settings);
-    loop = new EpollLoop(1, new FileBudget(1024), 1 << 20, settings);
+    var files = new FileBudget(1024);
+    loop = new EpollLoop(1, files, new HoldLimit(files), 1 << 20, settings);
   }
 
   @AfterEach
@@ -70,7 +71,12 @@ final class AttemptsTest {
     var bug = new IllegalStateException("a bug");
     var turned = new CountDownLatch(1);
     var running =
-        new EpollLoop(2, new FileBudget(1024), 1 << 20, DataPathSettings.of("here", bugs::add));
+        new EpollLoop(
+            2,
+            loop.budget(),
+            new HoldLimit(loop.budget()),
+            1 << 20,
+            DataPathSettings.of("here", bugs::add));
     running.execute(
         () -> {
           throw bug;
