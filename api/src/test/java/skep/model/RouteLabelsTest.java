@@ -303,11 +303,13 @@ class RouteLabelsTest {
   void redirects_from_and_to_www_are_read(String regex, String replacement, String expected) {
     var text =
         "r.rule=Host(`a.test`) || Host(`www.a.test`) & r.tls=true & r.middlewares=n & n.chain.middlewares=m"
-            + " & m.redirectregex.permanent=true & m.redirectregex.regex=%s & m.redirectregex.replacement=%s"
+            + " & m.redirectregex.permanent=true & m.redirectregex.regex="
+            + regex
+            + " & m.redirectregex.replacement="
+            + replacement
             + " & s.rule=Host(`www.c.test`) & s.tls=true";
 
-    var read =
-        RouteLabels.read(labels(ofTraefik(text.formatted(regex, replacement))), new TreeMap<>());
+    var read = RouteLabels.read(labels(ofTraefik(text)), new TreeMap<>());
 
     var seen = new StringJoiner(" ");
     read.routes().stream()
