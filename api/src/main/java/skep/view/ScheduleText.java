@@ -5,7 +5,9 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import skep.model.ScheduleStatus;
+import skep.text.GoDuration;
 
 /// The runs of a scheduled job in words. Times are in the job's time zone, like its cron line.
 public final class ScheduleText {
@@ -24,7 +26,15 @@ public final class ScheduleText {
   /// `complete`, `failed`, `running, skipped 2026-01-03 03:00`; empty before the first run.
   public static String result(ScheduleStatus status) {
     var skipped = status.lastSkipped().map(at -> ", skipped " + time(status, at)).orElse("");
-    return status.lastRun().isEmpty() ? "" : status.state().wire() + skipped;
+    var limit = status.exceededLimit().isPresent() ? " (time limit)" : "";
+    return status.lastRun().isEmpty() ? "" : status.state().wire() + limit + skipped;
+  }
+
+  /// Why the last run has failed, if it took too long.
+  public static Optional<String> exceededLimit(ScheduleStatus status) {
+    return status
+        .exceededLimit()
+        .map(limit -> "the run exceeded its time limit of " + GoDuration.format(limit));
   }
 
   /// `last run 2026-01-02 03:00 complete, next 2026-01-03 03:00 Europe/Berlin`.

@@ -2,22 +2,29 @@ package skep.watch;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import skep.client.PushedImages.ImageUse;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.PushedImage.ImageVariant;
 import skep.view.Problem;
+import skep.view.ProblemKind;
+import skep.view.ProblemStep.StepKind;
 import skep.view.Tone;
 
 /// The problems of pushed images that are needed, but that no node can supply.
 final class LostImages {
   private LostImages() {}
 
-  static List<Problem> of(List<ImageUse> images, List<Node> nodes) {
-    return images.stream()
-        .filter(ImageUse::isNamed)
-        .flatMap(use -> lost(use, nodes).map(variant -> problem(use, variant, nodes)).stream())
-        .toList();
+  /// @param sink receives each problem with the nodes that have the image, which are all down
+  static void find(List<ImageUse> images, List<Node> nodes, BiConsumer<Problem, List<Node>> sink) {
+    for (var use : images) {
+      if (use.isNamed()) {
+        lost(use, nodes)
+            .ifPresent(
+                variant -> sink.accept(problem(use, variant, nodes), holders(variant, nodes)));
+      }
+    }
   }
 
   /// A holder whose state is not known yet, as after a change of leader, still counts.
@@ -54,13 +61,14 @@ final class LostImages {
             ? "run `skep up` in its project, or `skep image push %s`".formatted(image.name())
             : "push that build again with `skep image push`; the problem also ends with its revision";
     return new Problem(
-        Problem.Subject.IMAGE,
+        ProblemKind.IMAGE_LOST,
         image.reference(),
         image.name(),
         isRun ? Tone.BAD : Tone.WARNING,
         cause,
         "%s (%s) %s".formatted(image.name(), image.id(), cause),
         down.isEmpty() ? push : "start %s, or %s".formatted(down, push),
-        use.services());
+        use.services(),
+        List.of(StepKind.PUSH_IMAGE.of(image.name())));
   }
 }
