@@ -119,6 +119,7 @@ class LayersTest {
     "skep.rehearse..",
     "skep.revisions",
     "skep.deployments",
+    "skep.canary",
     "skep.data.volumes..",
     "skep.overlay.plan..",
     "skep.overlay.table..",

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.compose.Shape.KnownKey;
+import skep.model.CanaryRule;
 import skep.model.ContainerOption;
 import skep.spec.ProjectBackup;
 
@@ -181,6 +182,11 @@ final class ComposeKeys {
                       .longForm(node -> LongForms.named(node, "service"))),
               key("profiles", TEXTS),
               key("deploy", DEPLOY),
+              key(
+                  CanaryRule.KEY,
+                  struct(key("duration", TEXT), key("share", TEXT))
+                      .or(TEXT)
+                      .longForm(node -> LongForms.named(node, "duration"))),
               key("labels", PAIRS),
               key("label_file", TEXTS),
               key("hostname", TEXT),

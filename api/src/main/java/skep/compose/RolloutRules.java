@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import skep.compose.ComposeNode.Mapping;
+import skep.model.CanaryRule;
 import skep.model.ComposeLabels;
 import skep.model.RolloutLabels;
 
@@ -16,7 +17,7 @@ final class RolloutRules {
   private RolloutRules() {}
 
   /// @param service has `deploy.labels`
-  static Mapping withLabels(Mapping service) {
+  static Mapping withLabels(String name, Mapping service, ComposeFaults faults) {
     var deploy = service.mapping("deploy").orElseThrow();
     var labels = new LinkedHashMap<>(deploy.fields("labels"));
     var auto = ComposeNode.text(RolloutLabels.AUTO, service.place());
@@ -34,6 +35,21 @@ final class RolloutRules {
             .collect(Collectors.joining(","));
     if (!exposed.isEmpty()) {
       labels.put(RolloutLabels.EXPOSE, ComposeNode.text(exposed, service.place()));
+    }
+    var canary = service.get(CanaryRule.KEY).filter(node -> !node.isNull());
+    if (canary.isPresent()) {
+      var given = canary.get();
+      try {
+        var rule = CanaryRule.parse(given.text("duration"), given.text("share"));
+        if (!rule.isOff()) {
+          labels.put(CanaryRule.LABEL, ComposeNode.text(rule.toString(), given.place()));
+        }
+      } catch (IllegalArgumentException e) {
+        faults.fault(
+            given.place(),
+            "services." + name + "." + CanaryRule.KEY,
+            String.valueOf(e.getMessage()));
+      }
     }
     return service.with("deploy", deploy.with("labels", new Mapping(labels, service.place())));
   }

@@ -1,5 +1,6 @@
 package skep.compose;
 
+import skep.model.CanaryRule;
 import skep.spec.ProjectBackup;
 import skep.template.TaskTemplate;
 import skep.template.Template.TemplateException;
@@ -21,6 +22,14 @@ final class UpDifferences {
         .forEach(
             (name, service) -> {
               var path = "services." + name;
+              service
+                  .get(CanaryRule.KEY)
+                  .ifPresent(
+                      canary ->
+                          faults.warn(
+                              canary.place(),
+                              path + "." + CanaryRule.KEY,
+                              "has no effect: use `skep up`"));
               service.items("volumes").forEach(mount -> mount(path + ".volumes", mount, faults));
               service
                   .fields("depends_on")

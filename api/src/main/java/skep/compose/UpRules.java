@@ -67,7 +67,7 @@ final class UpRules {
                   withServiceLabel(
                       name, changed, ComposeLabels.UNHEALTHY, ComposeLabels::unhealthyProblem);
               changed = withRouteLabels(name, withMark(withRestartPolicy(changed)));
-              changed = RolloutRules.withLabels(changed);
+              changed = RolloutRules.withLabels(name, changed, faults);
               return withLiteralTexts(withEntrypoint(withoutHostPorts(name, changed)));
             })
         .with("volumes", new Mapping(volumes, file.place()));

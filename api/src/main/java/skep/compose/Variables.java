@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import skep.compose.ComposeNode.Mapping;
 import skep.compose.ComposeNode.Scalar;
 import skep.compose.ComposeNode.Sequence;
+import skep.model.CanaryRule;
 import skep.spec.ProjectBackup;
 import skep.text.Value;
 
@@ -70,7 +71,9 @@ record Variables(SortedMap<String, String> values, Dialect dialect, String proje
 
   /// Any other key that begins with x- is only read where an alias brings its value elsewhere.
   static boolean isFilled(String key, String path) {
-    return !key.startsWith("x-") || path.equals(ProjectBackup.KEY);
+    return !key.startsWith("x-")
+        || path.equals(ProjectBackup.KEY)
+        || (key.equals(CanaryRule.KEY) && path.startsWith("services."));
   }
 
   private String fill(String text, String path, ComposeNode.Place place, ComposeFaults faults) {

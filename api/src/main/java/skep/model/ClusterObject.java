@@ -204,6 +204,7 @@ final class KnownKinds {
           ServiceRevision.KIND,
           StackOrigin.KIND,
           KeptImages.KIND,
+          Canary.KIND,
           Deployment.KIND,
           HistoryEntry.KIND,
           Service.KIND,

@@ -93,6 +93,8 @@ public record Deployment(
     /// For a dependency, or for the end of an earlier run.
     WAITING,
     STARTING,
+    /// One new task starts and runs beside the old ones, see [Canary].
+    CANARY,
     /// All tasks run, and have to last for the monitor time.
     VERIFYING,
     /// It has failed, and the previous version is coming back.
@@ -129,6 +131,7 @@ public record Deployment(
   /// @param stableSince since when all its tasks run
   /// @param reason why it waits or has failed, for people
   /// @param hint the next step after a failure
+  /// @param canary present if the version has had one
   @Json
   @RecordBuilder
   public record ServiceRollout(
@@ -142,7 +145,8 @@ public record Deployment(
       @Json.Property("Phase") RolloutPhase phase,
       @Json.Property("StableSince") Optional<Instant> stableSince,
       @Json.Property("Reason") String reason,
-      @Json.Property("Hint") String hint)
+      @Json.Property("Hint") String hint,
+      @Json.Property("Canary") Optional<CanaryProgress> canary)
       implements ServiceRolloutBuilder.With {
 
     public ServiceRollout {
@@ -154,6 +158,7 @@ public record Deployment(
       stableSince = Fields.option(stableSince);
       reason = Fields.text(reason);
       hint = Fields.text(hint);
+      canary = Fields.option(canary);
     }
   }
 
@@ -161,11 +166,16 @@ public record Deployment(
     return verdict == DeploymentVerdict.RUNNING;
   }
 
+  /// Whether it runs, and waits for a canary.
+  public boolean isInCanary() {
+    return isRunning() && services.stream().anyMatch(each -> each.phase() == RolloutPhase.CANARY);
+  }
+
   /// The verdict and the duration, as every interface shows them: `succeeded in 12s`, `replaced by
   /// revision 4 after 1m3s`.
   public String outcome() {
     if (endedAt.isEmpty()) {
-      return verdict.wire();
+      return verdict.wire() + (isInCanary() ? " (canary)" : "");
     }
     long seconds = Math.max(0, Duration.between(startedAt, endedAt.get()).toSeconds());
     return "%s%s %s %s"

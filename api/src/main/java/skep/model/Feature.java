@@ -77,6 +77,7 @@ public record Feature(String name, int level) {
   public static final Feature CONFINED_AUTH = new Feature("a deployer's auth server", 44);
   public static final Feature HOST_VOLUMES = new Feature("the report of a host's volume", 44);
   public static final Feature IMAGE_SCOPES = new Feature("a pull for a deployer", 44);
+  public static final Feature CANARIES = new Feature("a canary", 44);
   public static final Feature DEPLOYMENTS = new Feature("the verdict of a deployment", 44);
   public static final Feature UNHEALTHY_TASKS = new Feature("an unhealthy task that runs on", 44);
   public static final Feature OWN_ADDRESSES = new Feature("a task with its service's address", 44);

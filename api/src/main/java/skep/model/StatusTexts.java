@@ -31,6 +31,7 @@ public final class StatusTexts {
   /// Follows the exit code in the error of a task that was killed for lack of memory.
   public static final String OUT_OF_MEMORY = "out of memory";
 
+  private static final String CANARY = "a canary gets ";
   private static final String STOPS_FIRST = " stops before its successor starts: ";
 
   private static final Pattern VOLUMES =
@@ -59,6 +60,15 @@ public final class StatusTexts {
 
   public static boolean isStopsFirst(String updateMessage) {
     return updateMessage.contains(STOPS_FIRST);
+  }
+
+  /// The message of an update that waits for its canary.
+  public static String canary(CanaryRule rule) {
+    return CANARY + rule.text();
+  }
+
+  public static boolean isCanary(String updateMessage) {
+    return updateMessage.startsWith(CANARY);
   }
 
   public static boolean isProxyDown(String text) {

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeProject.Source;
+import skep.model.CanaryRule;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.ModelJson;
@@ -83,6 +84,40 @@ class ComposeAppTest {
     for (var key : List.of(RolloutLabels.READY, RolloutLabels.EXPOSE, RolloutLabels.UPDATE_ORDER)) {
       assertThat(RolloutLabels.fault(Map.of(key, "x"))).get().asString().contains(key);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          2m                          | 2m0s 10%
+          {duration: 90s, share: 25}  | 1m30s 25%
+          {duration: 1h, share: 5%}   | 1h0m0s 5%
+          "${CANARY:-10s}"            | 10s 10%
+          0                           | ''
+          """)
+  void the_canary_key_becomes_a_label(String value, String label) throws ComposeException {
+    var text = "services: {web: {image: nginx, x-skep-canary: %s}}".formatted(value);
+
+    assertThat(at(up(text).specs(), "web", "Labels").get(CanaryRule.LABEL).text()).isEqualTo(label);
+    assertThat(deploy(text).warnings().toString()).contains("has no effect: use `skep up`");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          soon                       | invalid duration
+          1s                         | 5s to 24h
+          {share: 10}                | invalid duration
+          {duration: 2m, share: 51}  | from 1 to 50
+          {duration: 2m, percent: 5} | unknown key
+          """)
+  void a_wrong_canary_key_is_refused(String value, String why) {
+    assertThatThrownBy(() -> up("services: {web: {image: a, x-skep-canary: %s}}".formatted(value)))
+        .hasMessageContainingAll("services.web.x-skep-canary", why);
   }
 
   @Test

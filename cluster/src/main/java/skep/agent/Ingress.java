@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import skep.firewall.rules.FirewallState;
 import skep.ingress.RequestLog;
 import skep.ingress.RequestSource;
+import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressFacts.BlockedSource;
 import skep.ingress.table.IngressFacts.PortCounters;
 import skep.ingress.table.IngressFacts.PortFault;
@@ -122,6 +123,11 @@ public interface Ingress {
     return List.of();
   }
 
+  /// One report for each route that has a canary. Callable from any thread; never blocks.
+  default List<CanaryReport> canaries() {
+    return List.of();
+  }
+
   /// The table that is served. Callable from any thread; never blocks.
   default IngressTable servedTable() {
     return IngressTable.EMPTY;
@@ -132,7 +138,8 @@ public interface Ingress {
     return new RequestLog();
   }
 
-  /// Brings {@link #traffic} and {@link #routes} up to date. Completes on any thread.
+  /// Brings {@link #traffic}, {@link #routes} and {@link #canaries} up to date. Completes on any
+  /// thread.
   default CompletableFuture<Void> refresh() {
     return CompletableFuture.completedFuture(null);
   }

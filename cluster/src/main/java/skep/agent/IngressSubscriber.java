@@ -29,6 +29,9 @@ final class IngressSubscriber {
   /// How often counters are reported and failed ports are retried.
   private static final Duration PERIOD = Duration.ofSeconds(2);
 
+  /// How often counts are reported while a canary runs. A bad one fails requests meanwhile.
+  private static final Duration CANARY_PERIOD = Duration.ofMillis(500);
+
   /// How often to check whether draining tasks have finished their responses.
   private static final Duration DRAIN_POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -53,6 +56,7 @@ final class IngressSubscriber {
   private Optional<EventLoop.Timer> timer = Optional.empty();
   private boolean isServing;
   private boolean isRefreshing;
+  private boolean isCountingCanaries;
   private boolean isAnotherWanted;
   private int sessions;
   private int sessionOfTable;
@@ -91,6 +95,7 @@ final class IngressSubscriber {
               table = whole;
               sessionOfTable = sessions;
               serve();
+              countCanaries();
             });
     return true;
   }
@@ -239,6 +244,28 @@ final class IngressSubscriber {
       isRefreshing = true;
       var _ = ingress.refresh().thenRun(() -> loop.execute(this::report));
     }
+  }
+
+  private void countCanaries() {
+    if (isCountingCanaries
+        || timer.isEmpty()
+        || table.httpRoutes().stream().allMatch(route -> route.canary().isEmpty())) {
+      return;
+    }
+    isCountingCanaries = true;
+    loop.schedule(
+        CANARY_PERIOD,
+        () -> {
+          var _ = ingress.refresh().thenRun(() -> loop.execute(this::reportCanaries));
+        });
+  }
+
+  private void reportCanaries() {
+    isCountingCanaries = false;
+    if (timer.isPresent()) {
+      sender.accept(new AgentMessage.CanariesCounted(ingress.canaries()));
+    }
+    countCanaries();
   }
 
   private void report() {

@@ -58,6 +58,7 @@ import skep.view.GroupView;
 public final class Dispatcher implements SessionHandler, Store.Listener {
   private static final System.Logger LOG = System.getLogger(Dispatcher.class.getName());
 
+  /// Not below {@link skep.canary.CanaryJudge#LOOK_PERIOD}, because each check judges canaries.
   private static final Duration CHECK_EVERY = Duration.ofMillis(250);
 
   private final EventLoop loop;
@@ -70,6 +71,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   private final TreeMap<String, NodeSession> sessions = new TreeMap<>();
 
   private final HandoverFeed handovers = new HandoverFeed();
+  private final CanaryTally canaries = new CanaryTally();
 
   private Liveness liveness;
   private boolean hasSeenLeader;
@@ -182,6 +184,8 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
           tables.certificates.served(nodeId, served.revision());
       case AgentMessage.OverlayServed served -> tables.served(nodeId, served);
       case AgentMessage.IngressTraffic traffic -> tables.ingress.traffic(nodeId, traffic);
+      case AgentMessage.CanariesCounted(var reports) ->
+          canaries.take(store.state(), nodeId, reports);
       case AgentMessage.Report(var number, var statuses) ->
           leader.report(nodeId, statuses, () -> link.send(new AgentMessage.ReportTaken(number)));
     }
@@ -267,6 +271,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       check = loop.schedule(CHECK_EVERY, this::checkLiveness);
     } else if (!group.isLeader() && isLeading) {
       isLeading = false;
+      canaries.clear();
       tables.restart();
       if (check != null) {
         check.cancel();
@@ -462,6 +467,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     }
     if (leader.isReady()) {
       downSilentNodes();
+      canaries.sums(store.state()).forEach(leader::canarySeen);
     }
     check = loop.schedule(CHECK_EVERY, this::checkLiveness);
   }

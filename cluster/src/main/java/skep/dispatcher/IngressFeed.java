@@ -11,6 +11,7 @@ import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
+import skep.model.Canary;
 import skep.model.Cluster;
 import skep.model.Middleware;
 import skep.model.Node;
@@ -67,6 +68,7 @@ final class IngressFeed {
       switch (after.subject(action, before).orElse(null)) {
         case Task task -> touched.add(task.serviceId());
         case Service service -> touched.add(service.id());
+        case Canary canary -> touched.add(canary.id());
         case Middleware _ -> touched.addAll(after.services().keySet());
         case Cluster _ when before.encryptsPorts() != after.encryptsPorts() ->
             touched.addAll(after.services().keySet());

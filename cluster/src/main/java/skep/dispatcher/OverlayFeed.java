@@ -9,6 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import skep.model.Canary;
 import skep.model.Cluster;
 import skep.model.Network;
 import skep.model.Node;
@@ -67,6 +68,7 @@ final class OverlayFeed {
       switch (after.subject(action, before).orElse(null)) {
         case Task task -> touchedServices.add(task.serviceId());
         case Service service -> touchedServices.add(service.id());
+        case Canary canary -> touchedServices.add(canary.id());
         case Network network -> touchedNetworks.add(network.id());
         case Cluster _ -> isAllTouched = true;
         case Node node -> {

@@ -20,6 +20,7 @@ import skep.deployments.DeploymentKeeper;
 import skep.deployments.Deployments;
 import skep.history.ChangeRecorder;
 import skep.history.FailureRecorder;
+import skep.ingress.table.CanaryReport;
 import skep.loop.EventLoop;
 import skep.manager.LeaderLoop.LeaderInput.Asked;
 import skep.manager.LeaderLoop.LeaderInput.ManagerSeen;
@@ -215,6 +216,11 @@ public final class LeaderLoop implements Store.Listener {
     add(new LeaderInput.CopySeen(nodeId, outcome));
   }
 
+  /// Judges what all nodes have counted for a canary.
+  public void canarySeen(CanaryReport sum) {
+    add(new LeaderInput.CanarySeen(sum));
+  }
+
   /// Lists are stored only as far as services need them ({@link VolumeReports}), so a service with
   /// a volume has to bring them up to date before it is placed.
   private static void addVolumeLists(
@@ -392,6 +398,7 @@ public final class LeaderLoop implements Store.Listener {
           ManagerSeen _,
           NodeDescribed _,
           LeaderInput.VolumesSeen _,
+          LeaderInput.CanarySeen _,
           LeaderInput.CopySeen _ -> {}
     }
   }
@@ -414,6 +421,7 @@ public final class LeaderLoop implements Store.Listener {
       case ManagerSeen seen -> "the state of manager " + seen.nodeId();
       case LeaderInput.VolumesSeen seen -> "the volumes of node " + seen.nodeId();
       case LeaderInput.CopySeen seen -> "a copy job of node " + seen.nodeId();
+      case LeaderInput.CanarySeen seen -> "the canary of service " + seen.sum().serviceId();
       case NodeDescribed described -> "the description of node " + described.nodeId();
     };
   }
@@ -654,6 +662,8 @@ public final class LeaderLoop implements Store.Listener {
         implements LeaderInput {}
 
     record CopySeen(String nodeId, CopyOutcome outcome) implements LeaderInput {}
+
+    record CanarySeen(CanaryReport sum) implements LeaderInput {}
 
     record NodeDescribed(String nodeId, NodeDescription description) implements LeaderInput {}
   }

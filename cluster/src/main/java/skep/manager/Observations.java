@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.canary.Canaries;
 import skep.data.volumes.CopyJobs;
 import skep.data.volumes.VolumeReports;
 import skep.manager.LeaderLoop.LeaderInput;
@@ -54,6 +55,8 @@ final class Observations {
           volumes(nodeId, copies, engineId);
       case LeaderInput.CopySeen(var nodeId, var outcome) ->
           CopyJobs.record(draft, nodeId, outcome, now);
+      case LeaderInput.CanarySeen(var sum) ->
+          Canaries.record(draft, sum.serviceId(), sum.specVersion(), sum.counts(), now);
       case ManagerSeen(var nodeId, var raftId, var message) -> manager(nodeId, raftId, message);
     }
   }

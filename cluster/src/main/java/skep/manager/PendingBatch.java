@@ -1,6 +1,7 @@
 package skep.manager;
 
 import java.util.List;
+import skep.model.Canary;
 import skep.model.Service;
 import skep.store.Batch;
 import skep.store.StoreAction;
@@ -31,11 +32,13 @@ record PendingBatch(Batch batch, int asked, Span whole, int from, int size, int 
     return new PendingBatch(batch, asked, Span.NONE, 0, ACTIONS_MAX, 0);
   }
 
-  /// The batch of a stack's deployment. All services that it changes are in one piece.
+  /// The batch of a stack's deployment. All services that it changes are in one piece, with their
+  /// canaries.
   static PendingBatch ofDeployment(Batch batch, int asked) {
     var kinds = batch.actions().stream().limit(asked).map(StoreAction::kind).toList();
     int first = kinds.indexOf(Service.KIND);
-    var services = first < 0 ? Span.NONE : new Span(first, kinds.lastIndexOf(Service.KIND) + 1);
+    int last = Math.max(kinds.lastIndexOf(Service.KIND), kinds.lastIndexOf(Canary.KIND));
+    var services = first < 0 ? Span.NONE : new Span(first, last + 1);
     return new PendingBatch(batch, asked, services, 0, ACTIONS_MAX, 0);
   }
 

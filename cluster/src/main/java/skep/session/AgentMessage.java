@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressFacts.BlockedSource;
 import skep.ingress.table.IngressFacts.PortCounters;
 import skep.ingress.table.IngressFacts.PortFault;
@@ -136,6 +137,15 @@ public sealed interface AgentMessage {
       routes = Fields.list(routes);
       ports = Fields.list(ports);
       blockedSources = Fields.list(blockedSources);
+    }
+  }
+
+  /// What the node has counted for canaries, one report for each route; sent only while one runs.
+  @Json
+  record CanariesCounted(@Json.Property("Reports") List<CanaryReport> reports)
+      implements FromAgent {
+    public CanariesCounted {
+      reports = Fields.list(reports);
     }
   }
 

@@ -27,6 +27,7 @@ public final class SessionCodec {
                   .named("Report", AgentMessage.Report.class)
                   .named("IngressServed", AgentMessage.IngressServed.class)
                   .named("IngressTraffic", AgentMessage.IngressTraffic.class)
+                  .named("CanariesCounted" + SumJson.OPTIONAL, AgentMessage.CanariesCounted.class)
                   .named("Welcome", AgentMessage.Welcome.class)
                   .named("NotLeader", AgentMessage.NotLeader.class)
                   .named("Managers", AgentMessage.Managers.class)

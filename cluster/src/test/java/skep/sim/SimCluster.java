@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 import skep.agent.Agent;
 import skep.agent.Agent.AgentConfig;
@@ -55,6 +56,9 @@ final class SimCluster {
   /// The parts of one manager, from its start until its loop crashes.
   record Manager(
       String host, SimLoop loop, Store store, LeaderLoop leader, Dispatcher dispatcher) {}
+
+  /// The share of its requests that a task fails, by its id.
+  ToDoubleFunction<String> failureRate = _ -> 0;
 
   SimCluster(SimScheduler world, int hostCount) {
     this.world = world;
@@ -205,7 +209,7 @@ final class SimCluster {
       this.name = name;
       this.isManager = isManager;
       this.engine = new SimEngine(world, name);
-      this.ingress = new SimIngress(world, name);
+      this.ingress = new SimIngress(world, name, task -> failureRate.applyAsDouble(task));
       this.session = new SessionState.Searching("new", world.now());
       this.sessionSince = world.now();
     }
@@ -257,7 +261,7 @@ final class SimCluster {
 
     private void startAgent() {
       agentLoop = world.process(name + " agent");
-      ingress = new SimIngress(world, name);
+      ingress = new SimIngress(world, name, task -> failureRate.applyAsDouble(task));
       session = new SessionState.Searching("new", world.now());
       agentLoop.skewWallClock(clockSkew);
       var addresses = hosts.values().stream().filter(h -> h.isManager).map(h -> h.name).toList();

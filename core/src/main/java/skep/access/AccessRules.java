@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import skep.access.Need.NeedKind;
 import skep.data.volumes.SubpathBinds;
 import skep.data.volumes.TypedMount;
+import skep.model.Canary;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.ClusterObject;
@@ -221,7 +222,7 @@ public final class AccessRules {
       case StackOrigin _ when runsInPlace(old) || runsInPlace(now) ->
           forAdmins("stack %s, which runs in place".formatted(object.get().name()));
       // Any deployment removes those that nothing needs.
-      case ProjectSource _, StackOrigin _, Deployment _, KeptImages _ ->
+      case ProjectSource _, StackOrigin _, Deployment _, Canary _, KeptImages _ ->
           now.ifPresent(it -> isGranted("stack " + it.name(), it.name()));
       default -> forAdmins(subject);
     }

@@ -49,6 +49,7 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
           new KnownLabel("skep.compose.optional", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.restart-with", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.one-shot", HARMLESS, SetBy.SKEP),
+          new KnownLabel("skep.compose.canary", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.expose", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.update-order", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.rollback-order", HARMLESS, SetBy.SKEP),

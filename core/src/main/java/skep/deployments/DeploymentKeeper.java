@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import skep.deployments.RolloutJudge.RolloutGoal;
 import skep.history.FailureCause;
+import skep.model.Canary;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Deployment.RolloutPhase;
@@ -73,7 +74,8 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
 
   private ServiceRollout judged(ServiceRollout rollout, PlanBuilder plan) {
     var service = after.service(rollout.id());
-    var followed = Rollouts.followed(rollout, before.service(rollout.id()), service);
+    var followed =
+        withCanary(Rollouts.followed(withCanary(rollout), before.service(rollout.id()), service));
     if (followed.phase().isOver() || !dirty.services().contains(rollout.id())) {
       return followed;
     }
@@ -82,6 +84,16 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
     var next = judge.judge(followed, RolloutGoal.VERSION);
     judge.wakeAt(next).ifPresent(time -> plan.wakeAt(rollout.id(), time));
     return next.phase().isFailure() ? next.withReason(masked(next.reason(), service.get())) : next;
+  }
+
+  /// A canary that fails is copied before the rollout follows the rollback, and that of a restart
+  /// afterwards.
+  private ServiceRollout withCanary(ServiceRollout rollout) {
+    return after
+        .object(Canary.KIND, rollout.id())
+        .filter(canary -> canary.specVersion().equals(rollout.specVersion()))
+        .map(canary -> rollout.withCanary(Optional.of(canary.progress())))
+        .orElse(rollout);
   }
 
   /// An Engine's error may quote a command or a variable, and viewers may read the verdict.

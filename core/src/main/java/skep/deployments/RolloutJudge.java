@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import skep.model.CanaryProgress.CanaryOutcome;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.DeployHold;
@@ -16,6 +17,7 @@ import skep.model.ScheduleStatus.RunState;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec.UpdateConfig;
+import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.TaskSpec.RestartCondition;
 import skep.orchestrator.EarlierRuns;
@@ -105,7 +107,9 @@ public final class RolloutJudge {
             next,
             RolloutPhase.ROLLED_BACK,
             "the service is what it was before: " + rollout.reason(),
-            "see why: skep service ps --no-trunc " + service.id())
+            rollout.canary().filter(it -> it.outcome() == CanaryOutcome.FAILED).isPresent()
+                ? "see `skep service logs %s`".formatted(service.name())
+                : "see why: skep service ps --no-trunc " + service.id())
         : next.withPhase(RolloutPhase.ROLLING_BACK).withReason(rollout.reason());
   }
 
@@ -249,6 +253,10 @@ public final class RolloutJudge {
           rollout,
           "the service failed and is not restarted: " + health.reason(),
           "see `skep service why %s`".formatted(service.name()));
+    }
+    var message = service.updateStatus().map(UpdateStatus::message).filter(StatusTexts::isCanary);
+    if (message.isPresent()) {
+      return at(rollout, RolloutPhase.CANARY).withReason(message.get());
     }
     if (health.running() != health.desired() || (!mode.isReplicated() && health.desired() == 0)) {
       return at(rollout, RolloutPhase.STARTING);

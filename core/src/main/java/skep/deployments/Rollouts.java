@@ -30,7 +30,8 @@ public final class Rollouts {
         RolloutPhase.STARTING,
         Optional.empty(),
         "",
-        "");
+        "",
+        Optional.empty());
   }
 
   public static boolean isStopped(Service service) {

@@ -38,7 +38,7 @@ public record AwaitedPorts(List<String> ports) {
     }
     return predecessor(state, service, task)
         .filter(old -> !UpdateOrder.isInHostNetwork(old.spec()))
-        .filter(old -> !UpdateOrder.sharesNetwork(state, service, old))
+        .filter(old -> !UpdateOrder.sharesNetwork(state, service, old.spec()))
         .map(old -> after(state, service, old, task))
         .orElse(NONE);
   }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import skep.data.volumes.ServiceTie;
+import skep.model.Canary;
 import skep.model.Cluster;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
@@ -44,6 +45,7 @@ public record Dirty(
   public static Dirty everything(ClusterState state) {
     var services = new TreeSet<>(state.services().keySet());
     services.addAll(state.tasksOfService().keySet());
+    services.addAll(state.all(Canary.KIND).keySet());
     var nodes = new TreeSet<>(state.nodes().keySet());
     nodes.addAll(state.tasksOfNode().keySet());
     nodes.addAll(state.all(NodeVolumes.KIND).keySet());
@@ -96,6 +98,7 @@ public record Dirty(
           after.tasksOfNode(node.id()).values().forEach(task -> services.add(task.serviceId()));
         }
         case Service service -> services.add(service.id());
+        case Canary canary -> services.add(canary.id());
         case Task task -> {
           addTask(before.task(task.id()), after.task(task.id()), services, nodes);
           if (isAwaitedStep(before, after, task) || isAwaitedByHandover(after, task)) {

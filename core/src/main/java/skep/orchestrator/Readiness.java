@@ -3,6 +3,7 @@ package skep.orchestrator;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
+import skep.canary.Canaries;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec.DependencyCondition;
@@ -56,7 +57,7 @@ enum Readiness {
           case SERVICE_COMPLETED_SUCCESSFULLY ->
               count(slots, slot -> hasEnded(slot, TaskState.COMPLETE)) >= wanted;
         };
-    if (isMet) {
+    if (isMet && !(isDeploy && Canaries.of(state, service).isPresent())) {
       return MET;
     }
     boolean awaitsEnd = condition == DependencyCondition.SERVICE_COMPLETED_SUCCESSFULLY;

@@ -2,7 +2,9 @@ package skep.orchestrator;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import skep.canary.Canaries;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec.UpdateConfig;
@@ -30,6 +32,10 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
     if (service.hold().isPresent()
         || service.updateStatus().filter(UpdateStatus::isPaused).isPresent()) {
       slots.forEach(keeper::keep);
+      return;
+    }
+    if (Canaries.of(inputs.state(), service).isPresent()) {
+      keepCanary(keeper, slots);
       return;
     }
     long inFlight = 0;
@@ -63,6 +69,28 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
           keeper.replace(slot, CAUSE);
           inFlight++;
         }
+      }
+    }
+  }
+
+  /// Gives one slot a successor, and keeps the others at their version. A slot that still has the
+  /// canary of an earlier deployment goes first, or that would count as an old task.
+  private void keepCanary(SlotKeeper keeper, List<Slot> slots) {
+    var state = inputs.state();
+    boolean hasCanary =
+        slots.stream()
+            .flatMap(slot -> slot.newest().stream())
+            .anyMatch(task -> !service.isOutdated(task, state::node));
+    var chosen =
+        slots.stream()
+            .filter(slot -> !hasCanary && Handover.serving(state, service, slot).isPresent())
+            .filter(slot -> isUpdatable(slot, slot.newest().orElseThrow()))
+            .min(Comparator.comparing(slot -> Handover.of(state, service, slot).isEmpty()));
+    for (var slot : slots) {
+      if (chosen.filter(slot::equals).isPresent()) {
+        keeper.replace(slot, "canary");
+      } else {
+        keeper.keep(slot);
       }
     }
   }

@@ -2,6 +2,7 @@ package skep.orchestrator;
 
 import java.util.Comparator;
 import java.util.Optional;
+import skep.canary.Canaries;
 import skep.model.Constraint;
 import skep.model.Network;
 import skep.model.Service;
@@ -13,12 +14,13 @@ import skep.spec.StartTimeout;
 import skep.store.ClusterState;
 
 /// Chooses the earlier task that a new task copies after the update of a `skep up` service was
-/// given up. An empty result means the service's current template.
+/// given up, or while it waits for its canary. An empty result means the service's current
+/// template.
 record ServingVersion(ClusterState state, Service service, Slot slot) {
 
   /// For a task that follows the slot's newest.
   Optional<Task> ofSuccessor() {
-    if (!Slot.isUpdateGivenUp(service)) {
+    if (!keepsOldVersion()) {
       return Optional.empty();
     }
     return slot.newest()
@@ -28,7 +30,7 @@ record ServingVersion(ClusterState state, Service service, Slot slot) {
   /// For the first task of a free slot. The slot of a node that was drained long ago may have a
   /// version that serves no more, so a running task comes first.
   Optional<Task> ofFreeSlot() {
-    if (!Slot.isUpdateGivenUp(service) || service.hold().isPresent()) {
+    if (!keepsOldVersion() || service.hold().isPresent()) {
       return ofSuccessor();
     }
     boolean isUpdated = slot.newest().isPresent() && ofSuccessor().isEmpty();
@@ -37,6 +39,10 @@ record ServingVersion(ClusterState state, Service service, Slot slot) {
         .filter(task -> isOld(task) && canRunAgain(task))
         .min(Comparator.comparing(Task::createdAt))
         .or(this::ofSuccessor);
+  }
+
+  private boolean keepsOldVersion() {
+    return Slot.isUpdateGivenUp(service) || Canaries.of(state, service).isPresent();
   }
 
   /// The old task that `successor` was to replace, if it ended for another reason.

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
+import skep.canary.Canaries;
 import skep.data.volumes.CopyFacts;
 import skep.data.volumes.UpdateRoom;
 import skep.data.volumes.VolumeFacts;
@@ -122,9 +123,16 @@ final class SlotKeeper {
     if (handover.isEmpty()) {
       return newest.state() != TaskState.RUNNING;
     }
+    if (hasCanary()) {
+      return true;
+    }
     var end = handover.get().endsAt(inputs.now());
     end.filter(inputs.now()::isBefore).ifPresent(at -> plan.wakeAt(service.id(), at));
     return end.map(inputs.now()::isBefore).orElse(true);
+  }
+
+  private boolean hasCanary() {
+    return Canaries.of(inputs.state(), service).isPresent();
   }
 
   /// Whether `task` may run beside its replacement: in a start-first update, or in a handover.
@@ -228,7 +236,9 @@ final class SlotKeeper {
     }
     var stopFirst = handover.map(Handover::order).filter(order -> !order.isStartFirst());
     if (stopFirst.isPresent()) {
-      stop(handover.orElseThrow().old(), stopFirst.get().text());
+      if (!hasCanary()) {
+        stop(handover.orElseThrow().old(), stopFirst.get().text());
+      }
       return task;
     }
     var started = task.withDesiredState(TaskState.RUNNING);

@@ -31,7 +31,17 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
 
   /// The order for replacing `old`, as far as it is known before the new task has a node.
   public static UpdateOrder planned(ClusterState state, Service service, Task old) {
-    if (sharesNetwork(state, service, old)) {
+    return planned(state, service, Optional.of(old));
+  }
+
+  /// The order for replacing a task of the service's current version.
+  public static UpdateOrder planned(ClusterState state, Service service) {
+    return planned(state, service, Optional.empty());
+  }
+
+  private static UpdateOrder planned(ClusterState state, Service service, Optional<Task> old) {
+    var oldSpec = old.map(Task::spec).orElse(service.taskSpec());
+    if (sharesNetwork(state, service, oldSpec)) {
       return stopFirst("it shares a network namespace with another service");
     }
     var asked = asked(service);
@@ -43,12 +53,12 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
         asked.isPresent()
             ? Optional.of("it has a writable volume").filter(_ -> facts.isSingleWriter(service))
             : exclusive(service.taskSpec())
-                .or(() -> exclusive(old.spec()))
+                .or(() -> exclusive(oldSpec))
                 .or(() -> Optional.of("it has a host port").filter(_ -> hasHostPort(service)));
     if (obstacle.isPresent()) {
       return stopFirst(obstacle.get());
     }
-    if (UpdateRoom.isLacking(facts, service, old)) {
+    if (old.isPresent() && UpdateRoom.isLacking(facts, service, old.get())) {
       return stopFirst("the node with its data has no room for two tasks");
     }
     return asked.isPresent() ? new UpdateOrder(true, "its file says so") : byClients(service);
@@ -128,8 +138,8 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
 
   /// Two tasks in one namespace would need the same ports. A new owner would get requests before
   /// the tasks that serve them have joined it.
-  static boolean sharesNetwork(ClusterState state, Service service, Task task) {
-    return Stream.of(service.taskSpec(), task.spec())
+  static boolean sharesNetwork(ClusterState state, Service service, TaskSpec ofTask) {
+    return Stream.of(service.taskSpec(), ofTask)
             .anyMatch(spec -> SharedNetwork.owner(spec.containerSpec()).isPresent())
         || state.referrers().values().stream()
             .flatMap(

@@ -3,6 +3,7 @@ package skep.orchestrator;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import skep.canary.Canaries;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
@@ -54,13 +55,17 @@ final class UpdateProgress {
       return service;
     }
     long outdated = slots.stream().filter(slot -> isOutdated(service, slot)).count();
+    var canary = Canaries.of(inputs.state(), service);
     if (status.filter(UpdateStatus::isActive).isEmpty()) {
-      return outdated == 0
+      var begun = UpdateStatus.updating(inputs.now(), placed(service, slots));
+      return outdated == 0 && canary.isEmpty()
           ? service
-          : service.withUpdateStatus(
-              Optional.of(UpdateStatus.updating(inputs.now(), placed(service, slots))));
+          : service.withUpdateStatus(Optional.of(withCanary(service, begun)));
     }
-    var active = status.get();
+    var active = withCanary(service, status.get());
+    if (canary.filter(Canaries::hasFailed).isPresent()) {
+      return failed(service, active, ": " + canary.get().progress().text(), slots, true);
+    }
     if (active.slots() == 0 && outdated > 0) {
       return service.withUpdateStatus(Optional.of(active.withSlots(placed(service, slots))));
     }
@@ -68,12 +73,24 @@ final class UpdateProgress {
     // A one-shot that was rolled back by itself would pass for the version that others await.
     if (!failed.isEmpty()
         && !ComposeOrder.of(service.spec()).isOneShot()
-        && isTooMany(failed.size(), active, service.updateRules())) {
-      return failed(service, active, failed.getFirst(), slots);
+        && (canary.isPresent() || isTooMany(failed.size(), active, service.updateRules()))) {
+      boolean rollsBack = service.updateRules().failureAction().equals("rollback");
+      return failed(service, active, failed.getFirst(), slots, rollsBack);
     }
-    boolean isDone = outdated == 0 && areSettled(service, active, slots);
+    boolean isDone = outdated == 0 && canary.isEmpty() && areSettled(service, active, slots);
     return service.withUpdateStatus(
         Optional.of(isDone ? active.completed(inputs.now()) : withOrder(service, active, slots)));
+  }
+
+  /// The message tells clients, which cannot read the canary, why the update waits.
+  private UpdateStatus withCanary(Service service, UpdateStatus status) {
+    var canary = Canaries.of(inputs.state(), service);
+    if (canary.isPresent()) {
+      return status.withMessage(StatusTexts.canary(canary.get().progress().rule()));
+    }
+    return StatusTexts.isCanary(status.message())
+        ? status.withMessage(UpdateStatus.updating(inputs.now(), 0).message())
+        : status;
   }
 
   /// The end of the message about a slot whose update has failed; empty if it has not.
@@ -98,6 +115,12 @@ final class UpdateProgress {
               .formatted(successor.name(), successor.status().err()));
     }
     var handover = Handover.of(inputs.state(), service, slot);
+    if (Canaries.of(inputs.state(), service).isPresent()) {
+      var order = handover.filter(Handover::isPrepared).map(Handover::order);
+      if (order.filter(it -> !it.isStartFirst()).isPresent()) {
+        return Optional.of(": the canary cannot run beside its old task: " + order.get().reason());
+      }
+    }
     var limit = handover.flatMap(each -> each.givesUpAt(inputs.now()));
     if (limit.filter(inputs.now()::isBefore).isPresent()) {
       plan.wakeAt(service.id(), limit.get());
@@ -146,9 +169,10 @@ final class UpdateProgress {
         && (double) failed / Math.max(1, status.slots()) > rules.maxFailureRatio();
   }
 
-  private Service failed(Service service, UpdateStatus status, String why, List<Slot> slots) {
+  private Service failed(
+      Service service, UpdateStatus status, String why, List<Slot> slots, boolean rollsBack) {
     boolean isTakenBack =
-        service.updateRules().failureAction().equals("rollback")
+        rollsBack
             && !status.isRollback()
             && service
                 .previousSpec()

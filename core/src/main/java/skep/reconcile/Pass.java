@@ -11,6 +11,7 @@ import skep.model.Feature;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.orchestrator.AbandonedJoins;
+import skep.orchestrator.CanaryReconciler;
 import skep.orchestrator.Capacity;
 import skep.orchestrator.Dependencies;
 import skep.orchestrator.DeployHolds;
@@ -53,6 +54,7 @@ public final class Pass {
           new MoveReconciler(Scheduler::refusal),
           new SlotNodesReconciler(),
           new DeployHolds(),
+          new CanaryReconciler(),
           new HostnameReconciler(),
           new ReplicatedReconciler(Scheduler::fitsInPlaceOf),
           new GlobalReconciler(Scheduler::fitsInPlaceOf),

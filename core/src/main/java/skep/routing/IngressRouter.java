@@ -9,6 +9,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import skep.canary.Canaries;
+import skep.ingress.table.CanaryRoute;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.AuthService;
 import skep.ingress.table.IngressTable.Backend;
@@ -184,24 +186,45 @@ public final class IngressRouter {
                     new AuthService(
                         auth.address(),
                         server.id(),
-                        backends(state, server, port, Optional::empty)))
+                        backends(state, server, trusted(state, server), port, Optional::empty)))
             .ifPresent(authServices::add);
       } catch (IllegalArgumentException e) {
         spec = spec.withClosed(String.valueOf(e.getMessage()));
       }
     }
     var port = PortConfig.of("tcp", spec.targetPort(), 0, "ingress");
-    var backends = backends(state, service, port, () -> MovedPorts.ofRoute(service, asked, shared));
-    return new HttpRoute(spec, service.id(), service.name(), backends, authServices, 0);
+    Supplier<Optional<PortConfig>> earlier = () -> MovedPorts.ofRoute(service, asked, shared);
+    var old = backends(state, service, trusted(state, service), port, earlier);
+    var fresh = backends(state, service, canaries(state, service), port, earlier);
+    // A new route may lead to a port that only the canary has.
+    var backends = old.isEmpty() ? fresh : old;
+    var canary =
+        Canaries.of(state, service)
+            .filter(_ -> !old.isEmpty() && !fresh.isEmpty())
+            .map(it -> new CanaryRoute(it.specVersion(), it.progress().rule().percent(), fresh));
+    return new HttpRoute(spec, service.id(), service.name(), backends, authServices, 0, canary);
+  }
+
+  /// The tasks that get a share of the requests of routes, and no other traffic.
+  public static List<Task> canaries(ClusterState state, Service service) {
+    return Canaries.onTrial(state, service, task -> isServing(state, task));
+  }
+
+  /// The service's tasks without its [#canaries].
+  private static List<Task> trusted(ClusterState state, Service service) {
+    var tasks = new ArrayList<>(state.tasksOfService(service.id()).values());
+    tasks.removeAll(canaries(state, service));
+    return tasks;
   }
 
   /// @param earlier for tasks that lack `port`
   private static List<Backend> backends(
       ClusterState state,
       Service service,
+      List<Task> tasks,
       PortConfig port,
       Supplier<Optional<PortConfig>> earlier) {
-    return state.tasksOfService(service.id()).values().stream()
+    return tasks.stream()
         .filter(task -> isServing(state, task))
         .flatMap(
             task ->
@@ -230,9 +253,7 @@ public final class IngressRouter {
   /// connection helps nobody, and a restore may have to come through it.
   private static List<PortRoute> routes(ClusterState state, Service service) {
     var running =
-        state.tasksOfService(service.id()).values().stream()
-            .filter(task -> staysRunning(state, task))
-            .toList();
+        trusted(state, service).stream().filter(task -> staysRunning(state, task)).toList();
     var healthy = running.stream().filter(task -> task.unhealthy().isEmpty()).toList();
     var tasks = healthy.isEmpty() ? running : healthy;
     return service.ports().stream()

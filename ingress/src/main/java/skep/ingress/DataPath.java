@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import skep.ingress.DataPath.PortProblem;
+import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.PublishedPort;
@@ -33,6 +34,11 @@ public interface DataPath extends AutoCloseable {
 
   /// Counters of the HTTP routes, in order of host name and path.
   default List<RouteCounters> routes() {
+    return List.of();
+  }
+
+  /// One report for each HTTP route that has a canary.
+  default List<CanaryReport> canaries() {
     return List.of();
   }
 

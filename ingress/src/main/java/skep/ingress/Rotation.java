@@ -57,6 +57,12 @@ public final class Rotation {
   ///
   /// @param taskId empty: none in particular
   public Optional<Target> next(String taskId) {
+    var named = find(taskId);
+    return named.isPresent() ? named : next();
+  }
+
+  /// The task with this id if it is ready.
+  Optional<Target> find(String taskId) {
     if (!taskId.isEmpty()) {
       for (var target : ready) {
         if (target.taskId().equals(taskId)) {
@@ -64,7 +70,7 @@ public final class Rotation {
         }
       }
     }
-    return next();
+    return Optional.empty();
   }
 
   /// The attempts in one round of [ConnectRetries]. A single task is tried twice: it may be

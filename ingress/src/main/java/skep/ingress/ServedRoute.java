@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import skep.ingress.DataPath.DataPathSettings;
+import skep.ingress.ServedCanary.CanaryDraw;
+import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable.AuthService;
 import skep.ingress.table.IngressTable.HttpRoute;
@@ -19,6 +22,8 @@ public final class ServedRoute {
   /// Tasks are chosen and counted as those of a port; a connection there is a request here.
   private final ServedPort requests;
 
+  private final ServedCanary canary;
+
   private final AtomicLong[] responses = zeros(5);
   private final AtomicLong[] times = zeros(RouteCounters.LIMITS_MILLIS.size() + 1);
   private final AtomicLong totalMicros = new AtomicLong();
@@ -27,11 +32,14 @@ public final class ServedRoute {
   public ServedRoute(HttpRoute route, DataPathSettings settings) {
     this.route = route;
     this.requests = new ServedPort(asPort(route), settings);
+    this.canary = new ServedCanary(settings.nodeId());
+    canary.update(route);
   }
 
   void update(HttpRoute newer) {
     route = newer;
     requests.update(asPort(newer));
+    canary.update(newer);
   }
 
   /// Gives it no new requests.
@@ -48,14 +56,27 @@ public final class ServedRoute {
 
   /// Ids of tasks that are no longer in the table and have not answered all requests yet.
   List<String> awaited() {
-    return requests.rotation().everyone().stream()
+    return targets()
         .filter(target -> target.isLeaving() && target.isAwaited())
         .map(Target::taskId)
         .toList();
   }
 
   boolean isAwaited() {
-    return requests.rotation().everyone().stream().anyMatch(Target::isAwaited);
+    return targets().anyMatch(Target::isAwaited);
+  }
+
+  private Stream<Target> targets() {
+    return Stream.concat(requests.rotation().everyone().stream(), canary.targets().stream());
+  }
+
+  /// See {@link ServedCanary#draw}.
+  public @Nullable CanaryDraw drawCanary(String stickyTo) {
+    return canary.draw(stickyTo, requests.rotation());
+  }
+
+  Optional<CanaryReport> canaryReport() {
+    return canary.report();
   }
 
   /// A task has begun to answer.

@@ -12,6 +12,7 @@ import skep.ingress.http.ClientAddresses;
 import skep.ingress.http.RouteTable;
 import skep.ingress.http.Routing;
 import skep.ingress.password.Passwords;
+import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.HttpPorts;
@@ -116,6 +117,10 @@ public final class ServedRoutes {
   /// In order of host name and path.
   public synchronized List<RouteCounters> counters() {
     return byMatch.values().stream().map(ServedRoute::counters).toList();
+  }
+
+  public synchronized List<CanaryReport> canaries() {
+    return byMatch.values().stream().flatMap(route -> route.canaryReport().stream()).toList();
   }
 
   public RequestLog requests() {

@@ -129,7 +129,12 @@ final class ProxyServer implements AutoCloseable {
     return path.map(
             open ->
                 new ProxyResponse(
-                    problems, open.traffic(), open.routes(), open.awaited(), Optional.empty()))
+                    problems,
+                    open.traffic(),
+                    open.routes(),
+                    open.canaries(),
+                    open.awaited(),
+                    Optional.empty()))
         .orElse(ProxyResponse.EMPTY);
   }
 

@@ -74,7 +74,11 @@ final class SimConnection implements Api, Pacer {
 
   @Override
   public String get(ApiPath path) {
-    return text(call(request("GET", path, ""), false).response());
+    var request = request("GET", path, "");
+    // `up` would send a request to each route, and simulated programs have no sockets.
+    boolean isProbe =
+        command.kind == UserCommand.Kind.UP && request.path().endsWith("/skep/routes");
+    return isProbe ? "[]" : text(call(request, false).response());
   }
 
   @Override

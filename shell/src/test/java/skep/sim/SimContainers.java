@@ -95,6 +95,17 @@ final class SimContainers {
 
   void runIn(SimCluster cluster, Listener listener) {
     cluster.hosts().values().forEach(host -> host.engine.run(new OfHost(host, listener)));
+    cluster.failureRate = this::failureRate;
+  }
+
+  /// Good programs fail a few requests too.
+  private double failureRate(String taskId) {
+    return all.stream()
+            .filter(container -> container.task.id().equals(taskId))
+            .anyMatch(
+                container -> project.quality(container.code.image()) == Quality.FAILS_REQUESTS)
+        ? 0.5
+        : 0.02;
   }
 
   /// All that were ever created.
@@ -136,7 +147,7 @@ final class SimContainers {
       }
       host.engine.setHealth(id, Health.STARTING);
       switch (quality) {
-        case GOOD -> after(500, 4_000, container, () -> becomeHealthy(id));
+        case GOOD, FAILS_REQUESTS -> after(500, 4_000, container, () -> becomeHealthy(id));
         case CRASHES -> after(200, 3_000, container, () -> host.engine.end(id, 1));
         case NEVER_HEALTHY ->
             after(6_000, 7_000, container, () -> host.engine.setHealth(id, Health.UNHEALTHY));

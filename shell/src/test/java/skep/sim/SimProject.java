@@ -44,6 +44,7 @@ final class SimProject {
   private final Map<String, Quality> qualities = new TreeMap<>();
   private final boolean apiRollsBack;
   private final boolean isWebSlowToStop;
+  private final boolean hasRoute;
   private final int apiReplicas;
   private final int webReplicas;
   private final SortedSet<String> usersOfVariable = new TreeSet<>(List.of(WEB));
@@ -51,7 +52,9 @@ final class SimProject {
   enum Quality {
     GOOD,
     CRASHES,
-    NEVER_HEALTHY
+    NEVER_HEALTHY,
+    /// Is healthy, and fails half of its requests.
+    FAILS_REQUESTS
   }
 
   /// @param images by service
@@ -61,7 +64,9 @@ final class SimProject {
     }
   }
 
-  SimProject(Path root, Random random) {
+  /// @param hasRoute whether web has one
+  SimProject(Path root, Random random, boolean hasRoute) {
+    this.hasRoute = hasRoute;
     this.root = root;
     this.random = random;
     apiRollsBack = random.nextBoolean();
@@ -134,6 +139,20 @@ final class SimProject {
     return write(images);
   }
 
+  boolean hasRoute() {
+    return hasRoute;
+  }
+
+  /// A release that changes web, which stays healthy.
+  Release webRelease(boolean failsRequests) {
+    var images = new TreeMap<>(releases.getLast().images());
+    images.replaceAll(
+        (service, image) ->
+            quality(image) != Quality.GOOD || service.equals(WEB) ? newImage(service) : image);
+    qualities.put(newImage(WEB), failsRequests ? Quality.FAILS_REQUESTS : Quality.GOOD);
+    return write(images);
+  }
+
   private String newImage(String service) {
     return service + ":" + (releases.size() + 1);
   }
@@ -177,6 +196,9 @@ final class SimProject {
                               other, other.equals(MIGRATE) ? "completed_successfully" : "healthy"))
               .collect(Collectors.joining(", ", "depends_on: {", "}")));
     }
+    if (service.equals(WEB) && hasRoute) {
+      lines.add("labels: {skep.route.shop.test: 80/http}");
+    }
     if (isSlowToStop(service)) {
       lines.add("stop_grace_period: 10m");
     }
@@ -207,7 +229,7 @@ final class SimProject {
                     apiReplicas,
                     apiRollsBack ? ", failure_action: rollback" : "",
                     webReplicas,
-                    isWebSlowToStop ? ", slow to stop" : "",
+                    (isWebSlowToStop ? ", slow to stop" : "") + (hasRoute ? ", with a route" : ""),
                     usersOfVariable));
     for (var release : releases) {
       text.append("# r").append(release.number()).append(':');

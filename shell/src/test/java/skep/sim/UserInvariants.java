@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import skep.model.Canary;
+import skep.model.CanaryProgress.CanaryOutcome;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
@@ -57,6 +59,9 @@ final class UserInvariants implements SimContainers.Listener {
   /// Ids of the tasks that may stop without a successor.
   private final Set<String> expendable = new TreeSet<>();
 
+  /// Images that fail requests, and whose canaries have good tasks to be compared with.
+  private final Set<String> doomed = new TreeSet<>();
+
   /// The last time at which a host was broken, or a node was drained or down.
   private Instant troubledUntil = Instant.EPOCH;
 
@@ -76,6 +81,8 @@ final class UserInvariants implements SimContainers.Listener {
     REFUSED,
     /// A healthy task stops only for a successor.
     SERVING,
+    /// A version that fails requests as a canary replaces no task, and its `up` fails.
+    CANARY,
     /// A volume has one writer, on one host.
     WRITER,
     /// A running one-shot is not interrupted unasked.
@@ -115,6 +122,7 @@ final class UserInvariants implements SimContainers.Listener {
 
   /// A host, the network or the leader is broken from now on for so long.
   void troubled(Duration length) {
+    doomed.clear();
     var end = world.now().plus(length);
     if (end.isAfter(troubledUntil)) {
       troubledUntil = end;
@@ -157,6 +165,12 @@ final class UserInvariants implements SimContainers.Listener {
         if (batch.outcomes().isEmpty()
             && before.service(service.id()).filter(old -> !isSame(old, service)).isPresent()) {
           script.saw(Situation.AUTOMATIC_ROLLBACK);
+        }
+      }
+      if (action instanceof StoreAction.Put(Canary canary)) {
+        script.detail(canary.progress().text());
+        if (canary.progress().outcome() == CanaryOutcome.PASSED) {
+          script.saw(Situation.CANARY_PASSED);
         }
       }
       if (action.kind().equals(Service.KIND)) {
@@ -255,7 +269,31 @@ final class UserInvariants implements SimContainers.Listener {
     }
     command.wroteAt = command.wroteAt.or(() -> Optional.of(world.now()));
     noteRequestedStops(command, before, after);
+    noteCanary(command, before, after);
     noteSituations(command, before, after);
+  }
+
+  /// Restarts and other numbers of replicas do not let a bad version through.
+  private void noteCanary(UserCommand command, ClusterState before, ClusterState after) {
+    if (isTakenAway(WEB, before, after)) {
+      doomed.clear();
+    }
+    var image = command.release.image(WEB);
+    var old = containers.of(WEB).filter(Container::isServing).toList();
+    if (command.has("--canary")
+        && project.quality(image) == Quality.FAILS_REQUESTS
+        && isCalmSince(world.now())
+        && service(after, WEB).filter(it -> replicas(it) > 0).isPresent()
+        && old.stream()
+            .anyMatch(
+                it ->
+                    before
+                        .task(it.task.id())
+                        .filter(task -> task.isLive() && task.state() == TaskState.RUNNING)
+                        .isPresent())
+        && old.stream().allMatch(it -> project.quality(it.code.image()) == Quality.GOOD)) {
+      doomed.add(image);
+    }
   }
 
   /// Whether the service was replaced, stopped or removed.
@@ -404,6 +442,15 @@ final class UserInvariants implements SimContainers.Listener {
   }
 
   private void upEnded(UserCommand up, int exit) {
+    if (up.has("--canary") && doomed.contains(up.release.image(WEB))) {
+      if (exit == 0) {
+        fail(Check.CANARY, "%s fails requests, but exits with 0", up);
+      } else if (containers
+          .of(WEB)
+          .anyMatch(it -> it.wasHealthy && doomed.contains(it.code.image()))) {
+        script.saw(Situation.CANARY_TAKEN_BACK);
+      }
+    }
     if (!overtakers(up).isEmpty()) {
 
       script.saw(Situation.UP_OVERTAKEN_BEFORE_ITS_WRITE);
@@ -515,6 +562,14 @@ final class UserInvariants implements SimContainers.Listener {
                         || (!startsFirst
                             && !other.hasStarted
                             && other.createdAt.isAfter(old.createdAt)));
+    var others =
+        containers
+            .of(old.service)
+            .filter(it -> !it.equals(old) && it.task.slot() == old.task.slot() && it.isServing())
+            .toList();
+    if (!others.isEmpty() && others.stream().allMatch(it -> doomed.contains(it.code.image()))) {
+      fail(Check.CANARY, "%s is stopped for %s, which fails requests", old, others);
+    }
     if (!hasSuccessor) {
       fail(Check.SERVING, "%s is stopped without a successor", old);
     }

@@ -69,7 +69,7 @@ final class UserRun {
     random = new Random(world.random("users").nextLong());
     cluster = new SimCluster(world, 3 + random.nextInt(2));
     daemons = new SimDaemons(world, cluster);
-    project = new SimProject(directory, new Random(random.nextLong()));
+    project = new SimProject(directory, new Random(random.nextLong()), seed % 2 == 0);
     script = new UserScript(world);
     containers = new SimContainers(world, project, script);
     invariants = new UserInvariants(world, cluster, project, containers, script, checks);
@@ -201,6 +201,9 @@ final class UserRun {
   }
 
   private Typed nextUp() {
+    if (project.hasRoute() && random.nextBoolean()) {
+      return new Typed(Kind.UP, project.webRelease(random.nextBoolean()), UP + " --canary 30s");
+    }
     var release = random.nextInt(6) == 0 ? oneOf(project.releases()) : project.nextRelease();
     var line = oneOf(List.of(UP, UP, UP, COMPOSE_UP, COMPOSE_UP + " --wait"));
     if (random.nextInt(10) == 0 && line.equals(UP)) {

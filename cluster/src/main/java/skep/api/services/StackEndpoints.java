@@ -16,6 +16,7 @@ import skep.api.view.AffectedVolumes;
 import skep.client.StackDocument;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlRequest;
+import skep.model.CanaryRule;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.ComposeLabels;
 import skep.model.KeptImages;
@@ -103,6 +104,14 @@ public final class StackEndpoints {
     return CompletableFuture.completedFuture(ApiResponse.rawJson(200, "{}"));
   }
 
+  private static CanaryRule canary(String text) {
+    try {
+      return CanaryRule.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new ControlException(ControlException.Kind.INVALID, "canary: " + e.getMessage());
+    }
+  }
+
   /// Makes a stack have the objects of a document, and answers with the changes.
   private static CompletableFuture<ApiResponse> deployStack(ClusterWrites writes, Call call) {
     var given = call.body(StackDocument.class);
@@ -118,7 +127,10 @@ public final class StackEndpoints {
             given.project(),
             given.origin(),
             new ControlRequest.DeployTerms(
-                call.request().query("basis"), call.flag("interrupt"), call.flag("changeSite")));
+                call.request().query("basis"),
+                call.flag("interrupt"),
+                call.flag("changeSite"),
+                call.request().query("canary").map(StackEndpoints::canary)));
     var before = writes.manager().state();
     var changes =
         call.flag("dryRun")

@@ -12,6 +12,7 @@ import skep.ingress.DataPath;
 import skep.ingress.DataPath.AppliedTable;
 import skep.ingress.DataPath.PortProblem;
 import skep.ingress.DataPath.PortTraffic;
+import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.PublishedPort;
@@ -77,6 +78,11 @@ public final class AcceleratedDataPath implements DataPath {
     accelerate(possible, problems);
     problems.sort((a, b) -> a.port().compareTo(b.port()));
     return new AppliedTable(applied.version(), problems);
+  }
+
+  @Override
+  public List<CanaryReport> canaries() {
+    return proxy.canaries();
   }
 
   @Override

@@ -26,6 +26,7 @@ import skep.ingress.nft.AcceleratedDataPath;
 import skep.ingress.nft.GatewayMask;
 import skep.ingress.nft.TaskPortGuard;
 import skep.ingress.portable.PortableDataPath;
+import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressFacts.BlockedSource;
 import skep.ingress.table.IngressFacts.PortCounters;
 import skep.ingress.table.IngressFacts.PortCounters.BackendCounters;
@@ -282,6 +283,11 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
     return path.map(DataPath::traffic).orElse(List.of()).stream()
         .map(IngressRuntime::counters)
         .toList();
+  }
+
+  @Override
+  public List<CanaryReport> canaries() {
+    return path.map(DataPath::canaries).orElse(List.of());
   }
 
   @Override

@@ -14,6 +14,7 @@ import skep.ingress.control.ProxyRequest;
 import skep.ingress.control.ProxyRequest.ServedTable;
 import skep.ingress.control.ProxyRequest.WebCertificates;
 import skep.ingress.control.ProxyResponse;
+import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
 import skep.loop.EventLoop;
@@ -98,6 +99,11 @@ final class RemoteDataPath implements DataPath {
   @Override
   public List<PortTraffic> traffic() {
     return status.traffic();
+  }
+
+  @Override
+  public List<CanaryReport> canaries() {
+    return status.canaries();
   }
 
   @Override

@@ -260,7 +260,8 @@ public final class ControlHandler {
                 ? DeploymentCause.VARIABLES
                 : DeploymentCause.FILES,
             stack.origin().flatMap(StackOrigin::source).orElse(RevisionSource.NONE));
-    var result = begin(own, request, names, changes);
+    var canaries = new CanaryRequests(draft.state(), own, stack.terms().canary(), now);
+    var result = begin(own, request, names, canaries.begin(changes));
     own.batch().actions().forEach(draft::add);
     return ModelJson.write(result);
   }

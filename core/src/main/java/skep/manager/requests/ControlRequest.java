@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import skep.client.ProjectChange;
 import skep.model.AddressPool;
+import skep.model.CanaryRule;
 import skep.model.Certificate;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
@@ -196,11 +197,16 @@ public sealed interface ControlRequest {
   /// @param interrupts whether it stops one-shots of earlier versions that still run
   /// @param changesSite whether a stack that runs in place may leave its node or directory; without
   ///   an origin, the stored one is forgotten
-  record DeployTerms(Optional<String> basis, boolean interrupts, boolean changesSite) {
+  /// @param canary for all services that it changes, in place of their own rules
+  record DeployTerms(
+      Optional<String> basis,
+      boolean interrupts,
+      boolean changesSite,
+      Optional<CanaryRule> canary) {
     public static final DeployTerms NONE = new DeployTerms(Optional.empty(), false);
 
     public DeployTerms(Optional<String> basis, boolean interrupts) {
-      this(basis, interrupts, false);
+      this(basis, interrupts, false, Optional.empty());
     }
   }
 

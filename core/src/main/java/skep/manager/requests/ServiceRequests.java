@@ -146,6 +146,7 @@ final class ServiceRequests {
             .withUpdatedAt(now);
     var next = isTemplateChanged ? changed.withSpecVersion(draft.nextVersion()) : changed;
     draft.put(SourceAddresses.changed(draft.state(), service, next));
+    CanaryRequests.followRestart(draft, service, next, now);
     new ImageRules(draft, now).deployed(given);
   }
 

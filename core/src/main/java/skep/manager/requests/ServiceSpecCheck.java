@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import skep.model.CanaryRule;
 import skep.model.ClientAddress;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
@@ -100,6 +101,7 @@ final class ServiceSpecCheck {
         .or(() -> ComposeLabels.unhealthyProblem(spec.labels()))
         .or(() -> ComposeOrder.problem(spec))
         .or(() -> RolloutLabels.fault(spec.labels()))
+        .or(() -> CanaryRule.problem(spec.labels()))
         .ifPresent(
             problem -> {
               throw invalid(problem);

@@ -120,6 +120,7 @@ public final class OverlayRouter {
       List<NamedTask> serving, List<NamedTask> starting, List<NamedTask> stopping) {
     static Tasks of(ClusterState state, Service service) {
       var tasks = new Tasks(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+      var canaries = IngressRouter.canaries(state, service);
       for (var task : state.tasksOfService(service.id()).values()) {
         if (task.state() == TaskState.STARTING
             || task.state() == TaskState.RUNNING
@@ -131,14 +132,15 @@ public final class OverlayRouter {
                   node ->
                       new NamedTask(
                           task, hostname(TaskHostnames.applied(state, task), service, node)))
-              .ifPresent(tasks.listOf(state, task)::add);
+              .ifPresent(tasks.listOf(state, task, canaries.contains(task))::add);
         }
       }
       return tasks;
     }
 
-    private List<NamedTask> listOf(ClusterState state, Task task) {
-      if (IngressRouter.isServing(state, task)) {
+    /// A canary counts as starting, so the service's name does not lead to it.
+    private List<NamedTask> listOf(ClusterState state, Task task, boolean isCanary) {
+      if (IngressRouter.isServing(state, task) && !isCanary) {
         return serving;
       }
       return task.desiredState().compareTo(TaskState.COMPLETE) > 0 ? stopping : starting;

@@ -57,7 +57,7 @@ class InPlaceRulesTest extends DeployerFixture {
       Optional<StackOrigin> origin,
       boolean changesSite,
       ServiceSpec... specs) {
-    var terms = new DeployTerms(Optional.empty(), false, changesSite);
+    var terms = new DeployTerms(Optional.empty(), false, changesSite, Optional.empty());
     return new DeployStack(
         "shop",
         List.of(),

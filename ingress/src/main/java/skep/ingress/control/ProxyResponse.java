@@ -6,6 +6,7 @@ import java.util.Optional;
 import skep.ingress.DataPath.PortProblem;
 import skep.ingress.DataPath.PortTraffic;
 import skep.ingress.RequestLog.Unseen;
+import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.model.Fields;
 
@@ -18,21 +19,24 @@ public record ProxyResponse(
     @Json.Property("Problems") List<PortProblem> problems,
     @Json.Property("Traffic") List<PortTraffic> traffic,
     @Json.Property("Routes") List<RouteCounters> routes,
+    @Json.Property("Canaries") List<CanaryReport> canaries,
     @Json.Property("Awaited") List<String> awaited,
     @Json.Property("Log") Optional<Unseen> log) {
 
   public static final ProxyResponse EMPTY =
-      new ProxyResponse(List.of(), List.of(), List.of(), List.of(), Optional.empty());
+      new ProxyResponse(List.of(), List.of(), List.of(), List.of(), List.of(), Optional.empty());
 
   public ProxyResponse {
     problems = Fields.list(problems);
     traffic = Fields.list(traffic);
     routes = Fields.list(routes);
+    canaries = Fields.list(canaries);
     awaited = Fields.list(awaited);
     log = Fields.option(log);
   }
 
   public static ProxyResponse of(Unseen log) {
-    return new ProxyResponse(List.of(), List.of(), List.of(), List.of(), Optional.of(log));
+    return new ProxyResponse(
+        List.of(), List.of(), List.of(), List.of(), List.of(), Optional.of(log));
   }
 }

@@ -18,6 +18,7 @@ import skep.ingress.ServedPort;
 import skep.ingress.linux.EpollDataPath.EpollListener;
 import skep.ingress.linux.EpollLoop.ReadyHandler;
 import skep.ingress.linux.Syscalls.Errno;
+import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.PortRoute;
@@ -61,6 +62,11 @@ final class EpollDataPath implements DataPath {
   @Override
   public List<PortTraffic> traffic() {
     return ports.traffic();
+  }
+
+  @Override
+  public List<CanaryReport> canaries() {
+    return http.canaries();
   }
 
   @Override

@@ -99,6 +99,10 @@ final class Exchange {
     return isClosed;
   }
 
+  ServedRoute route() {
+    return route;
+  }
+
   boolean isRepeatable() {
     return isRepeatable;
   }
@@ -144,6 +148,7 @@ final class Exchange {
   /// No task responds to the request.
   void fail(int status, String reason) {
     route.requests().refused();
+    connector.countForCanary(true);
     client.respond(OwnResponse.refusal(status, reason).withCookies(authCookies));
   }
 
@@ -357,6 +362,7 @@ final class Exchange {
     head = HttpEnd.NOTHING;
     isTaskKept = response.isKeptAlive();
     route.answered(response.status(), client.logged.nanos());
+    connector.countForCanary(response.status() >= 500);
     client.logged.answered(response.status(), by.target().taskId());
     if (isSwitch) {
       requestBody.begin(MessageBody.UNTIL_CLOSE, false);

@@ -13,6 +13,7 @@ import skep.ingress.ServedRoutes;
 import skep.ingress.linux.EpollDataPath.EpollTcpListener;
 import skep.ingress.linux.EpollDataPath.Newcomers;
 import skep.ingress.linux.EpollDataPath.Sockets;
+import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.PublishedPort;
@@ -66,6 +67,10 @@ final class HttpListeners {
 
   List<RouteCounters> counters() {
     return routes.counters();
+  }
+
+  List<CanaryReport> canaries() {
+    return routes.canaries();
   }
 
   List<String> awaited() {

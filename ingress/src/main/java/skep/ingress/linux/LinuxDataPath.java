@@ -8,6 +8,7 @@ import skep.ingress.DataPath;
 import skep.ingress.DataPath.AppliedTable;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.DataPath.PortTraffic;
+import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
 
@@ -75,6 +76,11 @@ public final class LinuxDataPath implements DataPath {
   @Override
   public List<PortTraffic> traffic() {
     return begun.map(DataPath::traffic).orElse(List.of());
+  }
+
+  @Override
+  public List<CanaryReport> canaries() {
+    return begun.map(DataPath::canaries).orElse(List.of());
   }
 
   @Override

@@ -1,7 +1,9 @@
 package skep.ingress.linux;
 
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import skep.ingress.ConnectRetries;
+import skep.ingress.ServedCanary.CanaryDraw;
 import skep.ingress.ServedPort;
 import skep.ingress.Target;
 
@@ -18,6 +20,7 @@ final class TaskConnector implements Attempt.Dialing {
   private String stickyTo;
   private boolean isFreshWanted;
   private ConnectRetries retries;
+  private @Nullable CanaryDraw draw;
 
   /// @param stickyTo id of the task that the client's cookie names; empty: none
   TaskConnector(
@@ -47,6 +50,7 @@ final class TaskConnector implements Attempt.Dialing {
 
   /// Ends in {@link Exchange#sendRequest} or {@link Exchange#fail}, now or later.
   void connect() {
+    draw = exchange.route().drawCanary(stickyTo);
     var ejected = tasks.rotation().dueProbe(loop.nowNanos());
     if (ejected.isPresent()) {
       loop.dialer().probe(ejected.get(), tasks);
@@ -68,7 +72,8 @@ final class TaskConnector implements Attempt.Dialing {
     }
     var rotation = tasks.rotation();
     while (retries.take()) {
-      var next = rotation.next(stickyTo);
+      var next =
+          draw != null && draw.canary().isPresent() ? draw.canary() : rotation.next(stickyTo);
       if (next.isEmpty()) {
         exchange.fail(503, "no task is running");
         return;
@@ -90,6 +95,7 @@ final class TaskConnector implements Attempt.Dialing {
         case UNREACHABLE -> {
           loop.budget().give(1);
           rotation.failed(target, loop.nowNanos());
+          countForCanary(true);
         }
         case FAILED_HERE -> loop.budget().give(1);
       }
@@ -98,6 +104,13 @@ final class TaskConnector implements Attempt.Dialing {
       loop.schedule(ConnectRetries.PAUSE.toNanos(), this::tryNextAndResume);
     } else {
       exchange.fail(502, "no task accepts connections");
+    }
+  }
+
+  /// Counts the request's result, if its route has a canary.
+  void countForCanary(boolean hasFailed) {
+    if (draw != null) {
+      draw.count(hasFailed);
     }
   }
 
@@ -140,6 +153,7 @@ final class TaskConnector implements Attempt.Dialing {
       return;
     }
     stickyTo = "";
+    countForCanary(true);
     if (retries.failed(target, isTimeout, loop.nowNanos())) {
       loop.schedule(ConnectRetries.PAUSE.toNanos(), this::tryNextAndResume);
     } else {

@@ -4,6 +4,7 @@ import io.avaje.jsonb.Json;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.model.ClientAddress;
@@ -101,6 +102,7 @@ public record IngressTable(
   /// @param backends tasks that are running, healthy and should stay, in order of task id
   /// @param authServices those of its auth servers that are services of the swarm
   /// @param holdMillis see {@link PortRoute#holdMillis}
+  /// @param canary its tasks are not among `backends`
   @Json
   public record HttpRoute(
       @Json.Property("Spec") RouteSpec spec,
@@ -108,16 +110,29 @@ public record IngressTable(
       @Json.Property("ServiceName") String serviceName,
       @Json.Property("Backends") List<Backend> backends,
       @Json.Property("AuthServices") List<AuthService> authServices,
-      @Json.Property("HoldMs") int holdMillis) {
+      @Json.Property("HoldMs") int holdMillis,
+      @Json.Property("Canary") Optional<CanaryRoute> canary) {
 
     @Json.Creator
     public HttpRoute {
       authServices = Fields.list(authServices);
+      canary = Fields.option(canary);
       spec = Fields.need(spec, "Spec");
       serviceId = Fields.text(serviceId);
       serviceName = Fields.text(serviceName);
       backends =
           Fields.list(backends).stream().sorted(Comparator.comparing(Backend::taskId)).toList();
+    }
+
+    /// Without a canary.
+    public HttpRoute(
+        RouteSpec spec,
+        String serviceId,
+        String serviceName,
+        List<Backend> backends,
+        List<AuthService> authServices,
+        int holdMillis) {
+      this(spec, serviceId, serviceName, backends, authServices, holdMillis, Optional.empty());
     }
 
     public HttpRoute(RouteSpec spec, String serviceId, String serviceName, List<Backend> backends) {
@@ -131,7 +146,7 @@ public record IngressTable(
     /// See {@link RouteSpec#forLevel}.
     public HttpRoute forLevel(int level) {
       return new HttpRoute(
-          spec.forLevel(level), serviceId, serviceName, backends, authServices, holdMillis);
+          spec.forLevel(level), serviceId, serviceName, backends, authServices, holdMillis, canary);
     }
   }
 

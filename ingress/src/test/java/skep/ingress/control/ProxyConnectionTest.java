@@ -69,7 +69,8 @@ final class ProxyConnectionTest {
   void a_table_and_its_problems_arrive_whole() throws Exception {
     var problem = new PortProblem(PublishedPort.tcp(80), PortProblem.Kind.ADDRESS_IN_USE, "taken");
     var response =
-        new ProxyResponse(List.of(problem), List.of(), List.of(), List.of("t1"), Optional.empty());
+        new ProxyResponse(
+            List.of(problem), List.of(), List.of(), List.of(), List.of("t1"), Optional.empty());
     try (var thread = Executors.newSingleThreadExecutor()) {
       var called = thread.submit(() -> daemon.call(LARGE, Await.LIMIT));
 

@@ -9,6 +9,7 @@ import skep.client.ApiPath;
 import skep.client.ProjectChange;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.StackSpecs;
+import skep.model.CanaryRule;
 import skep.model.Limits;
 import skep.model.ModelJson;
 import skep.model.StackOrigin;
@@ -55,6 +56,12 @@ public final class StackWrite {
   /// Stops a one-shot of an earlier version that still runs, which the leader otherwise awaits.
   public StackWrite interrupting(boolean interrupts) {
     return flag("interrupt", interrupts);
+  }
+
+  /// Asks for a canary of each changed service, in place of what its file says.
+  public StackWrite withCanary(Optional<CanaryRule> rule) {
+    rule.ifPresent(given -> path.with("canary", given.toString()));
+    return this;
   }
 
   /// Lets a stack that runs in place leave its node or directory.

@@ -190,6 +190,7 @@ final class UpAttempt {
             .with(variables.deployment(data.app(), specs.services().keySet()))
             .pruning(options.prunes(), spared)
             .interrupting(options.interrupts())
+            .withCanary(options.canary())
             .plannedOn(basis);
     var changes = target.write(write);
     guard.afterUp();
@@ -241,6 +242,7 @@ final class UpAttempt {
     return write(specs)
         .with(variables.unchanged(app.name()))
         .pruning(prunes, staying)
+        .withCanary(options.canary())
         .plannedOn(basis)
         .dry(true)
         .send(context);
@@ -249,6 +251,7 @@ final class UpAttempt {
   /// @return whether all managers know Compose's rules
   private boolean checkManagers() {
     var nodes = context.list(Node.class, ApiPath.of("nodes"));
+    OlderAgents.requireCanaries(nodes, options.canary(), app.specs());
     var older =
         nodes.stream()
             .filter(Node::isManagerOrToBe)

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.compose.StackSpecs;
+import skep.model.CanaryRule;
 import skep.project.files.ProjectFiles.FileOptions;
 import skep.project.kit.UserInterface.DataDecision;
 import skep.project.restore.ProjectRestore.RestoreOptions;
@@ -20,6 +21,7 @@ import skep.text.Value;
 /// @param interrupts whether a running one-shot of an earlier deployment is stopped
 /// @param sharesData whether this copy of a project may write the data of another
 /// @param restore present if missing volumes, secrets and variables come from backups
+/// @param canary for all changed services, in place of what their files say
 /// @param timeout for the end of a removed service whose data is kept
 public record UpOptions(
     List<String> named,
@@ -37,6 +39,7 @@ public record UpOptions(
     SiteWish site,
     Optional<RestoreOptions> restore,
     ServiceOverrides overrides,
+    Optional<CanaryRule> canary,
     Duration timeout) {
 
   /// @param reuses whether only missing images are built, as Docker Compose does
@@ -127,6 +130,7 @@ public record UpOptions(
         site == SiteWish.UNSTATED ? wish : site,
         restore,
         overrides,
+        canary,
         timeout);
   }
 

@@ -32,6 +32,8 @@ public final class UpCommand {
         .takes(Positionals.any("[SERVICE...]"))
         .flags(
             flag("--build", "", "Build images (the default)"),
+            UpFlags.CANARY,
+            UpFlags.CANARY_SHARE,
             flag("--detach", "-d", "Do not follow the logs (the default)"),
             flag("--dry-run", "", "Show the plan, and build and change nothing"),
             ComposeFlags.ENV_FILE,
@@ -80,7 +82,10 @@ public final class UpCommand {
             flag("--yes", "-y", "Send more than 100MiB of project files without asking"))
         .lacks("--abort-on-container-exit! --renew-anon-volumes! --scale --watch!")
         .examples(
-            "skep up", "skep up --dry-run", "skep up -f compose.yaml -f production.yaml -p shop")
+            "skep up",
+            "skep up --dry-run",
+            "skep up --canary 2m",
+            "skep up -f compose.yaml -f production.yaml -p shop")
         .deploysProject()
         .runs(UpCommand::run);
   }

@@ -3,6 +3,7 @@ package skep.shell.project;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import skep.model.CanaryRule;
 import skep.project.files.ProjectFiles.FileOptions;
 import skep.project.kit.UserError;
 import skep.project.kit.UserInterface.DataDecision;
@@ -48,6 +49,14 @@ public record UpFlags(Arguments arguments, Optional<Duration> timeout, boolean i
   static final Option USE_DIRECTORY =
       Option.flag(
           "--use-directory", "", "Run in place here, although the project's data was elsewhere");
+  static final Option CANARY =
+      Option.value(
+          "--canary",
+          "duration",
+          "First run one new task beside the old ones for this long, and take it back if it fails more requests; 0 for none");
+  static final Option CANARY_SHARE =
+      Option.value(
+          "--canary-share", "int", "Percentage of the requests that the canary gets (default 10)");
   static final Option MOVABLE =
       Option.flag(
           "--movable", "", "Stop a project that runs in place, and move its data into volumes");
@@ -75,6 +84,7 @@ public record UpFlags(Arguments arguments, Optional<Duration> timeout, boolean i
         site(),
         restore(isDry),
         overrides,
+        canary(),
         timeout.orElse(DEFAULT_TIMEOUT));
   }
 
@@ -83,6 +93,17 @@ public record UpFlags(Arguments arguments, Optional<Duration> timeout, boolean i
       throw UserError.usage(
           "%s and %s exclude each other".formatted(flag, other), "use one of them");
     }
+  }
+
+  private Optional<CanaryRule> canary() {
+    var rule = arguments.parsed(CANARY.name(), duration -> CanaryRule.parse(duration, ""));
+    if (rule.isEmpty() && arguments.has(CANARY_SHARE.name())) {
+      throw UserError.usage("--canary-share needs --canary", "add its duration: --canary 2m");
+    }
+    return arguments
+        .parsed(
+            CANARY_SHARE.name(), share -> CanaryRule.parse(arguments.text(CANARY.name()), share))
+        .or(() -> rule);
   }
 
   private SiteWish site() {

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import skep.deployments.RolloutJudge;
+import skep.model.CanaryProgress;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Service.UpdateStatus;
 import skep.model.StatusTexts;
@@ -33,14 +34,19 @@ public final class RolloutText {
     this.screen = screen;
   }
 
-  /// The progress of a service whose running tasks say nothing about it: one that waits, a one-shot
-  /// or a job between its runs.
+  /// The progress of a service whose running tasks say nothing about it: one that waits, one with a
+  /// canary, a one-shot or a job between its runs.
   public static Optional<String> line(RolloutRow row) {
     var rollout = row.rollout();
     if (rollout.phase() == RolloutPhase.WAITING || row.judge().isEmpty()) {
       return Optional.of(rollout.reason());
     }
     var judge = row.judge().get();
+    if (rollout.phase() == RolloutPhase.CANARY) {
+      var error = errors(judge.health()).stream().findFirst().map("  "::concat).orElse("");
+      return Optional.of(
+          rollout.canary().map(CanaryProgress::text).orElse(rollout.reason()) + error);
+    }
     var service = judge.health().service();
     if (!RolloutJudge.isOneShot(service)) {
       return rollout.phase().isOver()
@@ -111,6 +117,15 @@ public final class RolloutText {
     }
   }
 
+  private void tellOutcome(String service, CanaryProgress canary) {
+    switch (canary.outcome()) {
+      case PASSED -> context.line("%s is %s".formatted(service, canary.text()));
+      case TOO_FEW_REQUESTS, NO_OLD_TASK ->
+          context.warn("warning: %s: %s".formatted(service, canary.text()));
+      case OPEN, FAILED -> {}
+    }
+  }
+
   /// Prints what a success does not say: that an earlier version or too few tasks run, and which
   /// image a tag without a digest means.
   public void warnOfResult(RolloutRow row) {
@@ -123,6 +138,7 @@ public final class RolloutText {
           "warning: %s runs its previous version: %s"
               .formatted(health.name(), health.updateMessage()));
     }
+    row.rollout().canary().ifPresent(canary -> tellOutcome(health.name(), canary));
     var images = RunningImages.of(health);
     images.lines().stream()
         .map(SafeText::line)

@@ -226,6 +226,7 @@ public final class StackWait {
     row.health().ifPresent(text::warnOfOrder);
     if (!rollout.phase().isFailure()) {
       row.health().ifPresent(health -> starts.observe(health, context.pacer().now()));
+      rollout.canary().ifPresent(canary -> starts.observe(canary, context.pacer().now()));
       var state = RolloutText.line(row).orElseGet(() -> count(rollout, row.health().orElseThrow()));
       return new ShownRow(row, state, rollout.phase().isOver() || hasStarted(row), false);
     }

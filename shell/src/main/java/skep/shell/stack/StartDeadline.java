@@ -2,10 +2,13 @@ package skep.shell.stack;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import skep.model.CanaryProgress;
 import skep.model.Task.TaskState;
 import skep.spec.StartTimeout;
 import skep.view.ServiceHealth;
@@ -33,6 +36,11 @@ final class StartDeadline {
 
   private final Set<String> renewedSlots = new HashSet<>();
 
+  /// When each canary was first seen running, by its start.
+  private final Map<Instant, Instant> canaries = new HashMap<>();
+
+  private Instant canariesUntil = Instant.EPOCH;
+
   /// The last message of each task that was seen preparing, by its id.
   private final Map<String, String> messages = new HashMap<>();
 
@@ -53,6 +61,18 @@ final class StartDeadline {
     }
     StartTimeout.of(health.service().labels())
         .ifPresent(timeout -> health.tasks().forEach(row -> observe(row, timeout, now)));
+  }
+
+  /// The usual time begins again when a canary ends.
+  void observe(CanaryProgress canary, Instant now) {
+    if (canary.isOpen() && canary.startedAt().isPresent()) {
+      // By this machine's clock, which may differ from the leader's.
+      var end =
+          canaries
+              .computeIfAbsent(canary.startedAt().get(), _ -> now)
+              .plus(canary.rule().duration());
+      canariesUntil = Collections.max(List.of(canariesUntil, end.plus(usual)));
+    }
   }
 
   private void observe(TaskHealth row, Duration timeout, Instant now) {
@@ -94,6 +114,8 @@ final class StartDeadline {
   }
 
   boolean isAhead(Instant now) {
-    return now.isBefore(deadline) || awaited.values().stream().anyMatch(now::isBefore);
+    return now.isBefore(deadline)
+        || now.isBefore(canariesUntil)
+        || awaited.values().stream().anyMatch(now::isBefore);
   }
 }

@@ -269,7 +269,13 @@ public final class AppTable {
         revision.deployment().map(Deployment::verdict).orElse(DeploymentVerdict.SUCCEEDED);
     return switch (verdict) {
       case SUCCEEDED -> Cell.of(name + ", " + sight.age(revision.createdAt()) + " ago");
-      case RUNNING -> new Cell(name + ", deploying", RevisionTable.style(verdict));
+      case RUNNING ->
+          new Cell(
+              name
+                  + (revision.deployment().filter(Deployment::isInCanary).isPresent()
+                      ? ", canary"
+                      : ", deploying"),
+              RevisionTable.style(verdict));
       case FAILED, ROLLED_BACK, REPLACED ->
           new Cell(name + ", " + verdict.wire().replace('-', ' '), RevisionTable.style(verdict));
     };

@@ -1,10 +1,12 @@
 package skep.tui.lists;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import skep.client.RevisionInfo;
+import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
+import skep.model.Deployment.RolloutPhase;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
@@ -53,9 +55,18 @@ public final class RevisionTable {
   }
 
   static List<String> changes(RevisionInfo row) {
-    return row.source().isRollback()
-        ? Stream.concat(Stream.of(row.rollbackText()), row.changes().stream()).toList()
-        : row.changes();
+    var lines = new ArrayList<String>();
+    if (row.source().isRollback()) {
+      lines.add(row.rollbackText());
+    }
+    for (var rollout : row.deployment().map(Deployment::services).orElse(List.of())) {
+      rollout
+          .canary()
+          .filter(canary -> !canary.isOpen() || rollout.phase() == RolloutPhase.CANARY)
+          .ifPresent(canary -> lines.add(rollout.name() + ": " + canary.text()));
+    }
+    lines.addAll(row.changes());
+    return lines;
   }
 
   private static String id(RevisionInfo row) {

@@ -1,0 +1,72 @@
+package skep.model;
+
+import io.avaje.jsonb.Json;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Optional;
+
+/// How far a [Canary] has come.
+///
+/// @param startedAt when its first task began to serve
+@Json
+public record CanaryProgress(
+    @Json.Property("Rule") CanaryRule rule,
+    @Json.Property("StartedAt") Optional<Instant> startedAt,
+    @Json.Property("Counts") CanaryCounts counts,
+    @Json.Property("Outcome") CanaryOutcome outcome) {
+
+  public CanaryProgress {
+    rule = Fields.need(rule, "Rule");
+    startedAt = Fields.option(startedAt);
+    counts = Fields.or(counts, CanaryCounts.NONE);
+    outcome = Fields.need(outcome, "Outcome");
+  }
+
+  /// What a canary has shown. After any outcome but `FAILED`, the rollout goes on.
+  public enum CanaryOutcome {
+    OPEN,
+    FAILED,
+    PASSED,
+    TOO_FEW_REQUESTS,
+    NO_OLD_TASK;
+
+    @Json.Value
+    public String wire() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  public static CanaryProgress begun(CanaryRule rule) {
+    return new CanaryProgress(rule, Optional.empty(), CanaryCounts.NONE, CanaryOutcome.OPEN);
+  }
+
+  public CanaryProgress started(Instant now) {
+    return new CanaryProgress(rule, Optional.of(now), counts, outcome);
+  }
+
+  public CanaryProgress with(CanaryCounts newer, CanaryOutcome result) {
+    return new CanaryProgress(rule, startedAt, newer, result);
+  }
+
+  public boolean isOpen() {
+    return outcome == CanaryOutcome.OPEN;
+  }
+
+  public Optional<Instant> endsAt() {
+    return startedAt.map(start -> start.plus(rule.duration()));
+  }
+
+  /// For people.
+  public String text() {
+    return switch (outcome) {
+      case OPEN ->
+          startedAt.isEmpty()
+              ? "the canary is starting"
+              : "%s; so far %s".formatted(StatusTexts.canary(rule), counts.text());
+      case FAILED -> counts.text();
+      case PASSED -> "no worse than before: " + counts.text();
+      case TOO_FEW_REQUESTS -> "nothing was learnt from so few requests: " + counts.text();
+      case NO_OLD_TASK -> "the canary has nothing to compare with, because no old task runs";
+    };
+  }
+}
