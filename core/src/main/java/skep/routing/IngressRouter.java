@@ -202,7 +202,9 @@ public final class IngressRouter {
         Canaries.of(state, service)
             .filter(_ -> !old.isEmpty() && !fresh.isEmpty())
             .map(it -> new CanaryRoute(it.specVersion(), it.progress().rule().percent(), fresh));
-    return new HttpRoute(spec, service.id(), service.name(), backends, authServices, 0, canary);
+    int holdMillis = PlannedGaps.holdMillis(state, service, backends);
+    return new HttpRoute(
+        spec, service.id(), service.name(), backends, authServices, holdMillis, canary);
   }
 
   /// The tasks that get a share of the requests of routes, and no other traffic.
@@ -265,12 +267,7 @@ public final class IngressRouter {
 
   private static PortRoute route(
       ClusterState state, Service service, PortConfig port, List<Task> tasks) {
-    return new PortRoute(
-        new PublishedPort(port.publishedPort(), port.protocol()),
-        service.id(),
-        service.spec().name(),
-        port.targetPort(),
-        options(port),
+    var backends =
         tasks.stream()
             .flatMap(
                 task ->
@@ -280,7 +277,15 @@ public final class IngressRouter {
                         MovedPorts.ofPort(service, task, port),
                         SourceAddresses.ofPort(service, task, port))
                         .stream())
-            .toList());
+            .toList();
+    return new PortRoute(
+        new PublishedPort(port.publishedPort(), port.protocol()),
+        service.id(),
+        service.spec().name(),
+        port.targetPort(),
+        options(port),
+        backends,
+        port.protocol().equals("tcp") ? PlannedGaps.holdMillis(state, service, backends) : 0);
   }
 
   private static RouteOptions options(PortConfig port) {

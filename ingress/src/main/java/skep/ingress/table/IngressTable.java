@@ -135,8 +135,18 @@ public record IngressTable(
       this(spec, serviceId, serviceName, backends, authServices, holdMillis, Optional.empty());
     }
 
+    /// Without a hold time either.
+    public HttpRoute(
+        RouteSpec spec,
+        String serviceId,
+        String serviceName,
+        List<Backend> backends,
+        List<AuthService> authServices) {
+      this(spec, serviceId, serviceName, backends, authServices, 0);
+    }
+
     public HttpRoute(RouteSpec spec, String serviceId, String serviceName, List<Backend> backends) {
-      this(spec, serviceId, serviceName, backends, List.of(), 0);
+      this(spec, serviceId, serviceName, backends, List.of());
     }
 
     public Match match() {
