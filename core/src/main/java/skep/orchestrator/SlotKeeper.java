@@ -70,7 +70,7 @@ final class SlotKeeper {
       return slot.newest().orElseThrow();
     }
     slot.newest().filter(task -> !mayOutlast(slot, task)).ifPresent(task -> stop(task, cause));
-    return create(slot, new Start(Optional.empty(), 0), cause);
+    return create(slot, Optional.empty(), new Start(Optional.empty(), 0), cause);
   }
 
   /// Creates the first task of a free slot.

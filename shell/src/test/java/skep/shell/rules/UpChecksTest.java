@@ -56,6 +56,28 @@ final class UpChecksTest {
     assertThat(swarm.skep(project.line("up mail")).exits(0).out()).endsWith("slow is up\n");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          --canary soon                  | 2 | "--canary" flag: time: invalid duration
+          --canary 1s                    | 2 | a canary runs for 5s to 24h, or 0 for none
+          --canary -2m                   | 2 | a canary runs for 5s to 24h, or 0 for none
+          --canary 2m --canary-share 51  | 2 | "--canary-share" flag: a canary's share is a whole
+          --canary 2m --canary-share 0.5 | 2 | percentage from 1 to 50
+          --canary-share 20              | 2 | --canary-share needs --canary
+          --canary 2m                    | 4 | trial_web cannot have a canary: it has no route
+          --canary 2m --dry-run          | 4 | trial_web cannot have a canary: it has no route
+          """)
+  void a_canary_that_cannot_run_deploys_nothing(String flags, int exit, String why)
+      throws IOException {
+    var project = project("trial", "web: *base");
+
+    assertThat(swarm.skep(project.line("up " + flags)).exits(exit).err()).contains(why);
+    assertThat(swarm.skep("service ls").out()).doesNotContain("trial_web");
+  }
+
   @Test
   void an_unhealthy_task_outlasts_its_dependency_and_is_replaced_afterwards() throws IOException {
     int port = freePort();

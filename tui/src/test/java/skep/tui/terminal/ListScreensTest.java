@@ -213,7 +213,7 @@ final class ListScreensTest {
     return DashUpdate.update(model, new DashEvent.Pressed(new Key(key)));
   }
 
-  private static String screen(DashModel model) {
+  static String screen(DashModel model) {
     var frame = DashView.draw(model, false);
     return IntStream.range(0, frame.size().height())
         .mapToObj(frame::row)
