@@ -113,6 +113,7 @@ final class FakeManagers implements SessionConnector {
           AgentMessage.CopyEnded _,
           AgentMessage.IngressServed _,
           AgentMessage.IngressTraffic _,
+          AgentMessage.CanariesCounted _,
           AgentMessage.CertificatesServed _,
           AgentMessage.OverlayServed _ -> {}
       case AgentMessage.FromManager wrong -> throw new AssertionError("an agent sent " + wrong);
