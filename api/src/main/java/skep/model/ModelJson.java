@@ -39,6 +39,7 @@ public final class ModelJson {
 
   static final List<Class<? extends Enum<?>>> ENUMS =
       List.of(
+          CanaryProgress.CanaryOutcome.class,
           CertificateSource.class,
           ClientAddress.class,
           DependencyCondition.class,
