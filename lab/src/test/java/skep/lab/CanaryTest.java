@@ -97,7 +97,7 @@ final class CanaryTest {
 
   private Result up(String variables, String flags) {
     var line = "%s skep up %s".formatted(variables, flags);
-    var result = skep.host(1).exec(Duration.ofSeconds(180), "sh", "-c", "cd /srv/shop; " + line);
+    var result = skep.host(1).exec(Duration.ofMinutes(3), "sh", "-c", "cd /srv/shop; " + line);
     System.out.printf("$ %s%n%s%s", line, result.stdout(), result.stderr());
     return result;
   }
