@@ -2,6 +2,7 @@ package skep.view;
 
 import java.util.List;
 import java.util.Locale;
+import skep.view.ProblemStep.StepKind;
 
 /// One cause of trouble in a swarm, as every interface shows it.
 ///
@@ -12,6 +13,8 @@ import java.util.Locale;
 /// @param text a full sentence that includes the name
 /// @param fix the command that helps, or what else to do
 /// @param services names of the services that it affects
+/// @param steps that repair it, in the order in which to try them
+/// @param effects problems that follow from this one, and so are not listed themselves
 public record Problem(
     Subject subject,
     String id,
@@ -20,9 +23,10 @@ public record Problem(
     String cause,
     String text,
     String fix,
-    List<String> services) {
-
-  private static final String ROLLBACK = "skep service rollback ";
+    List<String> services,
+    ProblemKind kind,
+    List<ProblemStep> steps,
+    List<Problem> effects) {
 
   /// What has the problem.
   public enum Subject {
@@ -44,7 +48,9 @@ public record Problem(
     /// Data outside of volumes that a task has left behind; the id is the service's.
     DATA,
     /// A pushed image; the id is its pinned reference.
-    IMAGE;
+    IMAGE,
+    /// A part of skep itself, such as the webhook; the id is the name.
+    SWARM;
 
     public String word() {
       return name().toLowerCase(Locale.ROOT);
@@ -53,15 +59,58 @@ public record Problem(
 
   public Problem {
     services = List.copyOf(services);
+    steps = List.copyOf(steps);
+    effects = List.copyOf(effects);
+  }
+
+  /// With the subject of its kind.
+  public Problem(
+      ProblemKind kind,
+      String id,
+      String name,
+      Tone tone,
+      String cause,
+      String text,
+      String fix,
+      List<String> services,
+      List<ProblemStep> steps) {
+    this(kind.subject(), id, name, tone, cause, text, fix, services, kind, steps, List.of());
+  }
+
+  /// Of an unknown kind. Its only possible step is the one that [#rollbackOf] names.
+  public Problem(
+      Subject subject,
+      String id,
+      String name,
+      Tone tone,
+      String cause,
+      String text,
+      String fix,
+      List<String> services) {
+    this(
+        subject,
+        id,
+        name,
+        tone,
+        cause,
+        text,
+        fix,
+        services,
+        ProblemKind.UNKNOWN,
+        services.stream()
+            .filter(service -> fix.equals(rollbackOf(service)))
+            .map(StepKind.ROLL_BACK::of)
+            .toList(),
+        List.of());
   }
 
   /// The fix for a problem that the last update of `service` has caused.
   public static String rollbackOf(String service) {
-    return ROLLBACK + service;
+    return "skep service rollback " + service;
   }
 
   public boolean isFixedByRollback() {
-    return fix.startsWith(ROLLBACK);
+    return steps.stream().anyMatch(step -> step.kind() == StepKind.ROLL_BACK);
   }
 
   public boolean isError() {
