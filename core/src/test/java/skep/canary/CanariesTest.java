@@ -353,6 +353,17 @@ final class CanariesTest {
   }
 
   @Test
+  void a_service_that_is_not_to_run_gets_none() {
+    up("", web(1));
+    mode = ServiceMode.replicated(0);
+
+    var changes = up("5m", web(2));
+
+    assertThat(changes.changes().getFirst().details()).noneMatch(it -> it.contains("canary"));
+    assertThat(of(changes).verdict()).isEqualTo(DeploymentVerdict.SUCCEEDED);
+  }
+
+  @Test
   void it_is_refused_with_the_reason() {
     up("", web(1), plain("db", 1));
     var stopFirst = updated(web(2), "{\"Order\":\"stop-first\"}");

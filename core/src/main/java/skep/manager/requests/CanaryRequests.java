@@ -77,7 +77,7 @@ final class CanaryRequests {
   private Optional<CanaryRule> begin(Service service) {
     var own = CanaryRule.of(service.labels()).filter(rule -> !rule.isOff());
     var rule = asked.or(() -> own).filter(it -> !it.isOff());
-    if (rule.isEmpty()) {
+    if (rule.isEmpty() || Rollouts.isStopped(service)) {
       return Optional.empty();
     }
     var old = oldTask(service);
