@@ -17,6 +17,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import skep.api.ApiRequest;
 import skep.api.ApiResponse;
 import skep.api.ApiResponse.Body;
@@ -26,6 +28,7 @@ import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.Outages;
+import skep.deployments.StackRead;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
 import skep.project.kit.Api;
@@ -72,13 +75,23 @@ final class SimConnection implements Api, Pacer {
     this.preferredManager = random.nextInt(6);
   }
 
+  /// `up` is shown no routes: it would send a request to each, and simulated programs have no
+  /// sockets.
   @Override
   public String get(ApiPath path) {
     var request = request("GET", path, "");
-    // `up` would send a request to each route, and simulated programs have no sockets.
-    boolean isProbe =
-        command.kind == UserCommand.Kind.UP && request.path().endsWith("/skep/routes");
-    return isProbe ? "[]" : text(call(request, false).response());
+    if (command.kind == UserCommand.Kind.UP && request.path().equals("/skep/routes")) {
+      return "[]";
+    }
+    var query = new TreeMap<>(request.query());
+    query.computeIfPresent(StackRead.PARAMETER, (_, reads) -> withoutRoutes(reads));
+    return text(call(request.withQuery(query), false).response());
+  }
+
+  private static String withoutRoutes(String reads) {
+    return Stream.of(reads.split(","))
+        .filter(read -> !read.equals(StackRead.ROUTES.name()))
+        .collect(Collectors.joining(","));
   }
 
   @Override
