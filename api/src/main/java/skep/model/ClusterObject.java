@@ -205,6 +205,7 @@ final class KnownKinds {
           StackOrigin.KIND,
           KeptImages.KIND,
           RemovedService.KIND,
+          Canary.KIND,
           Deployment.KIND,
           HistoryEntry.KIND,
           Service.KIND,

@@ -9,6 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import skep.model.Canary;
 import skep.model.Cluster;
 import skep.model.Network;
 import skep.model.Node;
@@ -69,6 +70,7 @@ final class OverlayFeed {
         case Task task -> touchedServices.add(task.serviceId());
         case Service service -> touchedServices.add(service.id());
         case RemovedService removed -> touchedServices.add(removed.id());
+        case Canary canary -> touchedServices.add(canary.id());
         case Network network -> touchedNetworks.add(network.id());
         case Cluster _ -> isAllTouched = true;
         case Node node -> {

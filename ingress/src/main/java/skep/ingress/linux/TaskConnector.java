@@ -3,6 +3,7 @@ package skep.ingress.linux;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.ConnectRetries;
+import skep.ingress.ServedCanary.CanaryDraw;
 import skep.ingress.ServedPort;
 import skep.ingress.Target;
 
@@ -20,6 +21,7 @@ final class TaskConnector implements Attempt.Dialing, HeldClients.HeldClient {
   private String stickyTo;
   private boolean isFreshWanted;
   private ConnectRetries retries;
+  private @Nullable CanaryDraw draw;
   private HeldClients.@Nullable Place place;
 
   /// @param stickyTo id of the task that the client's cookie names; empty: none
@@ -50,6 +52,7 @@ final class TaskConnector implements Attempt.Dialing, HeldClients.HeldClient {
 
   /// Ends in {@link Exchange#sendRequest} or {@link Exchange#fail}, now or later.
   void connect() {
+    draw = exchange.route().drawCanary(stickyTo);
     var ejected = tasks.rotation().dueProbe(loop.nowNanos());
     if (ejected.isPresent()) {
       loop.dialer().probe(ejected.get(), tasks);
@@ -117,7 +120,8 @@ final class TaskConnector implements Attempt.Dialing, HeldClients.HeldClient {
     }
     var rotation = tasks.rotation();
     while (retries.take()) {
-      var next = rotation.next(stickyTo);
+      var next =
+          draw != null && draw.canary().isPresent() ? draw.canary() : rotation.next(stickyTo);
       if (next.isEmpty()) {
         holdOrFail(503, "no task is running");
         return;
@@ -139,6 +143,7 @@ final class TaskConnector implements Attempt.Dialing, HeldClients.HeldClient {
         case UNREACHABLE -> {
           loop.budget().give(1);
           rotation.failed(target, loop.nowNanos());
+          countForCanary(true);
         }
         case FAILED_HERE -> loop.budget().give(1);
       }
@@ -147,6 +152,13 @@ final class TaskConnector implements Attempt.Dialing, HeldClients.HeldClient {
       loop.schedule(ConnectRetries.PAUSE.toNanos(), this::tryNextAndResume);
     } else {
       holdOrFail(502, "no task accepts connections");
+    }
+  }
+
+  /// Counts the request's result, if its route has a canary.
+  void countForCanary(boolean hasFailed) {
+    if (draw != null) {
+      draw.count(hasFailed);
     }
   }
 
@@ -189,6 +201,7 @@ final class TaskConnector implements Attempt.Dialing, HeldClients.HeldClient {
       return;
     }
     stickyTo = "";
+    countForCanary(true);
     if (retries.failed(target, isTimeout, loop.nowNanos())) {
       loop.schedule(ConnectRetries.PAUSE.toNanos(), this::tryNextAndResume);
     } else {
