@@ -65,7 +65,7 @@ _skep() {
     command=${words[1]}
     next=2
     case $command in
-    bootstrap | certificate | compose | config | context | env | image | ingress | job | middleware | network | node | registry | route | secret | service | stack | swarm | user | volume)
+    bootstrap | certificate | compose | config | context | env | image | ingress | job | maintenance | middleware | network | node | registry | route | secret | service | stack | swarm | user | volume)
       if ((count > 3)); then
         command+=" ${words[2]}"
         next=3
@@ -75,7 +75,7 @@ _skep() {
   fi
   case $command in
   '')
-    choices='bootstrap certificate compose config context env image ingress job middleware network node registry route secret service stack swarm user volume changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps rehearse restart run scale start stats stop top uninstall up version why'
+    choices='bootstrap certificate compose config context env image ingress job maintenance middleware network node registry route secret service stack swarm user volume changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps rehearse restart run scale start stats stop top uninstall up version why'
     flags='--context --help -h --version -v --command -c --file -f --keep-going --ascii'
     ;;
   bootstrap)
@@ -104,6 +104,9 @@ _skep() {
     ;;
   job)
     choices='ls run'
+    ;;
+  maintenance)
+    choices='ls off on'
     ;;
   middleware)
     choices='import inspect ls rm'
@@ -382,6 +385,18 @@ _skep() {
   'job run')
     flags='--confirm --detach -d --dry-run --quiet -q --timeout --help'
     takes=' --confirm --timeout '
+    ;;
+  'maintenance ls')
+    flags='--format --quiet -q --help'
+    takes=' --format '
+    ;;
+  'maintenance off')
+    flags='--confirm --dry-run --file -f --project-directory --project-name -p --timeout --help'
+    takes=' --confirm --file -f --project-directory --project-name -p --timeout '
+    ;;
+  'maintenance on')
+    flags='--allow --confirm --dry-run --file -f --message -m --project-directory --project-name -p --retry-after --timeout --help'
+    takes=' --allow --confirm --file -f --message -m --project-directory --project-name -p --retry-after --timeout '
     ;;
   'middleware import')
     flags='--help'

@@ -16,6 +16,7 @@ import skep.model.StatusTexts;
 /// @param errorsPerSecond responses of 500 and more, and requests that no task answered
 /// @param p95Millis within which 95 % of the responses begin; 0 without recent requests
 /// @param active requests that are not answered yet
+/// @param maintenance the project or host name whose maintenance applies; empty: none
 @Json
 public record RouteInfo(
     @Json.Property("Route") String route,
@@ -31,7 +32,8 @@ public record RouteInfo(
     @Json.Property("P95Millis") int p95Millis,
     @Json.Property("Active") long active,
     @Json.Property("Tasks") List<RouteTask> tasks,
-    @Json.Property("Nodes") List<RequestsOfNode> nodes) {
+    @Json.Property("Nodes") List<RequestsOfNode> nodes,
+    @Json.Property("Maintenance") String maintenance) {
 
   /// Nodes answer the route.
   public static final String SERVING = "serving";
@@ -39,6 +41,9 @@ public record RouteInfo(
   /// Most of the latest requests got a status of 500 or more, or a lasting share of them. The notes
   /// say how many.
   public static final String FAILING = "failing";
+
+  /// Nodes respond with the maintenance page, and nothing else is wrong.
+  public static final String MAINTENANCE = "maintenance";
 
   /// The proxy process of some nodes does not run.
   public static final String DEGRADED = "degraded";
@@ -70,11 +75,56 @@ public record RouteInfo(
   /// An older service has the same route, or nothing can be made of the labels.
   public static final String UNUSED = "unused";
 
+  @Json.Creator
   public RouteInfo {
+    maintenance = Fields.text(maintenance);
     options = Fields.list(options);
     notes = Fields.list(notes);
     tasks = Fields.list(tasks);
     nodes = Fields.list(nodes);
+  }
+
+  /// A route that is not in maintenance.
+  public RouteInfo(
+      String route,
+      String serviceId,
+      String service,
+      int targetPort,
+      String tls,
+      List<String> options,
+      String state,
+      List<String> notes,
+      double requestsPerSecond,
+      double errorsPerSecond,
+      int p95Millis,
+      long active,
+      List<RouteTask> tasks,
+      List<RequestsOfNode> nodes) {
+    this(
+        route,
+        serviceId,
+        service,
+        targetPort,
+        tls,
+        options,
+        state,
+        notes,
+        requestsPerSecond,
+        errorsPerSecond,
+        p95Millis,
+        active,
+        tasks,
+        nodes,
+        "");
+  }
+
+  public boolean isInMaintenance() {
+    return !maintenance.isEmpty();
+  }
+
+  /// The state for people. A fault does not hide the maintenance.
+  public String stateText() {
+    return isInMaintenance() && !state.equals(MAINTENANCE) ? state + ", " + MAINTENANCE : state;
   }
 
   /// Whether clients are refused until somebody helps.

@@ -135,6 +135,7 @@ public record ComposeApp(
     var mounts = new ComposeMounts(files.uses(), rules.volumesFrom(), rules.openPorts());
     project.rewrite(PlacementRules::complete);
     project.rewrite(new BackupRules(project)::complete);
+    project.rewrite(new PageFiles(project, name)::complete);
     project.rewrite(new NetworkModeRules(project)::complete);
     var omitted = new TreeSet<String>();
     project.omitted().forEach(key -> omitted.add(StackSpecs.serviceName(name, key)));

@@ -38,7 +38,9 @@ public record ComposeConfig(
         ComposeProject.open(
             options,
             Dialect.COMPOSE,
-            path -> path.matches("(?s)(services|networks|secrets|configs|x-skep-backup)(\\..*)?"));
+            path ->
+                path.matches(
+                    "(?s)(services|networks|secrets|configs|x-skep-backup|x-skep-pages)(\\..*)?"));
     project.faults().check();
     return of(project);
   }

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.compose.Shape.KnownKey;
 import skep.model.ContainerOption;
+import skep.model.RoutePage;
 import skep.spec.ProjectBackup;
 
 /// The table of all keys that Docker's schema 3.13 and today's Compose Specification have: what
@@ -359,7 +360,13 @@ final class ComposeKeys {
           key("secrets", map(stored(key("driver", TEXT), key("driver_opts", OPTIONS)))),
           key("configs", map(stored(key("content", TEXT)))),
           key(ProjectBackup.KEY, backup()),
+          key(PageFiles.KEY, pages()),
           key("models", ANY).refused("run the model as a service"));
+
+  private static Shape pages() {
+    return struct(
+        Stream.of(RoutePage.values()).map(page -> key(page.key(), TEXT)).toArray(KnownKey[]::new));
+  }
 
   private static Shape backup() {
     return struct(

@@ -50,6 +50,10 @@ record ComposePaths(String directory, String project, String home, Dialect diale
         changed = changed.with(kind, new Mapping(objects, changed.get(kind).orElseThrow().place()));
       }
     }
+    for (var page : file.fields(PageFiles.KEY).keySet()) {
+      var pages = changed.get(PageFiles.KEY).orElseThrow();
+      changed = changed.with(PageFiles.KEY, changed(pages, page, resolved));
+    }
     return changed;
   }
 

@@ -46,6 +46,7 @@ public record StackSpecs(
   public static StackSpecs read(String stack, ProjectOptions options) throws ComposeException {
     var project = ComposeProject.open(options, Dialect.STACK, _ -> false);
     UpDifferences.check(project.tree(), project.faults());
+    project.rewrite(new PageFiles(project, stack)::complete);
     return of(stack, project);
   }
 

@@ -55,7 +55,7 @@ public final class VariableUses {
         .forEach(
             (field, names) ->
                 add(names, name, "services." + key + "." + field, VariableEffect.of(field)));
-    for (var kind : List.of("include.", "networks.", "volumes.")) {
+    for (var kind : List.of("include.", "networks.", "volumes.", PageFiles.KEY + ".")) {
       log.under(kind).forEach((field, names) -> add(names, name, field, VariableEffect.LAYOUT));
     }
     log.under(ProjectBackup.KEY + ".")

@@ -70,7 +70,7 @@ record Variables(SortedMap<String, String> values, Dialect dialect, String proje
 
   /// Any other key that begins with x- is only read where an alias brings its value elsewhere.
   static boolean isFilled(String key, String path) {
-    return !key.startsWith("x-") || path.equals(ProjectBackup.KEY);
+    return !key.startsWith("x-") || path.equals(ProjectBackup.KEY) || path.equals(PageFiles.KEY);
   }
 
   private String fill(String text, String path, ComposeNode.Place place, ComposeFaults faults) {

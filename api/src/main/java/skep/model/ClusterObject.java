@@ -187,6 +187,7 @@ final class KnownKinds {
           AcmeBinding.KIND,
           WebAuthority.KIND,
           Middleware.KIND,
+          Maintenance.KIND,
           Webhook.KIND,
           Volume.KIND,
           NodeVolumes.KIND,

@@ -86,6 +86,7 @@ public record Feature(String name, int level) {
   public static final Feature LOCAL_ATTACHMENT = new Feature("a project's attachable network", 44);
   public static final Feature DELETED_VOLUMES = new Feature("the report of a deleted volume", 44);
   public static final Feature IN_PLACE = new Feature("a project that runs in place", 44);
+  public static final Feature MAINTENANCE = new Feature("maintenance", 44);
   public static final Feature HOST_DATA = new Feature("the host directories of a stack", 44);
   public static final Feature TIME_LIMITS = new Feature("a job's time limit", 44);
 

@@ -112,6 +112,8 @@ class StackSpecsTest {
     missing.removeAll(used);
     // Only `up` acts on it, see ComposeAppTest.
     missing.removeIf(key -> key.startsWith(ProjectBackup.KEY));
+    // Docker's client ignores it, see PageFilesTest.
+    missing.removeIf(key -> key.startsWith(PageFiles.KEY));
     assertThat(missing).isEmpty();
   }
 

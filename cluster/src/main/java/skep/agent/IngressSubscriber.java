@@ -264,6 +264,7 @@ final class IngressSubscriber {
   static final class TableKeeper {
     private final TreeMap<PublishedPort, PortRoute> routes = new TreeMap<>();
     private final TreeMap<Match, HttpRoute> httpRoutes = new TreeMap<>();
+    private final TreeMap<String, String> pages = new TreeMap<>();
     private long version;
     private long wantedVersion;
     private int partsTaken;
@@ -294,18 +295,21 @@ final class IngressSubscriber {
       part.routes().forEach(route -> routes.put(route.published(), route));
       part.http().removed().forEach(httpRoutes::remove);
       part.http().routes().forEach(route -> httpRoutes.put(route.match(), route));
+      pages.putAll(part.http().pages());
       partsTaken = part.part();
       if (partsTaken < part.parts()) {
         return Optional.empty();
       }
       partsTaken = 0;
       version = part.version();
+      pages.keySet().retainAll(HttpRoute.pageIds(httpRoutes.values()));
       return Optional.of(
           new IngressTable(
               version,
               new ArrayList<>(routes.values()),
               part.http().ports(),
-              new ArrayList<>(httpRoutes.values())));
+              new ArrayList<>(httpRoutes.values()),
+              pages));
     }
   }
 }

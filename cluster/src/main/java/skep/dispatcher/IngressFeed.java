@@ -3,6 +3,7 @@ package skep.dispatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.ingress.table.IngressTable;
@@ -12,12 +13,15 @@ import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.model.Cluster;
+import skep.model.Maintenance;
 import skep.model.Middleware;
 import skep.model.Node;
 import skep.model.RouteSpec.Match;
 import skep.model.Service;
+import skep.model.StoredFile.Config;
 import skep.model.Task;
 import skep.routing.IngressRouter;
+import skep.routing.PageConfigs;
 import skep.store.Batch;
 import skep.store.ClusterState;
 
@@ -28,6 +32,7 @@ final class IngressFeed {
   private final TreeSet<String> touched = new TreeSet<>();
   private final TreeMap<PublishedPort, PortRoute> routes = new TreeMap<>();
   private TreeMap<Match, HttpRoute> httpRoutes = new TreeMap<>();
+  private SortedMap<String, String> pages = new TreeMap<>();
   private HttpPorts httpPorts = HttpPorts.DEFAULT;
   private long version;
 
@@ -56,6 +61,7 @@ final class IngressFeed {
     byService.clear();
     routes.clear();
     httpRoutes.clear();
+    pages.clear();
     touched.clear();
     touched.addAll(state.services().keySet());
     version++;
@@ -67,7 +73,7 @@ final class IngressFeed {
       switch (after.subject(action, before).orElse(null)) {
         case Task task -> touched.add(task.serviceId());
         case Service service -> touched.add(service.id());
-        case Middleware _ -> touched.addAll(after.services().keySet());
+        case Middleware _, Maintenance _, Config _ -> touched.addAll(after.services().keySet());
         case Cluster _ when before.encryptsPorts() != after.encryptsPorts() ->
             touched.addAll(after.services().keySet());
         case Node node when !isSame(before.node(node.id()), after.node(node.id())) ->
@@ -125,13 +131,19 @@ final class IngressFeed {
       return new HttpChange(httpPorts, List.of(), List.of());
     }
     httpRoutes = new TreeMap<>();
-    IngressRouter.httpRoutes(state).forEach(route -> httpRoutes.put(route.match(), route));
+    var wanted = IngressRouter.httpRoutes(state);
+    wanted.forEach(route -> httpRoutes.put(route.match(), route));
+    var sent = pages.keySet();
+    pages = PageConfigs.contents(state, wanted);
+    var newPages = new TreeMap<>(pages);
+    newPages.keySet().removeAll(sent);
     return new HttpChange(
         httpPorts,
         httpRoutes.values().stream()
             .filter(route -> !route.equals(before.get(route.match())))
             .toList(),
-        before.keySet().stream().filter(match -> !httpRoutes.containsKey(match)).toList());
+        before.keySet().stream().filter(match -> !httpRoutes.containsKey(match)).toList(),
+        newPages);
   }
 
   /// The version after the last [#update].
@@ -141,6 +153,10 @@ final class IngressFeed {
 
   IngressTable table() {
     return new IngressTable(
-        version, new ArrayList<>(routes.values()), httpPorts, new ArrayList<>(httpRoutes.values()));
+        version,
+        new ArrayList<>(routes.values()),
+        httpPorts,
+        new ArrayList<>(httpRoutes.values()),
+        pages);
   }
 }

@@ -138,7 +138,7 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
           0,
           table.routes(),
           List.of(),
-          new HttpChange(table.httpPorts(), table.httpRoutes(), List.of()));
+          new HttpChange(table.httpPorts(), table.httpRoutes(), List.of(), table.pages()));
     }
 
     static List<IngressRoutes> change(IngressFeed.Change change) {
@@ -168,7 +168,8 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
                 new HttpChange(
                     http.ports(),
                     i < hosts.size() ? hosts.get(i) : List.of(),
-                    i == 0 ? http.removed() : List.of())));
+                    i == 0 ? http.removed() : List.of(),
+                    i == 0 ? http.pages() : new TreeMap<>())));
       }
       return messages;
     }

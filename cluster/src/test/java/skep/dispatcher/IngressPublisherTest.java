@@ -19,6 +19,9 @@ import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
 import skep.model.ClusterSpec.IngressConfig;
 import skep.model.Feature;
+import skep.model.Maintenance;
+import skep.model.Maintenance.MaintenanceScope;
+import skep.model.Maintenance.MaintenanceSpec;
 import skep.model.Middleware;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
@@ -28,6 +31,8 @@ import skep.model.PortConfig.IngressAddress;
 import skep.model.Service;
 import skep.model.Service.Endpoint;
 import skep.model.ServiceSpec.EndpointSpec;
+import skep.model.StoredFile.Config;
+import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.Task.PortStatus;
 import skep.model.Task.TaskState;
@@ -206,6 +211,37 @@ class IngressPublisherTest {
     assertThat(lastHttp(old).routes().getFirst().spec().closed()).contains("newer version");
     assertThat(lastHttp(joined("n2")).routes().getFirst().spec().closed())
         .contains("newer version");
+  }
+
+  @Test
+  void a_page_is_sent_once_and_a_node_that_would_ignore_maintenance_gets_the_route_closed() {
+    var current = new FakeLink("n1", loop, dispatcher);
+    current.say(new Hello(described()));
+    var old = joined("n2");
+    var stack = new TreeMap<>(Map.of(ClusterObject.STACK_LABEL, "shop"));
+    var labels = new TreeMap<>(stack);
+    labels.putAll(Map.of("skep.route.a.test", "80/http", "skep.page.503", "page"));
+    var file = new FileSpec("page", stack, "b25l", Optional.empty(), Optional.empty());
+    var config = new Config("c1", StoredObjects.T, file);
+    put(config);
+    put(web(2).withSpec(web(2).spec().withLabels(labels)));
+    assertThat(lastHttp(current).pages()).isEqualTo(Map.of("c1", "b25l"));
+    assertThat(lastHttp(old).pages()).isEmpty();
+
+    var spec = new MaintenanceSpec("soon", List.of(), Duration.ofMinutes(1));
+    var now = StoredObjects.T;
+    put(new Maintenance("shop", Version.NONE, now, now, MaintenanceScope.PROJECT, spec));
+    assertThat(lastHttp(current).routes().getFirst().maintenance()).contains(spec);
+    assertThat(lastHttp(current).pages()).isEmpty();
+    assertThat(lastHttp(old).routes().getFirst().maintenance()).isEmpty();
+    assertThat(lastHttp(old).routes().getFirst().spec().closed()).contains("maintenance");
+
+    put(config.withSpec(file.withData("dHdv"), "v2", now));
+    assertThat(lastHttp(current).pages()).isEqualTo(Map.of("v2", "dHdv"));
+    var again = new FakeLink("n1", loop, dispatcher);
+    again.say(new Hello(described()));
+    settle();
+    assertThat(lastHttp(again).pages()).isEqualTo(Map.of("v2", "dHdv"));
   }
 
   @Test

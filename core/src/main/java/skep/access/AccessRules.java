@@ -18,6 +18,8 @@ import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.Deployment;
 import skep.model.KeptImages;
+import skep.model.Maintenance;
+import skep.model.Maintenance.MaintenanceScope;
 import skep.model.Network;
 import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
@@ -31,6 +33,7 @@ import skep.model.Task;
 import skep.model.User;
 import skep.model.Volume;
 import skep.routing.IngressRouter;
+import skep.routing.MaintainedRoutes;
 import skep.store.ClusterState;
 import skep.store.StoreAction;
 
@@ -217,6 +220,7 @@ public final class AccessRules {
       case PushedImage _ ->
           image(old.map(PushedImage.class::cast), now.map(PushedImage.class::cast));
       case Certificate certificate when now.isEmpty() && isLeftOver(certificate) -> {}
+      case Maintenance maintenance -> maintenance(maintenance);
       case ProjectVariables _ -> isGranted(subject, object.get().stack());
       case StackOrigin _ when runsInPlace(old) || runsInPlace(now) ->
           forAdmins("stack %s, which runs in place".formatted(object.get().name()));
@@ -225,6 +229,25 @@ public final class AccessRules {
           now.ifPresent(it -> isGranted("stack " + it.name(), it.name()));
       default -> forAdmins(subject);
     }
+  }
+
+  /// A host name needs its grant, because the maintenance also covers routes that come later.
+  private void maintenance(Maintenance maintenance) {
+    var name = maintenance.name();
+    if (maintenance.scope() == MaintenanceScope.PROJECT) {
+      if (!isGranted("stack " + name, name)) {
+        return;
+      }
+    } else if (!held.user.grants().hasHost(name)) {
+      refusals.add("maintenance", Need.inherited("host " + name).grantedBy("--host", name));
+      return;
+    }
+    var routes = IngressRouter.wantedRoutes(held.before);
+    MaintainedRoutes.covered(held.before, routes, maintenance).stream()
+        .map(route -> route.serviceId())
+        .distinct()
+        .flatMap(id -> held.before.service(id).stream())
+        .forEach(service -> mayTouch(service, "change"));
   }
 
   private static boolean runsInPlace(Optional<ClusterObject> origin) {

@@ -21,6 +21,7 @@ import skep.model.User.UserRole;
 import skep.model.Volume;
 import skep.model.VolumeBackup;
 import skep.revisions.Revisions;
+import skep.routing.PageConfigs;
 import skep.spec.DataMounts;
 import skep.store.ClusterState;
 
@@ -154,6 +155,7 @@ final class Holdings {
             .flatMap(Holdings::current)
             .flatMap(spec -> spec.taskTemplate().containerSpec().files().stream())
             .anyMatch(use -> use.name().equals(file))
+        || others().anyMatch(other -> PageConfigs.named(other).containsValue(file))
         || before.all(VolumeBackup.KIND).values().stream()
             .flatMap(backup -> backup.plan().stream())
             .anyMatch(plan -> plan.repository().secretNames().contains(file))

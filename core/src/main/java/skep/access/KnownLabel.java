@@ -28,6 +28,7 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
           new KnownLabel("skep.error-threshold", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.schedule", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.schedule.timezone", HARMLESS, SetBy.USERS),
+          new KnownLabel("skep.page.", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.schedule.time-limit", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.scratch", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.standby", HARMLESS, SetBy.USERS),

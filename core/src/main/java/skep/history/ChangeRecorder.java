@@ -14,6 +14,8 @@ import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.Author;
 import skep.model.HistoryEntry.EntryType;
 import skep.model.HostList;
+import skep.model.Maintenance;
+import skep.model.Maintenance.MaintenanceSpec;
 import skep.model.ModelJson;
 import skep.model.Network;
 import skep.model.Node;
@@ -160,6 +162,7 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
       case Node node -> JsonText.read(ModelJson.write(node.spec()));
       case User user -> document(user);
       case HostList list -> document(list);
+      case Maintenance maintenance -> document(maintenance.spec());
       // Clients send back the defaults that they have read.
       case Cluster cluster ->
           JsonText.read(ModelJson.write(cluster.withSpec(cluster.spec().withDefaults())));
@@ -177,6 +180,11 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
     return document;
   }
 
+  private static Value document(MaintenanceSpec spec) {
+    var document = JsonText.read(ModelJson.write(spec));
+    return spec.message().isEmpty() ? document.with("Message", Value.nothing()) : document;
+  }
+
   private static Value document(User user) {
     var keys =
         user.keys().stream()
@@ -187,6 +195,9 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
   private static List<String> summary(ClusterObject object) {
     if (object instanceof User user) {
       return SafeDifference.of(Value.noFields(), document(user));
+    }
+    if (object instanceof Maintenance maintenance) {
+      return SafeDifference.of(Value.noFields(), document(maintenance.spec()));
     }
     if (object instanceof ProjectVariables variables) {
       return variables.values().keySet().stream().map(name -> "Values." + name + " added").toList();

@@ -19,6 +19,7 @@ final class SafeDifference {
           String.join(
               "|",
               "Name|Image|Tags|Hosts|Issuer|Username|Role|Availability|User|StopSignal",
+              "Message|Allow",
               "Keys|Grants\\.(Stacks|Hosts|Images|Ports|Networks)",
               "Capability(Add|Drop)|Placement\\.Constraints|RestartPolicy\\.Condition",
               "(Update|Rollback)Config\\.(FailureAction|Order)|LogDriver\\.Name",
@@ -29,7 +30,8 @@ final class SafeDifference {
 
   /// Fields whose numbers are nanoseconds.
   private static final Pattern DURATION =
-      Pattern.compile("(.*\\.)?(\\w*Period|\\w*Interval|Delay|Monitor|Window|Timeout|\\w*Expiry)");
+      Pattern.compile(
+          "(.*\\.)?(\\w*Period|\\w*Interval|Delay|Monitor|Window|Timeout|RetryAfter|\\w*Expiry)");
 
   /// Fields that only follow from others.
   private static final Pattern DERIVED =

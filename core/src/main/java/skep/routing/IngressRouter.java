@@ -20,6 +20,7 @@ import skep.ingress.table.IngressTable.RouteOptions;
 import skep.model.ClientAddress;
 import skep.model.ClusterSpec.IngressConfig;
 import skep.model.IpRange;
+import skep.model.Maintenance;
 import skep.model.Middleware;
 import skep.model.Node;
 import skep.model.Node.Availability;
@@ -81,7 +82,9 @@ public final class IngressRouter {
   public static IngressTable table(ClusterState state, long version) {
     var routes = new ArrayList<PortRoute>();
     state.services().keySet().forEach(id -> routes.addAll(routes(state, id)));
-    return new IngressTable(version, routes, httpPorts(state), httpRoutes(state));
+    var http = httpRoutes(state);
+    return new IngressTable(
+        version, routes, httpPorts(state), http, PageConfigs.contents(state, http));
   }
 
   /// The ports of HTTP routes, with the proxies that are trusted there and the drained nodes.
@@ -192,7 +195,10 @@ public final class IngressRouter {
     }
     var port = PortConfig.of("tcp", spec.targetPort(), 0, "ingress");
     var backends = backends(state, service, port, () -> MovedPorts.ofRoute(service, asked, shared));
-    return new HttpRoute(spec, service.id(), service.name(), backends, authServices, 0);
+    return new HttpRoute(spec, service.id(), service.name(), backends, authServices, 0)
+        .withPages(
+            MaintainedRoutes.deciding(state, service, spec.match().host()).map(Maintenance::spec),
+            PageConfigs.ids(state, service));
   }
 
   /// @param earlier for tasks that lack `port`

@@ -59,7 +59,7 @@ class ClassificationTest {
   private static final String KINDS_OF_DEPLOYERS =
       """
       Service Task Network Secret Config FileVersion Volume PushedImage ProjectVariables ProjectSource
-      StackOrigin Deployment KeptImages
+      StackOrigin Deployment KeptImages Maintenance
       """;
 
   private static final String KINDS_OF_ADMINISTRATORS =

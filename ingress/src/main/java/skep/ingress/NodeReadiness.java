@@ -9,11 +9,11 @@ import skep.ingress.http.OwnResponse;
 /// one broken application nor a lost quorum may take every node out. Any thread may call it.
 public final class NodeReadiness {
   private final AtomicInteger turn = new AtomicInteger();
-  private volatile List<ServedPort> routes = List.of();
+  private volatile List<ServedRoute> routes = List.of();
   private volatile boolean isDrained;
   private volatile boolean lacksPort;
 
-  void update(List<ServedPort> served, boolean isNodeDrained) {
+  void update(List<ServedRoute> served, boolean isNodeDrained) {
     routes = served;
     isDrained = isNodeDrained;
   }
@@ -31,8 +31,10 @@ public final class NodeReadiness {
     if (lacksPort) {
       return OwnResponse.refusal(503, "this node cannot open one of its HTTP ports");
     }
-    var withTasks = routes.stream().filter(route -> route.rotation().hasTasks()).toList();
-    if (withTasks.isEmpty()
+    var served = routes.stream().filter(route -> route.requests().rotation().hasTasks()).toList();
+    var withTasks = served.stream().map(ServedRoute::requests).toList();
+    // Tasks are expected to fail during maintenance.
+    if (served.stream().allMatch(ServedRoute::isInMaintenance)
         || withTasks.stream().anyMatch(route -> route.rotation().reachesAny())) {
       return new OwnResponse(200, "Cache-Control: no-store\r\n", "ok\n");
     }

@@ -2,16 +2,20 @@ package skep.ingress;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import skep.ingress.DataPath.DataPathSettings;
+import skep.ingress.http.ErrorPages;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable.AuthService;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
+import skep.model.RoutePage;
 import skep.model.RouteSpec;
 
 /// An HTTP route as currently served: its tasks, options and counters. Any thread may call it.
@@ -23,6 +27,7 @@ public final class ServedRoute {
   private final AtomicLong[] times = zeros(RouteCounters.LIMITS_MILLIS.size() + 1);
   private final AtomicLong totalMicros = new AtomicLong();
   private volatile HttpRoute route;
+  private volatile ErrorPages pages = ErrorPages.BUILT_IN;
 
   public ServedRoute(HttpRoute route, DataPathSettings settings) {
     this.route = route;
@@ -32,6 +37,26 @@ public final class ServedRoute {
   void update(HttpRoute newer) {
     route = newer;
     requests.update(asPort(newer));
+  }
+
+  /// @param contents of the table's pages, by id
+  void updatePages(HttpRoute newer, Map<String, String> contents) {
+    var own = new TreeMap<RoutePage, String>();
+    for (var page : RoutePage.values()) {
+      var content = contents.get(newer.pages().getOrDefault(page.key(), ""));
+      if (content != null) {
+        own.put(page, content);
+      }
+    }
+    pages = new ErrorPages(newer.maintenance(), own);
+  }
+
+  public ErrorPages pages() {
+    return pages;
+  }
+
+  boolean isInMaintenance() {
+    return route.maintenance().isPresent();
   }
 
   /// Gives it no new requests.

@@ -1,8 +1,11 @@
 package skep.ingress;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +30,9 @@ public final class ServedRoutes {
   /// Removed, but with requests that are not answered yet.
   private final List<ServedRoute> leaving = new ArrayList<>();
 
+  /// By id, with one character for each byte.
+  private final TreeMap<String, String> pages = new TreeMap<>();
+
   private final RateLimiter rateLimiter = new RateLimiter();
   private final NodeReadiness readiness = new NodeReadiness();
   private @Nullable Passwords passwords;
@@ -44,6 +50,7 @@ public final class ServedRoutes {
             .anyMatch(route -> !route.spec().guards().forwardAuths().isEmpty())) {
       authClient = new AuthClient(settings.nodeId());
     }
+    decodePages(table.pages());
     var before = new TreeMap<>(byMatch);
     byMatch.clear();
     for (var route : table.httpRoutes()) {
@@ -56,8 +63,7 @@ public final class ServedRoutes {
       }
     }
     readiness.update(
-        byMatch.values().stream().map(ServedRoute::requests).toList(),
-        table.httpPorts().drained().contains(settings.nodeId()));
+        List.copyOf(byMatch.values()), table.httpPorts().drained().contains(settings.nodeId()));
     settings.certificates().chooseFor(table.httpRoutes().stream().map(HttpRoute::spec).toList());
     routing = routing(new ArrayList<>(byMatch.values()), table.httpPorts(), settings);
   }
@@ -123,11 +129,22 @@ public final class ServedRoutes {
   }
 
   private ServedRoute served(@Nullable ServedRoute before, HttpRoute route) {
-    if (before == null) {
-      return new ServedRoute(route, settings);
+    var served = before == null ? new ServedRoute(route, settings) : before;
+    served.updatePages(route, pages);
+    if (before != null) {
+      before.update(route);
     }
-    before.update(route);
-    return before;
+    return served;
+  }
+
+  /// The content under an id never changes.
+  private void decodePages(SortedMap<String, String> encoded) {
+    pages.keySet().retainAll(encoded.keySet());
+    encoded.forEach(
+        (id, data) ->
+            pages.computeIfAbsent(
+                id,
+                _ -> new String(Base64.getDecoder().decode(data), StandardCharsets.ISO_8859_1)));
   }
 
   private static Routing<ServedRoute> routing(
@@ -136,6 +153,7 @@ public final class ServedRoutes {
     return new Routing<>(
         table,
         ServedRoute::spec,
+        ServedRoute::pages,
         ports,
         new ClientAddresses(ports.proxies(), routes.stream().map(ServedRoute::spec).toList()),
         settings.certificates()::answer);

@@ -25,9 +25,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
@@ -44,10 +48,12 @@ import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.tls.HostCertificates;
 import skep.model.RouteLabels;
+import skep.model.RoutePage;
 
 /// HTTP/2 over real sockets, seen by the JDK's client and by hostile ones.
 class Http2RoutesTest extends DataPathFixture {
   private static final int MEGABYTE = 1024 * 1024;
+  private static final String PAGE = "x".repeat(RoutePage.BYTES_MAX);
   private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 
   @TempDir private static Path directory;
@@ -82,7 +88,12 @@ class Http2RoutesTest extends DataPathFixture {
     }
     routes.add(
         new HttpRoute(RouteLabels.route("a.test/slow", "80"), "s2", "slow", List.of(slow())));
-    var table = new IngressTable(7, List.of(), new HttpPorts(port, tlsPort), routes);
+    routes.add(
+        new HttpRoute(RouteLabels.route("a.test/down", "80"), "s3", "down", List.of())
+            .withPages(Optional.empty(), new TreeMap<>(Map.of("503", "v1"))));
+    var pages =
+        new TreeMap<>(Map.of("v1", Base64.getEncoder().encodeToString(PAGE.getBytes(UTF_8))));
+    var table = new IngressTable(7, List.of(), new HttpPorts(port, tlsPort), routes, pages);
     assertThat(path.apply(table).problems()).isEmpty();
     var proxy = started(new ServerSocket(0, 0, InetAddress.ofLiteral("127.0.0.1")));
     Thread.ofVirtual().start(() -> forward(proxy, tlsPort));
@@ -182,6 +193,8 @@ class Http2RoutesTest extends DataPathFixture {
     assertThat(get("/old/x").headers().firstValue("location").orElse("")).contains("://b.test");
     assertThat(get("/in").statusCode()).isEqualTo(401);
     assertThat(get("/x/..%2fin").statusCode()).isEqualTo(400);
+    var browser = to("/down").header("Accept", "text/html").build();
+    assertThat(client.send(browser, BodyHandlers.ofString()).body()).isEqualTo(PAGE);
     var head = client.send(to("/x").HEAD().build(), BodyHandlers.ofString());
     assertThat(head.statusCode()).isEqualTo(200);
   }

@@ -21,6 +21,7 @@ import skep.shell.node.NodeCommands;
 import skep.shell.node.NodeTools;
 import skep.shell.project.DownCommand;
 import skep.shell.project.EnvCommands;
+import skep.shell.project.MaintenanceCommands;
 import skep.shell.project.UpCommand;
 import skep.shell.rehearse.RehearseCommand;
 import skep.shell.service.JobCommands;
@@ -99,6 +100,7 @@ public final class Commands {
     nouns.put("image", "Manage images that nodes get without a registry");
     nouns.put("ingress", "Show the ports that every node answers");
     nouns.put("job", "Manage jobs: services that run once or on a schedule");
+    nouns.put("maintenance", "Show visitors a maintenance page");
     nouns.put("middleware", "Manage middlewares from Traefik's files");
     nouns.put("network", "Manage networks of services");
     nouns.put("node", "Manage Swarm nodes");
@@ -124,6 +126,7 @@ public final class Commands {
       case "image" -> ImageCommands.all();
       case "ingress" -> IngressCommands.all();
       case "job" -> JobCommands.all();
+      case "maintenance" -> MaintenanceCommands.all();
       case "middleware" -> MiddlewareCommands.all();
       case "registry" -> RegistryCommands.all();
       case "route" -> RouteCommands.all();

@@ -44,6 +44,8 @@ final class DryRunAndFormatTest {
       image rm | app:1
       ingress inspect, ingress test | 18471
       job run | nightly
+      maintenance off | web.test | 3 | no maintenance is on
+      maintenance on | web.test
       middleware inspect | gzip
       down | -p shop
       up | -f DIR/stack.yml -p other

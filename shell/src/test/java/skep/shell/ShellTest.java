@@ -92,6 +92,7 @@ class ShellTest {
               image         Manage images that nodes get without a registry
               ingress       Show the ports that every node answers
               job           Manage jobs: services that run once or on a schedule
+              maintenance   Show visitors a maintenance page
               middleware    Manage middlewares from Traefik's files
               network       Manage networks of services
               node          Manage Swarm nodes

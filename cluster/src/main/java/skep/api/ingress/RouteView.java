@@ -22,6 +22,7 @@ import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.RouteOutcomes;
 import skep.model.ErrorThreshold;
 import skep.model.Feature;
+import skep.model.Maintenance;
 import skep.model.Node;
 import skep.model.RouteGuards.RateLimit;
 import skep.model.RouteLabels;
@@ -31,6 +32,7 @@ import skep.model.Service;
 import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.routing.IngressRouter;
+import skep.routing.MaintainedRoutes;
 import skep.store.ClusterState;
 import skep.text.GoDuration;
 
@@ -71,6 +73,7 @@ public record RouteView(ClusterState state, IngressFacts facts) {
       List<String> labelNotes,
       Instant now) {
     var notes = new ArrayList<String>();
+    var maintenance = MaintainedRoutes.deciding(state(), service, spec.match().host());
     var state = RouteInfo.SERVING;
     if (owner == null) {
       state = RouteInfo.UNUSED;
@@ -93,7 +96,7 @@ public record RouteView(ClusterState state, IngressFacts facts) {
     } else if (authProblem(owner).isPresent()) {
       state = RouteInfo.CLOSED;
       notes.add(authProblem(owner).get());
-    } else if (owner.backends().isEmpty() && spec.targetPort() != 0) {
+    } else if (owner.backends().isEmpty() && spec.targetPort() != 0 && maintenance.isEmpty()) {
       notes.add(whyNoTask(service));
     }
     notes.addAll(labelNotes);
@@ -113,7 +116,10 @@ public record RouteView(ClusterState state, IngressFacts facts) {
       }
     }
     var nodes = isServed ? nodes(spec) : List.<RequestsOfNode>of();
-    if (state.equals(RouteInfo.SERVING) && owner != null) {
+    if (state.equals(RouteInfo.SERVING) && maintenance.isPresent()) {
+      state = stateOfProxies(nodes);
+      state = state.equals(RouteInfo.SERVING) ? RouteInfo.MAINTENANCE : state;
+    } else if (state.equals(RouteInfo.SERVING) && owner != null) {
       var failure = failure(owner, ErrorThreshold.percent(service.labels()), now);
       failure.ifPresent(
           sum ->
@@ -136,7 +142,8 @@ public record RouteView(ClusterState state, IngressFacts facts) {
         p95(recent),
         recent.stream().mapToLong(one -> one.counters().active()).sum(),
         isServed && owner != null ? tasks(owner) : List.of(),
-        nodes);
+        nodes,
+        isServed ? maintenance.map(Maintenance::name).orElse("") : "");
   }
 
   /// Requests from before the route's newest task started say nothing about its tasks.

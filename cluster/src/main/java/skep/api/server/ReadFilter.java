@@ -98,7 +98,7 @@ record ReadFilter(Caller caller, Audience audience) {
       }
       case "secret", "config" -> ShownFields.FILE.of(object, audience);
       case "network", "volume" -> ShownFields.ALL.of(object, audience);
-      case "cluster", "node", "certificate" -> object;
+      case "cluster", "node", "certificate", "maintenance" -> object;
       case "pushed_image", "project_variables", "middleware", "webhook", "registry_login" ->
           ShownFields.IDENTITY.of(object, audience);
       default -> Value.nothing();

@@ -12,6 +12,7 @@ import skep.api.images.PushedImageEndpoints;
 import skep.api.images.RegistryEndpoints;
 import skep.api.ingress.CertificateEndpoints;
 import skep.api.ingress.IngressEndpoints;
+import skep.api.ingress.MaintenanceEndpoints;
 import skep.api.ingress.MiddlewareEndpoints;
 import skep.api.logs.LogEndpoints;
 import skep.api.networks.NetworkEndpoints;
@@ -62,6 +63,7 @@ final class RouteList {
     routes.addAll(BackupEndpoints.routes());
     routes.addAll(CertificateEndpoints.routes());
     routes.addAll(MiddlewareEndpoints.routes());
+    routes.addAll(MaintenanceEndpoints.routes());
     routes.addAll(new EventEndpoints(clock).routes());
     routes.addAll(HistoryEndpoints.routes());
     routes.addAll(ExecEndpoints.routes(accessLog));

@@ -59,11 +59,13 @@ public final class RouteRoles {
         GET /skep/events
         GET /skep/images
         GET /skep/ingress
+        GET /skep/maintenance
         GET /skep/manager
         GET /skep/networks
         GET /skep/networks/problems
         GET /skep/progress
         GET /skep/routes
+        GET /skep/routes/unconfirmed
         GET /skep/saved-logs
         GET /skep/services/{id}/data-warnings
         GET /skep/services/{id}/last-nodes
@@ -105,6 +107,8 @@ public final class RouteRoles {
         POST /services/create
         POST /skep/images
         DELETE /skep/images
+        POST /skep/maintenance/{id}
+        DELETE /skep/maintenance/{id}
         POST /skep/volumes/create
         POST /skep/volumes/{id}/update
         """);

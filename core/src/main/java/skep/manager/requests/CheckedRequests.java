@@ -84,6 +84,7 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
       checkInputs(request, after, actions);
     }
     InPlaceRules.checkServices(before, after, actions);
+    new PageRules(before, after).check(actions, isRollback(request));
     for (var action : actions) {
       if (action.kind().equals(Service.KIND)) {
         DriverOptions.kept(before, own.state(), action.id(), now).forEach(own::put);
@@ -105,6 +106,11 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
     }
     own.batch().actions().forEach(draft::add);
     return new Handled(result, actions);
+  }
+
+  private static boolean isRollback(ControlRequest request) {
+    return request instanceof ControlRequest.RollBack
+        || (request instanceof ControlRequest.UpdateService update && update.isRollback());
   }
 
   private static void refuse(Optional<String> refusal) {

@@ -85,6 +85,8 @@ public final class ControlHandler {
       case ControlRequest.PutCertificate(var certificate) -> putCertificate(certificate);
       case ControlRequest.PutMiddlewares(var all) -> middlewares().put(all);
       case ControlRequest.RemoveMiddleware(var name) -> middlewares().remove(name);
+      case ControlRequest.StartMaintenance start -> startMaintenance(start);
+      case ControlRequest.EndMaintenance(var name) -> new MaintenanceRequests(draft, now).end(name);
       case ControlRequest.StoreResult(var objects) -> storeResult(objects);
       case ControlRequest.DeployStack stack -> deploy(stack);
       case ControlRequest.RollBack rollback -> rollBack(rollback);
@@ -395,6 +397,12 @@ public final class ControlHandler {
     cluster();
     allManagersKnow(Feature.ROUTE_GUARDS);
     return new MiddlewareRequests(draft, now);
+  }
+
+  private String startMaintenance(ControlRequest.StartMaintenance request) {
+    cluster();
+    allManagersKnow(Feature.MAINTENANCE);
+    return new MaintenanceRequests(draft, now).start(request);
   }
 
   private MoveRequests moves() {

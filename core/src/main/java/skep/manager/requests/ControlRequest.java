@@ -14,6 +14,7 @@ import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterSpec;
 import skep.model.HistoryEntry;
 import skep.model.HostList;
+import skep.model.Maintenance.MaintenanceSpec;
 import skep.model.Middleware;
 import skep.model.Network.NetworkSpec;
 import skep.model.Node;
@@ -113,6 +114,23 @@ public sealed interface ControlRequest {
   record PutMiddlewares(List<Middleware> middlewares) implements ControlRequest {}
 
   record RemoveMiddleware(String name) implements ControlRequest {}
+
+  /// @param name of a project, or else of a host
+  /// @param isProject whether it cannot mean a host
+  record StartMaintenance(String name, boolean isProject, MaintenanceSpec spec)
+      implements ControlRequest {
+    @Override
+    public String operation() {
+      return "turn on";
+    }
+  }
+
+  record EndMaintenance(String name) implements ControlRequest {
+    @Override
+    public String operation() {
+      return "turn off";
+    }
+  }
 
   /// Stores a web certificate that a user gives, in place of an earlier one for the same name.
   ///

@@ -34,6 +34,7 @@ import skep.model.StoredFile.Secret;
 import skep.model.StoredFile.SecretReference;
 import skep.orchestrator.FileVersionReaper;
 import skep.revisions.Revisions;
+import skep.routing.PageConfigs;
 import skep.store.ClusterState;
 import skep.store.StoreAction;
 import skep.template.TaskTemplate;
@@ -118,7 +119,8 @@ record FileRules(ClusterState state, ObjectKind<? extends StoredFile> kind) {
             .filter(
                 service ->
                     service.spec().taskTemplate().containerSpec().files().stream()
-                        .anyMatch(use -> use.id().equals(file.id())))
+                            .anyMatch(use -> use.id().equals(file.id()))
+                        || PageConfigs.ofService(state, service).contains(file))
             .map(Service::name)
             .toList();
     if (!users.isEmpty()) {

@@ -32,6 +32,7 @@ import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.Secret;
 import skep.revisions.Revisions;
+import skep.routing.PageConfigs;
 import skep.store.ClusterState;
 import skep.store.Draft;
 import skep.store.StoreAction;
@@ -397,6 +398,7 @@ final class StackDeployment {
               service -> {
                 spared.add(service.id());
                 spared.addAll(service.uses());
+                PageConfigs.ofService(draft.state(), service).forEach(it -> spared.add(it.id()));
               });
     }
     for (var object : List.copyOf(draft.state().all(kind).values())) {

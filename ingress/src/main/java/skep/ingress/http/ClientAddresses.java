@@ -124,14 +124,14 @@ public final class ClientAddresses {
     return IpRange.parse(text).isPresent() ? IpRange.canonical(text) : UNKNOWN;
   }
 
-  private static boolean contains(List<IpRange> ranges, String address) {
+  static boolean contains(List<IpRange> ranges, String address) {
     return !ranges.isEmpty()
         && IpRange.parse(address)
             .filter(one -> ranges.stream().anyMatch(one::overlaps))
             .isPresent();
   }
 
-  private static List<IpRange> parse(List<String> texts) {
+  static List<IpRange> parse(List<String> texts) {
     var ranges = new ArrayList<IpRange>();
     texts.forEach(text -> IpRange.parse(text).ifPresent(ranges::add));
     return ranges;

@@ -8,6 +8,7 @@ import skep.model.RouteSpec;
 /// Decides what happens to a request, from its head and its origin alone.
 ///
 /// @param specOf the current options of a route
+/// @param pagesOf its current maintenance and pages
 /// @param ports to which redirects lead
 /// @param clients decides who a client is
 /// @param challenges the response to an ACME challenge by its path; empty for other paths
@@ -15,6 +16,7 @@ import skep.model.RouteSpec;
 public record Routing<R>(
     RouteTable<R> table,
     Function<R, RouteSpec> specOf,
+    Function<R, ErrorPages> pagesOf,
     HttpPorts ports,
     ClientAddresses clients,
     Function<String, Optional<String>> challenges) {
@@ -42,17 +44,23 @@ public record Routing<R>(
       return refuse(404, "no route has this host name and path");
     }
     var spec = specOf.apply(found.get());
+    var pages = pagesOf.apply(found.get());
     if (!spec.closed().isEmpty()) {
-      return refuse(503, "this route is closed; skep route ls says why");
+      var reason = "this route is closed; skep route ls says why";
+      return new Respond<>(pages.failure(503, reason, ErrorPages.isBrowser(request)));
     }
     if (!clients.admits(spec, origin)) {
       return refuse(403, "this address is not allowed");
     }
+    if (spec.redirect().isEmpty() && spec.wantsTls() && !origin.isTls() && !spec.isPlainToo()) {
+      return redirect(request, request.host(), true);
+    }
+    var maintenance = pages.maintenance(request, origin);
+    if (maintenance.isPresent()) {
+      return new Respond<>(maintenance.get());
+    }
     if (!spec.redirect().isEmpty()) {
       return redirect(request, spec.redirect(), spec.wantsTls());
-    }
-    if (spec.wantsTls() && !origin.isTls() && !spec.isPlainToo()) {
-      return redirect(request, request.host(), true);
     }
     return new Forward<>(found.get(), spec);
   }

@@ -23,8 +23,7 @@ final class AccessChecks {
   private static final OwnResponse UNAUTHORIZED =
       new OwnResponse(
           401, "WWW-Authenticate: Basic realm=\"skep\"\r\n", "401 user and password, please\n");
-  private static final OwnResponse NO_AUTH_SERVER =
-      OwnResponse.refusal(503, "the auth server does not respond");
+  private static final Verdict NO_AUTH_SERVER = new Undecided("the auth server does not respond");
 
   /// The result of the checks.
   sealed interface Verdict {}
@@ -35,6 +34,9 @@ final class AccessChecks {
   record Allow(byte[] head, List<String> cookies) implements Verdict {}
 
   record Deny(OwnResponse response) implements Verdict {}
+
+  /// A check could not be made, so the client gets 503.
+  record Undecided(String reason) implements Verdict {}
 
   private final HttpLoop http;
   private final RouteSpec spec;
@@ -76,11 +78,12 @@ final class AccessChecks {
     var services = route.authServices(spec);
     var verdict =
         limited.isPresent() || services.isEmpty()
-            ? CompletableFuture.<Verdict>completedFuture(new Deny(limited.orElse(NO_AUTH_SERVER)))
+            ? CompletableFuture.completedFuture(
+                limited.<Verdict>map(Deny::new).orElse(NO_AUTH_SERVER))
             : new AccessChecks(http, spec, services.get()).check(request, origin, head);
     var _ =
         verdict
-            .exceptionally(_ -> new Deny(NO_AUTH_SERVER))
+            .exceptionally(_ -> NO_AUTH_SERVER)
             .thenAccept(result -> http.loop().execute(() -> then.accept(result)));
   }
 
@@ -99,7 +102,8 @@ final class AccessChecks {
               case RIGHT -> ask(0, head);
               case WRONG -> denied(UNAUTHORIZED);
               case BUSY ->
-                  denied(OwnResponse.refusal(503, "too many passwords wait to be checked"));
+                  CompletableFuture.completedFuture(
+                      new Undecided("too many passwords wait to be checked"));
             });
   }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.ServedRoute;
 import skep.ingress.http.BadMessage;
+import skep.ingress.http.ErrorPages;
 import skep.ingress.http.MessageBody;
 import skep.ingress.http.OwnResponse;
 import skep.ingress.http.RequestHead;
@@ -91,6 +92,7 @@ final class Exchange {
         connector.connect();
       }
       case AccessChecks.Deny deny -> client.respond(deny.response());
+      case AccessChecks.Undecided undecided -> client.respond(failure(503, undecided.reason()));
     }
     client.resumeLater();
   }
@@ -144,7 +146,11 @@ final class Exchange {
   /// No task responds to the request.
   void fail(int status, String reason) {
     route.requests().refused();
-    client.respond(OwnResponse.refusal(status, reason).withCookies(authCookies));
+    client.respond(failure(status, reason).withCookies(authCookies));
+  }
+
+  private OwnResponse failure(int status, String reason) {
+    return route.pages().failure(status, reason, ErrorPages.isBrowser(head));
   }
 
   void sendRequest(HttpTask to) {

@@ -1,13 +1,19 @@
 package skep.ingress.table;
 
 import io.avaje.jsonb.Json;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import skep.model.ClientAddress;
+import skep.model.Feature;
 import skep.model.Fields;
+import skep.model.Maintenance.MaintenanceSpec;
 import skep.model.RouteSpec;
 import skep.model.RouteSpec.Match;
 import skep.model.TrustedProxies;
@@ -19,17 +25,20 @@ import skep.model.TrustedProxies;
 /// @param routes one per published port, in order of the port
 /// @param httpPorts on which nodes answer the HTTP routes; nobody listens there without any
 /// @param httpRoutes in order of host name and path
+/// @param pages the routes' own pages in base64, by id; many routes may share one
 @Json
 public record IngressTable(
     @Json.Property("Version") long version,
     @Json.Property("Routes") List<PortRoute> routes,
     @Json.Property("HttpPorts") HttpPorts httpPorts,
-    @Json.Property("HttpRoutes") List<HttpRoute> httpRoutes) {
+    @Json.Property("HttpRoutes") List<HttpRoute> httpRoutes,
+    @Json.Property("Pages") SortedMap<String, String> pages) {
 
   public static final IngressTable EMPTY = new IngressTable(0, List.of());
 
   @Json.Creator
   public IngressTable {
+    pages = Fields.map(pages);
     httpPorts = Fields.or(httpPorts, HttpPorts.DEFAULT);
     httpRoutes =
         Fields.list(httpRoutes).stream().sorted(Comparator.comparing(HttpRoute::match)).toList();
@@ -41,6 +50,12 @@ public record IngressTable(
     }
   }
 
+  /// Without pages.
+  public IngressTable(
+      long version, List<PortRoute> routes, HttpPorts httpPorts, List<HttpRoute> httpRoutes) {
+    this(version, routes, httpPorts, httpRoutes, Fields.map(null));
+  }
+
   /// Without HTTP routes.
   public IngressTable(long version, List<PortRoute> routes) {
     this(version, routes, HttpPorts.DEFAULT, List.of());
@@ -48,7 +63,7 @@ public record IngressTable(
 
   /// The same HTTP routes with other ports.
   public IngressTable withRoutes(List<PortRoute> others) {
-    return new IngressTable(version, others, httpPorts, httpRoutes);
+    return new IngressTable(version, others, httpPorts, httpRoutes, pages);
   }
 
   /// Whether nodes open no port.
@@ -101,6 +116,8 @@ public record IngressTable(
   /// @param backends tasks that are running, healthy and should stay, in order of task id
   /// @param authServices those of its auth servers that are services of the swarm
   /// @param holdMillis see {@link PortRoute#holdMillis}
+  /// @param maintenance empty: all clients reach the tasks
+  /// @param pages ids in {@link IngressTable#pages}, by {@link skep.model.RoutePage#key}
   @Json
   public record HttpRoute(
       @Json.Property("Spec") RouteSpec spec,
@@ -108,11 +125,15 @@ public record IngressTable(
       @Json.Property("ServiceName") String serviceName,
       @Json.Property("Backends") List<Backend> backends,
       @Json.Property("AuthServices") List<AuthService> authServices,
-      @Json.Property("HoldMs") int holdMillis) {
+      @Json.Property("HoldMs") int holdMillis,
+      @Json.Property("Maintenance") Optional<MaintenanceSpec> maintenance,
+      @Json.Property("Pages") SortedMap<String, String> pages) {
 
     @Json.Creator
     public HttpRoute {
       authServices = Fields.list(authServices);
+      maintenance = Fields.option(maintenance);
+      pages = Fields.map(pages);
       spec = Fields.need(spec, "Spec");
       serviceId = Fields.text(serviceId);
       serviceName = Fields.text(serviceName);
@@ -120,18 +141,63 @@ public record IngressTable(
           Fields.list(backends).stream().sorted(Comparator.comparing(Backend::taskId)).toList();
     }
 
+    /// Not in maintenance, and with the built-in pages.
+    public HttpRoute(
+        RouteSpec spec,
+        String serviceId,
+        String serviceName,
+        List<Backend> backends,
+        List<AuthService> authServices,
+        int holdMillis) {
+      this(
+          spec,
+          serviceId,
+          serviceName,
+          backends,
+          authServices,
+          holdMillis,
+          Optional.empty(),
+          Fields.map(null));
+    }
+
+    /// Without a hold time.
+    public HttpRoute(
+        RouteSpec spec,
+        String serviceId,
+        String serviceName,
+        List<Backend> backends,
+        List<AuthService> authServices) {
+      this(spec, serviceId, serviceName, backends, authServices, 0);
+    }
+
     public HttpRoute(RouteSpec spec, String serviceId, String serviceName, List<Backend> backends) {
-      this(spec, serviceId, serviceName, backends, List.of(), 0);
+      this(spec, serviceId, serviceName, backends, List.of());
     }
 
     public Match match() {
       return spec.match();
     }
 
-    /// See {@link RouteSpec#forLevel}.
-    public HttpRoute forLevel(int level) {
+    public HttpRoute withPages(Optional<MaintenanceSpec> wanted, SortedMap<String, String> ids) {
       return new HttpRoute(
-          spec.forLevel(level), serviceId, serviceName, backends, authServices, holdMillis);
+          spec, serviceId, serviceName, backends, authServices, holdMillis, wanted, ids);
+    }
+
+    /// The ids of the pages of all these routes.
+    public static SortedSet<String> pageIds(Collection<HttpRoute> routes) {
+      var ids = new TreeSet<String>();
+      routes.forEach(route -> ids.addAll(route.pages.values()));
+      return ids;
+    }
+
+    /// See {@link RouteSpec#forLevel}. A node that would ignore maintenance gets the route closed.
+    public HttpRoute forLevel(int level) {
+      boolean isOld = level < Feature.MAINTENANCE.level();
+      var known = isOld && maintenance.isPresent() ? spec.withClosed("it is in maintenance") : spec;
+      var route =
+          new HttpRoute(
+              known.forLevel(level), serviceId, serviceName, backends, authServices, holdMillis);
+      return isOld ? route : route.withPages(maintenance, pages);
     }
   }
 
@@ -203,23 +269,35 @@ public record IngressTable(
   ///
   /// @param routes new or changed
   /// @param removed routes that are gone
+  /// @param pages those that the earlier version lacks; a page goes with its last route
   @Json
   public record HttpChange(
       @Json.Property("Ports") HttpPorts ports,
       @Json.Property("Routes") List<HttpRoute> routes,
-      @Json.Property("Removed") List<Match> removed) {
+      @Json.Property("Removed") List<Match> removed,
+      @Json.Property("Pages") SortedMap<String, String> pages) {
     public static final HttpChange NONE = new HttpChange(HttpPorts.DEFAULT, List.of(), List.of());
 
+    @Json.Creator
     public HttpChange {
+      pages = Fields.map(pages);
       ports = Fields.or(ports, HttpPorts.DEFAULT);
       routes = Fields.list(routes);
       removed = Fields.list(removed);
     }
 
+    /// Without new pages.
+    public HttpChange(HttpPorts ports, List<HttpRoute> routes, List<Match> removed) {
+      this(ports, routes, removed, Fields.map(null));
+    }
+
     /// The change for a node with this feature level; see {@link RouteSpec#forLevel}.
     public HttpChange forLevel(int level) {
       return new HttpChange(
-          ports, routes.stream().map(route -> route.forLevel(level)).toList(), removed);
+          ports,
+          routes.stream().map(route -> route.forLevel(level)).toList(),
+          removed,
+          level < Feature.MAINTENANCE.level() ? Fields.map(null) : pages);
     }
   }
 

@@ -26,6 +26,7 @@ class RoutingTest {
       new Routing<>(
           new RouteTable<>(ROUTES, spec -> spec),
           spec -> spec,
+          _ -> ErrorPages.BUILT_IN,
           HttpPorts.DEFAULT,
           new ClientAddresses(TrustedProxies.NONE, ROUTES),
           path -> Optional.of("proof").filter(_ -> path.equals("/challenge")));

@@ -23,6 +23,7 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.OutputFlags;
 import skep.shell.project.NameWarnings;
 import skep.shell.project.OneOffs;
+import skep.shell.stack.StackMaintenance;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -165,12 +166,12 @@ final class ComposeLists {
                       .with("ConfigFiles", ""));
       context.console().data(JsonText.write(all) + "\n");
     } else {
-      OutputFlags.list(
-          context,
-          arguments,
+      var listing =
           Listing.of(projects.entrySet())
               .column("Name", project -> project.getKey())
-              .column("Status", project -> status(project.getValue())));
+              .column("Status", project -> status(project.getValue()));
+      OutputFlags.list(
+          context, arguments, StackMaintenance.read(context).shownIn(listing, Map.Entry::getKey));
     }
     return Exit.OK;
   }

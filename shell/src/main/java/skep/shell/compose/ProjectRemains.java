@@ -5,6 +5,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.client.MaintenanceInfo;
 import skep.client.RouteInfo;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
@@ -15,19 +16,20 @@ import skep.project.env.VariablePlan;
 import skep.project.stack.StackWrite;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
+import skep.shell.stack.StackMaintenance;
 
 /// What outlasts the services and volumes of a project, until `compose down --purge`.
 ///
 /// @param variables the names of the stored ones
 /// @param hosts of the project's routes, which may have certificates
-record ProjectRemains(List<String> variables, List<String> hosts) {
+record ProjectRemains(List<String> variables, List<String> hosts, boolean isInMaintenance) {
   static final Option PURGE =
       Option.flag(
           "--purge",
           "",
           "As --volumes --rmi local, and delete the project's other volumes, variables and certificates");
 
-  static final ProjectRemains NONE = new ProjectRemains(List.of(), List.of());
+  static final ProjectRemains NONE = new ProjectRemains(List.of(), List.of(), false);
 
   static ProjectRemains of(CommandContext context, String stack, List<Service> services) {
     var ids = services.stream().map(Service::id).toList();
@@ -36,7 +38,8 @@ record ProjectRemains(List<String> variables, List<String> hosts) {
         routes(context).stream()
             .filter(route -> ids.contains(route.serviceId()))
             .map(ProjectRemains::host)
-            .toList());
+            .toList(),
+        StackMaintenance.read(context).isOn(stack));
   }
 
   private static List<RouteInfo> routes(CommandContext context) {
@@ -62,6 +65,10 @@ record ProjectRemains(List<String> variables, List<String> hosts) {
       var project = DeployedProject.read(context, stack);
       var plan = new VariablePlan(project, new TreeMap<>(), variables);
       var _ = new StackWrite(plan.specs()).with(plan.change()).send(context);
+    }
+    if (isInMaintenance) {
+      context.line("Ending the maintenance of " + stack);
+      var _ = context.api().delete(MaintenanceInfo.path(stack));
     }
     if (hosts.isEmpty()) {
       return;

@@ -56,7 +56,7 @@ public final class RouteCommands {
             "Target", route -> route.targetPort() == 0 ? "" : String.valueOf(route.targetPort()))
         .column("Tls", route -> route.tls().isEmpty() ? "off" : route.tls())
         .column("Tasks", route -> String.valueOf(route.tasks().size()))
-        .column("State", route -> route.state())
+        .column("State", route -> route.stateText())
         .column("Rate", "REQ/S", route -> number(route.requestsPerSecond()))
         .column("Errors", "ERR/S", route -> number(route.errorsPerSecond()))
         .column("P95", route -> p95(route.p95Millis()))
@@ -101,6 +101,7 @@ public final class RouteCommands {
       lines.add("Service:\t" + route.get("Service").text());
       lines.add("Target:\t\t" + route.get("TargetPort").text() + "/tcp");
       lines.add("State:\t\t" + route.get("State").text());
+      lines.given("Maintenance:\t", route.get("Maintenance").text());
       lines.given("TLS:\t\t", route.get("Tls").text());
       lines.given("Options:\t", String.join(", ", route.get("Options").texts()));
       route.get("Notes").texts().forEach(note -> lines.add("Note:\t\t" + note));

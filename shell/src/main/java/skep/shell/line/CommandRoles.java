@@ -20,7 +20,7 @@ final class CommandRoles {
       names(
           """
           compose, config create, config rm, config update, cp, down, env, exec, forward,
-          image push, image rm, job, network create, network rm, restart, run, scale,
+          image push, image rm, job, maintenance, network create, network rm, restart, run, scale,
           secret create, secret rm, secret update, service, stack, start, stop, up, volume create,
           volume rm, volume update
           """);

@@ -318,7 +318,7 @@ public final class Completer {
               found.addAll(names(Names.Kind.valueOf(word), names));
             }
           }
-          case "STACK" -> found.addAll(names(Names.Kind.STACK, names));
+          case "STACK", "PROJECT" -> found.addAll(names(Names.Kind.STACK, names));
           case "USER" -> found.addAll(names(Names.Kind.USER, names));
           case "TASK" -> found.addAll(names(Names.Kind.TASK, names));
           case "ROUTE" -> found.addAll(names(Names.Kind.ROUTE, names));

@@ -31,6 +31,7 @@ import skep.shell.project.HttpProbe.ProbeProtocol;
 import skep.shell.project.HttpProbe.ProbeReply;
 import skep.shell.project.HttpProbe.ProbeRequest;
 import skep.shell.project.ProjectAddresses.ProjectAddress;
+import skep.text.ShellWords;
 
 /// The addresses of a project, with a URL only for what has answered a request. Every route must
 /// answer, or without routes the port that would be the project's URL. Other ports are asked once.
@@ -133,6 +134,13 @@ final class CheckedAddresses {
 
   private void add(Service service, RouteInfo route) {
     var address = ProjectAddresses.of(route);
+    if (route.isInMaintenance()) {
+      warn.accept(
+          "note: %s is in maintenance, and was not checked; `skep maintenance off %s` ends it"
+              .formatted(address.address(), ShellWords.quoted(route.maintenance())));
+      addresses.add(address);
+      return;
+    }
     if (route.targetPort() != 0 && !hasTasks.test(service)) {
       addresses.add(new ProjectAddress(service.name(), route.route() + " (no task runs)", 0));
       return;

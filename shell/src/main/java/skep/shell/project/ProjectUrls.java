@@ -107,7 +107,8 @@ final class ProjectUrls {
   }
 
   private static boolean isServed(RouteInfo route) {
-    return route.isProxied() || route.state().equals(RouteInfo.PARTLY_BLOCKED);
+    return route.isProxied()
+        || List.of(RouteInfo.PARTLY_BLOCKED, RouteInfo.MAINTENANCE).contains(route.state());
   }
 
   private static List<Published> ports(CommandContext context, List<Service> services) {

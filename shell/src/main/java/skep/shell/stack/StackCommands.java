@@ -146,7 +146,10 @@ public final class StackCommands {
         Listing.of(stacks.entrySet())
             .column("Name", stack -> stack.getKey())
             .column("Services", stack -> stack.getValue().toString());
-    OutputFlags.list(context, arguments, listing);
+    OutputFlags.list(
+        context,
+        arguments,
+        StackMaintenance.read(context).shownIn(listing, stack -> stack.getKey()));
     return Exit.OK;
   }
 

@@ -72,6 +72,8 @@ final class GuardedCommandsTest {
       env set A=2
       exec web true
       job run web
+      maintenance off
+      maintenance on
       network connect default box
       network disconnect default box
       restart web

@@ -343,8 +343,10 @@ public final class AppTable {
     var urls = urls(row.live());
     var address = urls.isEmpty() ? "" : urls.getFirst();
     address += urls.size() > 1 ? " +" + (urls.size() - 1) : "";
+    boolean isInMaintenance = ServiceFacts.isInMaintenance(sight, row.live());
+    address = isInMaintenance ? "maintenance: " + address : address;
     if (row.isProject()) {
-      return new Cell(address, Style.ACCENT);
+      return new Cell(address, isInMaintenance ? Style.WARN : Style.ACCENT);
     }
     var service = row.live().getFirst();
     var progress = ServiceTable.progress(service);

@@ -116,7 +116,7 @@ public final class RouteTables {
       }
     }
     if (!isServing(route)) {
-      notes.addFirst(route.state());
+      notes.addFirst(route.stateText());
     }
     return notes.isEmpty()
         ? Cell.dim(String.join(",", route.options()))

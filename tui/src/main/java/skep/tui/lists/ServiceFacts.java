@@ -70,6 +70,13 @@ public final class ServiceFacts {
         .toList();
   }
 
+  /// Whether one of these services has a route in maintenance.
+  static boolean isInMaintenance(DashRows rows, List<ServiceHealth> services) {
+    return services.stream()
+        .flatMap(service -> routes(rows, service).stream())
+        .anyMatch(RouteInfo::isInMaintenance);
+  }
+
   /// Requests to its routes and new connections to its ports, per second; empty without either.
   static Optional<Double> traffic(DashRows rows, ServiceHealth service) {
     return Stream.concat(
@@ -114,7 +121,7 @@ public final class ServiceFacts {
     var line = Line.of(url(route), Style.STRONG);
     if (!route.state().equals(RouteInfo.SERVING)) {
       boolean isBroken = route.refusesClients() || route.state().equals(RouteInfo.FAILING);
-      line = line.plus("  " + route.state(), isBroken ? Style.BAD : Style.WARN);
+      line = line.plus("  " + route.stateText(), isBroken ? Style.BAD : Style.WARN);
     }
     if (route.isProxied()) {
       line =

@@ -11,10 +11,10 @@ public final class StackTable {
   private StackTable() {}
 
   public static Table<StackHealth> of(DashRows sight) {
-    return Table.of(columns(), sight.stacks(), row -> Ref.stack(row.name()));
+    return Table.of(columns(sight), sight.stacks(), row -> Ref.stack(row.name()));
   }
 
-  private static List<Column<StackHealth>> columns() {
+  private static List<Column<StackHealth>> columns(DashRows sight) {
     return List.of(
         Column.text("NAME", 8, 0, row -> Cell.of(row.name())),
         Column.number(
@@ -26,7 +26,7 @@ public final class StackTable {
         Column.number("TASKS", 5, 0, StackTable::tasks, row -> (double) row.running()),
         Column.text(
             "STATE", 8, 0, row -> new Cell(row.state().word(), Style.of(row.state().tone()))),
-        Column.wide("PORTS/NOTE", 10, 1, StackTable::note));
+        Column.wide("PORTS/NOTE", 10, 1, row -> note(sight, row)));
   }
 
   private static Cell tasks(StackHealth row) {
@@ -36,7 +36,11 @@ public final class StackTable {
   }
 
   /// Why it is not as it should be comes first.
-  private static Cell note(StackHealth row) {
+  private static Cell note(DashRows sight, StackHealth row) {
+    if (ServiceFacts.isInMaintenance(sight, row.services())) {
+      var reason = row.reason().isEmpty() ? "" : "; " + row.reason();
+      return new Cell("maintenance" + reason, Style.WARN);
+    }
     return row.reason().isEmpty()
         ? Cell.of(row.ports())
         : new Cell(row.reason(), Style.of(row.state().tone()));

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.PushedImages.ImageUse;
+import skep.client.RouteInfo;
+import skep.model.ModelJson;
 import skep.model.NodeDescription.Platform;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
@@ -56,6 +58,24 @@ final class ListScreensTest {
       Golden.check(
           "%s-%dx%d".formatted(name, size.width(), size.height()), SampleShop.after(size, keys));
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1", ": r o u t e Enter", ": s t a c k Enter", "3 / w e b Enter Enter"})
+  void maintenance_is_shown_and_is_no_problem(String keys) {
+    var route =
+        ModelJson.read(
+            RouteInfo.class,
+            """
+            {"Route":"shop.example.com","ServiceID":"s-web","Service":"web","TargetPort":80,
+             "Tls":"","State":"maintenance","Maintenance":"shop"}
+            """);
+    var before = SampleShop.after(new Size(160, 45), keys);
+    var model = SampleSwarm.withNews(before, SampleSwarm.observed(List.of(route)));
+
+    assertThat(screen(before)).doesNotContain("maintenance");
+    assertThat(screen(model)).contains("maintenance");
+    assertThat(model.sight().problemList()).noneMatch(it -> it.name().equals("shop.example.com"));
   }
 
   @Test

@@ -1,0 +1,48 @@
+package skep.shell.stack;
+
+import static java.util.stream.Collectors.joining;
+
+import java.util.List;
+import java.util.function.Function;
+import skep.client.ApiException;
+import skep.client.MaintenanceInfo;
+import skep.model.Maintenance.MaintenanceScope;
+import skep.shell.format.Listing;
+import skep.shell.kit.CommandContext;
+
+/// The maintenance of stacks, for commands that are about something else.
+public record StackMaintenance(List<MaintenanceInfo> all) {
+
+  /// Managers that do not know maintenance have none.
+  public static StackMaintenance read(CommandContext context) {
+    try {
+      return new StackMaintenance(context.list(MaintenanceInfo.class, MaintenanceInfo.path()));
+    } catch (ApiException e) {
+      if (e.status() != 404) {
+        throw e;
+      }
+      return new StackMaintenance(List.of());
+    }
+  }
+
+  /// Whether the project as a whole is in maintenance.
+  public boolean isOn(String stack) {
+    return all.stream()
+        .anyMatch(each -> each.scope() == MaintenanceScope.PROJECT && each.name().equals(stack));
+  }
+
+  /// Adds a column only while there is maintenance, so that tables are otherwise Docker's.
+  public <T> Listing<T> shownIn(Listing<T> listing, Function<T, String> stackOf) {
+    Function<T, String> text = stackOf.andThen(this::text);
+    return all.isEmpty() ? listing.wide("Maintenance", text) : listing.column("Maintenance", text);
+  }
+
+  private String text(String stack) {
+    return isOn(stack)
+        ? "on"
+        : all.stream()
+            .filter(each -> each.stacks().contains(stack))
+            .map(MaintenanceInfo::name)
+            .collect(joining(","));
+  }
+}
