@@ -182,7 +182,12 @@ final class SimProject {
     }
     if (!service.equals(MIGRATE)) {
       lines.add(HEALTH_CHECK);
-      lines.add("deploy: {labels: {skep.compose.start-timeout: 15s}%s}".formatted(deploy(service)));
+      // A route for maintenance. `up` sends no request to check a redirect.
+      var route =
+          service.equals(WEB) ? ", skep.route.www.shop.test: 'redirect=shop.test,tls=off'" : "";
+      lines.add(
+          "deploy: {labels: {skep.compose.start-timeout: 15s%s}%s}"
+              .formatted(route, deploy(service)));
     }
     return lines;
   }

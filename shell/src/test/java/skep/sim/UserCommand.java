@@ -54,6 +54,7 @@ final class UserCommand {
     STOP,
     START,
     DOWN,
+    MAINTENANCE,
     NODE;
 
     /// Whether exit code 0 says that a version ran.

@@ -76,6 +76,8 @@ final class UserInvariants implements SimContainers.Listener {
     REFUSED,
     /// A healthy task stops only for a successor.
     SERVING,
+    /// Nodes show the maintenance that was last asked for, and asking changes no service.
+    MAINTENANCE,
     /// A volume has one writer, on one host.
     WRITER,
     /// A running one-shot is not interrupted unasked.
@@ -121,7 +123,7 @@ final class UserInvariants implements SimContainers.Listener {
     }
   }
 
-  private boolean isCalmSince(Instant time) {
+  boolean isCalmSince(Instant time) {
     return troubledUntil.plus(AFTERMATH).isBefore(time);
   }
 

@@ -57,6 +57,7 @@ final class UserRun {
   private final UserScript script;
   private final SimContainers containers;
   private final UserInvariants invariants;
+  private final MaintenanceOracle maintenance;
   private final User ann = new User("ann");
   private final User bob = new User("bob");
   private final Set<String> drained = new TreeSet<>();
@@ -73,6 +74,7 @@ final class UserRun {
     script = new UserScript(world);
     containers = new SimContainers(world, project, script);
     invariants = new UserInvariants(world, cluster, project, containers, script, checks);
+    maintenance = new MaintenanceOracle(world, cluster, invariants, script);
     containers.runIn(cluster, invariants);
   }
 
@@ -118,6 +120,7 @@ final class UserRun {
 
   private void checkRegularly() {
     invariants.checkWaitingStarts();
+    maintenance.checkRegularly();
     world.schedule(Duration.ofSeconds(5), this::checkRegularly);
   }
 
@@ -164,6 +167,11 @@ final class UserRun {
   }
 
   private Typed nextCommand() {
+    if (random.nextInt(8) == 0) {
+      var name = oneOf(List.of("", " shop"));
+      var line = random.nextInt(3) == 0 ? "off" + name : "on" + name + " -m note" + issued;
+      return new Typed(Kind.MAINTENANCE, project.releases().getLast(), "maintenance " + line);
+    }
     int draw = random.nextInt(100);
     return draw < UP_PERCENT
         ? nextUp()
@@ -347,6 +355,7 @@ final class UserRun {
           "(cd r%d; skep %s) &  # %s"
               .formatted(typed.release().number(), typed.line(), command.id));
       invariants.began(command);
+      maintenance.began(command);
       var output = new ByteArrayOutputStream();
       thread =
           new SimThread(
@@ -382,6 +391,7 @@ final class UserRun {
           "# %s exits with %d%s"
               .formatted(command.id, lastExit, error.map(" "::concat).orElse("")));
       invariants.ended(command, lastExit);
+      maintenance.ended(command, lastExit);
       then.run();
     }
 

@@ -17,6 +17,7 @@ final class UserScript {
   enum Situation {
     UP_SUCCEEDED,
     UP_FAILED,
+    UP_DURING_MAINTENANCE,
     REFUSED,
     REPLACED_WHILE_WAITING,
     UP_OVERTAKEN_BEFORE_ITS_WRITE,
