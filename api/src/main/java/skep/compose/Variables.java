@@ -73,6 +73,7 @@ record Variables(SortedMap<String, String> values, Dialect dialect, String proje
   static boolean isFilled(String key, String path) {
     return !key.startsWith("x-")
         || path.equals(ProjectBackup.KEY)
+        || path.equals(PageFiles.KEY)
         || (key.equals(CanaryRule.KEY) && path.startsWith("services."));
   }
 

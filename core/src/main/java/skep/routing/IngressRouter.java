@@ -22,6 +22,7 @@ import skep.ingress.table.IngressTable.RouteOptions;
 import skep.model.ClientAddress;
 import skep.model.ClusterSpec.IngressConfig;
 import skep.model.IpRange;
+import skep.model.Maintenance;
 import skep.model.Middleware;
 import skep.model.Node;
 import skep.model.Node.Availability;
@@ -83,7 +84,9 @@ public final class IngressRouter {
   public static IngressTable table(ClusterState state, long version) {
     var routes = new ArrayList<PortRoute>();
     state.services().keySet().forEach(id -> routes.addAll(routes(state, id)));
-    return new IngressTable(version, routes, httpPorts(state), httpRoutes(state));
+    var http = httpRoutes(state);
+    return new IngressTable(
+        version, routes, httpPorts(state), http, PageConfigs.contents(state, http));
   }
 
   /// The ports of HTTP routes, with the proxies that are trusted there and the drained nodes.
@@ -204,7 +207,9 @@ public final class IngressRouter {
             .map(it -> new CanaryRoute(it.specVersion(), it.progress().rule().percent(), fresh));
     int holdMillis = PlannedGaps.holdMillis(state, service, backends);
     return new HttpRoute(
-        spec, service.id(), service.name(), backends, authServices, holdMillis, canary);
+        spec, service.id(), service.name(), backends, authServices, holdMillis, canary,
+        MaintainedRoutes.deciding(state, service, spec.match().host()).map(Maintenance::spec),
+        PageConfigs.ids(state, service));
   }
 
   /// The tasks that get a share of the requests of routes, and no other traffic.

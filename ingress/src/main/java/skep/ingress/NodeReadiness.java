@@ -9,11 +9,11 @@ import skep.ingress.http.OwnResponse;
 /// one broken application nor a lost quorum may take every node out. Any thread may call it.
 public final class NodeReadiness {
   private final AtomicInteger turn = new AtomicInteger();
-  private volatile List<ServedPort> routes = List.of();
+  private volatile List<ServedRoute> routes = List.of();
   private volatile boolean isDrained;
   private volatile boolean lacksPort;
 
-  void update(List<ServedPort> served, boolean isNodeDrained) {
+  void update(List<ServedRoute> served, boolean isNodeDrained) {
     routes = served;
     isDrained = isNodeDrained;
   }
@@ -33,13 +33,14 @@ public final class NodeReadiness {
     }
     // A new task that does not listen yet is unreachable from all nodes.
     long now = System.nanoTime();
-    var withTasks =
+    var served =
         routes.stream()
-            .filter(route -> route.rotation().hasTasks())
-            .filter(route -> route.rotation().reachesAny() || !route.hold().isOpen(now))
+            .filter(route -> route.requests().rotation().hasTasks())
+            .filter(route -> route.requests().rotation().reachesAny() || !route.requests().hold().isOpen(now))
             .toList();
-    if (withTasks.isEmpty()
-        || withTasks.stream().anyMatch(route -> route.rotation().reachesAny())) {
+    // Tasks are expected to fail during maintenance.
+    if (served.stream().allMatch(ServedRoute::isInMaintenance)
+        || served.stream().anyMatch(route -> route.requests().rotation().reachesAny())) {
       return new OwnResponse(200, "Cache-Control: no-store\r\n", "ok\n");
     }
     var route = withTasks.get(Math.floorMod(turn.getAndIncrement(), withTasks.size()));

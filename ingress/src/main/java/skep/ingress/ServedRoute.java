@@ -2,19 +2,23 @@ package skep.ingress;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.ServedCanary.CanaryDraw;
 import skep.ingress.table.CanaryReport;
+import skep.ingress.http.ErrorPages;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable.AuthService;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
+import skep.model.RoutePage;
 import skep.model.RouteSpec;
 
 /// An HTTP route as currently served: its tasks, options and counters. Any thread may call it.
@@ -28,6 +32,7 @@ public final class ServedRoute {
   private final AtomicLong[] times = zeros(RouteCounters.LIMITS_MILLIS.size() + 1);
   private final AtomicLong totalMicros = new AtomicLong();
   private volatile HttpRoute route;
+  private volatile ErrorPages pages = ErrorPages.BUILT_IN;
 
   public ServedRoute(HttpRoute route, DataPathSettings settings) {
     this.route = route;
@@ -40,6 +45,26 @@ public final class ServedRoute {
     route = newer;
     requests.update(asPort(newer));
     canary.update(newer);
+  }
+
+  /// @param contents of the table's pages, by id
+  void updatePages(HttpRoute newer, Map<String, String> contents) {
+    var own = new TreeMap<RoutePage, String>();
+    for (var page : RoutePage.values()) {
+      var content = contents.get(newer.pages().getOrDefault(page.key(), ""));
+      if (content != null) {
+        own.put(page, content);
+      }
+    }
+    pages = new ErrorPages(newer.maintenance(), own);
+  }
+
+  public ErrorPages pages() {
+    return pages;
+  }
+
+  boolean isInMaintenance() {
+    return route.maintenance().isPresent();
   }
 
   /// Gives it no new requests.

@@ -83,6 +83,8 @@ final class UserInvariants implements SimContainers.Listener {
     SERVING,
     /// A version that fails requests as a canary replaces no task, and its `up` fails.
     CANARY,
+    /// Nodes show the maintenance that was last asked for, and asking changes no service.
+    MAINTENANCE,
     /// A volume has one writer, on one host.
     WRITER,
     /// A running one-shot is not interrupted unasked.
@@ -129,7 +131,7 @@ final class UserInvariants implements SimContainers.Listener {
     }
   }
 
-  private boolean isCalmSince(Instant time) {
+  boolean isCalmSince(Instant time) {
     return troubledUntil.plus(AFTERMATH).isBefore(time);
   }
 
