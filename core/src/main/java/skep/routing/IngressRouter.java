@@ -207,7 +207,13 @@ public final class IngressRouter {
             .map(it -> new CanaryRoute(it.specVersion(), it.progress().rule().percent(), fresh));
     int holdMillis = PlannedGaps.holdMillis(state, service, backends);
     return new HttpRoute(
-        spec, service.id(), service.name(), backends, authServices, holdMillis, canary,
+        spec,
+        service.id(),
+        service.name(),
+        backends,
+        authServices,
+        holdMillis,
+        canary,
         MaintainedRoutes.deciding(state, service, spec.match().host()).map(Maintenance::spec),
         PageConfigs.ids(state, service));
   }

@@ -36,14 +36,17 @@ public final class NodeReadiness {
     var served =
         routes.stream()
             .filter(route -> route.requests().rotation().hasTasks())
-            .filter(route -> route.requests().rotation().reachesAny() || !route.requests().hold().isOpen(now))
+            .filter(
+                route ->
+                    route.requests().rotation().reachesAny()
+                        || !route.requests().hold().isOpen(now))
             .toList();
     // Tasks are expected to fail during maintenance.
     if (served.stream().allMatch(ServedRoute::isInMaintenance)
         || served.stream().anyMatch(route -> route.requests().rotation().reachesAny())) {
       return new OwnResponse(200, "Cache-Control: no-store\r\n", "ok\n");
     }
-    var route = withTasks.get(Math.floorMod(turn.getAndIncrement(), withTasks.size()));
+    var route = served.get(Math.floorMod(turn.getAndIncrement(), served.size())).requests();
     route.rotation().next().ifPresent(target -> probe.accept(target, route));
     return OwnResponse.refusal(503, "this node reaches no task");
   }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.linux.LinuxDataPath;
@@ -41,7 +42,7 @@ class CanaryRoutesTest extends DataPathFixture {
 
   private void serve(String label, Backend old, Optional<CanaryRoute> canary) {
     var spec = RouteLabels.route("a.test", label);
-    var route = new HttpRoute(spec, "s1", "web", List.of(old), List.of(), 0, canary);
+    var route = new HttpRoute(spec, "s1", "web", List.of(old), List.of(), 0, canary, Optional.empty(), new TreeMap<>());
     var table =
         new IngressTable(++tables, List.of(), new HttpPorts(port, port + 1), List.of(route));
     assertThat(path.apply(table).problems()).isEmpty();

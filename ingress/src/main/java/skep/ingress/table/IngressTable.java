@@ -199,8 +199,15 @@ public record IngressTable(
       boolean isOld = level < Feature.MAINTENANCE.level();
       var known = isOld && maintenance.isPresent() ? spec.withClosed("it is in maintenance") : spec;
       return new HttpRoute(
-              known.forLevel(level), serviceId, serviceName, backends, authServices, holdMillis, canary,
-              maintenance.filter(_ -> !isOld), isOld ? Fields.map(null) : pages);
+          known.forLevel(level),
+          serviceId,
+          serviceName,
+          backends,
+          authServices,
+          holdMillis,
+          canary,
+          maintenance.filter(_ -> !isOld),
+          isOld ? Fields.map(null) : pages);
     }
   }
 
