@@ -231,10 +231,12 @@ class IngressPublisherTest {
     var spec = new MaintenanceSpec("soon", List.of(), Duration.ofMinutes(1));
     var now = StoredObjects.T;
     put(new Maintenance("shop", Version.NONE, now, now, MaintenanceScope.PROJECT, spec));
-    assertThat(lastHttp(current).routes().getFirst().maintenance()).contains(spec);
-    assertThat(lastHttp(current).pages()).isEmpty();
-    assertThat(lastHttp(old).routes().getFirst().maintenance()).isEmpty();
-    assertThat(lastHttp(old).routes().getFirst().spec().closed()).contains("maintenance");
+    var change = lastHttp(current);
+    assertThat(change.routes().getFirst().maintenance()).contains(spec);
+    assertThat(change.pages()).isEmpty();
+    var closed = lastHttp(old).routes().getFirst();
+    assertThat(closed.maintenance()).isEmpty();
+    assertThat(closed.spec().closed()).contains("maintenance");
 
     put(config.withSpec(file.withData("dHdv"), "v2", now));
     assertThat(lastHttp(current).pages()).isEqualTo(Map.of("v2", "dHdv"));
