@@ -303,7 +303,7 @@ public final class SshHost implements RemoteHost {
       if (known == null || known.filter(it -> !it.isOpen()).isPresent()) {
         known =
             startRelay(socket)
-                .map(it -> Multiplexer.client(new StreamConnection(it.in(), it.out(), it::close)));
+                .map(it -> Multiplexer.client(new StreamConnection(it.in(), it.out(), it)));
         relays.put(socket, known);
       }
       return known;
