@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
+import skep.base.Failures;
 import skep.client.HttpReader;
 import skep.engine.Engine.EngineException;
 import skep.engine.ScratchContainers;
@@ -29,7 +30,6 @@ import skep.engine.TaskStreams.ExecRequest;
 import skep.engine.TaskStreams.LogPiece;
 import skep.engine.TaskStreams.LogRequest;
 import skep.model.SocketAccess;
-import skep.base.Failures;
 
 /// Logs, commands and usage of one engine's containers. Calls block on virtual threads.
 ///
