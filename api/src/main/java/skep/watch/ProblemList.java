@@ -17,6 +17,7 @@ import java.util.function.Predicate;
 import skep.client.ReportedProblem;
 import skep.client.SwarmStatus.Manager;
 import skep.model.Certificate;
+import skep.model.ComposeOrder;
 import skep.model.Constraint;
 import skep.model.Node;
 import skep.model.Node.NodeState;
@@ -93,8 +94,9 @@ public final class ProblemList {
     services.stream().filter(row -> row.state() == ServiceState.FAILING).forEach(list::service);
     nodes.forEach(list::disk);
     list.managers();
-    list.problems.addAll(
-        new IngressProblems(services, list.absent, certificates, reports, now).all());
+    new IngressProblems(services, list.absent, certificates, reports, now)
+        .all()
+        .forEach(problem -> list.add(problem, list.nodesBehind(problem)));
     services.stream().filter(row -> row.state() != ServiceState.FAILING).forEach(list::service);
     list.networks();
     list.data();
@@ -142,6 +144,23 @@ public final class ProblemList {
     causes.forEach(node -> effects.computeIfAbsent(node.id(), _ -> new ArrayList<>()).add(problem));
   }
 
+  /// The absent nodes that a dependency of a failing route's service waits for.
+  private List<Node> nodesBehind(Problem problem) {
+    if (problem.kind() != ProblemKind.ROUTE_FAILING) {
+      return List.of();
+    }
+    var dependencies =
+        services.stream()
+            .filter(row -> problem.services().contains(row.name()))
+            .flatMap(row -> ComposeOrder.of(row.service().spec()).dependencies().keySet().stream())
+            .toList();
+    return services.stream()
+        .filter(row -> dependencies.contains(row.name()))
+        .flatMap(row -> awaitedNodes(row, nodes, reports.data()).stream())
+        .distinct()
+        .toList();
+  }
+
   private List<Node> absent(Predicate<Node> test) {
     return absent.stream().filter(test).toList();
   }
@@ -170,6 +189,7 @@ public final class ProblemList {
             + promotable.stream()
                 .map(volume -> "; " + StandbyText.advice(volume, now))
                 .collect(joining())
+            + names(caused, ProblemKind.ROUTE_FAILING, "; requests fail at ")
             + names(caused, ProblemKind.BACKUP_FAILING, "; no backups of ")
             + names(caused, ProblemKind.VOLUME_COPY, "; it has the standby copy of ")
             + names(caused, ProblemKind.IMAGE_LOST, "; no other node can supply the image ");

@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import skep.client.RouteInfo;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.ClusterObject;
@@ -22,6 +23,7 @@ import skep.model.HistoryEntry.EntryType;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Service;
+import skep.model.ServiceMode;
 import skep.model.ServiceSpec.DependencyCondition;
 import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.Task.TaskState;
@@ -30,6 +32,7 @@ import skep.model.Webhook;
 import skep.model.Webhook.Notice;
 import skep.notices.NoticeReconciler.TroubleChange;
 import skep.reconcile.World;
+import skep.view.ServiceHealth;
 import skep.watch.ProblemList;
 import skep.watch.SwarmReports;
 
@@ -213,6 +216,56 @@ class NoticeReconcilerTest {
     record(EntryType.CHANGE, node, "remove");
     assertThat(during(Duration.ofMinutes(2))).isEqualTo("node n2 was removed");
     assertThat(webhook().troubles()).isEmpty();
+  }
+
+  @Test
+  void a_route_that_fails_without_its_dependency_is_part_of_the_dead_nodes_problem() {
+    var needs = new TreeMap<>(Map.of("web", DependencyCondition.SERVICE_STARTED));
+    world.service(World.spec("front", ServiceMode.replicated(1)).withDependsOn(needs));
+    world.service("other", 1).run();
+    pinWeb(List.of("node.id==n2"));
+    world.nodeState("n2", NodeState.DOWN);
+    world.run();
+    world.pass(Duration.ofMinutes(1));
+    var state = world.state();
+    var nodes = List.copyOf(state.nodes().values());
+    var services =
+        state.services().values().stream()
+            .map(
+                it ->
+                    ServiceHealth.of(
+                        it,
+                        List.copyOf(state.tasksOfService(it.id()).values()),
+                        nodes,
+                        world.now()))
+            .toList();
+    var routes = List.of(failingRoute("front"), failingRoute("other"));
+    var reports =
+        new SwarmReports(List.of(), List.of(), routes, List.of(), SwarmReports.NONE.data());
+
+    assertThat(ProblemList.of(services, nodes, List.of(), reports, world.now()))
+        .extracting(problem -> problem.text())
+        .containsExactly(
+            "n2 is down; web waits for it; requests fail at front.test", "other.test: failing");
+  }
+
+  private RouteInfo failingRoute(String service) {
+    var id = world.state().serviceIds().get(service);
+    return new RouteInfo(
+        service + ".test",
+        id,
+        service,
+        80,
+        "",
+        List.of(),
+        RouteInfo.FAILING,
+        List.of(),
+        1,
+        1,
+        0,
+        0,
+        List.of(),
+        List.of());
   }
 
   @Test
