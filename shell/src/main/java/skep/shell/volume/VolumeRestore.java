@@ -26,6 +26,7 @@ import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.VolumeInfo.CopyRole;
+import skep.model.VolumeInfo.VolumeState;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
 import skep.project.volume.BackupClient;
@@ -280,6 +281,9 @@ final class VolumeRestore {
     for (var each : replaced) {
       if (StandbyText.isLost(each)) {
         context.warn("LOST: everything that was written to %s after that.".formatted(each.name()));
+      }
+      if (each.state() == VolumeState.MISSING) {
+        continue;
       }
       context.warn(
           "The current data of %s (%s) is set aside%s."
