@@ -82,6 +82,7 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
           new KnownLabel("skep.socket-access", RESERVED, SetBy.USERS),
           new KnownLabel("skep.owner", RESERVED, SetBy.USERS),
           new KnownLabel("skep.address", RESERVED, SetBy.USERS),
+          new KnownLabel("skep.leaving", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.allow-route-overlap", RESERVED, SetBy.USERS),
           new KnownLabel("skep.compose.in-place", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.claimed-by", RESERVED, SetBy.SKEP),
