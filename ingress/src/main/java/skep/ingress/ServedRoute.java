@@ -63,7 +63,7 @@ public final class ServedRoute {
     return pages;
   }
 
-  boolean isInMaintenance() {
+  public boolean isInMaintenance() {
     return route.maintenance().isPresent();
   }
 

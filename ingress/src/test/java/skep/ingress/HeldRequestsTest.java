@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +28,7 @@ import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
+import skep.model.Maintenance.MaintenanceSpec;
 import skep.model.RouteLabels;
 
 /// Requests and TCP connections wait while the table has a hold time and no task accepts them.
@@ -35,6 +39,7 @@ class HeldRequestsTest extends DataPathFixture {
 
   private final List<String> taken = new CopyOnWriteArrayList<>();
   private String label = "80/http";
+  private Optional<MaintenanceSpec> maintenance = Optional.empty();
   private String serviceId = "s1";
   private int tcpPort;
   private int taskPort;
@@ -49,12 +54,13 @@ class HeldRequestsTest extends DataPathFixture {
   private void table(int holdMillis, Backend... tasks) {
     var route =
         new HttpRoute(
-            RouteLabels.route("a.test", label),
-            serviceId,
-            "web",
-            List.of(tasks),
-            List.of(),
-            holdMillis);
+                RouteLabels.route("a.test", label),
+                serviceId,
+                "web",
+                List.of(tasks),
+                List.of(),
+                holdMillis)
+            .withPages(maintenance, new TreeMap<>());
     var published =
         new PortRoute(
             PublishedPort.tcp(tcpPort),
@@ -197,6 +203,18 @@ class HeldRequestsTest extends DataPathFixture {
     table(0, task());
 
     assertFails(kind, client);
+  }
+
+  @Test
+  void it_does_not_reach_the_task_once_maintenance_has_begun() throws IOException {
+    table(LONG);
+    var client = held("http");
+
+    listen();
+    maintenance = Optional.of(new MaintenanceSpec("", List.of(), Duration.ofMinutes(1)));
+    table(0, task());
+
+    assertFails("http", client);
   }
 
   @ParameterizedTest

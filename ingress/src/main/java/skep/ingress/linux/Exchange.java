@@ -35,6 +35,7 @@ final class Exchange {
   private final EpollLoop loop;
   private final ServedRoute route;
   private final RouteSpec spec;
+  private final boolean wasInMaintenance;
   private final TaskConnector connector;
   private final MessageBody requestBody;
   private final MessageBody responseBody = new MessageBody();
@@ -65,6 +66,7 @@ final class Exchange {
     this.loop = client.loop;
     this.route = decision.route();
     this.spec = decision.spec();
+    this.wasInMaintenance = route.isInMaintenance();
     this.requestBody = client.requestBody;
     this.isHeadRequest = request.isHead();
     this.isVersion11 = request.isVersion11();
@@ -121,9 +123,10 @@ final class Exchange {
     return isResponding;
   }
 
-  /// Whether the route still has the options under which the request was admitted and rewritten.
+  /// Whether the route still has the options under which the request was admitted and rewritten,
+  /// and no maintenance has begun since.
   boolean isRouteUnchanged() {
-    return route.spec().equals(spec);
+    return route.spec().equals(spec) && (wasInMaintenance || !route.isInMaintenance());
   }
 
   MemoryBudget.Kind kind() {
