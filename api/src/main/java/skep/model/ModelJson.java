@@ -48,6 +48,7 @@ public final class ModelJson {
           Deployment.DeploymentVerdict.class,
           Deployment.RolloutPhase.class,
           HistoryEntry.EntryType.class,
+          Maintenance.MaintenanceScope.class,
           NodeRole.class,
           NodeState.class,
           Availability.class,

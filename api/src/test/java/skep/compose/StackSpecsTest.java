@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import skep.compose.ComposeNode.Mapping;
 import skep.compose.Shape.Use;
+import skep.model.CanaryRule;
 import skep.spec.ProjectBackup;
 import skep.text.Value;
 import skep.text.YamlText;
@@ -110,8 +111,8 @@ class StackSpecsTest {
 
     var missing = new ArrayList<>(honoured("", ComposeKeys.file(Dialect.STACK)));
     missing.removeAll(used);
-    // Only `up` acts on it, see ComposeAppTest.
-    missing.removeIf(key -> key.startsWith(ProjectBackup.KEY));
+    // Only `up` acts on them, see ComposeAppTest.
+    missing.removeIf(key -> key.startsWith(ProjectBackup.KEY) || key.contains(CanaryRule.KEY));
     // Docker's client ignores it, see PageFilesTest.
     missing.removeIf(key -> key.startsWith(PageFiles.KEY));
     assertThat(missing).isEmpty();
