@@ -123,7 +123,8 @@ final class SlotKeeper {
     if (handover.isEmpty()) {
       return newest.state() != TaskState.RUNNING;
     }
-    if (hasCanary()) {
+    // An outdated successor is about to be replaced itself.
+    if (hasCanary() || service.isOutdated(newest, inputs.state()::node)) {
       return true;
     }
     var end = handover.get().endsAt(inputs.now());

@@ -294,6 +294,17 @@ final class CanariesTest {
   }
 
   @Test
+  void a_later_version_without_one_takes_its_place_and_not_the_old_task() {
+    mode = ServiceMode.replicated(1);
+    canary();
+    var service = service("web");
+
+    world.ask(new ControlRequest.UpdateService(service.id(), service.version().index(), web(3)));
+
+    assertThat(images("web")).containsExactly("web:1", "web:3");
+  }
+
+  @Test
   void dependents_wait_for_its_verdict() {
     mode = ServiceMode.replicated(1);
     var needs = new TreeMap<>(Map.of("web", DependencyCondition.SERVICE_HEALTHY));
