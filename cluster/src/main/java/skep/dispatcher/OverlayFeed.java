@@ -13,6 +13,7 @@ import skep.model.Canary;
 import skep.model.Cluster;
 import skep.model.Network;
 import skep.model.Node;
+import skep.model.RemovedService;
 import skep.model.Service;
 import skep.model.Task;
 import skep.overlay.table.OverlayRouter;
@@ -53,7 +54,7 @@ final class OverlayFeed {
     places.clear();
     services.clear();
     networks.clear();
-    touchedServices.addAll(state.services().keySet());
+    touchedServices.addAll(OverlayRouter.serviceIds(state));
     isAllTouched = true;
     var before = table;
     update(state);
@@ -68,6 +69,7 @@ final class OverlayFeed {
       switch (after.subject(action, before).orElse(null)) {
         case Task task -> touchedServices.add(task.serviceId());
         case Service service -> touchedServices.add(service.id());
+        case RemovedService removed -> touchedServices.add(removed.id());
         case Canary canary -> touchedServices.add(canary.id());
         case Network network -> touchedNetworks.add(network.id());
         case Cluster _ -> isAllTouched = true;
