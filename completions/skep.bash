@@ -218,8 +218,8 @@ _skep() {
     takes=' --ansi --confirm --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose create')
-    flags='--all-resources --ansi --build --compatibility --confirm --detach -d --dry-run --env-file --file -f --force-recreate --images-from --in-place --keep-data --movable --no-ansi --no-backups --no-build --no-deps --no-in-place --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-pull --remove-orphans --reset --restore --restore-at --restore-from --restore-skip --scale --send --share-data --start-empty --use-directory --verbose --wait --with-registry-auth --yes -y --help'
-    takes=' --ansi --confirm --env-file --file -f --images-from --parallel --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-skip --scale --send '
+    flags='--all-resources --ansi --build --canary --canary-share --compatibility --confirm --detach -d --dry-run --env-file --file -f --force-recreate --images-from --in-place --keep-data --movable --no-ansi --no-backups --no-build --no-deps --no-in-place --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-pull --remove-orphans --reset --restore --restore-at --restore-from --restore-skip --scale --send --share-data --start-empty --use-directory --verbose --wait --with-registry-auth --yes -y --help'
+    takes=' --ansi --canary --canary-share --confirm --env-file --file -f --images-from --parallel --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-skip --scale --send '
     ;;
   'compose down')
     flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --purge --remove-orphans --rmi --timeout -t --verbose --volumes -v --yes -y --help'
@@ -282,8 +282,8 @@ _skep() {
     flags='--system --help'
     ;;
   'compose up')
-    flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --compatibility --confirm --detach -d --dry-run --env-file --exit-code-from --file -f --force-recreate --images-from --in-place --interrupt --keep-data --menu --movable --no-ansi --no-attach --no-backups --no-build --no-color --no-deps --no-in-place --no-log-prefix --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --reset --restore --restore-at --restore-from --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --use-directory --verbose --wait --wait-timeout --with-registry-auth --yes -y --help'
-    takes=' --ansi --attach --confirm --env-file --exit-code-from --file -f --images-from --no-attach --parallel --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-skip --scale --send --timeout -t --wait-timeout '
+    flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --canary --canary-share --compatibility --confirm --detach -d --dry-run --env-file --exit-code-from --file -f --force-recreate --images-from --in-place --interrupt --keep-data --menu --movable --no-ansi --no-attach --no-backups --no-build --no-color --no-deps --no-in-place --no-log-prefix --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --reset --restore --restore-at --restore-from --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --use-directory --verbose --wait --wait-timeout --with-registry-auth --yes -y --help'
+    takes=' --ansi --attach --canary --canary-share --confirm --env-file --exit-code-from --file -f --images-from --no-attach --parallel --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-skip --scale --send --timeout -t --wait-timeout '
     ;;
   'compose version')
     flags='--all-resources --ansi --compatibility --dry-run --env-file --file --format -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --short --verbose --help'
@@ -841,8 +841,8 @@ _skep() {
     takes=' --prefix '
     ;;
   'up')
-    flags='--build --confirm --detach -d --dry-run --env-file --file -f --force-recreate --images-from --in-place --interrupt --keep-data --movable --no-backups --no-build --no-deps --no-in-place --no-wait --profile --project-directory --project-name -p --pull --quiet -q --remove-orphans --reset --restore --restore-at --restore-from --restore-skip --send --share-data --start-empty --timeout --use-directory --wait --with-registry-auth --yes -y --help'
-    takes=' --confirm --env-file --file -f --images-from --profile --project-directory --project-name -p --pull --restore-at --restore-from --restore-skip --send --timeout --scale '
+    flags='--build --canary --canary-share --confirm --detach -d --dry-run --env-file --file -f --force-recreate --images-from --in-place --interrupt --keep-data --movable --no-backups --no-build --no-deps --no-in-place --no-wait --profile --project-directory --project-name -p --pull --quiet -q --remove-orphans --reset --restore --restore-at --restore-from --restore-skip --send --share-data --start-empty --timeout --use-directory --wait --with-registry-auth --yes -y --help'
+    takes=' --canary --canary-share --confirm --env-file --file -f --images-from --profile --project-directory --project-name -p --pull --restore-at --restore-from --restore-skip --send --timeout --scale '
     ;;
   'version')
     flags='--format -f --help'
