@@ -122,7 +122,7 @@ class BootstrapLayersTest {
         .resideInAnyPackage("java.io", "java.net..", "java.nio.file..", "java.util.concurrent..")
         .orShould()
         .dependOnClassesThat()
-        .haveNameMatching("skep\\.base\\.(?!Backoff|Hashes).*")
+        .haveNameMatching("skep\\.base\\.(?!Backoff|Failures|Hashes).*")
         .check(CLASSES);
     noClasses()
         .that()
