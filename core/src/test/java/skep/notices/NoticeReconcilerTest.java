@@ -250,7 +250,7 @@ class NoticeReconcilerTest {
   }
 
   private RouteInfo failingRoute(String service) {
-    var id = world.state().serviceIds().get(service);
+    var id = world.state().serviceIds().getOrDefault(service, "");
     return new RouteInfo(
         service + ".test",
         id,

@@ -52,6 +52,7 @@ final class KeeperDialog implements Secrets {
     this.out = new DataOutputStream(new BufferedOutputStream(out));
   }
 
+  @SuppressWarnings("EnumOrdinal") // the wire format numbers the topics in their order
   synchronized void send(Topic topic, String... words) throws IOException {
     out.writeByte(topic.ordinal());
     out.writeByte(words.length);

@@ -51,6 +51,8 @@ final class KeptConnectionTest {
   private volatile Instant now = Instant.parse("2026-01-01T00:00:00Z");
   private Map<String, String> environment;
   private FakeDaemon daemon;
+
+  @SuppressWarnings("NullAway.Init") // only the tests that start a keeper use it
   private LoginKeeper keeper;
 
   private final class FakeLogin implements ManagerLogin {
@@ -158,7 +160,7 @@ final class KeptConnectionTest {
   /// The keeper notices on another thread that a command has left.
   private void awaitEnd() throws InterruptedException {
     while (keeper.tick()) {
-      Thread.yield();
+      Thread.sleep(1);
     }
     assertThat(login.isClosed).isTrue();
   }
