@@ -118,6 +118,7 @@ class GrpcRoutesTest extends DataPathFixture {
             echo(socket);
             return;
           }
+          socket.setTcpNoDelay(true); // The reset would discard a frame that waits to be sent.
           var peer = new Http2Peer(socket, Http2Session.server(new HeadEncoder()));
           peer.readTo(Objects.requireNonNull(peer.next()), "\r\n0\r\n\r\n");
           peer.flush();
