@@ -221,8 +221,8 @@ _skep() {
     takes=' --ansi --confirm --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose create')
-    flags='--all-resources --ansi --build --canary --canary-share --compatibility --confirm --detach -d --dry-run --env-file --file -f --force-recreate --images-from --in-place --keep-data --movable --no-ansi --no-backups --no-build --no-deps --no-in-place --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-pull --remove-orphans --reset --restore --restore-at --restore-from --restore-skip --scale --send --share-data --start-empty --use-directory --verbose --wait --with-registry-auth --yes -y --help'
-    takes=' --ansi --canary --canary-share --confirm --env-file --file -f --images-from --parallel --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-skip --scale --send '
+    flags='--all-resources --ansi --build --compatibility --confirm --detach -d --dry-run --env-file --file -f --force-recreate --images-from --in-place --keep-data --movable --no-ansi --no-backups --no-build --no-deps --no-in-place --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-pull --remove-orphans --reset --restore --restore-at --restore-from --restore-skip --scale --send --share-data --start-empty --use-directory --verbose --wait --with-registry-auth --yes -y --help'
+    takes=' --ansi --confirm --env-file --file -f --images-from --parallel --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-skip --scale --send '
     ;;
   'compose down')
     flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --purge --remove-orphans --rmi --timeout -t --verbose --volumes -v --yes -y --help'

@@ -39,7 +39,13 @@ final class ComposeCreate {
                     flag("--no-recreate", "", "Leave deployed services as they are"),
                     flag("--quiet-pull", "", "No progress of pulls (the default)"),
                     many("--scale", "Replicas of a service, until the next up: SERVICE=NUMBER")),
-                List.of("--interrupt", "--no-wait", "--quiet", "--timeout")))
+                List.of(
+                    "--canary",
+                    "--canary-share",
+                    "--interrupt",
+                    "--no-wait",
+                    "--quiet",
+                    "--timeout")))
         .examples("skep compose create")
         .deploysProject()
         .runs(ComposeCreate::run);
