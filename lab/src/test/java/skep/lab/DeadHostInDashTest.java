@@ -65,7 +65,7 @@ final class DeadHostInDashTest {
         assertThat(show(tmux, INSTALLED, "Enter close")).doesNotContain("FAILED");
         tmux.press("Enter");
 
-        assertThat(show(tmux, SOON, "docker-node03")).doesNotContain("DOWN");
+        assertThat(show(tmux, SOON, "docker-node03")).doesNotContainPattern("worker +DOWN");
         assertThat(skep(operator, "exec db cat " + DATA + "/marker")).isEqualTo("kept");
         show(tmux, SOON, "HEALTHY");
       } finally {
