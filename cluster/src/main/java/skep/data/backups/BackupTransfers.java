@@ -200,15 +200,15 @@ record BackupTransfers(
   }
 
   /// A client that is lost after it has the name may have asked for the installation, so the copy
-  /// stays then.
+  /// stays then. The write can also fail because the client has read the name and left.
   private void handOver(String name, TransferStream stream) throws IOException {
     try {
       stream.requireConnected();
-      stream.writeText(name);
     } catch (IOException e) {
       copies.delete(name);
       throw e;
     }
+    stream.writeText(name);
   }
 
   void discard(String name, TransferStream stream) throws IOException {
