@@ -20,10 +20,10 @@ final class DocsTest {
   private static final Pattern FOR_OTHER_HOSTS =
       Pattern.compile("skep (bootstrap|swarm (init|join|update --encrypt-ports)).*");
 
-  /// Pages that need a deployed project. `GuideTest`, `RunbooksTest`, `TeamTest` and `NightTest`
-  /// cover their commands.
+  /// Pages that need a deployed project. `GuideTest`, `RunbooksTest`, `TeamTest`, `NightTest` and
+  /// `MaintenanceTest` cover their commands.
   private static final List<String> WITH_PROJECT =
-      List.of("guide.md", "runbooks.md", "team.md", "stats.md");
+      List.of("guide.md", "runbooks.md", "team.md", "stats.md", "maintenance.md");
 
   /// What the reader of a page has already.
   private static final Map<String, String> GIVEN =
@@ -59,7 +59,12 @@ final class DocsTest {
         skep.shell(1, "cd /tmp; " + GIVEN.getOrDefault(page.getFileName().toString(), "")).ok();
         for (var command : commands(page)) {
           var result = skep.shell(1, "cd /tmp; " + command.replace("IMAGE", "nginx"));
-          assertThat(result.exit()).as("%s: %s%n%s", page, command, result).isZero();
+          if (command.contains("--webhook https://hooks.example.com")) {
+            // Nobody receives the example's first notice.
+            assertThat(result.stderr()).contains("does not get its notices");
+          } else {
+            assertThat(result.exit()).as("%s: %s%n%s", page, command, result).isZero();
+          }
           typed.add(command);
         }
         skep.shell(1, "skep service ls -q | xargs -r skep service rm").ok();
