@@ -42,7 +42,17 @@ class CanaryRoutesTest extends DataPathFixture {
 
   private void serve(String label, Backend old, Optional<CanaryRoute> canary) {
     var spec = RouteLabels.route("a.test", label);
-    var route = new HttpRoute(spec, "s1", "web", List.of(old), List.of(), 0, canary, Optional.empty(), new TreeMap<>());
+    var route =
+        new HttpRoute(
+            spec,
+            "s1",
+            "web",
+            List.of(old),
+            List.of(),
+            0,
+            canary,
+            Optional.empty(),
+            new TreeMap<>());
     var table =
         new IngressTable(++tables, List.of(), new HttpPorts(port, port + 1), List.of(route));
     assertThat(path.apply(table).problems()).isEmpty();
