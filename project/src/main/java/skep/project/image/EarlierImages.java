@@ -8,7 +8,6 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.compose.StackSpecs;
 import skep.model.ComposeLabels;
-import skep.model.KeptImages;
 import skep.model.KeptImages.KeptImage;
 import skep.model.PushedImage;
 import skep.model.Service;
