@@ -75,7 +75,7 @@ _skep() {
   fi
   case $command in
   '')
-    choices='bootstrap certificate compose config context env image ingress job maintenance middleware network node registry route secret service stack swarm user volume changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps rehearse restart run scale start stats stop top uninstall up version why'
+    choices='bootstrap certificate compose config context env image ingress job maintenance middleware network node registry route secret service stack swarm user volume backup changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps rehearse restart run scale start stats stop top uninstall up version why'
     flags='--context --help -h --version -v --command -c --file -f --keep-going --ascii'
     ;;
   bootstrap)
@@ -754,6 +754,10 @@ _skep() {
   'volume verify')
     flags='--command --confirm --known-hosts-secret --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --help'
     takes=' --command --confirm --known-hosts-secret --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout '
+    ;;
+  'backup')
+    flags='--confirm --file -f --keep --known-hosts-file --password-file --project-directory --project-name -p --repo --s3-key-file --s3-key-id-file --s3-region --schedule --setup --ssh-key-file --verify --help'
+    takes=' --confirm --file -f --keep --known-hosts-file --password-file --project-directory --project-name -p --repo --s3-key-file --s3-key-id-file --s3-region --schedule --ssh-key-file '
     ;;
   'changes')
     flags='--format --since --tail -n --help'

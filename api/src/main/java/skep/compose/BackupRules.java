@@ -7,9 +7,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.compose.ComposeNode.Mapping;
+import skep.model.StandbyPolicy;
+import skep.model.Volume;
 import skep.spec.ProjectBackup;
 
-/// Turns the project's backup settings into labels of its services.
+/// Turns the project's backup settings into labels of its services and volumes.
 record BackupRules(ComposeProject project) {
   /// The secrets that the settings name, which no service needs to mount.
   static List<String> credentials(Mapping file) {
@@ -36,7 +38,7 @@ record BackupRules(ComposeProject project) {
       project.faults().fault(place, "", e);
     }
     return ComposeProject.eachService(
-        file,
+        withStandby(file, settings.get(), labels),
         (name, service) -> {
           var own =
               Optional.ofNullable(commands.get(name))
@@ -47,6 +49,37 @@ record BackupRules(ComposeProject project) {
           own.forEach((label, value) -> all.put(label, ComposeNode.text(value, place)));
           return service.with("deploy", deploy.with("labels", new Mapping(all, place)));
         });
+  }
+
+  /// Gives the label to each volume that is the project's own, holds data and has not decided.
+  private Mapping withStandby(Mapping file, ComposeNode settings, Map<String, String> labels) {
+    var interval = settings.text(ProjectBackup.STANDBY);
+    if (interval.isEmpty()) {
+      return file;
+    }
+    var place = settings.get(ProjectBackup.STANDBY).orElseThrow().place();
+    var label = StandbyPolicy.INTERVAL_LABEL;
+    var key = ProjectBackup.KEY + "." + ProjectBackup.STANDBY;
+    StandbyPolicy.fault(label, interval)
+        .ifPresent(fault -> project.faults().fault(place, "", fault.replace(label, key)));
+    var excluded = ProjectBackup.of(labels).orElseThrow().excluded();
+    var volumes = new LinkedHashMap<>(file.fields("volumes"));
+    volumes.replaceAll(
+        (name, volume) -> {
+          var own = new LinkedHashMap<>(volume.fields("labels"));
+          if (StackSpecs.isExternal(volume)
+              || volume
+                  .mapping("labels")
+                  .map(it -> it.text(Volume.SCRATCH_LABEL))
+                  .equals(Optional.of("true"))
+              || excluded.contains(scoped(file, "volumes", name))) {
+            return volume;
+          }
+          own.putIfAbsent(label, ComposeNode.text(interval, place));
+          return new Mapping(new LinkedHashMap<>(volume.asFields()), volume.place())
+              .with("labels", new Mapping(own, place));
+        });
+    return file.with("volumes", new Mapping(volumes, file.place()));
   }
 
   /// The commands of verifications, by service.

@@ -380,6 +380,7 @@ final class ComposeKeys {
                 ProjectBackup.NAMES.stream().map(name -> key(name, TEXT)),
                 Stream.of(
                     key(ProjectBackup.EXCLUDE, TEXTS),
+                    key(ProjectBackup.STANDBY, TEXT),
                     key(ProjectBackup.VERIFY_COMMAND, map(TEXT).or(TEXT))))
             .toArray(KnownKey[]::new));
   }

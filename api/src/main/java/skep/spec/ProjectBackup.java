@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import skep.model.BackupPlan.BackupRepository;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ProjectMount;
@@ -22,6 +23,12 @@ public record ProjectBackup(BackupOptions options, List<String> excluded) {
 
   /// One command for all services, or one for each of some.
   public static final String VERIFY_COMMAND = "verify-command";
+
+  /// The interval of standby copies. It becomes a label of the volumes, not of the services.
+  public static final String STANDBY = "standby";
+
+  /// Leaves room for the rest of a secret's name, which has at most 64 characters.
+  private static final int PROJECT_CHARS_MAX = 40;
 
   /// The options that make sense for every volume.
   public static final List<String> NAMES =
@@ -65,6 +72,22 @@ public record ProjectBackup(BackupOptions options, List<String> excluded) {
 
   public boolean excludes(Mount mount) {
     return namesOf(mount).stream().anyMatch(excluded::contains);
+  }
+
+  /// The secret in which `skep backup --setup` stores a credential. If that is taken, a number
+  /// follows.
+  ///
+  /// @param credential an option's name without `-secret`
+  public static String credentialName(String project, String credential) {
+    return project.substring(0, Math.min(project.length(), PROJECT_CHARS_MAX))
+        + "-backup-"
+        + credential;
+  }
+
+  /// Whether `skep backup --setup` has made this repository for the project.
+  public static boolean isSetUpFor(String project, BackupRepository repository) {
+    return repository.location().endsWith("/" + project)
+        && repository.passwordSecret().startsWith(credentialName(project, "password"));
   }
 
   /// The name of the snapshots with a project's secrets. No volume can have it.

@@ -576,6 +576,31 @@ class ComposeAppTest {
   }
 
   @Test
+  void the_standby_setting_labels_the_volumes_that_have_not_decided() throws ComposeException {
+    var text =
+        """
+        services: {web: {image: x, volumes: ["a:/a", "b:/b", "c:/c", "d:/d", "e:/e", "f:/f", /g]}}
+        volumes:
+          a:
+          b: {labels: [x=y]}
+          c: {labels: {skep.standby: "off"}}
+          d: {labels: {skep.scratch: true}}
+          e: {external: true}
+          f: {}
+        x-skep-backup: {repo: /b, password-secret: pw, exclude: [f], standby: %s}
+        """;
+    var specs = up(text.formatted("5m")).specs();
+
+    assertThat(at(specs, "web", "TaskTemplate.ContainerSpec.Mounts").items())
+        .extracting(mount -> mount.at("VolumeOptions.Labels").get("skep.standby").text())
+        .containsExactly("5m", "5m", "off", "", "", "", "5m");
+    assertThat(at(specs, "web", "Labels").fields().keySet())
+        .noneMatch(it -> it.contains("standby"));
+    assertThatThrownBy(() -> up(text.formatted("1s")))
+        .hasMessageContaining("invalid value \"1s\" for x-skep-backup.standby");
+  }
+
+  @Test
   void a_verify_command_is_for_all_services_or_for_the_named_ones() throws Exception {
     var text =
         """

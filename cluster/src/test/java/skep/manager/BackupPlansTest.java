@@ -130,6 +130,23 @@ class BackupPlansTest {
   }
 
   @Test
+  void a_backup_on_request_counts_for_a_later_plan_with_its_repository() {
+    Map.of("data", "/backups", "keys", "/elsewhere")
+        .forEach(
+            (volume, repository) -> {
+              var options = new TreeMap<>(Map.of("repo", repository, "password-secret", "pw"));
+              ask(volume, new BackupChange.StartRun(options));
+              succeed(volume);
+              schedule(volume);
+            });
+
+    assertThat(stored("data").lastPlanned()).isPresent();
+    assertThat(new VolumeView(world.state()).find("wal").backup().orElseThrow().volume())
+        .isEqualTo("data");
+    assertThat(stored("keys").lastPlanned()).isEmpty();
+  }
+
+  @Test
   void a_backup_begins_once_at_its_time_and_covers_the_volumes_of_the_task() {
     schedule("data");
     var first = next("data");

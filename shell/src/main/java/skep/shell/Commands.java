@@ -37,6 +37,7 @@ import skep.shell.system.EventsCommand;
 import skep.shell.system.StatsCommand;
 import skep.shell.system.SystemCommands;
 import skep.shell.user.UserCommands;
+import skep.shell.volume.ProjectBackupCommand;
 import skep.shell.volume.VolumeBackupCommands;
 import skep.shell.volume.VolumeCommands;
 
@@ -55,6 +56,7 @@ public final class Commands {
     others.add(DashCommand.command("top", "Show the dashboard; another name for dash"));
     others.add(EventsCommand.command());
     others.add(PortForward.command());
+    others.add(ProjectBackupCommand.command());
     others.add(RehearseCommand.command());
     others.add(ServiceRun.command());
     others.add(StatsCommand.command());

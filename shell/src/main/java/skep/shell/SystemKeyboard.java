@@ -25,6 +25,9 @@ public final class SystemKeyboard implements Keyboard {
 
   @Override
   public String line(String prompt) {
+    if (!isAttended() && canAskSecret()) {
+      return RawTerminal.readLine(SafeText.of(prompt)).orElse("");
+    }
     return console().map(terminal -> terminal.readLine("%s", SafeText.of(prompt))).orElse("");
   }
 

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import skep.cron.CronSchedule;
 import skep.data.volumes.BackupSources.BackupObstacle;
@@ -159,7 +160,7 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
 
   /// With another plan. A failure stays until a backup succeeds, or the schedule ends.
   public VolumeBackup planned(VolumeBackup backup, BackupPlan plan) {
-    var changed = backup.withPlan(Optional.of(plan));
+    var changed = withEarlierBackup(backup, plan).withPlan(Optional.of(plan));
     if (plan.schedule().isEmpty()) {
       return unscheduled(changed);
     }
@@ -169,6 +170,19 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
     return plan.schedule().equals(backup.schedule())
         ? changed
         : changed.withNextRun(plan.schedule().map(this::next));
+  }
+
+  /// A backup on request counts as the first one of a plan that would have made the same.
+  private static VolumeBackup withEarlierBackup(VolumeBackup backup, BackupPlan plan) {
+    Predicate<BackupResult> fits =
+        result ->
+            result.isRestorable()
+                && plan.command().isEmpty()
+                && result.destination().equals(plan.repository().location());
+    return backup.lastBackup().filter(fits).isPresent()
+            && backup.lastPlanned().filter(fits).isEmpty()
+        ? backup.withLastPlanned(backup.lastBackup())
+        : backup;
   }
 
   public static VolumeBackup unscheduled(VolumeBackup backup) {

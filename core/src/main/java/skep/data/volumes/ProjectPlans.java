@@ -98,7 +98,7 @@ public record ProjectPlans(VolumeFacts facts) {
     var repository = run.plan().repository();
     return run.source().volumes().stream()
         .flatMap(volume -> facts.usersIncludingStopped(volume).stream())
-        .filter(service -> settings(service).filter(it -> isIn(it, repository)).isPresent())
+        .filter(service -> isOwn(service, repository))
         .map(Service::stack)
         .findFirst()
         .map(
@@ -134,6 +134,14 @@ public record ProjectPlans(VolumeFacts facts) {
       }
     }
     return names;
+  }
+
+  /// The first backup of `skep backup --setup` precedes the settings, and must be as complete as
+  /// the later ones.
+  private static boolean isOwn(Service service, BackupRepository repository) {
+    return settings(service)
+        .map(it -> isIn(it, repository))
+        .orElseGet(() -> ProjectBackup.isSetUpFor(service.stack(), repository));
   }
 
   private static boolean isIn(ProjectBackup settings, BackupRepository repository) {

@@ -78,7 +78,8 @@ public record Console(
       return false;
     }
 
-    /// Whether a user can type a password. That also works while input or output is redirected.
+    /// Whether a user can type a password, or a [#line] that goes with it. That also works while
+    /// input or output is redirected.
     default boolean canAskSecret() {
       return isAttended();
     }

@@ -43,15 +43,24 @@ public final class RawTerminal implements AutoCloseable {
   ///
   /// @return empty without a terminal
   public static Optional<char[]> readSecret(String prompt) {
-    var quiet = open("-echo", "echonl");
-    if (quiet.isEmpty()) {
+    return ask(prompt, "-echo", "echonl").map(String::toCharArray);
+  }
+
+  /// The same, but shows what is typed.
+  public static Optional<String> readLine(String prompt) {
+    return ask(prompt, "echo");
+  }
+
+  private static Optional<String> ask(String prompt, String... settings) {
+    var terminal = open(settings);
+    if (terminal.isEmpty()) {
       return Optional.empty();
     }
-    try (var _ = quiet.get();
+    try (var _ = terminal.get();
         var out = new FileOutputStream(TERMINAL);
         var in = new BufferedReader(new FileReader(TERMINAL, UTF_8))) {
       out.write(prompt.getBytes(UTF_8));
-      return Optional.ofNullable(in.readLine()).map(String::toCharArray);
+      return Optional.ofNullable(in.readLine());
     } catch (IOException _) {
       return Optional.empty();
     }

@@ -28,7 +28,7 @@ public final class NameSlots {
 
     public static NameForm of(Command command) {
       var path = command.path();
-      if (path.getFirst().equals("compose") || path.equals(List.of("up"))) {
+      if (path.getFirst().equals("compose") || path.getFirst().matches("up|backup")) {
         return SHORT;
       }
       return path.getLast().equals("create") || deletes(command) ? FULL : SHORT_OR_FULL;

@@ -18,11 +18,22 @@ import skep.project.volume.BackupClient;
 /// Starts a run on a volume's node, and shows its steps until it ends.
 ///
 /// @param noun `backup` or `verification`
-record BackupWait(BackupClient client, String noun) {
+/// @param ifInterrupted what to tell the user then; empty: the caller does
+record BackupWait(BackupClient client, String noun, Optional<String> ifInterrupted) {
   private static final Duration POLL = Duration.ofMillis(300);
 
   /// An election takes seconds, and the backup continues meanwhile.
   private static final Duration LEADER_WAIT = Duration.ofMinutes(1);
+
+  /// For a run that outlasts an interrupt of the command.
+  BackupWait(BackupClient client, String noun) {
+    this(
+        client,
+        noun,
+        Optional.of(
+            "the %s continues; see `skep volume inspect --pretty %s`"
+                .formatted(noun, client.volume())));
+  }
 
   /// @param route the last part of the path that starts it
   BackupResult run(
@@ -31,12 +42,10 @@ record BackupWait(BackupClient client, String noun) {
       Function<VolumeBackup, Optional<BackupResult>> lastResult) {
     var context = client.context();
     var started = context.api().post(client.path(route), client.request(options));
-    var stillRunning =
-        "the %s continues; see `skep volume inspect --pretty %s`".formatted(noun, client.volume());
-    try (var _ = context.pacer().onInterrupt(() -> context.warn(stillRunning))) {
+    try (var _ = context.pacer().onInterrupt(() -> ifInterrupted.ifPresent(context::warn))) {
       return await(ModelJson.read(BackupStarted.class, started).runId(), lastResult);
     } catch (InterruptedException e) {
-      throw UserError.interrupted("interrupted", stillRunning);
+      throw UserError.interrupted("interrupted", ifInterrupted.orElse(""));
     }
   }
 

@@ -161,7 +161,9 @@ public final class VolumeBackupCommands {
     if (options.containsKey("schedule")) {
       return schedule(client, options);
     }
-    return toRepository(options.isEmpty() ? client.planOwner() : client, options);
+    toRepository(
+        new BackupWait(options.isEmpty() ? client.planOwner() : client, "backup"), options);
+    return Exit.OK;
   }
 
   private static Exit resumeRetention(BackupClient client, Arguments arguments) {
@@ -199,9 +201,13 @@ public final class VolumeBackupCommands {
     }
   }
 
-  private static Exit toRepository(BackupClient client, SortedMap<String, String> options) {
+  /// Makes one backup, and prints its result.
+  ///
+  /// @param options empty: those of the volume's plan
+  static BackupResult toRepository(BackupWait wait, SortedMap<String, String> options) {
+    var client = wait.client();
     var context = client.context();
-    var result = new BackupWait(client, "backup").run("run", options, VolumeBackup::lastResult);
+    var result = wait.run("run", options, VolumeBackup::lastResult);
     if (result.takenAt().isEmpty()) {
       throw new UserError(
           Exit.FAILED,
@@ -214,7 +220,7 @@ public final class VolumeBackupCommands {
     if (!result.error().isEmpty()) {
       throw new UserError(Exit.PARTLY_FAILED, SafeText.line(result.error()), "");
     }
-    return Exit.OK;
+    return result;
   }
 
   private static Exit toFile(

@@ -61,6 +61,15 @@ final class VolumeVerify {
     options.putAll(VolumeRestore.repository(arguments));
     options.putAll(BackupFlags.given(arguments, List.of("service")));
     client.stored();
+    verify(client, options);
+    return Exit.OK;
+  }
+
+  /// Makes one verification, and prints its result.
+  ///
+  /// @param options in place of those of the volume's plan
+  static void verify(BackupClient client, SortedMap<String, String> options) {
+    var context = client.context();
     var owner = options.containsKey("repo") ? client : client.planOwner();
     var result =
         NewerManagers.require(
@@ -83,7 +92,6 @@ final class VolumeVerify {
             .formatted(
                 BackupText.summary(result),
                 BackupText.ago(result.takenAt().orElseThrow(), context.pacer().now())));
-    return Exit.OK;
   }
 
   private static Exit schedule(

@@ -50,6 +50,7 @@ final class GuardedCommandsTest {
   /// The arguments of each command that changes the project, by short names.
   private static final String CALLS =
       """
+      backup data
       compose build
       compose cp web:/a b
       compose create

@@ -1,6 +1,7 @@
 #!/bin/sh
 # A stand-in for restic, for repositories in a directory. A snapshot is a plain copy in ID/, and a
-# line in the file `snapshots`.
+# line in the file `snapshots`. A server's repository is the directory with its path, and the S3 key
+# of ID is key-of-ID.
 set -eu
 repo='' password='' host='' time=$(date '+%F %T') tags='' command='' id='' input=''
 for word; do
@@ -21,6 +22,11 @@ fail() {
   exit 1
 }
 
+case $repo in
+  s3:*) [ "$AWS_SECRET_ACCESS_KEY" = "key-of-$AWS_ACCESS_KEY_ID" ] || fail "Access Denied" ;;
+esac
+repo=/${repo#*/}
+
 case $command in
   help) exec echo --sparse ;;
   init) mkdir -p "$repo" && exec cp "$password" "$repo/password" ;;
@@ -30,7 +36,7 @@ esac
 cmp -s "$password" "$repo/password" || fail "wrong password or no key found"
 
 case $command in
-  unlock) ;;
+  cat | unlock) ;;
   backup)
     id=$(od -An -N32 -tx1 /dev/urandom | tr -d ' \n')
     mkdir "$repo/$id"

@@ -1,0 +1,159 @@
+package skep.shell.volume;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import skep.client.ApiPath;
+import skep.data.volumes.BackupLabels;
+import skep.model.BackupInfo;
+import skep.model.Node;
+import skep.model.VolumeInfo;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Console;
+import skep.shell.volume.SetupAnswers.RepositoryCredential;
+import skep.spec.BackupOptions;
+import skep.spec.ProjectBackup;
+
+/// `skep backup --setup`. It stores no plan: the Compose file is to be the only place that has one.
+/// Only that file's lines go to stdout, and only once a backup has worked.
+record BackupSetup(CommandContext context, ProjectVolumes project) {
+  /// @param isInFiles whether the project's files have backup settings
+  Exit run(Arguments arguments, boolean isInFiles) {
+    var volumes = unscheduled(isInFiles);
+    var answers = new SetupAnswers(context, arguments);
+    var settings = settings(arguments, answers.repository());
+    var needed = RepositoryCredential.of(settings.firstEntry().getValue());
+    answers.check(needed);
+    var values = new LinkedHashMap<RepositoryCredential, String>();
+    needed.forEach(credential -> values.put(credential, answers.credential(credential)));
+    if (context.list(Node.class, ApiPath.of("nodes")).size() > 1) {
+      settings.put(ProjectBackup.STANDBY, "5m");
+    }
+    var secrets = new SetupSecrets(context);
+    BackupRound round;
+    try (var _ = context.pacer().onInterrupt(secrets::close);
+        secrets) {
+      values.forEach(
+          (credential, value) ->
+              settings.put(credential.option(), secrets.store(secretName(credential), value)));
+      round = backUp(volumes, settings, secrets);
+    }
+    if (!round.hasBackup()) {
+      throw new UserError(
+          Exit.FAILED,
+          "no backup was made, so nothing is set up",
+          "correct the cause and repeat the command; a repository that exists needs its own password");
+    }
+    round.verify();
+    return conclude(settings, round.exit() == Exit.OK);
+  }
+
+  /// A volume with a schedule of its own keeps it also under the project's settings.
+  private List<String> unscheduled(boolean isInFiles) {
+    if (isInFiles || project.hasSettings()) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "project %s has %s already; nothing was changed"
+              .formatted(project.stack(), ProjectBackup.KEY),
+          (project.hasSettings() ? "`skep backup --verify` tries it" : "`skep up` applies it")
+              + "; to start again, remove the key from the Compose file and run `skep up`");
+    }
+    var names =
+        project.volumes().stream()
+            .filter(volume -> volume.backup().flatMap(BackupInfo::nextRun).isEmpty())
+            .map(VolumeInfo::name)
+            .toList();
+    if (names.isEmpty()) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "each volume of project %s has a backup schedule already; nothing was changed"
+              .formatted(project.stack()),
+          "`skep backup --verify` tries them");
+    }
+    project.volumes().stream()
+        .filter(volume -> !names.contains(volume.name()))
+        .forEach(
+            volume -> context.warn("note: %s keeps its own schedule".formatted(volume.name())));
+    return names;
+  }
+
+  private String secretName(RepositoryCredential credential) {
+    return ProjectBackup.credentialName(project.stack(), credential.word);
+  }
+
+  /// Checked as the leader will check them at `up`. The repository comes first.
+  private SequencedMap<String, String> settings(Arguments arguments, String given) {
+    var settings = repository(given.replace(BackupSnippet.PROJECT, project.stack()));
+    settings.putAll(BackupFlags.given(arguments, List.of("s3-region")));
+    settings.put("schedule", "0 3 * * *");
+    settings.put("keep", "daily=7,weekly=4");
+    settings.putAll(BackupFlags.given(arguments, List.of("schedule", "keep")));
+    settings.put("verify-schedule", "@weekly");
+    BackupFlags.read(new TreeMap<>(settings), BackupLabels::checked);
+    settings.compute(
+        "repo", (_, valid) -> BackupSnippet.location(valid, project.stack(), this::isRepository));
+    BackupFlags.read(new TreeMap<>(settings), BackupOptions::repository);
+    return settings;
+  }
+
+  private SequencedMap<String, String> repository(String location) {
+    var settings = new LinkedHashMap<String, String>();
+    settings.put("repo", location);
+    RepositoryCredential.of(location).forEach(it -> settings.put(it.option(), secretName(it)));
+    return settings;
+  }
+
+  private boolean isRepository(String location) {
+    try {
+      BackupOptions.ofFlags(repository(location)).repository();
+      return true;
+    } catch (IllegalArgumentException _) {
+      return false;
+    }
+  }
+
+  private BackupRound backUp(
+      List<String> volumes, SequencedMap<String, String> settings, SetupSecrets secrets) {
+    var options = new TreeMap<>(settings);
+    options.keySet().retainAll(BackupOptions.REPOSITORY_NAMES);
+    var console = context.console();
+    var toStderr =
+        new Console(console.err(), console.err(), false, console.environment(), console.keyboard());
+    var round = new BackupRound(context.with(toStderr), options);
+    for (var volume : volumes) {
+      if (!round.holds(volume)) {
+        secrets.tryOn(volume);
+        round.backUp(volume, () -> volume, round.hasBackup());
+      }
+      if (round.hasBackup()) {
+        secrets.keep();
+      }
+    }
+    return round;
+  }
+
+  private Exit conclude(SequencedMap<String, String> settings, boolean isComplete) {
+    context.warn(
+        "\nKeep the repository's address, password and keys in a password manager: without them,"
+            + " nobody can read the backups.");
+    context.console().out().print(BackupSnippet.of(settings));
+    context.warn(
+        context.console().isTerminal()
+            ? "\nAdd these lines to the Compose file, then run `skep up`."
+            : "The lines of %s are on stdout. With them in the Compose file, run `skep up`."
+                .formatted(ProjectBackup.KEY));
+    if (settings.containsKey(ProjectBackup.STANDBY)) {
+      context.warn("The standby copies restart the services with volumes once.");
+    }
+    if (!isComplete) {
+      context.warn(
+          "warning: not every volume has a verified backup; after `skep up`, correct the errors"
+              + " above and run `skep backup --verify`");
+    }
+    return isComplete ? Exit.OK : Exit.PARTLY_FAILED;
+  }
+}

@@ -1,0 +1,156 @@
+package skep.shell.volume;
+
+import static skep.shell.kit.Command.Option.flag;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import skep.compose.ComposeConfig;
+import skep.compose.ComposeFaults.ComposeException;
+import skep.model.VolumeBackup.BackupSource;
+import skep.model.VolumeInfo;
+import skep.project.env.DeployRights;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.volume.BackupClient;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Option;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.project.CommandProject;
+import skep.shell.project.ProjectFlags;
+import skep.spec.ProjectBackup;
+
+/// `skep backup`: `volume backup` and `volume verify` for all volumes of a project.
+public final class ProjectBackupCommand {
+  /// The leader derives the plans from a project's settings within a second of `up`.
+  private static final Duration PLAN_WAIT = Duration.ofSeconds(5);
+
+  private static final Duration POLL = Duration.ofMillis(200);
+
+  private ProjectBackupCommand() {}
+
+  public static Command command() {
+    var own =
+        Stream.of(
+            ProjectFlags.FILE,
+            ProjectFlags.DIRECTORY,
+            ProjectFlags.NAME,
+            flag("--setup", "", "Ask for a repository, try it, and print the Compose file's lines"),
+            flag("--verify", "", "Then restore each backup into scratch space and check it"));
+    return Command.of("backup", "Back up the project's volumes, or set that up")
+        .takes(Positionals.any("[VOLUME...]"))
+        .flags(
+            Stream.concat(own, SetupAnswers.FLAGS.stream())
+                .sorted(Comparator.comparing(Option::name))
+                .toList())
+        .examples("skep backup --setup >>compose.yaml", "skep backup", "skep backup --verify data")
+        .changesProject()
+        .runs(ProjectBackupCommand::run);
+  }
+
+  private static Exit run(CommandContext context, Arguments arguments) {
+    boolean isSetup = arguments.isOn("--setup");
+    if (isSetup && !arguments.positionals().isEmpty()) {
+      throw UserError.usage("--setup takes no VOLUME: it covers the whole project", "");
+    }
+    if (!isSetup) {
+      var names = SetupAnswers.FLAGS.stream().map(each -> each.name().substring(2)).toList();
+      BackupFlags.refuse(arguments, names, "without --setup");
+    }
+    var project = open(context, arguments);
+    var user = DeployRights.deployer(context);
+    if (user.isPresent()) {
+      throw new UserError(
+          Exit.FAILED,
+          "backups are for administrators, and %s is not one".formatted(user.get().name()),
+          "`skep volume ls` shows the last backups");
+    }
+    var volumes = ProjectVolumes.read(context, project.stack());
+    if (isSetup) {
+      return new BackupSetup(context, volumes).run(arguments, isInFiles(project));
+    }
+    var planned = withPlans(context, volumes);
+    if (!planned.hasPlan()) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "project %s has no backup repository; %s"
+              .formatted(
+                  project.stack(),
+                  isInFiles(project)
+                      ? "`skep up` applies its " + ProjectBackup.KEY
+                      : "`skep backup --setup` sets one up"),
+          "");
+    }
+    var round = new BackupRound(context, new TreeMap<>());
+    for (var volume : planned.named(arguments.positionals())) {
+      round.backUp(volume.name(), () -> planOwner(context, volume), true);
+    }
+    if (arguments.isOn("--verify")) {
+      round.verify();
+    }
+    return round.exit();
+  }
+
+  private static CommandProject open(CommandContext context, Arguments arguments) {
+    try {
+      var project = CommandProject.open(context, arguments, List.of());
+      project.name().noteEarlierName();
+      return project;
+    } catch (ComposeException e) {
+      throw new UserError(
+          Exit.FAILED,
+          String.valueOf(e.getMessage()),
+          "elsewhere, name the project with -p; `skep swarm backup` backs up the swarm's own state");
+    }
+  }
+
+  private static boolean isInFiles(CommandProject project) {
+    var file = ComposeConfig.readLeniently(project.name().options()).complete();
+    return file.fields().containsKey(ProjectBackup.KEY);
+  }
+
+  private static ProjectVolumes withPlans(CommandContext context, ProjectVolumes first) {
+    var volumes = first;
+    var deadline = context.pacer().now().plus(PLAN_WAIT);
+    while (volumes.hasSettings()
+        && !volumes.hasPlan()
+        && context.pacer().now().isBefore(deadline)) {
+      try {
+        context.pacer().pause(POLL);
+      } catch (InterruptedException e) {
+        throw UserError.interrupted("interrupted", "");
+      }
+      volumes = ProjectVolumes.read(context, first.stack());
+    }
+    return volumes;
+  }
+
+  /// The volume whose plan covers this one. Before a plan's first backup, only the volumes that
+  /// would be backed up together tell.
+  private static String planOwner(CommandContext context, VolumeInfo volume) {
+    var known = volume.backup().filter(backup -> backup.plan().isPresent());
+    if (known.isPresent()) {
+      return known.get().volume();
+    }
+    var source = new BackupClient(context, volume.name()).path("source");
+    return context.get(BackupSource.class, source).volumes().stream()
+        .filter(
+            name ->
+                new BackupClient(context, name)
+                    .stored()
+                    .plan()
+                    .filter(plan -> plan.command().isEmpty())
+                    .isPresent())
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new UserError(
+                    Exit.FAILED,
+                    "volume %s has no backup repository".formatted(volume.name()),
+                    "`skep backup --setup` sets one up for the rest of the project"));
+  }
+}
