@@ -1595,7 +1595,7 @@ complete -c skep -n '__skep_typed backup' -l repo -x -d 'Setup: s3:HOST/BUCKET, 
 complete -c skep -n '__skep_typed backup' -l s3-key-file -r -F -d 'Setup: the S3 secret access key'
 complete -c skep -n '__skep_typed backup' -l s3-key-id-file -r -F -d 'Setup: the S3 access key ID'
 complete -c skep -n '__skep_typed backup' -l s3-region -x -d 'Setup: region of the bucket (default: ask the server)'
-complete -c skep -n '__skep_typed backup' -l schedule -x -d 'Setup: when to back up, in UTC (default \'0 3 * * *\')'
+complete -c skep -n '__skep_typed backup' -l schedule -x -d 'Setup: when to back up (default: 03:00 UTC)'
 complete -c skep -n '__skep_typed backup' -l setup -d 'Ask for a repository, try it, and print the Compose file\'s lines'
 complete -c skep -n '__skep_typed backup' -l ssh-key-file -r -F -d 'Setup: the private SSH key, without passphrase'
 complete -c skep -n '__skep_typed backup' -l verify -d 'Then restore each backup into scratch space and check it'

@@ -19,6 +19,9 @@ final class RunbooksTest {
   private static final String THREE_HOSTS =
       "root@192.0.2.%1$d1 root@192.0.2.%1$d2 root@192.0.2.%1$d3";
 
+  private static final String SET_UP_BACKUPS =
+      "skep backup --setup --repo s3:s3.example.com/backups --password-file ~/restic-password.txt"
+          + " --s3-key-id-file ~/s3-key-id.txt --s3-key-file ~/s3-secret-key.txt";
   private static final String MIGRATION =
       """
       services:
@@ -145,9 +148,8 @@ final class RunbooksTest {
     reader.follows(guide("HTTPS").getFirst());
     reader.types("skep env import .env && skep up -q").ok();
     reader.writesAnOrder();
-    reader.follows(guide("Backups").subList(0, 2));
     s3.awaitReady();
-    reader.types("skep up -q && skep volume backup data").ok();
+    reader.types(SET_UP_BACKUPS + " >>compose.yaml && skep up -q").ok();
   }
 
   private Host databaseHost() {

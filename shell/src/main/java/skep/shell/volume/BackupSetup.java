@@ -144,7 +144,7 @@ record BackupSetup(CommandContext context, ProjectVolumes project) {
     context.warn(
         context.console().isTerminal()
             ? "\nAdd these lines to the Compose file, then run `skep up`."
-            : "The lines of %s are on stdout. With them in the Compose file, run `skep up`."
+            : "Printed %s. See that the Compose file has it, then run `skep up`."
                 .formatted(ProjectBackup.KEY));
     if (settings.containsKey(ProjectBackup.STANDBY)) {
       context.warn("The standby copies restart the services with volumes once.");

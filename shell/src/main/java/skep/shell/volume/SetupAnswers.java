@@ -29,7 +29,7 @@ record SetupAnswers(CommandContext context, Arguments arguments) {
           value("--s3-key-file", "FILE", "Setup: the S3 secret access key"),
           value("--s3-key-id-file", "FILE", "Setup: the S3 access key ID"),
           value("--s3-region", "string", "Setup: region of the bucket (default: ask the server)"),
-          value("--schedule", "CRON", "Setup: when to back up, in UTC (default '0 3 * * *')"),
+          value("--schedule", "CRON", "Setup: when to back up (default: 03:00 UTC)"),
           value("--ssh-key-file", "FILE", "Setup: the private SSH key, without passphrase"));
 
   /// The node refuses a longer one.

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.Await;
@@ -19,6 +20,7 @@ import skep.project.kit.UserError;
 import skep.shell.Run;
 
 /// `skep backup` and its `--setup`, on daemons in this process.
+@Tag("lab")
 final class BackupSetupTest {
   private static final String PASSWORD = "only-in-a-secret-4711";
 
@@ -104,7 +106,7 @@ final class BackupSetupTest {
         assertThat(skep(swarm, "backup").exits(4).err()).contains("`skep up` applies");
         assertThat(skep(swarm, "up").exits(0).err()).doesNotContain("warning");
         Await.await("all volumes have the plan", () -> scheduled(swarm) == 3);
-        assertThat(skep(swarm, "volume ls --format '{{.Backup}}|{{.Verified}}'").out().lines())
+        assertThat(skep(swarm, "volume ls --format '{{.LastBackup}}|{{.Verified}}'").out().lines())
             .hasSize(3)
             .allMatch(row -> row.matches(".*(ago|now)\\|.*(ago|now)"));
         skep(swarm, setup("right")).exits(4).prints("");

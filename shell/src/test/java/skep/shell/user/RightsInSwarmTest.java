@@ -187,6 +187,7 @@ final class RightsInSwarmTest {
     ci("stack rollback -d shop").exits(0);
     root("service wait shop_agent shop_db").exits(0);
     ci("exec shop_db echo").exits(0);
+    assertThat(ci("backup --setup -p shop").exits(1).err()).contains("for administrators");
     ci("run shop_task echo").exits(0);
     ci("compose --project-directory %s run -d --no-deps db".formatted(directory)).exits(0);
     assertThat(ci("exec shop_agent echo").exits(1).err())
