@@ -105,7 +105,11 @@ final class SetupSecrets implements AutoCloseable {
     var client = new BackupClient(context, volume);
     var used = client.stored().run().map(run -> run.plan().repository().secretNames());
     if (used.orElse(List.of()).stream().anyMatch(created::contains)) {
-      context.api().delete(client.path("run"));
+      try {
+        context.api().delete(client.path("run"));
+      } catch (ApiException _) {
+        // It has just ended. If not, the removal of its secrets fails, and says so.
+      }
     }
   }
 }
