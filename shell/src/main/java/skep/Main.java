@@ -28,6 +28,7 @@ import skep.shell.context.DaemonEndpoint;
 import skep.shell.context.KeeperProcess;
 import skep.shell.kit.Console;
 import skep.shell.kit.Terminals;
+import skep.shell.system.BuildVersion;
 import skep.view.SafeText;
 
 /// The program's entry point.
@@ -140,10 +141,8 @@ public final class Main {
     return new PrintStream(output, false, UTF_8);
   }
 
-  /// Opens the jar, which takes as long as a whole command.
   private static String version() {
-    var version = Main.class.getPackage().getImplementationVersion();
-    return version == null ? "development build" : version;
+    return BuildVersion.ofThisProgram().text();
   }
 
   private static void report(Throwable bug) {

@@ -90,6 +90,7 @@ public record Feature(String name, int level) {
   public static final Feature IN_PLACE = new Feature("a project that runs in place", 44);
   public static final Feature MAINTENANCE = new Feature("maintenance", 44);
   public static final Feature HOST_DATA = new Feature("the host directories of a stack", 44);
+  public static final Feature NODE_VERSIONS = new Feature("a node's version of skep", 44);
   public static final Feature TIME_LIMITS = new Feature("a job's time limit", 44);
 
   /// The feature level of this version. The first format change after a release raises it by one.

@@ -18,6 +18,8 @@ import java.util.TreeMap;
 /// @param fullDisk a directory of Docker or skep whose disk is nearly full (skep's field)
 /// @param devices paths below `/dev` (skep's field); empty when unknown. Earlier versions drop it,
 ///   so it does not raise the log's level
+/// @param skepVersion with the commit, for people; absent from earlier versions, and while a
+///   manager runs one
 @Json
 @RecordBuilder
 public record NodeDescription(
@@ -31,7 +33,8 @@ public record NodeDescription(
     @Json.Property("SkepDataPath") Optional<DataPath> dataPath,
     @Json.Property("SkepHeapBytes") Optional<Long> heapBytes,
     @Json.Property("SkepFullDisk") Optional<String> fullDisk,
-    @Json.Property("SkepDevices") List<String> devices)
+    @Json.Property("SkepDevices") List<String> devices,
+    @Json.Property("SkepVersion") Optional<String> skepVersion)
     implements NodeDescriptionBuilder.With {
 
   @Json.Creator
@@ -46,6 +49,35 @@ public record NodeDescription(
     heapBytes = Fields.option(heapBytes);
     fullDisk = Fields.option(fullDisk);
     devices = Fields.list(devices);
+    skepVersion = Fields.option(skepVersion);
+  }
+
+  /// Without its version of skep.
+  public NodeDescription(
+      String hostname,
+      Platform platform,
+      Resources resources,
+      EngineDescription engine,
+      Optional<TlsInfo> tlsInfo,
+      int level,
+      List<String> addresses,
+      Optional<DataPath> dataPath,
+      Optional<Long> heapBytes,
+      Optional<String> fullDisk,
+      List<String> devices) {
+    this(
+        hostname,
+        platform,
+        resources,
+        engine,
+        tlsInfo,
+        level,
+        addresses,
+        dataPath,
+        heapBytes,
+        fullDisk,
+        devices,
+        Optional.empty());
   }
 
   /// Without its devices.

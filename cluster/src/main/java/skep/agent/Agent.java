@@ -271,6 +271,7 @@ public final class Agent {
     return NodeDescription.ofLevel(Feature.LEVEL)
         .withHostname(config.hostname())
         .withHeapBytes(config.heapBytes())
+        .withSkepVersion(config.skepVersion())
         .withTlsInfo(config.tlsInfo());
   }
 
@@ -305,6 +306,7 @@ public final class Agent {
         .withDataPath(overlay.dataPath().map(path -> path.at(config.dataPath())))
         .withTlsInfo(tlsInfo)
         .withHeapBytes(config.heapBytes())
+        .withSkepVersion(config.skepVersion())
         .withLevel(Feature.LEVEL);
   }
 
@@ -505,7 +507,8 @@ public final class Agent {
       Epoch epoch,
       Optional<TlsInfo> tlsInfo,
       String dataPath,
-      Optional<Long> heapBytes) {
+      Optional<Long> heapBytes,
+      Optional<String> skepVersion) {
 
     public AgentConfig {
       managers = List.copyOf(managers);

@@ -100,7 +100,9 @@ final class Observations {
             reported.addresses().size() <= ADDRESSES_MAX ? reported.addresses() : List.of(),
             reported.dataPath(),
             reported.heapBytes(),
-            reported.fullDisk().map(Limits::shortened));
+            reported.fullDisk().map(Limits::shortened),
+            List.of(),
+            reported.skepVersion().map(Limits::shortened));
   }
 
   /// Limits texts to a readable length, and times to a range that arithmetic cannot overflow.
@@ -200,18 +202,24 @@ final class Observations {
   }
 
   void description(String nodeId, NodeDescription reported) {
-    boolean isStorable =
-        reported.fullDisk().isEmpty()
-            || draft.state().managersWithout(Feature.FULL_DISKS).isEmpty();
-    var known =
-        draft.state().managersWithout(Feature.NODE_DEVICES).isEmpty()
-            ? reported
-            : reported.withDevices(List.of());
-    var description = bounded(isStorable ? known : known.withFullDisk(Optional.empty()));
+    var description = bounded(storable(reported));
     draft
         .state()
         .node(nodeId)
         .filter(node -> !node.description().equals(description))
         .ifPresent(node -> draft.put(node.withDescription(description).withUpdatedAt(now)));
+  }
+
+  /// Without the fields that some manager does not know.
+  private NodeDescription storable(NodeDescription reported) {
+    return reported
+        .withFullDisk(isKnown(Feature.FULL_DISKS) ? reported.fullDisk() : Optional.empty())
+        .withDevices(isKnown(Feature.NODE_DEVICES) ? reported.devices() : List.of())
+        .withSkepVersion(
+            isKnown(Feature.NODE_VERSIONS) ? reported.skepVersion() : Optional.empty());
+  }
+
+  private boolean isKnown(Feature feature) {
+    return draft.state().managersWithout(feature).isEmpty();
   }
 }

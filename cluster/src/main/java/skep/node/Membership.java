@@ -374,7 +374,7 @@ final class Membership {
                 () -> tls.identity().role() == NodeRole.MANAGER,
                 () -> manager().map(ManagerRuntime::state)),
             () -> SwarmBackups.ofAny(manager()),
-            settings.hostname(),
+            new AgentRuntime.NodeProgram(settings.hostname(), settings.version()),
             saved,
             this::dialled,
             () -> parts.map(Parts::saved).orElse(saved).managersForAgent(),

@@ -89,6 +89,7 @@ class AgentTest implements AgentListener {
             epochs.isEmpty() ? Epoch.FIRST : epochs.getLast(),
             Optional.empty(),
             "",
+            Optional.empty(),
             Optional.empty());
     return new Agent(
         loop,

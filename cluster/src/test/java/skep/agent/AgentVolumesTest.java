@@ -62,6 +62,7 @@ class AgentVolumesTest {
                 Epoch.FIRST,
                 Optional.empty(),
                 "",
+                Optional.empty(),
                 Optional.empty()),
             world.random("agent"),
             new AgentListener() {

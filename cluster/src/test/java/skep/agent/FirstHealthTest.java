@@ -61,6 +61,7 @@ class FirstHealthTest implements AgentListener {
             Epoch.FIRST,
             Optional.empty(),
             "",
+            Optional.empty(),
             Optional.empty());
     var ports =
         new Agent.Ports(

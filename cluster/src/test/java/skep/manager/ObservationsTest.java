@@ -7,8 +7,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import skep.model.Feature;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
+import skep.model.NodeDescription;
 import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
@@ -62,6 +64,21 @@ class ObservationsTest {
     var status = draft.state().task("t1").orElseThrow().status();
     assertThat(status.timestamp()).isEqualTo(NOW);
     assertThat(status.err()).startsWith("eee").hasSizeLessThan(5_000);
+  }
+
+  @Test
+  void a_node_s_version_of_skep_is_stored_once_all_managers_know_the_field() {
+    var reported = NodeDescription.ofLevel(Feature.LEVEL).withSkepVersion(Optional.of("0.5.0"));
+    draft.put(StoredObjects.node("n1", NodeRole.WORKER));
+    draft.put(StoredObjects.node("m1", NodeRole.MANAGER));
+    observations.description("m1", NodeDescription.ofLevel(43));
+
+    observations.description("n1", reported);
+    assertThat(draft.state().node("n1").orElseThrow().description().skepVersion()).isEmpty();
+
+    observations.description("m1", NodeDescription.ofLevel(Feature.LEVEL));
+    observations.description("n1", reported);
+    assertThat(draft.state().node("n1").orElseThrow().description()).isEqualTo(reported);
   }
 
   @Test

@@ -102,6 +102,7 @@ public final class SimulatedAgents {
                 joined.epoch(),
                 Optional.of(identity.tlsInfo()),
                 "",
+                Optional.empty(),
                 Optional.empty()),
             new Random(),
             new AgentListener() {});

@@ -284,6 +284,7 @@ final class SimCluster {
                   Epoch.FIRST,
                   Optional.empty(),
                   "",
+                  Optional.empty(),
                   Optional.empty()),
               world.random("agent " + name),
               new AgentListener() {

@@ -115,6 +115,9 @@ public final class AgentRuntime implements AutoCloseable {
     }
   }
 
+  /// Which version of skep runs on which host.
+  public record NodeProgram(String hostname, String version) {}
+
   /// @param dialled where to dial the manager with a given address
   /// @param managers their current addresses
   /// @param epoch newest epoch of the swarm that this node has seen
@@ -127,7 +130,7 @@ public final class AgentRuntime implements AutoCloseable {
       Means means,
       NodeFiles.Settings fileSettings,
       Supplier<CompletableFuture<Backup>> swarmState,
-      String hostname,
+      NodeProgram program,
       SavedNode saved,
       UnaryOperator<String> dialled,
       Supplier<List<String>> managers,
@@ -215,12 +218,13 @@ public final class AgentRuntime implements AutoCloseable {
                 logSaver::save),
             new AgentConfig(
                 identity.nodeId(),
-                hostname,
+                program.hostname(),
                 saved.managersForAgent(),
                 epoch,
                 Optional.of(identity.tlsInfo()),
                 saved.dataPath(),
-                Optional.of(Runtime.getRuntime().maxMemory())),
+                Optional.of(Runtime.getRuntime().maxMemory()),
+                Optional.of(program.version())),
             new Random(new SecureRandom().nextLong()),
             listener);
     this.recorder =

@@ -307,6 +307,7 @@ public final class NodeCommands {
           ServiceParts.genericResources(node.at("Description.Resources.GenericResources")));
       plugins(lines, node.at("Description.Engine.Plugins"));
       lines.add("Engine Version:\t\t" + node.at("Description.Engine.EngineVersion").text());
+      lines.given("skep Version:\t\t", node.at("Description.SkepVersion").text());
       labels(lines, "Engine Labels:", node.at("Description.Engine.Labels"));
       tls(lines, node.at("Description.TLSInfo"));
       return lines.toString();
@@ -375,6 +376,7 @@ public final class NodeCommands {
           .column("ManagerStatus", node -> managerStatus(node.get("ManagerStatus")))
           .column("EngineVersion", node -> node.at("Description.Engine.EngineVersion").text())
           .wide("TLSStatus", node -> tlsStatus(node, swarm))
+          .wide("SkepVersion", node -> node.at("Description.SkepVersion").text())
           .marked("Self", node -> swarm.get("NodeID").text().equals(node.get("ID").text()));
     }
 

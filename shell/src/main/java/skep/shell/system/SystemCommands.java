@@ -95,7 +95,7 @@ public final class SystemCommands {
     var client =
         Value.noFields()
             .with("Version", context.version())
-            .with("GitCommit", BuildCommit.ofThisProgram())
+            .with("GitCommit", BuildVersion.ofThisProgram().commit().orElse("unknown"))
             .with("Java", Runtime.version().toString())
             .with("OsArch", System.getProperty("os.name") + "/" + System.getProperty("os.arch"));
     var text =

@@ -119,6 +119,7 @@ public final class Describe {
             });
     var description = node.description();
     add("Engine", description.engine().engineVersion());
+    add("skep", description.skepVersion().orElse(""));
     add("Platform", description.platform().os() + "/" + description.platform().architecture());
     add("CPUs", String.valueOf(description.resources().nanoCpus() / 1_000_000_000));
     add("Memory", Amounts.bytes(description.resources().memoryBytes()));
