@@ -18,9 +18,7 @@ import java.util.regex.Pattern;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.RandomName;
-import skep.client.ServiceCreated.ServiceUpdated;
 import skep.deployments.RolloutJudge.RolloutGoal;
-import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.ModelJson;
 import skep.model.PortConfig;
@@ -228,7 +226,7 @@ public final class ServiceCommands {
           ImageResolver.updated(
               context, service.get("Spec"), spec, !arguments.isOn(ServiceOptions.NO_RESOLVE));
     }
-    var awaited = post(context, service, spec, "registryAuthFrom", "spec");
+    var awaited = ServiceWrite.update(context, service, spec);
     context.line(name);
     return await(context, arguments, awaited.withName(name));
   }
@@ -266,7 +264,7 @@ public final class ServiceCommands {
           : await(context, arguments, AwaitedService.changed(changes.getFirst().id(), name));
     }
     var service = context.get("services", name);
-    var awaited = post(context, service, service.get("Spec"), "rollback", "previous");
+    var awaited = ServiceWrite.rollBack(context, service);
     RevisionCommands.reportPrevious(context, service);
     context.line(name);
     return await(context, arguments, awaited.withName(name));
@@ -376,8 +374,7 @@ public final class ServiceCommands {
   /// Takes the replicas of a service away, and does not wait for that.
   public static void stop(CommandContext context, String id) {
     var service = find(context, id);
-    post(
-        context, service, StoppedReplicas.stopped(service.get("Spec")), "registryAuthFrom", "spec");
+    ServiceWrite.update(context, service, StoppedReplicas.stopped(service.get("Spec")));
   }
 
   /// Whether [#stop] has taken its replicas, and not its own spec.
@@ -392,18 +389,13 @@ public final class ServiceCommands {
     if (StoppedReplicas.isStopped(service.get("Spec"))) {
       scale(context, id, service, StoppedReplicas.earlier(service));
     } else {
-      post(
-          context,
-          service,
-          StoppedReplicas.withoutCreated(service.get("Spec")),
-          "registryAuthFrom",
-          "spec");
+      ServiceWrite.update(context, service, StoppedReplicas.withoutCreated(service.get("Spec")));
     }
   }
 
   private static AwaitedService restart(CommandContext context, Value service) {
     var spec = SpecJson.restarted(StoppedReplicas.withoutCreated(service.get("Spec")));
-    return post(context, service, spec, "registryAuthFrom", "spec");
+    return ServiceWrite.update(context, service, spec);
   }
 
   /// `web` for the task `web.2`. Names of services have no dot.
@@ -420,7 +412,7 @@ public final class ServiceCommands {
         (name, service) -> {
           requireReplicas(name, service);
           var spec = StoppedReplicas.stopped(service.get("Spec"));
-          post(context, service, spec, "registryAuthFrom", "spec");
+          ServiceWrite.update(context, service, spec);
           context.line(name);
           if (service.at("Spec.Mode.Replicated.Replicas").number() > 0) {
             context.warn("`skep start %s` starts it again".formatted(name));
@@ -512,7 +504,7 @@ public final class ServiceCommands {
   private static void scale(CommandContext context, String name, Value service, long replicas) {
     requireReplicas(name, service);
     var spec = StoppedReplicas.scaled(service.get("Spec"), replicas);
-    post(context, service, spec, "registryAuthFrom", "spec");
+    ServiceWrite.update(context, service, spec);
   }
 
   private static void requireReplicas(String name, Value service) {
@@ -553,34 +545,6 @@ public final class ServiceCommands {
                 "volume %s stays: %s".formatted(volume.name(), VolumeText.location(volume)));
           }
         });
-  }
-
-  /// Sends a spec that is to replace what `service` was when it was read.
-  ///
-  /// @param how a parameter of the request: what else it is to do
-  static AwaitedService post(
-      CommandContext context, Value service, Value spec, String how, String value) {
-    var response = context.api().post(updatePath(service).with(how, value), JsonText.write(spec));
-    var updated = ModelJson.read(ServiceUpdated.class, response.isBlank() ? "{}" : response);
-    updated.warnings().forEach(context::warn);
-    var before = new Version(service.at("SpecVersion.Index").number());
-    boolean isNewVersion =
-        updated
-            .specVersion()
-            .map(written -> !written.equals(before))
-            .orElse(!spec.get("TaskTemplate").equals(service.at("Spec.TaskTemplate")));
-    return new AwaitedService(
-        service.get("ID").text(),
-        service.at("Spec.Name").text(),
-        isNewVersion,
-        isNewVersion ? updated.specVersion() : Optional.empty(),
-        false);
-  }
-
-  /// An update is refused when the service has changed since it was read.
-  static ApiPath updatePath(Value service) {
-    return ApiPath.of("services", service.get("ID").text(), "update")
-        .with("version", service.at("Version.Index").text());
   }
 
   private static Value find(CommandContext context, String name) {

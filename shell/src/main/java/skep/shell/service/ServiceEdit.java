@@ -110,17 +110,13 @@ final class ServiceEdit {
     var before = ModelJson.read(ServiceSpec.class, JsonText.write(service.get("Spec")));
     var after = ModelJson.read(ServiceSpec.class, JsonText.write(spec));
     SpecDifference.of(before, after, id -> id).forEach(context::line);
-    DryRunFlag.show(
-        context,
-        context
-            .api()
-            .post(ServiceCommands.updatePath(service).with("dryRun", "1"), JsonText.write(spec)));
+    DryRunFlag.show(context, ServiceWrite.dryRun(context, service, spec));
     context.console().out().flush();
     if (!context.console().keyboard().line("Update " + name + "? [y/N] ").equals("y")) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION, "nothing was changed", "your text is in " + file);
     }
-    var awaited = ServiceCommands.post(context, service, spec, "registryAuthFrom", "spec");
+    var awaited = ServiceWrite.update(context, service, spec);
     context.line(name);
     return awaited;
   }

@@ -6,6 +6,7 @@ import java.util.StringJoiner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.model.ModelJson;
 import skep.model.RouteLabels;
 import skep.model.ServiceSpec;
@@ -393,6 +394,36 @@ public class ServiceCommandsTest {
                 "rpc error: code = Unknown desc = update out of sequence");
 
     Run.of(api, "service update --force web").exits(4);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"service scale -d web=5", "service update -d --force web", "stop -d web"})
+  void a_change_is_sent_again_if_only_the_status_of_the_service_has_moved(String line) {
+    var api = overtakenBy(WEB.replace("\"Index\":7", "\"Index\":8"));
+
+    Run.of(api, line).exits(0);
+
+    assertThat(api.calls).anyMatch(call -> call.matches("POST /services/.*version=8.*"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"\"PreviousSpec\":{},\"Future\":1", "\"SpecVersion\":{\"Index\":8},\"Future\":1"})
+  void a_change_does_not_overwrite_that_of_somebody_else(String changed) {
+    var moved = WEB.replace("\"Index\":7", "\"Index\":8");
+
+    Run.of(overtakenBy(moved.replace("A=1", "A=2")), "service scale -d web=5").exits(4);
+    Run.of(overtakenBy(moved.replace("\"Future\":1", changed)), "service scale -d web=5").exits(4);
+  }
+
+  /// Refuses the first update of `web`, which has become `after` since it was read.
+  private static FakeApi overtakenBy(String after) {
+    var service = "/services/mbiap412jyugfpi4a38mb5i1k";
+    return new FakeApi()
+        .on("GET /services/web", WEB)
+        .on("GET " + service, after)
+        .refuse("POST " + service + "/update", 409, "update out of sequence", "OUT_OF_SEQUENCE")
+        .on("POST " + service + "/update", "{}");
   }
 
   @Test
