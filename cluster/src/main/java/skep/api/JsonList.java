@@ -9,6 +9,8 @@ import skep.api.ApiResponse.LineSource;
 
 /// A JSON array as a response. A long one is streamed, so that its size does not count against the
 /// heap: each bracket, comma and element is a line.
+///
+/// The API repeats the spec in each task, so a list of tasks is many times larger than the state.
 public final class JsonList implements LineSource {
   /// Header of a request: all daemons on its way can take a stream. Of a response: it is one.
   public static final String STREAM = "Skep-List-Stream";

@@ -6,6 +6,10 @@ import skep.raft.RaftGroupConfig.RaftTiming;
 
 /// Lengthens Raft's timeouts while managers are slow, so that an overloaded group still elects a
 /// leader and keeps it. A dead leader changes no timeout. Loop thread only.
+///
+/// Needless elections add load, since each new leader opens all sessions again. Longer fixed
+/// timeouts would slow every failover; these slow only one that follows soon after a late
+/// heartbeat.
 final class AdaptiveTimeouts {
   /// A first round often fails because the votes are split, which says nothing about speed.
   private static final int FAST_ROUNDS = 2;

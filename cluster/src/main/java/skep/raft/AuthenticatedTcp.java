@@ -40,6 +40,10 @@ import skep.pem.CaException;
 /// JGroups believes the address and the id that a peer claims, and sends on connections that it
 /// accepted too. So the check is made where a message is read from a connection or written to one,
 /// and holds whatever JGroups' tables of addresses say. Thread-safe.
+///
+/// A message whose sender's raft id belongs to another node is dropped, and none is written to
+/// another node than its target. The connection stays, since a new manager may have a lost one's
+/// address.
 final class AuthenticatedTcp extends TCP {
   /// JGroups logs under the name of this class, so that logger is off.
   private static final System.Logger LOG = System.getLogger(RaftAccess.class.getName());

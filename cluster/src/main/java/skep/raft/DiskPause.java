@@ -15,6 +15,9 @@ import skep.raft.RaftGroupConfig.RaftPorts;
 /// and acknowledgements. Raft allows duplicates of any message. A dead host repeats nothing.
 ///
 /// Loop thread only, except for {@link #isActive}.
+///
+/// MicroRaft writes a snapshot on the group's loop, on all managers at the same index, so writes
+/// wait for it. Another thread would need changes in MicroRaft and in the log's crash recovery.
 final class DiskPause {
   /// After these the others take over: the disk may hang.
   static final Duration SNAPSHOT_MAX = Duration.ofSeconds(10);

@@ -10,6 +10,9 @@ import skep.store.ClusterState;
 
 /// Decides {@link Service#confinedAuthServers}. The name of an auth server is resolved again for
 /// each routing table, so a name that a deployer may use today could later mean something else.
+///
+/// Refusing the removal of an auth server would not do, because `docker stack deploy` and `rm`
+/// write services one by one.
 public final class AuthConfinement {
   /// Addresses stay when the spec drops them, because a rollback can bring them back.
   public static final int ADDRESSES_MAX = 200;

@@ -15,6 +15,9 @@ import skep.store.ClusterState;
 /// the repositories that the deployer's stacks run. The name of an image is an address that the
 /// node would connect to.
 ///
+/// The leader passes the scope to the node, which checks it: a pull names its image only in the
+/// stream, and released clients do not send it earlier.
+///
 /// @param images in the form of `--image`
 @Json
 public record ImageScope(

@@ -16,6 +16,10 @@ import skep.store.ClusterState;
 
 /// Finds mounts of a part of a volume that lie inside a writable mount. While a node uses {@link
 /// SubpathBinds}, both reach its host: the outer container can put a link in place of the part.
+///
+/// So such mounts are a privilege. Checking for links before the start would be a race, and `cp`
+/// resolves the path again. Pinning the directory as Engine 26 does would need mounts in the
+/// Engine's namespace, which the daemon's unit does not have.
 final class NestedMounts {
   private final Optional<Node> oldNode;
 

@@ -13,6 +13,8 @@ import skep.store.ClusterState;
 
 /// Stores the MTU of networks that an earlier version created: the one that their containers have.
 /// Their subnets were chosen without regard to the hosts' routes, so they may still overlap them.
+///
+/// It cannot be computed from the routes, which may have changed since the bridges were created.
 public final class NetworkUpgrade implements Reconciler {
 
   @Override

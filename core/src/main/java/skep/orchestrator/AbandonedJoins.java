@@ -9,6 +9,8 @@ import skep.store.ClusterState;
 /// Removes the node of an interrupted join, once its host has joined again. The leader stores a
 /// node before the host has its certificate, so a lost response or a power cut leaves one that
 /// never connects. It has no tasks and no data, but the swarm would never be healthy again.
+///
+/// It waits until that node is Down, because hosts behind one NAT may join at the same time.
 public final class AbandonedJoins implements Reconciler {
   @Override
   public Plan reconcile(Inputs inputs) {

@@ -5,6 +5,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// The time in which the clients of a port or route may wait for a task. It is open while the table
 /// has a hold time, and for that time afterwards, because the new task may not listen yet. Any
 /// thread may call it.
+///
+/// The table is computed without a clock, so the proxy measures that time.
 public final class HoldWindow {
   private static final long NANOS_PER_MILLI = 1_000_000;
 

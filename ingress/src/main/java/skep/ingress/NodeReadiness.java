@@ -7,6 +7,9 @@ import skep.ingress.http.OwnResponse;
 
 /// Tells load balancers whether to send clients to this node. It depends on the node alone: neither
 /// one broken application nor a lost quorum may take every node out. Any thread may call it.
+///
+/// A node takes itself for cut off when its last connection to every task has failed. So one that
+/// is cut off but has a working task of its own still passes.
 public final class NodeReadiness {
   private final AtomicInteger turn = new AtomicInteger();
   private volatile List<ServedRoute> routes = List.of();

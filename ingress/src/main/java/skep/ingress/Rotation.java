@@ -15,6 +15,9 @@ import skep.model.ClientAddress;
 ///
 /// Taking a turn is one atomic increment, so the order holds across threads. Any thread may call
 /// it.
+///
+/// If tasks that see their clients did not go first, only some of a client's connections would show
+/// its address. The cost is that one node's clients are not spread over the other nodes.
 public final class Rotation {
   private static final int MAX_ATTEMPTS = 8;
 

@@ -6,6 +6,9 @@ import skep.engine.LogOwner;
 
 /// One saved log, as the index knows it.
 ///
+/// A first failure is marked when it is saved. At eviction that could not be decided, because each
+/// eviction makes a later log look like the first.
+///
 /// @param first time of its oldest line
 /// @param last time of its newest line
 /// @param bytes of its file

@@ -19,6 +19,8 @@ import skep.base.Subprocess;
 /// Docker forwards a port to the address in one network, and a server that binds its hostname gets
 /// the address in any. So nftables rules in the container's own network namespace redirect a new
 /// connection that finds no socket to the address that has one. They end with the container.
+///
+/// One rule set covers routes, ingress ports and host ports, with no polling and no daemon.
 final class BoundAddresses {
   private static final System.Logger LOG = System.getLogger(BoundAddresses.class.getName());
 

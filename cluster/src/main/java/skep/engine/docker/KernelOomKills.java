@@ -11,6 +11,9 @@ import java.util.Optional;
 
 /// When the kernel's count of kills for lack of memory rose, as far as occasional readings tell. It
 /// counts for the whole host, so it does not say which process was killed. Thread-safe.
+///
+/// It is needed on cgroup v2, where the Engine can miss a kill because systemd removes the emptied
+/// cgroup first.
 final class KernelOomKills {
   private static final String FIELD = "oom_kill ";
 

@@ -23,6 +23,9 @@ import skep.model.Task;
 /// place where it looks for the socket. Where such a link is impossible (read-only files) or hidden
 /// (another mount above it), the container gets a {@link LastingSocket}.
 ///
+/// The mount cannot be replaced from outside after a restart, because the daemon has its own mount
+/// namespace.
+///
 /// @param asked the service's mount
 /// @param directory of the node, with the socket
 /// @param isLinked whether the container gets a link

@@ -22,6 +22,11 @@ import skep.model.TaskSpec;
 /// Makes a task's container ask the node's resolver instead of Docker's, which answers the
 /// hostnames of the node's own containers by itself: results would depend on the node.
 ///
+/// One line of Docker's file is rewritten. A bind mount would have to copy Docker's rules for
+/// search domains, owners and SELinux labels. Tasks with `dns` keep Docker's resolver, because
+/// their servers must be asked from inside the container: 127.0.0.1, a task on another node, or
+/// through a VPN.
+///
 /// @param file the container's `resolv.conf`, which Docker writes while it starts the container
 /// @param address of the node's resolver
 record TaskResolver(Path file, String address) {

@@ -13,6 +13,10 @@ import skep.seal.KeyFile;
 /// Brings a node's files under its newest data key while the node runs, and then drops the earlier
 /// keys. Each file is replaced atomically and opens with any of the keys, so after a crash the same
 /// steps run again. The manager rewrites its log by itself; this waits for that.
+///
+/// Nothing restarts for this: all managers would stop at once, before the operator has read the new
+/// unlock key. Kept directories are not encrypted again, because their logs may be damaged; only
+/// their key files are locked.
 public final class KeyChange implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(KeyChange.class.getName());
   private static final Duration FIRST_PAUSE = Duration.ofMillis(250);

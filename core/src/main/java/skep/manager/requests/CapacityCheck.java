@@ -12,6 +12,8 @@ import skep.store.StoreAction;
 
 /// Refuses a request that makes the state grow beyond the managers' {@link Capacity}. A request
 /// that does not make it grow always passes, so that a full swarm can still be changed.
+///
+/// There is no tolerance for small growth, because repeated requests would add it up.
 final class CapacityCheck {
   private static final int DEPLOYERS_PERCENT_MAX = 110;
 

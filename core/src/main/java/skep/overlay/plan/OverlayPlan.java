@@ -146,6 +146,7 @@ public record OverlayPlan(List<NetworkSteps> networks, Optional<Rules> rules) {
     var port = new BridgePort(bridge, mtu, links.hasIpv6() && mtu >= NetworkMtu.IPV6_MIN);
 
     // Behind NAT the node's address is not on the host, and the kernel cannot send from it.
+    // Otherwise it is set, or a host with several addresses may send from the wrong one.
     boolean isLocal = isEncrypted || has.owns(underlay);
     var vxlan =
         "type vxlan id %d dstport %d".formatted(id, network.settings().port())

@@ -17,6 +17,9 @@ import javax.crypto.spec.HKDFParameterSpec;
 ///
 /// For TLS 1.3 only. There each resumed session has fresh keys, so a private key that is stolen
 /// later does not reveal what was sent before. With TLS 1.2 it would.
+///
+/// Random keys in the managers' log would do too, but every version would have to know them before
+/// the first is written.
 final class TicketKeys {
   /// How long new tickets are sealed by the same key. Each is accepted for another period.
   static final Duration PERIOD = Duration.ofHours(12);

@@ -13,6 +13,10 @@ import skep.ingress.ServedPort;
 /// No task has taken them, and nothing more is read from them. They continue in the order of their
 /// arrival when a task accepts connections. Until then one probe for each port tests that, however
 /// many wait. Loop thread only.
+///
+/// Since no task has taken a waiting request, it cannot reach one twice. Its body stays in the
+/// kernel or in its HTTP/2 window. If its route gets other options or another service, it fails,
+/// because it has passed only the old guards.
 final class HeldClients {
   private final EpollLoop loop;
   private final HoldLimit limit;

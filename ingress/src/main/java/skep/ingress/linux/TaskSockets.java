@@ -15,6 +15,9 @@ import skep.model.ClientAddress;
 /// Opens sockets to tasks with the source address that each task must see. A client's address needs
 /// IP_TRANSPARENT, and the rules of `ingress.nft` that route the task's responses to the proxy.
 /// Loop thread only.
+///
+/// DNAT would show the client too, but bypass the host's firewall, the counters and the retries. An
+/// address of the node needs no rule, so a flushed firewall does not bring the gateway back.
 final class TaskSockets {
   /// For the buffers of new connections while many clients read slowly.
   static final int SMALL_BUFFER_BYTES = 16 * 1024;

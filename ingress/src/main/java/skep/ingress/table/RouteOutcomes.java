@@ -10,6 +10,8 @@ import skep.ingress.table.IngressFacts.RouteCounters;
 /// How the latest requests of one route ended on all nodes, newest first. A few seconds of a busy
 /// route are enough to judge it; a quiet one takes up to a minute.
 ///
+/// The error rate of only the last seconds would turn one error on a quiet site into a problem.
+///
 /// @param windows the same requests over a longer time
 public record RouteOutcomes(List<Outcome> reports, ErrorWindows windows) {
   public static final RouteOutcomes NONE = new RouteOutcomes(List.of(), ErrorWindows.NONE);
