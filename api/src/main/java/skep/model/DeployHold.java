@@ -7,6 +7,9 @@ import skep.model.ClusterObject.Version;
 /// Keeps a service's new template from running until its dependencies are ready. A deployment sets
 /// it, and the leader removes it.
 ///
+/// One revision names the versions of all dependencies. A list of them would say the same, and
+/// could not be stored until all managers are upgraded.
+///
 /// @param serving the spec that runs meanwhile; empty if none does
 /// @param released the last `SpecVersion` that may run
 /// @param since the hold waits for the versions that its dependencies had at this revision

@@ -18,6 +18,9 @@ import skep.base.Hashes;
 
 /// The manifest of a directory: names, modes, owners and content hashes.
 ///
+/// It has all metadata, so the files follow it as plain bytes. Unlike in a tar archive, no entry of
+/// that stream can name a path.
+///
 /// @param entries by path below the root, with `/` between names; the root itself has the empty
 ///   path. Each entry's parent is a directory of the tree, so no path leads through a link.
 public record FileTree(SortedMap<String, TreeEntry> entries) {

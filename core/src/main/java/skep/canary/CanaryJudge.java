@@ -6,6 +6,10 @@ import skep.model.CanaryProgress.CanaryOutcome;
 import skep.model.CanaryRule;
 
 /// Decides whether a canary fails clearly more often than the old tasks.
+///
+/// It uses Fisher's exact test, because a sequential probability ratio test needs an assumed
+/// failure rate. A canary of two minutes with a share of 10 % fails with about five failures
+/// against none.
 public final class CanaryJudge {
   /// The counts must not be judged more often: each look is another chance of a false alarm.
   public static final Duration LOOK_PERIOD = Duration.ofMillis(250);

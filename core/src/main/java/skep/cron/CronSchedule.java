@@ -21,11 +21,11 @@ import skep.base.Failures;
 
 /// A cron line in a time zone.
 ///
-/// The library sees only local dates and times; daylight saving is handled here, as in Vixie cron.
-/// A line with fixed hours fires once when its time occurs twice, and at the end of the gap when
-/// its time is skipped. A line whose hour field begins with `*` follows the clock, so it also fires
-/// during a repeated hour. A date must match both day fields if one of them begins with `*`, and
-/// else either.
+/// The library sees only local dates and times. Daylight saving is handled here, as in Vixie cron,
+/// so that the rule does not change with the library. A line with fixed hours fires once when its
+/// time occurs twice, and at the end of the gap when its time is skipped. A line whose hour field
+/// begins with `*` follows the clock, so it also fires during a repeated hour. A date must match
+/// both day fields if one of them begins with `*`, and else either.
 public final class CronSchedule {
   private static final int LENGTH_MAX = 256;
   private static final int FIELDS = 5;

@@ -12,6 +12,10 @@ import skep.model.Service.UpdateStatus;
 import skep.model.StatusTexts;
 
 /// Ties a [ServiceRollout] to its version of a service while others change that service.
+///
+/// It follows the `SpecVersion`, because a hash of the template would let a viewer verify a guessed
+/// password. The state before a change is unknown after a batch in pieces and a change of leader; a
+/// false failure is then safer than a false success.
 public final class Rollouts {
   private Rollouts() {}
 

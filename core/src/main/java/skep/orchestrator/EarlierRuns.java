@@ -16,6 +16,9 @@ import skep.store.Draft;
 
 /// Lets a one-shot or job of `skep up` finish its run before a new version starts. A migration that
 /// is killed may leave its work half done.
+///
+/// The orchestrator does this for every client. A wait in the client would end with the laptop, and
+/// leave a gap between its check and its write.
 public final class EarlierRuns {
   private EarlierRuns() {}
 

@@ -129,7 +129,7 @@ record RepositoryBackup(
   }
 
   /// The output goes to a file first: restic would take any end of its input, even by a crash, for
-  /// the end of the dump.
+  /// the end of the dump. `--stdin-from-command` needs restic 0.17, and Debian 12 has 0.14.
   private Uploaded dump(BackupOrder order, Restic restic, Consumer<String> steps)
       throws IOException {
     var run = order.run();

@@ -124,6 +124,10 @@ final class Restic {
   }
 
   /// Checks that the repository opens, and removes the locks of processes that have died.
+  /// `--remove-all` would let a backup run during somebody's `prune`.
+  ///
+  /// @param mayCreate false once a plan has used it, or backups would fill the mount point of a
+  ///   missing disk and appear to succeed
   void prepare(boolean mayCreate) throws IOException {
     var exit = contact();
     if (exit.code() == 0) {

@@ -19,6 +19,9 @@ import skep.data.copier.ChildProcess.Guard;
 /// Lists what has changed in a volume since the last pass, so that the next need not read the whole
 /// tree. A list has the paths with an event, everything in a new or renamed directory, the files
 /// that are open for writing, and all hard links of these.
+///
+/// A new or renamed directory had no watch, or one under another path. Memory maps and asynchronous
+/// writes cause no event, and of several hard links only one name gets it.
 final class ChangeLister implements AutoCloseable {
   private final Path root;
   private final TreeWatch watch;

@@ -18,6 +18,8 @@ import skep.text.GoDuration;
 /// exists without it. It thaws at the time limit, on a signal, and when its input closes, which the
 /// death of this process does too. A file lists the cgroups for {@link #thawRecorded}, in case the
 /// watchdog is killed.
+///
+/// It writes the cgroup's files itself, because `docker pause` marks a container unhealthy.
 final class Freeze implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Freeze.class.getName());
 

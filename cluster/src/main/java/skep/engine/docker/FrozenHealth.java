@@ -19,6 +19,9 @@ import skep.model.ModelJson;
 /// A health check cannot run in a frozen container, and Docker counts that as a failure. This
 /// discounts the checks that the last freeze can have failed. The freeze is kept in a file, because
 /// the daemon may restart in it.
+///
+/// A task that really fails around a freeze is therefore replaced later, by the length of the
+/// freeze and two intervals.
 final class FrozenHealth {
   /// Docker's default for both interval and timeout.
   private static final Duration DEFAULT_TIME = Duration.ofSeconds(30);

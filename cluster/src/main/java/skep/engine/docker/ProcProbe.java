@@ -16,6 +16,9 @@ import skep.model.TaskProbe;
 /// Reads a container's listening sockets and memory from `/proc` and its cgroup; see proc_net(5).
 /// Nothing runs in the container, and nothing connects to it.
 ///
+/// Applications would log a connection, and UDP would not answer it. Without `CAP_SYS_PTRACE` the
+/// daemon cannot tell whose a socket is, so this says nothing in a shared network namespace.
+///
 /// @param proc where it is mounted
 record ProcProbe(Path proc) {
   private static final String TCP_LISTEN = "0A";

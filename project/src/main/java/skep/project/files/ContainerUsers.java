@@ -18,6 +18,10 @@ import skep.project.kit.UserError;
 
 /// Decides who gets a project's files. Docker Desktop shows a Mac's files to every container as its
 /// user's own, so projects from there never had to get the owners right. Used for one run.
+///
+/// The owners and modes go into the tree, so nodes of any version provide them. The user that an
+/// entrypoint changes to cannot be known, so such images get open modes. A guess would fail without
+/// a message, and ACLs show up as group permissions, which upset the same programs.
 final class ContainerUsers {
   static final String VARIABLE = "SKEP_FILE_OWNERS";
 
