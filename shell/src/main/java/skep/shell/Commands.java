@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import skep.shell.backup.ProjectBackupCommand;
 import skep.shell.bootstrap.BootstrapCommands;
 import skep.shell.compose.ComposeCommands;
 import skep.shell.context.ContextCommands;
@@ -37,7 +38,6 @@ import skep.shell.system.EventsCommand;
 import skep.shell.system.StatsCommand;
 import skep.shell.system.SystemCommands;
 import skep.shell.user.UserCommands;
-import skep.shell.volume.ProjectBackupCommand;
 import skep.shell.volume.VolumeBackupCommands;
 import skep.shell.volume.VolumeCommands;
 

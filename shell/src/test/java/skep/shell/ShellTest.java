@@ -106,6 +106,7 @@ class ShellTest {
               volume        Manage volumes: the data of services, on all nodes
 
             Other Commands:
+              backup       Back up the project's volumes, or set that up
               completion   Print a completion script for a shell
               demo         Try a swarm on this machine, with simulated containers
               events       Show what changed in the swarm, oldest first

@@ -17,7 +17,7 @@ import skep.shell.kit.Failure;
 
 /// Backs up and verifies several volumes, one after the other. A failure is shown at once, and does
 /// not stop the others. Used for one command.
-final class BackupRound {
+public final class BackupRound {
   private final CommandContext context;
   private final SortedMap<String, String> options;
   private final Set<String> tried = new TreeSet<>();
@@ -25,14 +25,14 @@ final class BackupRound {
   private final Map<String, BackupResult> made = new LinkedHashMap<>();
 
   /// @param options of the repository; empty: each volume's plan
-  BackupRound(CommandContext context, SortedMap<String, String> options) {
+  public BackupRound(CommandContext context, SortedMap<String, String> options) {
     this.context = context;
     this.options = options;
   }
 
   /// @param owner finds the volume whose backup holds this one; each is backed up once
   /// @param outlastsInterrupt false if the caller cancels the backup then
-  void backUp(String volume, Supplier<String> owner, boolean outlastsInterrupt) {
+  public void backUp(String volume, Supplier<String> owner, boolean outlastsInterrupt) {
     attempt(
         "back up",
         volume,
@@ -50,7 +50,7 @@ final class BackupRound {
   }
 
   /// Verifies the backups that were made.
-  void verify() {
+  public void verify() {
     for (var volume : made.keySet()) {
       context.warn("Verifying " + volume);
       attempt(
@@ -58,16 +58,16 @@ final class BackupRound {
     }
   }
 
-  boolean hasBackup() {
+  public boolean hasBackup() {
     return !made.isEmpty();
   }
 
   /// Whether one of the backups that were made holds the volume.
-  boolean holds(String volume) {
+  public boolean holds(String volume) {
     return made.values().stream().anyMatch(result -> result.volumes().contains(volume));
   }
 
-  Exit exit() {
+  public Exit exit() {
     if (failed.isEmpty()) {
       return Exit.OK;
     }

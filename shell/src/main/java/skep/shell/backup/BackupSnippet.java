@@ -1,4 +1,4 @@
-package skep.shell.volume;
+package skep.shell.backup;
 
 import java.util.SequencedMap;
 import java.util.function.Predicate;

@@ -1,4 +1,4 @@
-package skep.shell.volume;
+package skep.shell.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

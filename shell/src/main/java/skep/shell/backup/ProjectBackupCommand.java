@@ -1,4 +1,4 @@
-package skep.shell.volume;
+package skep.shell.backup;
 
 import static skep.shell.kit.Command.Option.flag;
 
@@ -22,6 +22,8 @@ import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.project.CommandProject;
 import skep.shell.project.ProjectFlags;
+import skep.shell.volume.BackupFlags;
+import skep.shell.volume.BackupRound;
 import skep.spec.ProjectBackup;
 
 /// `skep backup`: `volume backup` and `volume verify` for all volumes of a project.

@@ -1,4 +1,4 @@
-package skep.shell.volume;
+package skep.shell.backup;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,10 +11,12 @@ import skep.model.Node;
 import skep.model.VolumeInfo;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
+import skep.shell.backup.SetupAnswers.RepositoryCredential;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Console;
-import skep.shell.volume.SetupAnswers.RepositoryCredential;
+import skep.shell.volume.BackupFlags;
+import skep.shell.volume.BackupRound;
 import skep.spec.BackupOptions;
 import skep.spec.ProjectBackup;
 

@@ -1,4 +1,4 @@
-package skep.shell.volume;
+package skep.shell.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
