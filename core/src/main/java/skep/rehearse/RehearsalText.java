@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import skep.model.RehearsalReport;
 import skep.model.RehearsalReport.FailureVerdict;
 import skep.model.RehearsalReport.MovedTask;
@@ -19,7 +20,7 @@ import skep.view.RehearsalLine;
 import skep.view.RehearsalLine.Effect;
 import skep.view.SafeText;
 
-/// A report as text. Each consequence is printed once, beside all the hosts or pairs that have it.
+/// A report as text. Each consequence is printed beside all the hosts or pairs that have it.
 public final class RehearsalText {
   private static final int WHO_WIDTH_MAX = 22;
   private static final int EFFECT_WIDTH = Effect.NO_QUORUM.word().length() + 2;
@@ -167,7 +168,15 @@ public final class RehearsalText {
     if (!harmless.isEmpty()) {
       rows.add(new Row(groups.others(harmless), List.of(RehearsalLine.harmless(false))));
     }
-    return rows;
+    return rows.stream().flatMap(row -> unfolded(row, groups)).toList();
+  }
+
+  /// Hosts whose names do not fit on one row get a row each.
+  private static Stream<Row> unfolded(Row row, NodeGroups groups) {
+    var names = List.of(row.who().split(" ", -1));
+    return DisplayWidth.of(row.who()) > WHO_WIDTH_MAX && groups.all().containsAll(names)
+        ? names.stream().map(name -> new Row(name, row.lines()))
+        : Stream.of(row);
   }
 
   /// Without quorum, every service with a task on the hosts is short; that goes without saying.
@@ -283,7 +292,12 @@ public final class RehearsalText {
     }
     out.append('\n').append(title).append('\n');
     for (var row : rows) {
-      var left = wrapped(row.who(), whoWidth);
+      var who = row.who();
+      if (wrapped(who, whoWidth).size() > 1) {
+        // Wrapped beside the consequences, each part would seem to have only those on its line.
+        wrapped(who + ":", width - 2).forEach(line -> out.append("  ").append(line).append('\n'));
+        who = "";
+      }
       var right = new ArrayList<String>();
       for (var line : RehearsalLine.merged(row.lines())) {
         var word = line.effect().word();
@@ -295,11 +309,9 @@ public final class RehearsalText {
       if (!row.note().isEmpty()) {
         right.add(row.note());
       }
-      for (int i = 0; i < Math.max(left.size(), right.size()); i++) {
-        var line =
-            padded(i < left.size() ? left.get(i) : "", whoWidth + 2)
-                + (i < right.size() ? right.get(i) : "");
-        out.append("  ").append(line.stripTrailing()).append('\n');
+      for (var text : right) {
+        out.append("  ").append(padded(SafeText.line(who), whoWidth + 2)).append(text).append('\n');
+        who = "";
       }
     }
   }

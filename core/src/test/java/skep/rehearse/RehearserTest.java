@@ -53,6 +53,16 @@ class RehearserTest {
   }
 
   @Test
+  void long_names_are_not_wrapped_onto_rows_without_a_result() {
+    assertThat(
+            new SampleHosts("docker-node0", 4, 3)
+                .run(spec("db", 1, where("node.hostname==docker-node01")))
+                .overview())
+        .containsPattern("\n  docker-node02 +ok .*\n  docker-node03 +ok .*\n  docker-node04 +ok ")
+        .containsPattern("\n  any 2 of docker-node01 docker-node02 docker-node03:\n +NO QUORUM ");
+  }
+
+  @Test
   void tasks_move() {
     swarm.run(spec("web", 10, ""));
     assertThat(swarm.fails("n3"))

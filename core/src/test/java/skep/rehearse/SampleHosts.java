@@ -23,8 +23,12 @@ final class SampleHosts {
   private final List<String> managers = new ArrayList<>();
 
   SampleHosts(int nodes, int managers) {
+    this("n", nodes, managers);
+  }
+
+  SampleHosts(String prefix, int nodes, int managers) {
     for (int i = 1; i <= nodes; i++) {
-      var id = "n" + i;
+      var id = prefix + i;
       world.put(
           World.node(id), new NodeVolumes(id, Version.NONE, world.now(), new TreeMap<>(), false));
       if (i <= managers) {
