@@ -43,7 +43,9 @@ import skep.model.Task;
 import skep.model.User;
 import skep.model.User.UserRole;
 import skep.project.kit.Exit;
+import skep.project.kit.UserDirectories;
 import skep.project.kit.UserError;
+import skep.shell.context.Contexts;
 import skep.shell.context.DirectHosts;
 import skep.shell.format.Listing;
 import skep.shell.format.TextTable.Lines;
@@ -124,8 +126,7 @@ final class DoctorCommand {
   private boolean daemon() {
     try {
       var daemon = context.get(DaemonVersion.class, ApiPath.of("version")).version();
-      findings.add(
-          Finding.ok(DoctorCheck.DAEMON, "skep " + daemon + " at " + context.api().place()));
+      findings.add(Finding.ok(DoctorCheck.DAEMON, "skep " + daemon + place()));
       findings.add(
           daemon.equals(context.version())
               ? Finding.ok(DoctorCheck.PROGRAM, "of the same version")
@@ -141,6 +142,21 @@ final class DoctorCommand {
       findings.add(Finding.fail(DoctorCheck.DAEMON, ApiException.reason(e), "skep info"));
     }
     return false;
+  }
+
+  /// A context's bare name, which is `skep` by default, would not read as a place.
+  private String place() {
+    var place = context.api().place();
+    try {
+      if (new Contexts(UserDirectories.of(context.console().environment()))
+          .names()
+          .contains(place)) {
+        return ", reached through the context \"%s\"".formatted(place);
+      }
+    } catch (IOException _) {
+      // Then no context is in use.
+    }
+    return " at " + place;
   }
 
   private boolean membership() {

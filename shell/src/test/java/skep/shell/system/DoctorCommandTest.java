@@ -3,10 +3,14 @@ package skep.shell.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.groups.Tuple.tuple;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import skep.client.ApiClient;
 import skep.client.ApiPath;
 import skep.client.IngressPort;
@@ -51,6 +55,15 @@ class DoctorCommandTest {
     var api = swarm(3).stalling();
 
     Run.of(api, "doctor").exits(0).prints(Run.of(swarm(3), "doctor").out());
+  }
+
+  @Test
+  void a_context_is_called_a_context(@TempDir Path home) throws IOException {
+    var contexts = Files.createDirectories(home.resolve(".config/skep/contexts"));
+    Files.writeString(contexts.resolve("skep.json"), "{\"Name\":\"skep\",\"Managers\":[]}");
+
+    assertThat(Run.in(Map.of("HOME", home.toString()), swarm(3).inContext("skep"), "doctor").out())
+        .contains("skep 1.2.3, reached through the context \"skep\"");
   }
 
   @Test
