@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import skep.client.ApiPath;
 import skep.client.RouteInfo;
 import skep.client.TcpProbe;
@@ -64,9 +65,15 @@ final class ProjectUrls {
             .filter(service -> specs.services().containsKey(service.name()))
             .toList();
     var served = routes.stream().filter(ProjectUrls::isServed).toList();
+    var nodes = context.list(Node.class, ApiPath.of("nodes"));
+    var ports = ports(context, services, nodes);
     var addresses =
-        new CheckedAddresses(context, answerLimit).of(services, served, ports(context, services));
-    show(context, specs.stack(), ProjectAddresses.sorted(addresses));
+        ProjectAddresses.sorted(
+            new CheckedAddresses(context, answerLimit).of(services, served, ports));
+    if (!addresses.isEmpty() && nodes.stream().filter(ProjectUrls::isReady).count() > 1) {
+      otherHosts(ports, addresses.getLast()).ifPresent(context::warn);
+    }
+    show(context, specs.stack(), addresses);
     var broken = routes.stream().filter(RouteInfo::refusesClients).toList();
     for (var route : broken) {
       context.warn(
@@ -79,6 +86,29 @@ final class ProjectUrls {
           "see `skep route inspect %s`".formatted(broken.getFirst().route()));
     }
     return Exit.OK;
+  }
+
+  /// The note for an address that names one host, although all have its port.
+  static Optional<String> otherHosts(List<Published> ports, ProjectAddress best) {
+    return ports.stream()
+        .filter(each -> !each.port().isHostMode() && each.port().hostIps().isEmpty())
+        .filter(
+            each ->
+                Stream.of("", "http", "https")
+                    .map(
+                        scheme ->
+                            ProjectAddresses.of(best.service(), each.port(), each.host(), scheme)
+                                .address())
+                    .anyMatch(best.address()::equals))
+        .findFirst()
+        .map(
+            each ->
+                "note: every host answers on port %d, not only %s"
+                    .formatted(each.port().publishedPort(), each.host()));
+  }
+
+  private static boolean isReady(Node node) {
+    return node.status().state() == Node.NodeState.READY;
   }
 
   private static void show(CommandContext context, String stack, List<ProjectAddress> addresses) {
@@ -111,8 +141,8 @@ final class ProjectUrls {
         || List.of(RouteInfo.PARTLY_BLOCKED, RouteInfo.MAINTENANCE).contains(route.state());
   }
 
-  private static List<Published> ports(CommandContext context, List<Service> services) {
-    var nodes = context.list(Node.class, ApiPath.of("nodes"));
+  private static List<Published> ports(
+      CommandContext context, List<Service> services, List<Node> nodes) {
     var hosts = sshHosts(context);
     var host =
         hosts.isEmpty()
@@ -196,7 +226,7 @@ final class ProjectUrls {
 
   private static String ownAddress(List<Node> nodes) {
     return nodes.stream()
-        .filter(node -> node.status().state() == Node.NodeState.READY)
+        .filter(ProjectUrls::isReady)
         .map(node -> node.status().addr())
         .filter(address -> !address.isEmpty())
         .sorted()

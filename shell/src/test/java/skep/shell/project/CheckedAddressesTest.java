@@ -52,6 +52,19 @@ final class CheckedAddressesTest {
     servers.put(service.id(), status);
   }
 
+  @Test
+  void only_an_address_whose_port_every_host_has_gets_a_note() {
+    var web = service("web", PLAIN);
+    var mesh = new Published(web, PortConfig.of("tcp", 80, 8080, "ingress"), "192.0.2.1");
+    var own = new Published(web, PortConfig.of("tcp", 80, 81, "host"), "192.0.2.1");
+    var route = new ProjectAddresses.ProjectAddress("web", "https://shop.test", 100);
+
+    assertThat(ProjectUrls.otherHosts(List.of(own, mesh), mesh.guess()))
+        .contains("note: every host answers on port 8080, not only 192.0.2.1");
+    assertThat(ProjectUrls.otherHosts(List.of(own, mesh), own.guess())).isEmpty();
+    assertThat(ProjectUrls.otherHosts(List.of(own, mesh), route)).isEmpty();
+  }
+
   private static Socket connection(ToIntFunction<String> status) {
     var request = new ByteArrayOutputStream();
     return new Socket() {
