@@ -7,8 +7,7 @@ import skep.deployments.RolloutJudge;
 import skep.model.Task.TaskState;
 import skep.shell.kit.Console;
 import skep.shell.kit.OutputFlags;
-import skep.view.DisplayWidth;
-import skep.view.SafeText;
+import skep.shell.kit.RedrawnLines;
 import skep.view.ServiceHealth;
 import skep.view.TaskHealth;
 
@@ -22,8 +21,7 @@ public final class ProgressScreen {
 
   private final Console console;
   private final boolean isQuiet;
-  private final int columns;
-  private List<String> drawn = List.of();
+  private final RedrawnLines drawn;
   private String lastOverall = "";
   private String lastVerify = "";
   private List<String> lastErrors = List.of();
@@ -31,7 +29,7 @@ public final class ProgressScreen {
   public ProgressScreen(Console console, boolean isQuiet) {
     this.console = console;
     this.isQuiet = isQuiet;
-    this.columns = isQuiet ? 0 : OutputFlags.width(console);
+    this.drawn = new RedrawnLines(console, isQuiet ? 0 : OutputFlags.width(console));
   }
 
   /// @param verify the last line; empty: none yet
@@ -50,7 +48,7 @@ public final class ProgressScreen {
   /// Prints a line that stays.
   public void say(String line) {
     if (!isQuiet) {
-      drawn = List.of();
+      drawn.keep();
       console.line(line);
       console.out().flush();
     }
@@ -68,29 +66,7 @@ public final class ProgressScreen {
 
   /// Replaces the lines that were drawn last.
   public void redraw(List<String> lines) {
-    if (lines.equals(drawn)) {
-      return;
-    }
-    var out = console.out();
-    if (!drawn.isEmpty()) {
-      Console.raw(out, "\033[" + rows(drawn) + "A");
-    }
-    for (var line : lines) {
-      var erase = rows(List.of(line)) > 1 ? "\033[J" : "\033[2K";
-      Console.raw(out, erase + SafeText.line(line) + "\n");
-    }
-    Console.raw(out, "\033[J");
-    drawn = lines;
-  }
-
-  /// A long line, such as the reason why a task waits, wraps over several rows.
-  private int rows(List<String> lines) {
-    return columns <= 0
-        ? lines.size()
-        : lines.stream()
-            .mapToInt(
-                line -> Math.max(1, Math.ceilDiv(DisplayWidth.of(SafeText.line(line)), columns)))
-            .sum();
+    drawn.redraw(lines);
   }
 
   private void append(ServiceHealth health, String overall, String verify) {

@@ -1,0 +1,50 @@
+package skep.shell.kit;
+
+import java.util.List;
+import skep.view.DisplayWidth;
+import skep.view.SafeText;
+
+/// The last lines of a terminal, which are drawn over.
+public final class RedrawnLines {
+  private final Console console;
+  private final int columns;
+  private List<String> drawn = List.of();
+
+  /// @param columns of the terminal; 0: not known
+  public RedrawnLines(Console console, int columns) {
+    this.console = console;
+    this.columns = columns;
+  }
+
+  /// Leaves what is drawn on the screen; the next lines go below.
+  public void keep() {
+    drawn = List.of();
+  }
+
+  /// Replaces the lines that were drawn last.
+  public void redraw(List<String> lines) {
+    if (lines.equals(drawn)) {
+      return;
+    }
+    var out = console.out();
+    if (!drawn.isEmpty()) {
+      Console.raw(out, "\033[" + rows(drawn) + "A");
+    }
+    for (var line : lines) {
+      var erase = rows(List.of(line)) > 1 ? "\033[J" : "\033[2K";
+      Console.raw(out, erase + SafeText.line(line) + "\n");
+    }
+    Console.raw(out, "\033[J");
+    drawn = lines;
+  }
+
+  /// A long line, such as the reason why a task waits, wraps over several rows.
+  private int rows(List<String> lines) {
+    return columns <= 0
+        ? lines.size()
+        : lines.stream()
+            .mapToInt(
+                line -> Math.max(1, Math.ceilDiv(DisplayWidth.of(SafeText.line(line)), columns)))
+            .sum();
+  }
+}
