@@ -142,15 +142,15 @@ _skep() {
     choices='backup create home inspect ls mv promote prune restore rm snapshots update verify'
     ;;
   'bootstrap add')
-    flags='--cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --role --label --dry-run --help'
+    flags='--cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --role --label --verbose --dry-run --help'
     takes=' --cluster --ssh-config --host-keys --jar --runtime --format --role --label '
     ;;
   'bootstrap adopt')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --verbose --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
     takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap apply')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --verbose --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
     takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap check')
@@ -166,19 +166,19 @@ _skep() {
     takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap replace')
-    flags='--cluster --ssh-config --host-keys --password-stdin --install-docker --open-firewall --yes -y --jar --runtime --format --move-volumes --dry-run --help'
+    flags='--cluster --ssh-config --host-keys --password-stdin --install-docker --open-firewall --yes -y --jar --runtime --format --move-volumes --verbose --dry-run --help'
     takes=' --cluster --ssh-config --host-keys --jar --runtime --format '
     ;;
   'bootstrap reset')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --host --confirm --help'
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --verbose --host --confirm --help'
     takes=' --file -f --cluster --ssh-config --host-keys --jar --format --host --confirm '
     ;;
   'bootstrap resume')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --dry-run --help'
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --verbose --dry-run --help'
     takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format '
     ;;
   'bootstrap rm')
-    flags='--cluster --ssh-config --host-keys --password-stdin --yes -y --format --node --force --move-volumes --dry-run --help'
+    flags='--cluster --ssh-config --host-keys --password-stdin --yes -y --format --node --force --move-volumes --verbose --dry-run --help'
     takes=' --cluster --ssh-config --host-keys --format --node '
     ;;
   'bootstrap schema')

@@ -3,6 +3,7 @@ package skep.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +28,14 @@ final class BootstrapTest {
       assertThat(bare.host(1).exec("ls", "/opt/skep").exit()).isNotZero();
 
       var made = operator.skep("bootstrap", "apply", "--yes", "-f", file);
+      System.out.println(made.stdout() + made.stderr());
       assertThat(made.ok()).contains("quorum 3/3, tolerates 1, 3 of 3 nodes ready");
+      assertThat(made.stdout() + made.stderr()).doesNotContainPattern("\\bm[123]\\b|version.bring");
+      assertThat(
+              made.stderr()
+                  .lines()
+                  .filter(line -> line.matches(".* docker-node0.  ok: manager, .*")))
+          .hasSize(3);
       operator
           .skep("service", "create", "--name", "web", "--replicas", "3", lab.image("nginx"))
           .ok();
@@ -50,6 +58,43 @@ final class BootstrapTest {
       assertThat(bare.host(3).exec("docker", "inspect", "-f", "{{.State.Status}}", foreign).ok())
           .isEqualTo("running");
     }
+  }
+
+  @Test
+  void a_terminal_shows_each_host_by_its_own_name_and_a_failure_with_its_fix() {
+    try (var bare = BareHosts.many(2)) {
+      var operator = Operator.at(home);
+      var apply =
+          "bootstrap apply --yes root@%s root@%s"
+              .formatted(bare.host(1).address(), bare.host(2).address());
+      bare.host(2).exec("touch", "/opt/skep").ok();
+      var failed = onTerminal(operator, apply);
+      assertThat(failed.exit()).isEqualTo(8);
+      assertThat(failed.stdout())
+          .contains(
+              "docker-node02  FAILED: bring ",
+              "docker-node01  not finished",
+              "skep bootstrap resume");
+
+      bare.host(2).exec("rm", "/opt/skep").ok();
+      assertThat(onTerminal(operator, apply).ok())
+          .contains(
+              "docker-node01  create the swarm (",
+              "docker-node02  ok: worker, ",
+              "docker-node02=" + bare.host(2).address())
+          .doesNotContainPattern("\\b(m1|n2)\\b");
+      assertThat(onTerminal(operator, "doctor").stdout()).contains("through the context \"skep\"");
+      assertThat(onTerminal(operator, "bootstrap reset --confirm skep --host n2").ok())
+          .contains("docker-node02  ok: reset, ");
+    }
+  }
+
+  private static Result onTerminal(Operator operator, String line) {
+    var command = operator.command(List.of("TERM=xterm", "COLUMNS=120"), line.split(" "));
+    var quoted = "'" + String.join("' '", command) + "'";
+    var result = Result.of(Operator.LIMIT, List.of("script", "-qec", quoted, "/dev/null"));
+    System.out.println(result.stdout());
+    return result;
   }
 
   /// The output for programs: one line of JSON.

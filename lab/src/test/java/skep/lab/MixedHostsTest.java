@@ -36,11 +36,13 @@ final class MixedHostsTest {
 
       var refused = operator.withInput(PASSWORD, words("check", inventory(bare, 4, "")));
       assertThat(refused.exit()).isEqualTo(4);
-      assertThat(refused.stdout()).contains("n3 has no Docker Engine").contains("1 problem");
+      assertThat(refused.stdout())
+          .contains("docker-node03 has no Docker Engine")
+          .contains("1 problem");
       var file = inventory(bare, 4, "docker: {install: if-missing}");
       var made = operator.withInput(PASSWORD, words("apply", file));
       assertThat(made.ok()).contains("quorum 3/3, tolerates 1, 4 of 4 nodes ready");
-      assertThat(made.stderr()).contains("n3 docker.install ok").contains("n3 docker.start ok");
+      assertThat(made.stderr()).contains("docker-node03  ok: worker");
       assertThat(bare.host(2).exec("pgrep", "-af", "^/opt/skep/.*skep.Main daemon").ok())
           .as("brings its own Java")
           .contains("/opt/skep/");

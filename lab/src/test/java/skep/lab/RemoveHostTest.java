@@ -63,7 +63,7 @@ final class RemoveHostTest {
       skep("bootstrap", "reset", "--confirm", "lab").ok();
       assertThat(traces(bare.host(2))).isEmpty();
       assertThat(skep("context", "ls", "-q").ok()).isEqualTo("default");
-      assertThat(skep("bootstrap", "status", "--cluster", "lab").ok()).contains("m2");
+      assertThat(skep("bootstrap", "status", "--cluster", "lab").ok()).contains("docker-node02");
     }
   }
 
@@ -93,7 +93,7 @@ final class RemoveHostTest {
       var config = "--ssh-config=" + operator.sshConfig();
       var again = skep("bootstrap", "apply", "--yes", config);
       assertThat(again.ok()).contains("0 changes");
-      assertThat(again.stderr()).contains("n2 (h2) is no longer a host of the swarm");
+      assertThat(again.stderr()).contains("h2 is no longer a host of the swarm");
       skep("bootstrap", "reset", "--confirm=skep", config, "h2").ok();
       assertThat(traces(worker)).isEmpty();
       assertThat(saved).content().doesNotContain("n2");

@@ -29,7 +29,7 @@ final class RollTest {
       var leader = leader(operator);
 
       var newer = operator.upgraded();
-      var rolled = newer.skep("bootstrap", "apply", "--yes", "-f", file);
+      var rolled = newer.skep("bootstrap", "apply", "--yes", "--verbose", "-f", file);
 
       assertThat(rolled.ok()).contains("quorum 3/3, tolerates 1, 3 of 3 nodes ready");
       assertThat(rolled.stderr().lines().filter(line -> line.contains("version.roll ok")).toList())
@@ -45,7 +45,7 @@ final class RollTest {
     }
   }
 
-  /// The leader's name in the inventory.
+  /// The leader's host name.
   private static String leader(Operator operator) {
     var row =
         operator
@@ -54,8 +54,7 @@ final class RollTest {
             .lines()
             .filter(line -> line.endsWith("Leader"))
             .findFirst()
-            .orElse("");
-    var number = List.of(row.split(" ")).getFirst().replaceAll("\\D", "");
-    return "m" + Integer.parseInt(number);
+            .orElseThrow();
+    return List.of(row.split(" ")).getFirst();
   }
 }

@@ -58,11 +58,11 @@ final class SecondOperatorTest {
       withoutQuorum(bob, bare);
       skep(bob, "node demote docker-node02").ok();
       assertThat(skep(bob, "bootstrap status").ok())
-          .contains("m2", "docker-node02", "2 of 2 nodes ready");
+          .contains("docker-node02", "2 of 2 nodes ready");
       assertThat(bobsHome.resolve("known_hosts")).content().contains(bare.host(2).address());
       var stale = skep(ann, "bootstrap plan -f " + file);
       assertThat(stale.ok()).contains("0 changes");
-      assertThat(stale.stderr()).contains("m2 is a worker now");
+      assertThat(stale.stderr()).contains("docker-node02 (h2) is a worker now");
 
       bare.host(2).kill();
       try {
@@ -81,10 +81,12 @@ final class SecondOperatorTest {
         assertThat(result.ok()).contains("2 of 2 nodes ready");
       }
       assertThat(skep(ann, "bootstrap plan -f " + file).stderr())
-          .contains("m2 (h2) is no longer a host", "also has the host n3");
+          .contains("h2 is no longer a host", "also has the host docker-node03");
       replaceInPlaceAfterAKill(bob, bare.host(3));
       skep(ann, "bootstrap rm --yes docker-node03").ok();
-      assertThat(skep(bob, "bootstrap status").ok()).doesNotContain("n3").contains("1 of 1 nodes");
+      assertThat(skep(bob, "bootstrap status").ok())
+          .doesNotContain("docker-node03")
+          .contains("1 of 1 nodes");
     }
   }
 
@@ -108,7 +110,7 @@ final class SecondOperatorTest {
     var login = "root@" + host.address();
     skep(Operator.at(annsHome), "bootstrap reset --confirm skep " + login).ok();
     skep(bob, "node wait --for down docker-node03").ok();
-    var line = "bootstrap replace --yes docker-node03 " + login;
+    var line = "bootstrap replace --yes --verbose docker-node03 " + login;
     var run = new ProcessBuilder(bob.command(line.split(" "))).redirectErrorStream(true).start();
     try (var lines = run.inputReader()) {
       assertThat(lines.lines().anyMatch(one -> one.contains("swarm.join ok"))).isTrue();
@@ -127,6 +129,6 @@ final class SecondOperatorTest {
     assertThat(skep(bob, line).exit()).isEqualTo(8);
     assertThat(skep(bob, "node ls -q").ok()).hasLineCount(1);
     fresh.exec("rm", "/opt/skep").ok();
-    assertThat(skep(bob, line).ok()).contains("n3 is in the place of m2");
+    assertThat(skep(bob, line).ok()).contains("docker-node03 is in the place of docker-node02");
   }
 }

@@ -89,7 +89,7 @@ final class ApplyCommand {
     }
     boolean isNewKey = !HostProbe.newKeys(bootstrap.sights()).isEmpty();
     if (!plan.isEmpty() || isNewKey) {
-      say(PlanText.summary(plan, bootstrap.inventory(), leaving));
+      say(PlanText.summary(plan, bootstrap, leaving));
       if (!bootstrap.mayChange("Go on? [y/N] ")) {
         throw new UserError(
             Exit.NEEDS_CONFIRMATION, "not confirmed; nothing was changed", "use --yes to continue");
@@ -123,7 +123,7 @@ final class ApplyCommand {
     if (away.isEmpty()) {
       return plan;
     }
-    var names = away.stream().map(HostReport::name).collect(Collectors.joining(" "));
+    var names = away.stream().map(HostReport::shownName).collect(Collectors.joining(" "));
     boolean isFounding = plan.steps().stream().anyMatch(step -> step.work() instanceof Work.Found);
     if (isFounding && KnownSwarms.of(context).isKnown(bootstrap.inventory().cluster())) {
       throw new UserError(
@@ -180,7 +180,8 @@ final class ApplyCommand {
     for (var sight : away) {
       context.warn(
           "error: %s was left out: %s"
-              .formatted(sight.name(), sight.trouble().map(HostReport.Trouble::text).orElse("")));
+              .formatted(
+                  sight.shownName(), sight.trouble().map(HostReport.Trouble::text).orElse("")));
     }
     if (away.isEmpty()) {
       return Exit.OK;
@@ -188,9 +189,9 @@ final class ApplyCommand {
     context.warn(
         "hint:  the other hosts are done; when it is back: skep bootstrap apply; if it never"
             + " comes back: skep bootstrap replace "
-            + away.getFirst().name()
+            + away.getFirst().shownName()
             + " USER@HOST, or skep bootstrap rm "
-            + away.getFirst().name());
+            + away.getFirst().shownName());
     return Exit.PARTLY_FAILED;
   }
 
@@ -230,7 +231,7 @@ final class ApplyCommand {
   }
 
   private Exit carryOut(BootstrapPlan plan, java.time.Instant start) {
-    var lines = new RunLines(context.console(), context.pacer(), bootstrap.isJson());
+    var lines = bootstrap.lines();
     try (var _ = saved.lock()) {
       var directory = saved.beginRun(bootstrap.inventory(), start);
       if (!KnownSwarms.of(context).isKnown(bootstrap.inventory().cluster())) {
@@ -243,7 +244,7 @@ final class ApplyCommand {
               InstantSource.system());
       var result = execute(plan, journal, lines);
       if (!result.failures().isEmpty()) {
-        return failed(result, directory);
+        return failed(result, lines, directory);
       }
       var health = verified();
       bootstrap.recordEnd();
@@ -271,7 +272,7 @@ final class ApplyCommand {
 
   /// Makes or downloads the plan's runtimes. The plan changes if jlink fails.
   private BootstrapPlan withRuntimes(BootstrapPlan plan) {
-    var lines = new RunLines(context.console(), context.pacer(), bootstrap.isJson());
+    var lines = bootstrap.lines();
     try {
       return bootstrap.files().prepare(plan, lines::say) ? plan : withRuntimes(replanned());
     } catch (HostException e) {
@@ -292,15 +293,33 @@ final class ApplyCommand {
   private Bootstrapper.Result execute(BootstrapPlan plan, Journal journal, RunLines lines)
       throws HostException {
     hasStarted = true;
-    var result = new Bootstrapper(context(journal, lines)).run(plan, owner());
+    Bootstrapper.Result result;
+    try (var _ = lines.open()) {
+      for (var host : bootstrap.sights()) {
+        long steps = plan.steps().stream().filter(step -> step.host().equals(host.name())).count();
+        if (steps > 0) {
+          lines.expect(host.name(), steps, role(host));
+        }
+      }
+      result = new Bootstrapper(context(journal, lines)).run(plan, owner());
+    }
     if (!bootstrap.files().rejectFailed(bootstrap.sights(), result.failures())) {
       return result;
     }
-    lines.say("trying another Java runtime for " + String.join(" ", result.failures().keySet()));
+    lines.say(
+        "trying another Java runtime for " + bootstrap.shown(result.failures().keySet().stream()));
     var rest = execute(withRuntimes(replanned()), journal, lines);
     var changes = new TreeMap<>(result.changes());
     rest.changes().forEach((host, count) -> changes.merge(host, count, Integer::sum));
     return new Bootstrapper.Result(changes, rest.failures(), rest.left());
+  }
+
+  /// A manager that the inventory lists as a worker is not demoted.
+  private static String role(HostReport host) {
+    return host.entry().role() == Inventory.Role.MANAGER
+            || host.member().filter(SwarmMembership::isManager).isPresent()
+        ? "manager"
+        : "worker";
   }
 
   private String owner() {
@@ -335,7 +354,7 @@ final class ApplyCommand {
         lines);
   }
 
-  private Exit failed(Bootstrapper.Result result, Path directory) {
+  private Exit failed(Bootstrapper.Result result, RunLines lines, Path directory) {
     context.console().out().flush();
     var states = new LinkedHashMap<String, String>();
     for (var host : bootstrap.inventory().hosts()) {
@@ -344,13 +363,14 @@ final class ApplyCommand {
     bootstrap.away().forEach(host -> states.put(host.name(), "left out: it is away"));
     result.left().forEach(step -> states.put(step.host(), "not finished"));
     result.failures().forEach((host, e) -> states.put(host, "FAILED: " + e.text()));
-    states.forEach((host, state) -> context.warn(host + "  " + state));
+    states.keySet().removeIf(lines::hasResult);
+    states.forEach((host, state) -> context.warn(bootstrap.shown(host) + "  " + state));
     result
         .failures()
         .forEach(
             (host, e) -> {
               if (!e.hint().isEmpty()) {
-                context.warn("hint for " + host + ":  " + e.hint());
+                context.warn("hint for " + bootstrap.shown(host) + ":  " + e.hint());
               }
             });
     throw new UserError(
@@ -394,10 +414,10 @@ final class ApplyCommand {
           healths.add(health);
           if (!health.isWholeBut(bootstrap.away().size())
               || health.managers() - health.reachable() > leftOut().size()) {
-            unwell.put(sight.name(), health.text());
+            unwell.put(sight.shownName(), health.text());
           }
         } catch (HostException e) {
-          unwell.put(sight.name(), e.text());
+          unwell.put(sight.shownName(), e.text());
         }
       }
     }

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts;
 import skep.bootstrap.inventory.HostEntry;
@@ -176,6 +177,29 @@ final class Bootstrap implements AutoCloseable {
     return sights;
   }
 
+  private void keep(List<HostReport> reports) {
+    sights = HostNames.named(this, reports);
+  }
+
+  /// The name that people see for a host of the inventory.
+  String shown(String name) {
+    return HostReport.shownName(sights, name);
+  }
+
+  /// The same for several, separated by spaces.
+  String shown(Stream<String> names) {
+    return names.map(this::shown).collect(Collectors.joining(" "));
+  }
+
+  /// For the progress of changes.
+  RunLines lines() {
+    var detail =
+        isJson()
+            ? RunLines.Detail.JSON
+            : arguments.isOn("--verbose") ? RunLines.Detail.STEPS : RunLines.Detail.HOSTS;
+    return new RunLines(context.console(), context.pacer(), detail, this::shown);
+  }
+
   ReleaseFiles files() {
     return files;
   }
@@ -184,10 +208,10 @@ final class Bootstrap implements AutoCloseable {
   void inspect() {
     var start = context.pacer().now();
     try {
-      sights = probe.inspect();
+      keep(probe.inspect());
       merge();
       confirmKeys();
-      sights = probe.addressed(sights);
+      keep(probe.addressed(sights));
       tries = probe.ports(sights);
     } catch (HostException e) {
       throw failed(e);
@@ -211,7 +235,7 @@ final class Bootstrap implements AutoCloseable {
     isMerged = true;
     inventory = other;
     chosen = changing;
-    sights = probe.use(other, sights);
+    keep(probe.use(other, sights));
   }
 
   /// Continues with more hosts.
@@ -263,7 +287,7 @@ final class Bootstrap implements AutoCloseable {
         && asked.add(unconfirmed())
         && isAgreed(unconfirmed())) {
       probe.trustNew();
-      sights = probe.completed(sights);
+      keep(probe.completed(sights));
       probe.storeKeys();
       merge();
     }
@@ -271,7 +295,7 @@ final class Bootstrap implements AutoCloseable {
 
   /// Like {@link #see}, for commands that go on to act as root: new keys must be confirmed first.
   void seeConfirmed() throws HostException {
-    sights = probe.inspect();
+    keep(probe.inspect());
     merge();
     var keys = String.join("  ", HostProbe.newKeys(sights));
     if (!keys.isEmpty()) {
@@ -282,7 +306,7 @@ final class Bootstrap implements AutoCloseable {
             "check them, then use --yes");
       }
       probe.trustNew();
-      sights = probe.completed(sights);
+      keep(probe.completed(sights));
       merge();
     }
     confirmKeys();
@@ -291,7 +315,7 @@ final class Bootstrap implements AutoCloseable {
   /// Inspects all hosts without trying their ports.
   void see() {
     try {
-      sights = probe.inspect();
+      keep(probe.inspect());
       merge();
     } catch (HostException e) {
       throw failed(e);
@@ -306,11 +330,11 @@ final class Bootstrap implements AutoCloseable {
         probe.trustNew();
       }
       long members = members();
-      sights = probe.completed(sights);
+      keep(probe.completed(sights));
       boolean wasMerged = isMerged;
       merge();
       if (members() != members || isMerged != wasMerged) { // Their addresses were not known before.
-        sights = probe.addressed(sights);
+        keep(probe.addressed(sights));
         tries = probe.ports(sights);
       }
     } catch (HostException e) {
@@ -370,7 +394,7 @@ final class Bootstrap implements AutoCloseable {
         .forEach(
             sight ->
                 text.append("  ")
-                    .append(sight.name())
+                    .append(sight.shownName())
                     .append("  ")
                     .append(sight.trouble().map(HostReport.Trouble::text).orElse(""))
                     .append('\n'));
@@ -430,11 +454,11 @@ final class Bootstrap implements AutoCloseable {
         .print(
             PreflightText.table(
                 sights, firewalls().relevant(tries), OutputFlags.width(context.console())));
-    var legend = HostNames.legend(this);
+    var legend = HostNames.legend(sights);
     if (!legend.isEmpty()) {
       context.line(legend);
     }
-    context.console().out().print(PreflightText.faults(faults));
+    context.console().out().print(PreflightText.faults(faults, sights));
     var keys = HostProbe.newKeys(sights);
     if (!keys.isEmpty() && !probe.isNewTrusted()) {
       context.line("New host keys: " + String.join("  ", keys) + "   (stored when you say yes)");
@@ -446,7 +470,7 @@ final class Bootstrap implements AutoCloseable {
     if (isJson()) {
       return;
     }
-    context.console().out().print(PreflightText.faults(faults));
+    context.console().out().print(PreflightText.faults(faults, sights));
     context.console().out().flush();
   }
 

@@ -54,18 +54,27 @@ public final class BootstrapCommands {
                     Option.value(
                         "--role", "string", "What they become: worker or manager (default worker)"),
                     Option.many("--label", "Label of the nodes, key=value"),
+                    HostsOptions.VERBOSE,
                     flag("--dry-run", "", "Print the plan and stop")))
             .examples(
                 "skep bootstrap add root@n4", "skep bootstrap add --label disk=ssd root@n4 root@n5")
             .runs(MemberCommands::add),
         Command.of("bootstrap adopt", "Make a swarm of hosts and leave their containers alone")
             .takes(HOSTS)
-            .flags(withPool(HostsOptions.FORMAT, flag("--dry-run", "", "Print the plan and stop")))
+            .flags(
+                withPool(
+                    HostsOptions.FORMAT,
+                    HostsOptions.VERBOSE,
+                    flag("--dry-run", "", "Print the plan and stop")))
             .examples("skep bootstrap adopt root@m1 root@m2 root@m3")
             .runs(AdoptCommand::run),
         Command.of("bootstrap apply", "Make a swarm of hosts, or bring one up to date")
             .takes(HOSTS)
-            .flags(withPool(HostsOptions.FORMAT, flag("--dry-run", "", "Print the plan and stop")))
+            .flags(
+                withPool(
+                    HostsOptions.FORMAT,
+                    HostsOptions.VERBOSE,
+                    flag("--dry-run", "", "Print the plan and stop")))
             .examples(
                 "skep bootstrap apply root@m1 root@m2 root@m3",
                 "skep bootstrap apply -f hosts.yaml --yes")
@@ -108,6 +117,7 @@ public final class BootstrapCommands {
                         HostsOptions.FILE,
                         HostsOptions.FORMAT,
                         Evacuation.FLAG,
+                        HostsOptions.VERBOSE,
                         flag("--dry-run", "", "Print the plan and stop"))
                     .stream()
                     // The number of managers does not change.
@@ -120,6 +130,7 @@ public final class BootstrapCommands {
             .flags(
                 withoutInstalling(
                     HostsOptions.FORMAT,
+                    HostsOptions.VERBOSE,
                     Option.many("--host", "Only this host of the inventory"),
                     Option.value(
                         "--confirm",
@@ -128,7 +139,11 @@ public final class BootstrapCommands {
             .examples("skep bootstrap reset", "skep bootstrap reset --host m2")
             .runs(ResetCommand::run),
         Command.of("bootstrap resume", "Continue the last run")
-            .flags(with(HostsOptions.FORMAT, flag("--dry-run", "", "Print the plan and stop")))
+            .flags(
+                with(
+                    HostsOptions.FORMAT,
+                    HostsOptions.VERBOSE,
+                    flag("--dry-run", "", "Print the plan and stop")))
             .examples("skep bootstrap resume", "skep bootstrap resume --cluster prod")
             .runs(LastRun::resume),
         Command.of("bootstrap rm", "Drain a host, remove it from the swarm and forget it")
@@ -143,6 +158,7 @@ public final class BootstrapCommands {
                 Option.value("--node", "string", "The node of a dead host, if skep cannot tell"),
                 flag("--force", "", "Remove a ready node even if SSH to it fails"),
                 Evacuation.FLAG,
+                HostsOptions.VERBOSE,
                 flag("--dry-run", "", "Print the plan and stop"))
             .examples("skep bootstrap rm n4", "skep bootstrap rm --dry-run m2")
             .runs(RemoveCommand::run),
@@ -300,7 +316,7 @@ public final class BootstrapCommands {
                   || !now.foreign().containsAll(engine.foreign())) {
                 throw new UserError(
                     Exit.FAILED,
-                    "containers of " + host + " are not those of before",
+                    "containers of " + bootstrap.shown(host) + " are not those of before",
                     "see `docker ps -a` there");
               }
             });

@@ -4,14 +4,16 @@ import java.util.List;
 import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
+import skep.bootstrap.inventory.ShownNames;
 import skep.bootstrap.plan.HostReport;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
 import skep.shell.bootstrap.HostRoster.MatchedHost;
 import skep.shell.bootstrap.RemovalRules.Identity;
 
-/// The names by which commands find a host.
+/// The names by which commands find and show a host.
 final class HostNames {
   private HostNames() {}
 
@@ -35,7 +37,7 @@ final class HostNames {
     if (found.size() == 1 || settled.size() == 1) {
       return (found.size() == 1 ? found : settled).getFirst();
     }
-    var names = (found.isEmpty() ? all : found).stream().map(one -> text(bootstrap, one)).toList();
+    var names = (found.isEmpty() ? all : found).stream().map(HostNames::text).toList();
     throw new UserError(
         found.isEmpty() ? Exit.NOT_FOUND : Exit.CONFLICT,
         "%s host %s in the swarm %s"
@@ -52,27 +54,35 @@ final class HostNames {
     return all.stream().filter(test).toList();
   }
 
-  /// `m1 (web-1, 192.0.2.11)`
-  static String text(Bootstrap bootstrap, HostReport host) {
-    var node = nodeName(bootstrap, host);
-    return "%s (%s%s)"
-        .formatted(
-            host.name(),
-            node.isEmpty() || node.equals(host.name()) ? "" : node + ", ",
-            host.entry().address());
+  /// The reports with the names that people see. A host that is no node yet will get its host name.
+  static List<HostReport> named(Bootstrap bootstrap, List<HostReport> hosts) {
+    var own =
+        hosts.stream()
+            .map(
+                host ->
+                    host.facts()
+                        .filter(facts -> !facts.isMember() || nodeName(bootstrap, host).isEmpty())
+                        .map(facts -> facts.platform().hostname())
+                        .orElse(nodeName(bootstrap, host)))
+            .toList();
+    var names = ShownNames.of(hosts.stream().map(HostReport::entry).toList(), own);
+    return IntStream.range(0, hosts.size())
+        .mapToObj(i -> hosts.get(i).withShownName(names.get(i)))
+        .toList();
   }
 
-  /// Says which name `node ls` has for each host, where it is another; empty if none is.
-  static String legend(Bootstrap bootstrap) {
-    var pairs = new StringJoiner("  ", "Node names: ", "").setEmptyValue("");
-    for (var host : bootstrap.sights()) {
-      var known = nodeName(bootstrap, host);
-      var node =
-          known.isEmpty()
-              ? host.facts().map(facts -> facts.platform().hostname()).orElse("")
-              : known;
-      if (!node.isEmpty() && !node.equals(host.name())) {
-        pairs.add(host.name() + "=" + node);
+  /// `web-1 (192.0.2.11)`
+  static String text(HostReport host) {
+    return ShownNames.withAddress(host.shownName(), host.entry());
+  }
+
+  /// Says how each host was given, where that is not its shown name; empty if there is none.
+  static String legend(List<HostReport> hosts) {
+    var pairs = new StringJoiner("  ", "Given as: ", "").setEmptyValue("");
+    for (var host : hosts) {
+      var given = ShownNames.given(host.entry());
+      if (!given.equals(host.shownName())) {
+        pairs.add(host.shownName() + "=" + given);
       }
     }
     return pairs.toString();
@@ -106,6 +116,6 @@ final class HostNames {
         host.member()
             .map(SwarmMembership::node)
             .or(() -> known.filter(one -> one.stored().isPresent()).map(MatchedHost::nodeId));
-    return new Identity(entry.name(), nodeId.orElse(""), aliases);
+    return new Identity(entry.name(), host.shownName(), nodeId.orElse(""), aliases);
   }
 }

@@ -189,7 +189,7 @@ final class HostProbe implements AutoCloseable, OwnLogins.SshResolver {
           e.text(),
           "the swarm has stored another key, so someone may be intercepting the connection. If the"
               + " host was reinstalled: skep bootstrap replace %s USER@HOST. If only its key changed:"
-                  .formatted(entry.name())
+                  .formatted(entry.address())
               + " confirm it with ssh");
     }
     try {

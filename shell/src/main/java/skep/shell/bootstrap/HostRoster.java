@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.inventory.Inventory.Role;
+import skep.bootstrap.inventory.ShownNames;
 import skep.model.HostList;
 import skep.model.HostList.SshAddress;
 import skep.model.HostList.StoredHost;
@@ -60,6 +61,13 @@ record HostRoster(HostList list, List<Node> nodes) {
       return node.map(Node::name).or(() -> stored.map(StoredHost::nodeName)).orElse("");
     }
 
+    /// For people.
+    private String text() {
+      var entry = listed.entry();
+      return ShownNames.withAddress(
+          nodeName().isEmpty() ? ShownNames.given(entry) : nodeName(), entry);
+    }
+
     /// Whether its node was a manager and is a worker.
     private boolean isDemoted() {
       return node.filter(one -> one.spec().role() == NodeRole.WORKER)
@@ -96,8 +104,8 @@ record HostRoster(HostList list, List<Node> nodes) {
       if (isListed ? isGone(host, source) : source == HostSource.FILE && host.node().isEmpty()) {
         if (isListed) {
           notes.add(
-              "%s (%s) is no longer a host of the swarm and is left out; to add it again: skep bootstrap add USER@HOST"
-                  .formatted(entry.name(), entry.address()));
+              "%s is no longer a host of the swarm and is left out; to add it again: skep bootstrap add USER@HOST"
+                  .formatted(host.text()));
         }
         continue;
       }
@@ -109,17 +117,16 @@ record HostRoster(HostList list, List<Node> nodes) {
       var present = present(host, name, isListed && source == HostSource.FILE);
       if (!isListed && !listed.isEmpty()) {
         notes.add(
-            "the swarm also has the host %s (%s)%s"
+            "the swarm also has the host %s%s"
                 .formatted(
-                    name,
-                    entry.address(),
+                    host.text(),
                     source == HostSource.FILE
                         ? "; the inventory lacks it, so it is not changed"
                         : ""));
       } else if (isListed && present.role() != entry.role() && source != HostSource.WORDS) {
         notes.add(
             "%s is a %s now and stays one, although the inventory says %s"
-                .formatted(name, word(present.role()), word(entry.role())));
+                .formatted(host.text(), word(present.role()), word(entry.role())));
       }
       var seen = host.listed();
       hosts.add(

@@ -53,6 +53,7 @@ final class HostsOptions {
   static final Option POOL_MASK =
       value(
           "--default-addr-pool-mask-length", "int", "Prefix length of their subnets (default 24)");
+  static final Option VERBOSE = flag("--verbose", "", "Print a line for each step on each host");
   static final Option FORMAT = value("--format", "string", "Format output: table or json");
 
   static final List<Option> COMMON =

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
+import skep.bootstrap.inventory.ShownNames;
 import skep.bootstrap.plan.HostReport;
 import skep.bootstrap.run.Journal;
 import skep.bootstrap.run.SwarmAdmin;
@@ -43,7 +44,8 @@ final class HostsStatus {
       context.line(
           JsonText.write(health.map(well -> document.with("Swarm", json(well))).orElse(document)));
     } else {
-      var lines = new TextTable("HOST  SSH  DAEMON  VERSION  SWARM  INSTALLED  NODE  LAST STEP");
+      var lines =
+          new TextTable("HOST  SSH  DAEMON  VERSION  SWARM  INSTALLED  GIVEN AS  LAST STEP");
       bootstrap.sights().forEach(sight -> lines.row(line(sight)));
       context.console().out().print(lines);
       health.ifPresent(well -> context.line(well.text()));
@@ -57,7 +59,7 @@ final class HostsStatus {
                     .trouble()
                     .ifPresent(
                         trouble -> {
-                          context.warn(" X " + sight.name() + " " + trouble.text());
+                          context.warn(" X " + sight.shownName() + " " + trouble.text());
                           context.warn("     " + trouble.fix());
                         }));
     if (silent == bootstrap.sights().size()) {
@@ -98,21 +100,21 @@ final class HostsStatus {
   }
 
   private List<String> line(HostReport sight) {
-    var node = Optional.of(HostNames.nodeName(bootstrap, sight)).filter(name -> !name.isEmpty());
+    var given = ShownNames.given(sight.entry());
     if (sight.facts().isEmpty()) {
-      return List.of(sight.name(), "X", "-", "-", "-", "-", node.orElse("-"), "-");
+      return List.of(sight.shownName(), "X", "-", "-", "-", "-", given, "-");
     }
     var skep = sight.facts().get().skep();
     var daemon =
         skep.isRunning() ? (skep.file("supervised").equals("yes") ? "runs" : "by hand") : "-";
     return List.of(
-        sight.name(),
+        sight.shownName(),
         sight.connectMillis() + "ms",
         daemon,
         skep.membership().map(SwarmMembership::version).orElse("-"),
         skep.membership().map(HostsStatus::place).orElse("-"),
         skep.file("current").isEmpty() ? "-" : skep.file("current").replace("versions/", ""),
-        node.orElse("-"),
+        given,
         lastStep(sight));
   }
 

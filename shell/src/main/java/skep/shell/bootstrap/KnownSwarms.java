@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import skep.bootstrap.inventory.Cidr;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.HostWords;
@@ -18,6 +17,7 @@ import skep.bootstrap.inventory.Inventory.InventoryException;
 import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.inventory.InventoryReader;
 import skep.bootstrap.inventory.PoolSettings;
+import skep.bootstrap.inventory.ShownNames;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.model.HostList;
@@ -295,7 +295,7 @@ final class KnownSwarms {
                 String.join(", ", newcomers),
                 newcomers.size() == 1 ? "is" : "are",
                 known.cluster(),
-                known.hosts().stream().map(HostEntry::name).collect(Collectors.joining(" ")));
+                String.join(" ", ShownNames.of(known.hosts())));
     var keyboard = context.console().keyboard();
     if (!arguments.isOn("--yes") && keyboard.isAttended()) {
       var answer = keyboard.line(text + ". Add to it? [y/N] ").strip();
@@ -324,9 +324,7 @@ final class KnownSwarms {
     throw new UserError(
         Exit.CONFLICT,
         "the swarm %s has other hosts (%s); nothing was changed"
-            .formatted(
-                known.cluster(),
-                known.hosts().stream().map(HostEntry::name).collect(Collectors.joining(" "))),
+            .formatted(known.cluster(), String.join(" ", ShownNames.of(known.hosts()))),
         "list them too, or name a second swarm in the file: `cluster: NAME`");
   }
 

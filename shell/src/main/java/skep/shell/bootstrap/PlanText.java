@@ -3,7 +3,6 @@ package skep.shell.bootstrap;
 import java.util.List;
 import java.util.StringJoiner;
 import skep.bootstrap.inventory.HostEntry;
-import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.plan.BootstrapPlan;
 import skep.bootstrap.plan.BootstrapPlan.BootstrapStep;
 import skep.bootstrap.plan.BootstrapPlan.Stage;
@@ -23,13 +22,14 @@ final class PlanText {
   /// One line: what is done where, and the result.
   ///
   /// @param leaving name of a host that is replaced by another; empty: none
-  static String summary(BootstrapPlan plan, Inventory all, String leaving) {
+  static String summary(BootstrapPlan plan, Bootstrap bootstrap, String leaving) {
+    var all = bootstrap.inventory();
     var inventory =
         all.withHosts(all.hosts().stream().filter(host -> !host.name().equals(leaving)).toList());
     var parts = new StringJoiner(" · ", "Plan: ", "");
-    add(parts, plan, "docker.install", "install Docker on ");
-    add(parts, plan, "programs.install", "install missing programs on ");
-    add(parts, plan, BootstrapPlan.OPTIONAL_PROGRAMS, "install rsync or restic on ");
+    add(parts, bootstrap, plan, "docker.install", "install Docker on ");
+    add(parts, bootstrap, plan, "programs.install", "install missing programs on ");
+    add(parts, bootstrap, plan, BootstrapPlan.OPTIONAL_PROGRAMS, "install rsync or restic on ");
     var downloading =
         plan.steps().stream()
             .filter(
@@ -39,7 +39,7 @@ final class PlanText {
             .map(BootstrapStep::host)
             .toList();
     if (!downloading.isEmpty()) {
-      parts.add("download Temurin for " + String.join(" ", downloading));
+      parts.add("download Temurin for " + bootstrap.shown(downloading.stream()));
     }
     var touched =
         plan.steps().stream()
@@ -49,36 +49,37 @@ final class PlanText {
     if (!touched.isEmpty()) {
       parts.add("skep on " + touched.size());
     }
-    add(parts, plan, FirewallPlan.ALLOW, "keep ports open in the firewall of ");
-    add(parts, plan, "version.roll", "restart ");
+    add(parts, bootstrap, plan, FirewallPlan.ALLOW, "keep ports open in the firewall of ");
+    add(parts, bootstrap, plan, "version.roll", "restart ");
     if (!leaving.isEmpty()) {
-      parts.add("remove " + leaving);
+      parts.add("remove " + bootstrap.shown(leaving));
     }
     parts.add(
         "managers "
-            + names(inventory.managers())
+            + names(bootstrap, inventory.managers())
             + " (tolerates "
             + Preflight.tolerance(inventory)
             + ")");
     if (!inventory.workers().isEmpty()) {
-      parts.add("workers " + names(inventory.workers()));
+      parts.add("workers " + names(bootstrap, inventory.workers()));
     }
     return parts.toString();
   }
 
-  private static void add(StringJoiner parts, BootstrapPlan plan, String id, String text) {
+  private static void add(
+      StringJoiner parts, Bootstrap bootstrap, BootstrapPlan plan, String id, String text) {
     var hosts =
         plan.steps().stream()
             .filter(step -> step.id().equals(id))
             .map(BootstrapStep::host)
             .toList();
     if (!hosts.isEmpty()) {
-      parts.add(text + String.join(" ", hosts));
+      parts.add(text + bootstrap.shown(hosts.stream()));
     }
   }
 
-  static String names(List<HostEntry> hosts) {
-    return String.join(" ", hosts.stream().map(HostEntry::name).toList());
+  static String names(Bootstrap bootstrap, List<HostEntry> hosts) {
+    return bootstrap.shown(hosts.stream().map(HostEntry::name));
   }
 
   /// To programs with what was found on the hosts.
@@ -86,7 +87,7 @@ final class PlanText {
     if (bootstrap.isJson()) {
       console.line(JsonText.write(bootstrap.json().with("Stages", json(plan))));
     } else {
-      console.out().print(of(plan, bootstrap.inventory(), leaving));
+      console.out().print(of(plan, bootstrap, leaving));
     }
   }
 
@@ -111,18 +112,18 @@ final class PlanText {
   }
 
   /// Every step with its cause.
-  static String of(BootstrapPlan plan, Inventory inventory, String leaving) {
+  static String of(BootstrapPlan plan, Bootstrap bootstrap, String leaving) {
     if (plan.isEmpty()) {
       return "0 changes\n";
     }
-    var out = new StringBuilder(summary(plan, inventory, leaving)).append('\n');
+    var out = new StringBuilder(summary(plan, bootstrap, leaving)).append('\n');
     for (var stage : plan.stages()) {
       out.append(stage.title())
           .append(stage.isParallel() ? " (all at once)" : " (one at a time)")
           .append('\n');
       var lines = new TextTable();
       for (var step : stage.steps()) {
-        lines.row("  " + step.host(), step.title(), step.cause());
+        lines.row("  " + bootstrap.shown(step.host()), step.title(), step.cause());
       }
       out.append(lines);
     }

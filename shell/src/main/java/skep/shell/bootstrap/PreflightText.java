@@ -23,13 +23,13 @@ final class PreflightText {
   static String table(List<HostReport> sights, List<PortTry> tries, int columns) {
     var lines =
         new TextTable("HOST  SSH  KEY  SUDO  OS/ARCH  DOCKER  CPU/RAM/DISK  CLOCK  SKEP  PORTS TO");
-    sights.forEach(sight -> lines.row(line(sight, tries)));
+    sights.forEach(sight -> lines.row(line(sight, sights, tries)));
     return lines.fitted(columns);
   }
 
-  private static List<String> line(HostReport sight, List<PortTry> tries) {
+  private static List<String> line(HostReport sight, List<HostReport> all, List<PortTry> tries) {
     var cells = new ArrayList<String>();
-    cells.add(sight.name());
+    cells.add(sight.shownName());
     cells.add(sight.key().isEmpty() ? "X" : sight.connectMillis() + "ms");
     cells.add(sight.key().isEmpty() ? key(sight) : sight.key());
     if (sight.facts().isEmpty()) {
@@ -48,7 +48,7 @@ final class PreflightText {
                 facts.resources().state() / GIB));
     cells.add(String.format(Locale.ROOT, "%+.1fs", (double) facts.clockOffset().toMillis() / 1000));
     cells.add(skep(facts));
-    cells.add(ports(sight.name(), tries));
+    cells.add(ports(sight.name(), all, tries));
     return cells;
   }
 
@@ -98,20 +98,23 @@ final class PreflightText {
         .orElse(facts.skep().isRunning() ? "runs" : "-");
   }
 
-  /// `m2 ok m3 X`, for each host that it has to reach.
-  private static String ports(String from, List<PortTry> tries) {
+  /// `all ok`, or `web-2 ok web-3 X` for each host that it has to reach.
+  private static String ports(String from, List<HostReport> all, List<PortTry> tries) {
     var good = new TreeMap<String, Boolean>();
     for (var one : tries) {
       if (one.from().equals(from)) {
-        good.merge(one.to(), one.isOpen(), Boolean::logicalAnd);
+        good.merge(HostReport.shownName(all, one.to()), one.isOpen(), Boolean::logicalAnd);
       }
+    }
+    if (good.size() == all.size() - 1 && good.size() > 1 && !good.containsValue(false)) {
+      return "all ok";
     }
     var joined = new StringJoiner("  ");
     good.forEach((to, isGood) -> joined.add(to + (isGood ? " ok" : " X")));
     return good.isEmpty() ? "-" : joined.toString();
   }
 
-  static String faults(List<HostProblem> faults) {
+  static String faults(List<HostProblem> faults, List<HostReport> hosts) {
     if (faults.isEmpty()) {
       return "";
     }
@@ -124,7 +127,7 @@ final class PreflightText {
     out.append(notes == 0 ? "" : ", " + count(notes, "note")).append('\n');
     for (var fault : faults) {
       out.append(fault.grade() == HostProblem.Grade.NOTE ? " i " : " X ")
-          .append(fault.host().isEmpty() ? "" : fault.host() + " ")
+          .append(fault.host().isEmpty() ? "" : HostReport.shownName(hosts, fault.host()) + " ")
           .append(fault.text())
           .append('\n');
       if (!fault.fix().isEmpty()) {
@@ -168,6 +171,7 @@ final class PreflightText {
     var row =
         Value.noFields()
             .with("Name", sight.name())
+            .with("ShownName", sight.shownName())
             .with("Address", sight.entry().address())
             .with("Role", word(sight.entry().role()))
             .with("Key", sight.key().isEmpty() ? key(sight) : sight.key());

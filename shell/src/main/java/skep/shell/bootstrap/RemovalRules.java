@@ -18,7 +18,7 @@ final class RemovalRules {
   ///
   /// @param nodeId reported by its daemon, else stored in the swarm; empty: not known
   /// @param aliases its addresses and host names
-  record Identity(String name, String nodeId, Set<String> aliases) {
+  record Identity(String name, String shownName, String nodeId, Set<String> aliases) {
     private boolean hasAddressOf(NodeRow node) {
       return nodeId.isEmpty() ? aliases.contains(node.address()) : nodeId.equals(node.id());
     }
@@ -54,7 +54,7 @@ final class RemovalRules {
       if (named.size() != 1) {
         throw new UserError(
             Exit.NOT_FOUND,
-            "--node %s does not identify a node that can be %s".formatted(given, host.name()),
+            "--node %s does not identify a node that can be %s".formatted(given, host.shownName()),
             "take the ID from skep node ls, or leave --node out");
       }
       return Optional.of(named.getFirst());
@@ -75,7 +75,7 @@ final class RemovalRules {
     throw new UserError(
         Exit.CONFLICT,
         "cannot tell whether %s is the node %s; nothing was changed"
-            .formatted(host.name(), String.join(" or ", names)),
+            .formatted(host.shownName(), String.join(" or ", names)),
         "name its node with --node ID, or use --node none if it has none");
   }
 

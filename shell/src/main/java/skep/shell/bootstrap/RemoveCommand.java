@@ -75,22 +75,29 @@ final class RemoveCommand {
       printJson(node, false, false);
       return Exit.OK;
     }
-    if (!bootstrap.mayChange("Remove " + host.name() + "? [y/N] ")) {
+    if (!bootstrap.mayChange("Remove " + host.shownName() + "? [y/N] ")) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION, "not confirmed; nothing was changed", "use --yes to continue");
     }
     bootstrap.record();
-    var lines = new RunLines(context.console(), context.pacer(), bootstrap.isJson());
-    if (node.isPresent()) {
-      removeNode(manager, node.get(), lines);
+    node.flatMap(one -> evacuation(manager, one)).ifPresent(Evacuation::run);
+    var lines = bootstrap.lines();
+    boolean isUninstalled;
+    try (var _ = lines.open()) {
+      if (node.isPresent()) {
+        removeNode(manager, node.get(), lines);
+      }
+      isUninstalled =
+          obstacle.isEmpty()
+              && new UndoRunner(swarm, lines).undo(host.name(), connection(host), List.of());
     }
-    boolean isUninstalled =
-        obstacle.isEmpty()
-            && new UndoRunner(swarm, lines).undo(host.name(), connection(host), List.of());
     var remaining = remaining();
     new SavedSwarm(context, bootstrap).shrinkTo(remaining);
     bootstrap.swarmHosts().forget(bootstrap.inventory(), bootstrap.sights(), host.name());
-    say("removed " + host.name() + "; delete it from your own inventory file too, if you have one");
+    say(
+        "removed "
+            + host.shownName()
+            + "; delete it from your own inventory file too, if you have one");
     printNotes(remaining);
     printJson(node, true, isUninstalled);
     return Exit.OK;
@@ -122,7 +129,7 @@ final class RemoveCommand {
     }
     throw new UserError(
         Exit.CONFLICT,
-        host.name() + " is the last manager; nothing was changed",
+        host.shownName() + " is the last manager; nothing was changed",
         "first promote another node (skep node promote), or remove the whole swarm:"
             + " skep bootstrap reset");
   }
@@ -153,7 +160,7 @@ final class RemoveCommand {
       throw new UserError(
           Exit.CONFLICT,
           "%s is a ready node, but skep cannot be uninstalled there: %s; nothing was changed"
-              .formatted(host.name(), obstacle.get()),
+              .formatted(host.shownName(), obstacle.get()),
           "fix that, or use --force to remove the node and leave skep installed");
     }
   }
@@ -166,12 +173,13 @@ final class RemoveCommand {
       // With one voter, which stays, an earlier run has already taken this node's vote.
       if (health.voters() > 1) {
         var quorum = new Quorum(health.voters(), health.reachable());
-        demotion = ": " + RemovalRules.demotion(host.name(), quorum, node.get().isReady()).effect();
+        demotion =
+            ": " + RemovalRules.demotion(host.shownName(), quorum, node.get().isReady()).effect();
       }
     }
     say(
-        "Removes %s (%s) from the swarm %s:"
-            .formatted(host.name(), host.entry().address(), bootstrap.inventory().cluster()));
+        "Removes %s from the swarm %s:"
+            .formatted(HostNames.text(host), bootstrap.inventory().cluster()));
     if (node.isPresent()) {
       var action = node.get().isReady() ? "drains and removes the" : "removes the down";
       say("  " + action + " node " + node.get().hostname() + demotion);
@@ -190,7 +198,7 @@ final class RemoveCommand {
           context,
           manager,
           node.get().id(),
-          host.name(),
+          host.shownName(),
           data -> evacuation.map(moves -> moves.remaining(data)).orElse(data).removalEffects());
     }
   }
@@ -202,19 +210,19 @@ final class RemoveCommand {
   }
 
   private void removeNode(RemoteHost manager, NodeRow node, RunLines lines) throws HostException {
-    evacuation(manager, node).ifPresent(Evacuation::run);
+
     if (node.isReady()) {
-      lines.step(host.name(), "node.drain", "", "begin", "");
+      lines.step(host.name(), "node.drain", "drain the node", "begin", "");
       swarm.drain(manager, node.id());
-      lines.step(host.name(), "node.drain", "", "done", "");
+      lines.step(host.name(), "node.drain", "drain the node", "done", "");
     }
-    lines.step(host.name(), "node.remove", "", "begin", "");
+    lines.step(host.name(), "node.remove", "remove the node", "begin", "");
     if (node.isReady() && host.member().isPresent()) {
       swarm.leave(connection(host), List.of(manager));
     } else {
       swarm.remove(manager, node);
     }
-    lines.step(host.name(), "node.remove", "", "done", "");
+    lines.step(host.name(), "node.remove", "remove the node", "done", "");
   }
 
   private Inventory remaining() {

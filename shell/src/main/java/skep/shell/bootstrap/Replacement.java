@@ -60,7 +60,7 @@ final class Replacement {
     if (isInPlace && !isResumed && (isMember || hasState)) {
       throw new UserError(
           Exit.CONFLICT,
-          old.name() + " is a node of the swarm and was not reinstalled; nothing was changed",
+          shown(old) + " is a node of the swarm and was not reinstalled; nothing was changed",
           "if its daemon is off, or to finish its setup: skep bootstrap apply");
     }
     boolean hasLeft = !isInPlace && bootstrap.sight(newcomer).member().isPresent() && !hasNode();
@@ -68,18 +68,18 @@ final class Replacement {
       throw new UserError(
           Exit.CONFLICT,
           "the volumes of %s cannot be moved, because its daemon does not answer; nothing was changed"
-              .formatted(old.name()),
+              .formatted(shown(old)),
           "leave out --move-volumes; `skep volume promote` continues from standby copies");
     }
     if (isResumed && isMember) {
-      say("the replacement of %s is being finished".formatted(old.name()));
+      say("the replacement of %s is being finished".formatted(shown(old)));
     } else {
-      var oldText = HostNames.text(bootstrap, bootstrap.sight(old));
+      var oldText = HostNames.text(bootstrap.sight(old));
       say(
           isMember
               ? "%s takes the place of %s, which is then drained and removed"
-                  .formatted(newcomer.name(), oldText)
-              : "%s is removed from the swarm, then %s joins".formatted(oldText, newcomer.name()));
+                  .formatted(shown(newcomer), oldText)
+              : "%s is removed from the swarm, then %s joins".formatted(oldText, shown(newcomer)));
       warnOfData();
     }
     var saved = new SavedSwarm(context, bootstrap);
@@ -111,7 +111,7 @@ final class Replacement {
     if (!isInPlace) {
       bootstrap.swarmHosts().forget(bootstrap.inventory(), bootstrap.sights(), old.name());
     }
-    say(newcomer.name() + " is in the place of " + (isInPlace ? "its old self" : old.name()));
+    say(shown(newcomer) + " is in the place of " + (isInPlace ? "its old self" : shown(old)));
     return exit;
   }
 
@@ -130,7 +130,7 @@ final class Replacement {
               ? bootstrap.probe().host(old.name())
               : manager();
       nodeId.ifPresent(
-          id -> HostData.warn(context, manager, id, old.name(), data -> effects(manager, data)));
+          id -> HostData.warn(context, manager, id, shown(old), data -> effects(manager, data)));
     } catch (HostException | UserError _) {
       // The removal meets the same obstacle, and reports it before it changes anything.
     }
@@ -143,8 +143,12 @@ final class Replacement {
     var rest = HostData.evacuation(context, manager, data.nodeId(), "").remaining(data);
     data.volumes().stream()
         .filter(volume -> !rest.volumes().contains(volume))
-        .forEach(volume -> say("volume %s moves to %s".formatted(volume.name(), newcomer.name())));
+        .forEach(volume -> say("volume %s moves to %s".formatted(volume.name(), shown(newcomer))));
     return rest.removalEffects();
+  }
+
+  private String shown(HostEntry host) {
+    return bootstrap.shown(host.name());
   }
 
   /// To people.
@@ -170,15 +174,15 @@ final class Replacement {
             () ->
                 new UserError(
                     Exit.UNREACHABLE,
-                    "no manager answers but " + old.name() + "; nothing was changed",
+                    "no manager answers but " + shown(old) + "; nothing was changed",
                     "see skep bootstrap status"));
   }
 
   private void requireAgreement() {
-    if (!bootstrap.mayChange("Take " + old.name() + " out of the swarm? [y/N] ")) {
+    if (!bootstrap.mayChange("Take " + shown(old) + " out of the swarm? [y/N] ")) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION,
-          "not confirmed; " + old.name() + " stays",
+          "not confirmed; " + shown(old) + " stays",
           "use --yes to continue");
     }
   }
@@ -190,7 +194,7 @@ final class Replacement {
       if (node.isPresent()) {
         requireAgreement();
         swarm.remove(manager(), node.get());
-        context.warn(old.name() + " was removed from the swarm");
+        context.warn(shown(old) + " was removed from the swarm");
       }
     } catch (HostException e) {
       throw Bootstrap.failed(e);
@@ -230,14 +234,14 @@ final class Replacement {
       throw new UserError(
           Exit.CONFLICT,
           "%s does not answer here, but the swarm calls it ready; nothing was changed"
-              .formatted(old.name()),
+              .formatted(shown(old)),
           "repair the connection to it, or turn it off first");
     }
     if (found.size() > 1 || (found.isEmpty() && !silent.isEmpty() && id.isEmpty())) {
       throw new UserError(
           Exit.CONFLICT,
           "it is not clear which of the nodes that are down was %s; nothing was changed"
-              .formatted(old.name()),
+              .formatted(shown(old)),
           "find it with skep node ls, remove it with skep node rm, then type the same line again");
     }
     return found.stream().findFirst();
@@ -252,17 +256,19 @@ final class Replacement {
     bootstrap.see(); // the new host may be a manager now
     try {
       var host = bootstrap.probe().host(old.name());
-      var lines = new RunLines(context.console(), context.pacer(), bootstrap.isJson());
+      var lines = bootstrap.lines();
       if (movesVolumes && isMember) {
         var target = swarm.membership(bootstrap.probe().host(newcomer.name())).node();
         HostData.evacuation(context, manager(), swarm.membership(host).node(), target).run();
       }
       if (isMember) {
-        lines.say("draining " + old.name());
+        lines.say("draining " + shown(old));
         swarm.drain(manager(), swarm.membership(host).node());
         swarm.leave(host, managers());
       }
-      new UndoRunner(swarm, lines).undo(old.name(), host, managers());
+      try (var _ = lines.open()) {
+        new UndoRunner(swarm, lines).undo(old.name(), host, managers());
+      }
     } catch (HostException e) {
       throw Bootstrap.failed(e);
     }

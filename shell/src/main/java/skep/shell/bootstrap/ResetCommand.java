@@ -41,35 +41,37 @@ final class ResetCommand {
     bootstrap.see();
     var chosen = chosen();
     confirm(chosen);
-    var lines = new RunLines(context.console(), context.pacer(), bootstrap.isJson());
+    var lines = bootstrap.lines();
     var undoing = new UndoRunner(new SwarmOverSsh(), lines);
     var failures = new TreeMap<String, HostException>();
     for (var host : chosen) {
-      try {
+      var shown = bootstrap.shown(host.name());
+      try (var _ = lines.open()) {
         var trouble = bootstrap.sight(host).trouble();
         if (trouble.isPresent() && !bootstrap.probe().hosts().containsKey(host.name())) {
           throw new HostException(
               trouble.get().reason(), trouble.get().text(), trouble.get().fix());
         }
-        if (!undoing.undo(
-            host.name(), bootstrap.probe().host(host.name()), staying(host, chosen))) {
-          context.line(host.name() + "  nothing of skep's is there");
+        if (undoing.undo(host.name(), bootstrap.probe().host(host.name()), staying(host, chosen))) {
+          lines.finish(host.name(), "reset");
+        } else {
+          context.line(shown + "  nothing of skep's is there");
         }
       } catch (HostException e) {
         failures.put(host.name(), e);
-        context.warn(host.name() + "  FAILED: " + e.text());
+        context.warn(shown + "  FAILED: " + e.text());
       }
     }
     if (failures.isEmpty() && chosen.size() == bootstrap.inventory().hosts().size()) {
       forgetContext();
     }
     if (failures.isEmpty()) {
-      context.line("reset " + PlanText.names(chosen));
+      context.line("reset " + PlanText.names(bootstrap, chosen));
       if (chosen.size() < bootstrap.inventory().hosts().size()) {
         context.warn(
             "note: the next `bootstrap apply` installs skep there again; to forget a host:"
                 + " skep bootstrap rm "
-                + chosen.getFirst().name());
+                + bootstrap.shown(chosen.getFirst().name()));
       }
       return Exit.OK;
     }
@@ -116,7 +118,7 @@ final class ResetCommand {
     var cluster = bootstrap.inventory().cluster();
     context.line(
         "Resets %s: leaves the swarm, stops its containers, removes skep and its state"
-            .formatted(PlanText.names(chosen)));
+            .formatted(PlanText.names(bootstrap, chosen)));
     warnOfData(chosen);
     if (arguments.text("--confirm").equals(cluster)) {
       return;
@@ -151,12 +153,12 @@ final class ResetCommand {
             context,
             bootstrap.probe().host(manager.get().name()),
             membership.get().node(),
-            host.name(),
+            bootstrap.shown(host.name()),
             isWholeSwarm ? HostData::keptVolumes : NodeData::removalEffects);
       } else if (membership.isPresent()) {
         context.warn(
             "warning: no manager can list the volumes on %s; they stay on the host"
-                .formatted(host.name()));
+                .formatted(bootstrap.shown(host.name())));
       }
     }
   }

@@ -2,61 +2,143 @@ package skep.shell.bootstrap;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import skep.bootstrap.run.RunContext.RunListener;
 import skep.project.kit.Pacer;
 import skep.shell.kit.Console;
+import skep.shell.kit.OutputFlags;
+import skep.shell.kit.RedrawnLines;
 import skep.text.JsonText;
 import skep.text.Value;
-import skep.view.SafeText;
 
-/// Progress of a run on standard error, a line for each thing that ended: `14:03:07 m2
-/// docker.install ok 9.2s`. To a terminal also how far uploads are, in one line that is drawn over.
+/// Prints the progress of a run. A terminal has the [HostLines] redrawn in place; what stays goes
+/// to standard error.
 final class RunLines implements RunListener {
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss");
-  private static final Duration REDRAW = Duration.ofMillis(100);
+  private static final Duration REDRAW = Duration.ofMillis(200);
 
-  /// To the end of the line.
-  private static final String CLEAR = "\u001b[K";
+  /// After so long without output, a log is told what is going on.
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(20);
+
+  /// Lines that scroll off a terminal cannot be redrawn.
+  private static final int DRAWN_MAX = 16;
+
+  enum Detail {
+    HOSTS,
+    /// Also a row for each step that ended: `14:03:07 web-2 docker.install ok 9.2s`.
+    STEPS,
+    JSON
+  }
 
   private final Console console;
   private final Pacer pacer;
-  private final boolean isJson;
+  private final Detail detail;
+  private final UnaryOperator<String> shown;
+  private final boolean isDrawn;
+  private final RedrawnLines screen;
   private final Map<String, Instant> begun = new HashMap<>();
-  private UploadBar bar = new UploadBar();
-  private Instant barSince = Instant.MIN;
-
-  /// When the bar was drawn last; never: {@link Instant#MIN}.
-  private Instant drawn = Instant.MIN;
-
+  private HostLines hosts;
+  private boolean isOpen;
+  private Instant printed = Instant.MIN;
   private Duration uploading = Duration.ZERO;
 
-  RunLines(Console console, Pacer pacer, boolean isJson) {
+  /// @param shown gives the name that people see for a name of the inventory
+  RunLines(Console console, Pacer pacer, Detail detail, UnaryOperator<String> shown) {
     this.console = console;
     this.pacer = pacer;
-    this.isJson = isJson;
+    this.detail = detail;
+    this.shown = shown;
+    this.isDrawn = console.isTerminal() && detail == Detail.HOSTS;
+    this.screen = new RedrawnLines(console, isDrawn ? OutputFlags.width(console) : 0);
+    this.hosts = new HostLines(shown);
+  }
+
+  /// Starts with no lines, and keeps them current until the result is closed. Meanwhile nothing
+  /// else may print.
+  synchronized Pacer.Watch open() {
+    hosts = new HostLines(shown);
+    isOpen = true;
+    printed = pacer.now();
+    var ticker =
+        Thread.startVirtualThread(
+            () -> {
+              try {
+                while (true) {
+                  Thread.sleep(REDRAW);
+                  tick();
+                }
+              } catch (InterruptedException _) {
+                // Closed.
+              }
+            });
+    return () -> {
+      close();
+      ticker.interrupt();
+    };
+  }
+
+  private synchronized void close() {
+    isOpen = false;
+    if (isDrawn) {
+      screen.redraw(List.of());
+      hosts.lines(hosts::hasResult, pacer.now()).forEach(console::warn);
+    }
+  }
+
+  synchronized void tick() {
+    var now = pacer.now();
+    if (isOpen && isDrawn) {
+      var all = hosts.lines(_ -> true, now);
+      var lines = all.size() <= DRAWN_MAX ? all : hosts.lines(hosts::isWorking, now);
+      screen.redraw(lines.stream().limit(DRAWN_MAX).toList());
+      console.out().flush();
+    } else if (isOpen && detail != Detail.JSON && !now.isBefore(printed.plus(SILENCE_MAX))) {
+      var working = hosts.lines(hosts::isWorking, now);
+      if (!working.isEmpty()) {
+        say("working: " + String.join("; ", working).replaceAll(" {2,}", ": "));
+      }
+    }
+  }
+
+  /// After so many steps, the host has that role.
+  synchronized void expect(String host, long steps, String role) {
+    hosts.expect(host, steps, role);
+  }
+
+  /// Ends the line of a host whose steps were not known before.
+  synchronized void finish(String host, String outcome) {
+    hosts.finish(host, outcome);
+    printResult(host);
+  }
+
+  /// Whether people were shown how the host ended.
+  synchronized boolean hasResult(String host) {
+    return detail != Detail.JSON && hosts.hasResult(host);
+  }
+
+  private void printResult(String host) {
+    if (!isDrawn && hasResult(host)) {
+      hosts.lines(host::equals, pacer.now()).forEach(this::say);
+    }
   }
 
   @Override
-  public synchronized void step(String host, String id, String title, String state, String detail) {
+  public synchronized void step(String host, String id, String title, String state, String cause) {
     var now = pacer.now();
     if (state.equals("begin")) {
       begun.put(host + " " + id, now);
-      if (!isJson) {
-        return;
-      }
     }
     var took = Duration.between(begun.getOrDefault(host + " " + id, now), now);
     if (id.endsWith(".bring")) {
       // hosts are brought things side by side: the longest is what it cost
       uploading = took.compareTo(uploading) > 0 ? took : uploading;
     }
-    if (isJson) {
+    if (detail == Detail.JSON) {
       console.warn(
           JsonText.write(
               Value.noFields()
@@ -65,19 +147,19 @@ final class RunLines implements RunListener {
                   .with("step", id)
                   .with("state", state)
                   .with("ms", took.toMillis())
-                  .with("detail", detail)));
-      return;
+                  .with("detail", cause)));
+    } else if (detail == Detail.STEPS && !state.equals("begin")) {
+      var word = state.equals("done") ? "ok" : state;
+      say(
+          String.join(" ", shown.apply(host), id, word, seconds(took))
+              + (cause.isEmpty() ? "" : ": " + cause));
     }
-    var word = state.equals("done") ? "ok" : state;
-    line(
-        host
-            + " "
-            + id
-            + " "
-            + word
-            + " "
-            + seconds(took)
-            + (detail.isEmpty() ? "" : ": " + detail));
+    switch (state) {
+      case "begin" -> hosts.begin(host, title, now);
+      case "failed" -> hosts.fail(host, title, cause);
+      default -> hosts.end(host, took);
+    }
+    printResult(host);
   }
 
   /// How long bringing things took.
@@ -87,24 +169,9 @@ final class RunLines implements RunListener {
 
   @Override
   public synchronized void upload(String host, String what, long sent, long total) {
-    var now = pacer.now();
-    if (isJson) {
-      uploadEvent(host, what, sent, total, now);
-    }
-    if (isJson || !console.isTerminal() || total <= 0) {
-      return;
-    }
-    if (bar.isIdle()) {
-      bar = new UploadBar();
-      barSince = now;
-      drawn = Instant.MIN;
-    }
-    bar.add(host, what, sent, total);
-    if (bar.isIdle()) {
-      erase();
-    } else if (drawn.plus(REDRAW).isBefore(now)) {
-      drawn = now;
-      draw("\r" + SafeText.line(bar.text(Duration.between(barSince, now))) + CLEAR);
+    hosts.upload(host, sent, total);
+    if (detail == Detail.JSON) {
+      uploadEvent(host, what, sent, total, pacer.now());
     }
   }
 
@@ -126,80 +193,19 @@ final class RunLines implements RunListener {
     }
   }
 
-  private void erase() {
-    if (drawn.isAfter(Instant.MIN)) {
-      draw("\r" + CLEAR);
-    }
-  }
-
-  private void draw(String text) {
-    console.out().flush();
-    Console.raw(console.err(), text);
-    console.err().flush();
+  @Override
+  public void warn(String host, String text) {
+    say("warning: %s: %s".formatted(shown.apply(host), text));
   }
 
   @Override
   public synchronized void say(String text) {
-    line(text);
-  }
-
-  private void line(String text) {
-    erase();
-    console.warn(TIME.format(pacer.now().atZone(ZoneId.systemDefault())) + " " + text);
+    screen.redraw(List.of());
+    printed = pacer.now();
+    console.warn(TIME.format(printed.atZone(pacer.zone())) + " " + text);
   }
 
   static String seconds(Duration took) {
     return String.format(Locale.ROOT, "%.1fs", (double) took.toMillis() / 1000);
-  }
-
-  /// Progress of uploads, as one line of a terminal: `[#####-----] 52% 31 of 60 MiB 11.2 MiB/s m1
-  /// 60% m2 48%`. Not thread-safe.
-  static final class UploadBar {
-    private static final int CELLS = 20;
-    private static final double MIB = 1024.0 * 1024;
-    private static final int WIDTH = 79;
-
-    /// By host and what it is brought.
-    private final TreeMap<String, Part> parts = new TreeMap<>();
-
-    private record Part(String host, long sent, long total) {}
-
-    void add(String host, String what, long sent, long total) {
-      parts.put(host + " " + what, new Part(host, sent, total));
-    }
-
-    /// Whether nothing is on its way.
-    boolean isIdle() {
-      return parts.values().stream().allMatch(part -> part.sent() >= part.total());
-    }
-
-    /// @param took since the first byte
-    String text(Duration took) {
-      long sent = parts.values().stream().mapToLong(Part::sent).sum();
-      long total = Math.max(1, parts.values().stream().mapToLong(Part::total).sum());
-      int full = (int) (CELLS * sent / total);
-      double seconds = Math.max(0.001, took.toMillis() / 1000.0);
-      var text =
-          new StringBuilder(
-              String.format(
-                  Locale.ROOT,
-                  "[%s%s] %d%%  %.0f of %.0f MiB  %.1f MiB/s",
-                  "#".repeat(full),
-                  "-".repeat(CELLS - full),
-                  100 * sent / total,
-                  sent / MIB,
-                  total / MIB,
-                  sent / MIB / seconds));
-      parts
-          .values()
-          .forEach(
-              part -> {
-                if (part.sent() < part.total()) {
-                  text.append("  ").append(part.host()).append(' ');
-                  text.append(100 * part.sent() / part.total()).append('%');
-                }
-              });
-      return text.length() <= WIDTH ? text.toString() : text.substring(0, WIDTH);
-    }
   }
 }

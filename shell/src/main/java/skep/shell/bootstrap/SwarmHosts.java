@@ -227,7 +227,7 @@ final class SwarmHosts {
       throw new UserError(
           Exit.PARTLY_FAILED,
           "the swarm still lists the host %s: %s"
-              .formatted(name, ApiException.reason(failure.get())),
+              .formatted(gone.getFirst().shownName(), ApiException.reason(failure.get())),
           "run the same command again");
     }
   }

@@ -137,7 +137,7 @@ class HostRosterTest {
         var merged = merged(source, stale);
         assertThat(text(merged)).containsExactly("m1 MANAGER", "m2 MANAGER", "n4 WORKER");
         assertThat(String.join("\n", merged.notes()))
-            .contains("n3 (10.0.0.3) is no longer a host", "also has the host n4");
+            .contains("10.0.0.3 is no longer a host", "also has the host ");
 
         record(stale, source, Set.of(), Set.of());
         assertThat(list.hosts()).extracting(StoredHost::name).containsExactly("m1", "m2", "n4");
@@ -162,7 +162,11 @@ class HostRosterTest {
       for (var source : List.of(SAVED, FILE)) {
         var merged = merged(source, first);
         assertThat(text(merged)).containsExactly("m1 MANAGER", "m2 WORKER", "n3 MANAGER");
-        assertThat(merged.notes()).hasSize(2).first().asString().contains("m2 is a worker now");
+        assertThat(merged.notes())
+            .hasSize(2)
+            .first()
+            .asString()
+            .contains("(10.0.0.2) is a worker now");
       }
       record(first, SAVED, Set.of(), Set.of());
     }

@@ -20,10 +20,11 @@ class RemovalRulesTest {
           new NodeRow("b", "db", "beta", "192.0.2.2", false, false),
           new NodeRow("c", "gamma", "gamma", "192.0.2.3", false, false));
   private static final List<Identity> OTHERS =
-      List.of(new Identity("m1", "a", Set.of()), new Identity("n3", "", Set.of("gamma")));
+      List.of(
+          new Identity("m1", "m1", "a", Set.of()), new Identity("n3", "n3", "", Set.of("gamma")));
 
   private static Optional<NodeRow> nodeOf(String id, String alias, String given) {
-    return RemovalRules.nodeOf(new Identity("n2", id, Set.of(alias)), OTHERS, NODES, given);
+    return RemovalRules.nodeOf(new Identity("n2", "n2", id, Set.of(alias)), OTHERS, NODES, given);
   }
 
   @ParameterizedTest
@@ -54,14 +55,15 @@ class RemovalRulesTest {
 
   @Test
   void a_dead_host_behind_nat_is_found_by_its_inventory_name() {
-    assertThat(RemovalRules.nodeOf(new Identity("db", "", Set.of("public")), OTHERS, NODES, ""))
+    assertThat(
+            RemovalRules.nodeOf(new Identity("db", "db", "", Set.of("public")), OTHERS, NODES, ""))
         .contains(NODES.get(1));
   }
 
   @Test
   void a_dead_host_whose_node_was_removed_has_none() {
     var rest = List.of(NODES.getFirst(), NODES.getLast());
-    assertThat(RemovalRules.nodeOf(new Identity("n2", "", Set.of("beta")), OTHERS, rest, ""))
+    assertThat(RemovalRules.nodeOf(new Identity("n2", "n2", "", Set.of("beta")), OTHERS, rest, ""))
         .isEmpty();
   }
 

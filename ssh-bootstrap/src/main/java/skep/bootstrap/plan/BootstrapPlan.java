@@ -125,7 +125,7 @@ public record BootstrapPlan(List<Stage> stages) {
                 network.swarmPort(),
                 inventory.cluster(),
                 network.pool());
-        seed.add(swarm(sight, "swarm.found", "seed manager", "no host is in a swarm", found));
+        seed.add(swarm(sight, "swarm.found", "create the swarm", "no host is in a swarm", found));
       } else if (!isInSwarm(sight)) {
         var join = new Work.Join(entry.role(), address, network.swarmPort());
         (isManager ? managers : workers)
@@ -150,7 +150,7 @@ public record BootstrapPlan(List<Stage> stages) {
             swarm(
                 sight,
                 "node.label",
-                "label " + wanted,
+                "label the node" + (entry.labels().isEmpty() ? "" : " " + entry.labels()),
                 "labels are missing",
                 new Work.Label(wanted)));
       }

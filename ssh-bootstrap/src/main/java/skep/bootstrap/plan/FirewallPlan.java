@@ -89,7 +89,7 @@ public record FirewallPlan(
                 HostProblem.Grade.NOTE,
                 runs + ": published ports and routes work only where it allows them",
                 "use --open-firewall, or for routes run on %s: %s"
-                    .formatted(host.name(), openRoutes(host))));
+                    .formatted(host.shownName(), openRoutes(host))));
       } else if (!isAtWork(host)) {
         notes.add(
             HostProblem.note(
@@ -98,9 +98,10 @@ public record FirewallPlan(
       }
     }
     for (var host : changed()) {
-      rejectingRule(host).ifPresent(rule -> notes.add(iptablesNote(host.name(), rule)));
+      rejectingRule(host).ifPresent(rule -> notes.add(iptablesNote(host, rule)));
     }
-    var limited = changed().stream().filter(FirewallPlan::limitsSsh).map(HostReport::name).toList();
+    var limited =
+        changed().stream().filter(FirewallPlan::limitsSsh).map(HostReport::shownName).toList();
     if (!limited.isEmpty()) {
       notes.add(
           new HostProblem(
@@ -114,14 +115,14 @@ public record FirewallPlan(
     return notes;
   }
 
-  private static HostProblem iptablesNote(String host, String rule) {
+  private static HostProblem iptablesNote(HostReport host, String rule) {
     return new HostProblem(
-        host,
+        host.name(),
         HostProblem.Grade.NOTE,
         "has the iptables rule `%s`, which --open-firewall does not change: published ports and routes work only where earlier rules accept them"
             .formatted(rule),
         "for routes run on %s: %s"
-            .formatted(host, iptablesAccept("-p tcp -m multiport --dports 80,443")));
+            .formatted(host.shownName(), iptablesAccept("-p tcp -m multiport --dports 80,443")));
   }
 
   private static String iptablesAccept(String match) {
@@ -168,21 +169,22 @@ public record FirewallPlan(
 
   /// How to let the host with `address` reach the host named `to`.
   static String fix(List<HostReport> hosts, String to, String address) {
+    var shown = HostReport.shownName(hosts, to);
     if (host(hosts, to).flatMap(FirewallPlan::rejectingRule).isPresent()) {
       return "fix on %s: %s; check your provider's firewall too"
-          .formatted(to, iptablesAccept("-s " + address));
+          .formatted(shown, iptablesAccept("-s " + address));
     }
     var host = host(hosts, to).filter(FirewallPlan::hasFirewall);
     if (host.isEmpty()) {
       return "%s runs neither ufw nor firewalld: allow %s in your provider's firewall, or in its nftables rules"
-          .formatted(to, address);
+          .formatted(shown, address);
     }
     return "%s, or fix on %s: %s"
         .formatted(
             hasConsent(host.get())
                 ? "check your provider's firewall"
                 : "use skep bootstrap apply --open-firewall",
-            to,
+            shown,
             isUfw(host.get())
                 ? "sudo ufw allow from " + address
                 : firewallCmd("--zone=trusted --add-source=" + address));

@@ -13,16 +13,37 @@ import skep.bootstrap.inventory.HostEntry;
 /// @param key `known`, `NEW` or `pinned`; empty without a login
 /// @param newKeys `host fingerprint` of each new key, including those of jump hosts
 /// @param trouble reason why some or all facts are missing
+/// @param shownName for people; see [skep.bootstrap.inventory.ShownNames]
 public record HostReport(
     HostEntry entry,
     long connectMillis,
     String key,
     List<String> newKeys,
     Optional<HostFacts> facts,
-    Optional<Trouble> trouble) {
+    Optional<Trouble> trouble,
+    String shownName) {
 
   public HostReport {
     newKeys = List.copyOf(newKeys);
+  }
+
+  public HostReport(
+      HostEntry entry,
+      long connectMillis,
+      String key,
+      List<String> newKeys,
+      Optional<HostFacts> facts,
+      Optional<Trouble> trouble) {
+    this(entry, connectMillis, key, newKeys, facts, trouble, entry.name());
+  }
+
+  /// The shown name of the host that the inventory calls `name`.
+  public static String shownName(List<HostReport> hosts, String name) {
+    return hosts.stream()
+        .filter(host -> host.name().equals(name))
+        .map(HostReport::shownName)
+        .findFirst()
+        .orElse(name);
   }
 
   /// @param fix what to do
@@ -62,14 +83,20 @@ public record HostReport(
   }
 
   public HostReport withEntry(HostEntry entry) {
-    return new HostReport(entry, connectMillis, key, newKeys, facts, trouble);
+    return new HostReport(entry, connectMillis, key, newKeys, facts, trouble, shownName);
   }
 
   public HostReport withFacts(HostFacts facts) {
-    return new HostReport(entry, connectMillis, key, newKeys, Optional.of(facts), trouble);
+    return new HostReport(
+        entry, connectMillis, key, newKeys, Optional.of(facts), trouble, shownName);
   }
 
   public HostReport withTrouble(Trouble trouble) {
-    return new HostReport(entry, connectMillis, key, newKeys, facts, Optional.of(trouble));
+    return new HostReport(
+        entry, connectMillis, key, newKeys, facts, Optional.of(trouble), shownName);
+  }
+
+  public HostReport withShownName(String other) {
+    return new HostReport(entry, connectMillis, key, newKeys, facts, trouble, other);
   }
 }

@@ -31,6 +31,7 @@ public final class Preflight {
   private static final int UNPACK_FACTOR = 5;
 
   private final Inventory inventory;
+  private final List<HostReport> reports;
   private final Release release;
   private final boolean isEvenAllowed;
 
@@ -40,8 +41,13 @@ public final class Preflight {
   private final List<HostProblem> faults = new ArrayList<>();
 
   private Preflight(
-      Inventory inventory, Release release, boolean isEvenAllowed, Set<String> chosen) {
+      Inventory inventory,
+      List<HostReport> reports,
+      Release release,
+      boolean isEvenAllowed,
+      Set<String> chosen) {
     this.inventory = inventory;
+    this.reports = reports;
     this.release = release;
     this.isEvenAllowed = isEvenAllowed;
     this.chosen = chosen;
@@ -69,7 +75,7 @@ public final class Preflight {
       Release release,
       boolean isEvenAllowed,
       Set<String> chosen) {
-    var preflight = new Preflight(inventory, release, isEvenAllowed, chosen);
+    var preflight = new Preflight(inventory, sights, release, isEvenAllowed, chosen);
     preflight.together(sights);
     sights.forEach(sight -> preflight.host(sight, sights));
     preflight.unusedRuntimes(sights);
@@ -85,6 +91,10 @@ public final class Preflight {
 
   private void problem(String host, String text, String fix) {
     faults.add(HostProblem.problem(host, text, fix));
+  }
+
+  private String shown(String name) {
+    return HostReport.shownName(reports, name);
   }
 
   private void together(List<HostReport> sights) {
@@ -106,7 +116,7 @@ public final class Preflight {
           .map(facts -> facts.platform().hostname())
           .ifPresent(
               hostname -> {
-                var other = hostnames.putIfAbsent(hostname, sight.name());
+                var other = hostnames.putIfAbsent(hostname, sight.shownName());
                 if (other != null) {
                   problem(
                       sight.name(),
@@ -115,7 +125,10 @@ public final class Preflight {
                           + ", as "
                           + other
                           + " is: nodes could not be told apart",
-                      "fix on " + sight.name() + ": sudo hostnamectl set-hostname " + sight.name());
+                      "fix on "
+                          + sight.shownName()
+                          + ": sudo hostnamectl set-hostname "
+                          + sight.name());
                 }
               });
     }
@@ -182,7 +195,7 @@ public final class Preflight {
 
   private void login(HostReport sight, HostFacts facts) {
     var user = facts.login().user();
-    var fix = "fix on %s: log in as root, or let %s use sudo".formatted(sight.name(), user);
+    var fix = "fix on %s: log in as root, or let %s use sudo".formatted(sight.shownName(), user);
     switch (facts.login().sudo()) {
       case NONE -> problem(sight.name(), user + " is not root, and there is no sudo", fix);
       case PASSWORD -> {
@@ -218,7 +231,7 @@ public final class Preflight {
               .formatted(
                   target,
                   release.runtimes().downloadErrors().getOrDefault(target, "none is offered")),
-          "give the .tar.gz of one with --runtime FILE, or install Java 25 on " + name);
+          "give the .tar.gz of one with --runtime FILE, or install Java 25 on " + shown(name));
     }
     facts
         .features()
@@ -282,13 +295,14 @@ public final class Preflight {
           name,
           "disk is full: %d MiB free for %s, %d are needed"
               .formatted(free / MIB, place, limit / MIB),
-          "fix on %s: make room, see `df -h %s`".formatted(name, place));
+          "fix on %s: make room, see `df -h %s`".formatted(shown(name), place));
     }
   }
 
   private void docker(String name, HostFacts facts) {
     var docker = facts.docker();
-    faults.addAll(SoftwareChecks.problems(name, facts, inventory.docker().isInstalled()));
+    SoftwareChecks.problems(shown(name), facts, inventory.docker().isInstalled())
+        .forEach(one -> faults.add(new HostProblem(name, one.grade(), one.text(), one.fix())));
     if (!docker.isInstalled() || facts.platform().missingPrograms().contains("docker")) {
       return; // The Engine's state is unknown without its client.
     }
@@ -296,7 +310,7 @@ public final class Preflight {
       problem(
           name,
           "its Docker Engine does not answer",
-          "fix on %s: see `docker info`".formatted(name));
+          "fix on %s: see `docker info`".formatted(shown(name)));
     }
     if (docker.isAnswering() && docker.major() < inventory.docker().minMajor()) {
       problem(
@@ -309,7 +323,7 @@ public final class Preflight {
       problem(
           name,
           "its Docker Engine is in Docker's own swarm mode",
-          "fix on %s: docker swarm leave --force".formatted(name));
+          "fix on %s: docker swarm leave --force".formatted(shown(name)));
     }
     if (!docker.foreign().isEmpty()) {
       faults.add(
@@ -330,7 +344,7 @@ public final class Preflight {
         problem(
             name,
             "port %d is taken%s".formatted(port, program.isEmpty() ? "" : " by " + program),
-            "fix on %s: stop it, see `ss -ltnp sport = :%d`".formatted(name, port));
+            "fix on %s: stop it, see `ss -ltnp sport = :%d`".formatted(shown(name), port));
       }
     }
   }
@@ -344,8 +358,8 @@ public final class Preflight {
                   membership.state(),
                   membership.error().isEmpty() ? "" : ": " + membership.error()),
           membership.state().equals("locked")
-              ? "fix on %s: skep swarm unlock".formatted(name)
-              : "fix on %s: see `skep info`".formatted(name));
+              ? "fix on %s: skep swarm unlock".formatted(shown(name))
+              : "fix on %s: see `skep info`".formatted(shown(name)));
     }
   }
 
@@ -375,7 +389,7 @@ public final class Preflight {
                           "clock %d s off the median (max %d s)",
                           offset.toSeconds(),
                           MAX_CLOCK_DIFFERENCE.toSeconds()),
-                      "fix on %s: sudo timedatectl set-ntp true".formatted(sight.name())));
+                      "fix on %s: sudo timedatectl set-ntp true".formatted(sight.shownName())));
     }
   }
 
@@ -414,7 +428,8 @@ public final class Preflight {
               var from = addresses.getOrDefault(one.from(), one.from());
               var found =
                   "-> %s %s/%s %s"
-                      .formatted(one.to(), one.protocol(), ports(same), because(one.reach()));
+                      .formatted(
+                          shown(one.to()), one.protocol(), ports(same), because(one.reach()));
               var fix = FirewallPlan.fix(sights, one.to(), from);
               faults.add(
                   one.purpose() == PortTry.Purpose.OVERLAY
@@ -431,9 +446,9 @@ public final class Preflight {
     problem(
         closed.from(),
         "reaches %1$s at %2$s, but not at %3$s, which %1$s advertises"
-            .formatted(closed.to(), open, advertised),
+            .formatted(shown(closed.to()), open, advertised),
         "fix on %s: sudo skep swarm readdress --advertise-addr %s; or let %s reach %s"
-            .formatted(closed.to(), open, closed.from(), advertised));
+            .formatted(shown(closed.to()), open, shown(closed.from()), advertised));
   }
 
   private static String ports(List<PortTry> same) {

@@ -46,6 +46,9 @@ public record RunContext(
     /// Progress of an upload.
     void upload(String host, String what, long sent, long total);
 
+    /// A failure on a host that does not stop the run.
+    void warn(String host, String text);
+
     /// Any other message.
     void say(String text);
   }

@@ -67,9 +67,9 @@ final class StepRunner {
       context.listener().step(step.host(), step.id(), step.title(), "skipped", "");
       context
           .listener()
-          .say(
-              "warning: %s: %s; moves, standby copies or backups of its volumes will fail"
-                  .formatted(step.host(), e.text()));
+          .warn(
+              step.host(),
+              e.text() + "; moves, standby copies or backups of its volumes will fail");
       return false;
     }
   }
@@ -227,7 +227,7 @@ final class StepRunner {
     var manager = isManager(host) ? host : manager("").host();
     await(
         manager,
-        "all nodes are healthy before " + step.host() + " restarts",
+        "all nodes are healthy before it restarts",
         health -> health.isWholeBut(context.away()));
     note(host, step, "begin");
     if (context.admin().health(host).isSelfLeader() && context.hosts().size() > 1) {

@@ -56,7 +56,8 @@ public final class UndoRunner {
   }
 
   private void tell(String host, String id, String state) {
-    listener.step(host, id, id, state, "");
+    listener.step(
+        host, id, id.equals("swarm.leave") ? "leave the swarm" : "remove skep", state, "");
   }
 
   private void leave(RemoteHost host, List<RemoteHost> others) throws HostException {

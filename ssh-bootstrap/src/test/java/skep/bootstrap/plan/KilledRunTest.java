@@ -206,6 +206,9 @@ class KilledRunTest {
 
   private record Silent() implements RunListener {
     @Override
+    public void warn(String host, String text) {}
+
+    @Override
     public void step(String host, String id, String title, String state, String detail) {}
 
     @Override

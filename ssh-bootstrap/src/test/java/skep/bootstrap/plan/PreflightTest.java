@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
@@ -49,6 +50,32 @@ class PreflightTest {
                 })
             .toList();
     return texts(Preflight.faults(inventory, sights, List.of(), RELEASE, false));
+  }
+
+  @Test
+  void advice_has_the_shown_names_and_a_problem_keeps_the_name_of_the_inventory() {
+    var inventory = inventory("192.0.2.1", "192.0.2.2");
+    var facts = List.of("hostname=web", "hostname=db sudo=none uid=1 docker.installed=no");
+    var sights =
+        IntStream.range(0, 2)
+            .mapToObj(
+                i ->
+                    Reports.of(inventory.hosts().get(i), Optional.of(Reports.facts(facts.get(i))))
+                        .withShownName(i == 0 ? "web" : "db"))
+            .toList();
+    var closed = new PortTry("m1", "n2", PortTry.Purpose.SWARM, 2377, true, Reach.SILENT);
+
+    var faults = Preflight.faults(inventory, sights, List.of(closed), RELEASE, false);
+
+    assertThat(faults)
+        .extracting(HostProblem::host)
+        .contains("m1", "n2")
+        .isSubsetOf("m1", "n2", "");
+    assertThat(faults)
+        .allSatisfy(
+            fault -> assertThat(fault.text() + " " + fault.fix()).doesNotContain("m1", "n2"));
+    assertThat(String.join("\n", texts(faults)))
+        .contains("fix on db: log in", "-> db tcp/2377", "has no Docker Engine");
   }
 
   private static List<String> texts(List<HostProblem> faults) {
