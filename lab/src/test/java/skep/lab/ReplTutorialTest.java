@@ -43,7 +43,7 @@ final class ReplTutorialTest {
     one.shows("local .*no daemon ›");
     one.line("docker swarm init --advertise-addr " + address)
         .shows(LONG, "Swarm initialized: current node \\(\\w{25}\\) is now a manager")
-        .shows(LONG, "^local ●1/1 ›");
+        .shows(LONG, "^local ●1/1 managers ›");
     one.line("docker swarm join-token worker").shows("To add a worker to this swarm, run");
     var token = skep.ok(1, "swarm", "join-token", "-q", "worker");
     for (var other : List.of(two, three)) {
@@ -65,9 +65,9 @@ final class ReplTutorialTest {
 
   private static void changeRoles(Screen one) {
     one.line("clear").line("docker node promote docker-node02");
-    one.shows(LONG, "docker-node02 promoted to a manager").shows(LONG, "^local ●2/2 ›");
+    one.shows(LONG, "docker-node02 promoted to a manager").shows(LONG, "^local ●2/2 managers ›");
     one.line("docker node demote docker-node02");
-    one.shows(LONG, "docker-node02 demoted").shows(LONG, "^local ●1/1 ›");
+    one.shows(LONG, "docker-node02 demoted").shows(LONG, "^local ●1/1 managers ›");
   }
 
   private static void runAService(Screen one) {

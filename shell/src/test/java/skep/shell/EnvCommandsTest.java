@@ -95,6 +95,8 @@ final class EnvCommandsTest {
         .contains("NEW")
         .doesNotContain("hush", "project_source");
 
+    assertThat(here("env ls").err()).contains("--show-values");
+    assertThat(here("env ls --format json").err()).doesNotContain("--show-values");
     here("env ls -q").prints("NEW\nPASSWORD\n");
     skep("stack rm two").exits(0);
     assertThat(here("env ls --show-values").exits(0).out()).contains("hush-1");

@@ -310,7 +310,8 @@ final class ProblemsEverywhereTest {
     assertThat(screen.contains("b roll back")).isEqualTo(fault.fix().equals(ROLLBACK));
     assertThat(PromptText.of(swarm.view(), "prod", NOW, false))
         .isEqualTo(
-            new PromptText("prod 3/3 " + fault.tone().mark() + " 1 problem ›", fault.tone()));
+            new PromptText(
+                "prod 3/3 managers " + fault.tone().mark() + " 1 problem ›", fault.tone()));
     assertThat(StatusLine.of(swarm.view(), "prod", NOW, ZoneOffset.UTC, 80))
         .contains("1 problem (");
     assertThat(Run.of(swarm.api(), "doctor").exits(isError ? 1 : 0).out())

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeFaults.Fault;
@@ -194,6 +195,10 @@ public final class EnvCommands {
         arguments.isOn(VALUES.name())
             ? listing.column("Value", name -> values.getOrDefault(name, ""))
             : listing);
+    if (!values.isEmpty()
+        && Stream.of(VALUES.name(), "--quiet", "--format").noneMatch(arguments::has)) {
+      context.warn("note: --show-values shows the values too");
+    }
     if (!values.isEmpty() && !project.withoutSource().isEmpty()) {
       context.warn(
           "note: which variables %s would use is known after `skep up`"

@@ -52,7 +52,7 @@ public record PromptText(String text, Tone tone) {
       String context, SwarmStatus status, List<Problem> problems, boolean isAscii) {
     var state = status.quorumState();
     var tone = state == QuorumState.HEALTHY ? Problem.worst(problems) : state.tone();
-    var count = status.reachable() + "/" + status.voters();
+    var count = status.reachable() + "/" + status.voters() + " managers";
     var mark = isAscii ? "" : tone.mark();
     var text =
         switch (state) {
@@ -61,7 +61,7 @@ public record PromptText(String text, Tone tone) {
                   ? mark + count
                   : count + " " + (isAscii ? "" : mark + " ") + Problem.count(problems);
           case DEGRADED ->
-              mark + count + (isAscii ? " DEGRADED" : " tolerates " + status.tolerance());
+              mark + count + (isAscii ? " DEGRADED" : ", tolerates " + status.tolerance());
           case STALLED -> mark + count + " STALLED";
           case NO_QUORUM -> mark + count + (isAscii ? " NO-QUORUM ro" : " NO QUORUM read-only");
           case NOT_RUNNING -> isAscii ? "NOT-RUNNING" : mark + " NOT RUNNING";

@@ -71,11 +71,7 @@ public final class StatusLine {
               + problems.getFirst().name()
               + (problems.size() > 1 ? ", ...)" : ")"));
     }
-    parts.add(
-        status
-            .leader()
-            .map(id -> "leader " + status.nameOf(id) + " term " + status.term())
-            .orElse("no leader"));
+    parts.add(status.leader().map(id -> "leader " + status.nameOf(id)).orElse("no leader"));
     parts.add(
         "managers %d/%d (tolerates %d)"
             .formatted(status.reachable(), status.voters(), status.tolerance()));

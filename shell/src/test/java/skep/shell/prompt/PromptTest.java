@@ -49,12 +49,13 @@ class PromptTest {
 
   @Test
   void the_prompt_says_how_the_managers_are_in_numbers_and_words() {
-    assertThat(prompt(Views.managers(3), false)).isEqualTo("prod ●3/3 ›");
-    assertThat(prompt(Views.managers(2), false)).isEqualTo("prod ◐2/3 tolerates 0 ›");
-    assertThat(prompt(Views.managers(1), false)).isEqualTo("prod ✖1/3 NO QUORUM read-only ›");
-    assertThat(prompt(Views.managers(3), true)).isEqualTo("[prod 3/3] >");
-    assertThat(prompt(Views.managers(2), true)).isEqualTo("[prod 2/3 DEGRADED] >");
-    assertThat(prompt(Views.managers(1), true)).isEqualTo("[prod 1/3 NO-QUORUM ro] >");
+    assertThat(prompt(Views.managers(3), false)).isEqualTo("prod ●3/3 managers ›");
+    assertThat(prompt(Views.managers(2), false)).isEqualTo("prod ◐2/3 managers, tolerates 0 ›");
+    assertThat(prompt(Views.managers(1), false))
+        .isEqualTo("prod ✖1/3 managers NO QUORUM read-only ›");
+    assertThat(prompt(Views.managers(3), true)).isEqualTo("[prod 3/3 managers] >");
+    assertThat(prompt(Views.managers(2), true)).isEqualTo("[prod 2/3 managers DEGRADED] >");
+    assertThat(prompt(Views.managers(1), true)).isEqualTo("[prod 1/3 managers NO-QUORUM ro] >");
   }
 
   @Test
@@ -74,7 +75,7 @@ class PromptTest {
   void the_status_row_has_the_most_important_first_and_fits() {
     assertThat(status(Views.managers(3), 120))
         .isEqualTo(
-            "prod  leader m1 term 12  managers 3/3 (tolerates 1)  nodes 4/4  services 1: 1 ok"
+            "prod  leader m1  managers 3/3 (tolerates 1)  nodes 4/4  services 1: 1 ok"
                 + "  via m1 8ms  12:00:00");
     assertThat(status(Views.managers(1), 60)).isEqualTo("prod  NO QUORUM  no leader  12:00:00");
     for (int columns = 20; columns < 150; columns++) {
