@@ -75,7 +75,7 @@ _skep() {
   fi
   case $command in
   '')
-    choices='bootstrap certificate compose config context env image ingress job maintenance middleware network node registry route secret service stack swarm user volume changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps rehearse restart run scale start stats stop top uninstall up version why'
+    choices='bootstrap certificate compose config context env image ingress job maintenance middleware network node registry route secret service stack swarm user volume changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps rehearse releases restart rollback run scale start stats stop top uninstall up version why'
     flags='--context --help -h --version -v --command -c --file -f --keep-going --ascii'
     ;;
   bootstrap)
@@ -822,9 +822,17 @@ _skep() {
     flags='--drain --fail-on --format --only --help'
     takes=' --fail-on --format --only '
     ;;
+  'releases')
+    flags='--file -f --format --project-directory --project-name -p --help'
+    takes=' --file -f --format --project-directory --project-name -p '
+    ;;
   'restart')
     flags='--confirm --detach -d --dry-run --timeout --help'
     takes=' --confirm --timeout '
+    ;;
+  'rollback')
+    flags='--confirm --detach -d --dry-run --file -f --project-directory --project-name -p --quiet -q --timeout --to --help'
+    takes=' --confirm --file -f --project-directory --project-name -p --timeout --to '
     ;;
   'run')
     flags='--confirm --entrypoint --env -e --interactive -i --rm --tty -t --timeout --user -u --with-registry-auth --workdir -w --help'

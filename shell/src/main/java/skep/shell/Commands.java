@@ -22,6 +22,7 @@ import skep.shell.node.NodeTools;
 import skep.shell.project.DownCommand;
 import skep.shell.project.EnvCommands;
 import skep.shell.project.MaintenanceCommands;
+import skep.shell.project.ReleaseCommands;
 import skep.shell.project.UpCommand;
 import skep.shell.rehearse.RehearseCommand;
 import skep.shell.service.JobCommands;
@@ -56,6 +57,7 @@ public final class Commands {
     others.add(EventsCommand.command());
     others.add(PortForward.command());
     others.add(RehearseCommand.command());
+    others.addAll(ReleaseCommands.all());
     others.add(ServiceRun.command());
     others.add(StatsCommand.command());
     others.add(TaskCopy.command());
@@ -81,8 +83,14 @@ public final class Commands {
   /// made.
   static CommandTable table(List<String> words) {
     var first = words.isEmpty() ? "" : words.getFirst();
+    if (!nouns().containsKey(first)) {
+      return table();
+    }
     var grammars = first.equals(ComposeCommands.NOUN) ? grammars() : Map.<String, NounGrammar>of();
-    return nouns().containsKey(first) ? new CommandTable(nouns(), under(first), grammars) : table();
+    var part = new CommandTable(nouns(), under(first), grammars);
+    var line = part.verbFirst(words);
+    // The hint for an unknown verb may name any command.
+    return line.size() < 2 || part.find(line.subList(0, 2)).isPresent() ? part : table();
   }
 
   private static Map<String, NounGrammar> grammars() {

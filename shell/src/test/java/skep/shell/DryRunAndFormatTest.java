@@ -65,6 +65,7 @@ final class DryRunAndFormatTest {
       registry logout | registry.test
       service revisions | web
       stack revisions, stack rollback | shop
+      releases, rollback | -p shop
       scale, service scale | web=3
       service create | --name new registry.test/web:1
       service update | --image registry.test/web:2 web

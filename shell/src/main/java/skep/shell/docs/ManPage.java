@@ -28,7 +28,7 @@ final class ManPage {
   /// The page of the program.
   static String of(CommandTable table, List<Option> globals) {
     var page = new ManPage("skep");
-    page.title("skep", "runs Docker hosts as one swarm");
+    page.title("skep", "runs Docker Compose projects on a swarm of your own hosts");
     page.section("SYNOPSIS");
     page.line(".B skep", " [OPTIONS] COMMAND");
     page.section("DESCRIPTION");

@@ -93,7 +93,7 @@ public final class StackCommands {
             .examples("skep stack ps shop")
             .reads()
             .runs(StackCommands::runPs),
-        new RevisionCommands("stack").listCommand("shop"),
+        revisions(),
         Command.of("stack rm", "Remove one or more stacks")
             .takes(Positionals.some("STACK [STACK...]"))
             .flags(
@@ -101,16 +101,7 @@ public final class StackCommands {
                 ConvergenceWait.TIMEOUT)
             .examples("skep stack rm shop")
             .runs(StackCommands::runRm),
-        Command.of("stack rollback", "Return all services of a stack to an earlier revision")
-            .takes(Positionals.one("STACK"))
-            .flags(
-                ConvergenceWait.DETACH,
-                ConvergenceWait.QUIET,
-                ConvergenceWait.TIMEOUT,
-                RevisionCommands.TO)
-            .examples("skep stack rollback shop", "skep stack rollback --to 3 shop")
-            .dryRun()
-            .runs(StackCommands::runRollback),
+        rollback(),
         Command.of("stack services", "List the services in the stack")
             .takes(Positionals.one("STACK"))
             .flags(OutputFlags.LIST)
@@ -123,6 +114,23 @@ public final class StackCommands {
             .examples("skep stack wait shop", "skep stack wait --revision 7 --timeout 20m shop")
             .reads()
             .runs(StackCommands::runWait));
+  }
+
+  public static Command revisions() {
+    return new RevisionCommands("stack").listCommand("shop");
+  }
+
+  public static Command rollback() {
+    return Command.of("stack rollback", "Return all services of a stack to an earlier revision")
+        .takes(Positionals.one("STACK"))
+        .flags(
+            ConvergenceWait.DETACH,
+            ConvergenceWait.QUIET,
+            ConvergenceWait.TIMEOUT,
+            RevisionCommands.TO)
+        .examples("skep stack rollback shop", "skep stack rollback --to 3 shop")
+        .dryRun()
+        .runs(StackCommands::runRollback);
   }
 
   private static ApiPath of(ApiPath path, String stack) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -44,6 +45,7 @@ final class GuardedCommandsTest {
           "compose ps",
           "env ls",
           "forward",
+          "releases",
           "service wait",
           "volume snapshots");
 
@@ -77,6 +79,7 @@ final class GuardedCommandsTest {
       network connect default box
       network disconnect default box
       restart web
+      rollback
       run web true
       scale web=0
       secret update key compose.yaml
@@ -210,6 +213,29 @@ final class GuardedCommandsTest {
     theirs("compose -p '' stop").exits(9);
     theirs("compose -p app down").exits(9);
     theirs("compose down -v --confirm app").exits(9);
+  }
+
+  @Test
+  void rollback_and_releases_are_for_the_project_here_or_the_named_one() {
+    Function<String, Run> ours = line -> Run.live(in("ours"), client(), line);
+    var replicas = "service inspect web -f {{.Spec.Mode.Replicated.Replicas}}";
+    ours.apply("scale -d web=2").exits(0);
+    ours.apply("scale -d web=3").exits(0);
+
+    assertThat(ours.apply("rollback 1").exits(2).err()).contains("--to N");
+    assertThat(Run.live(client(), "rollback").exits(1).err()).contains("name the project with -p");
+    assertThat(ours.apply("rollback --dry-run").exits(0).out()).contains("Returning app to");
+    ours.apply(replicas).prints("3\n");
+
+    ours.apply("rollback -d").exits(0);
+    ours.apply(replicas).prints("2\n");
+    theirs("rollback -d -p app --to 1").exits(0);
+    ours.apply(replicas).prints("1\n");
+
+    var format = " --format '{{.Revision}} {{.Rollback}}'";
+    var revisions = ours.apply("stack revisions app" + format).exits(0).out();
+    ours.apply("releases" + format).prints(revisions);
+    Run.live(client(), "releases -p app" + format).prints(revisions);
   }
 
   @Test
