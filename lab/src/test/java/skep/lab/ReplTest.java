@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("lab")
 final class ReplTest {
   private static final Duration START = Duration.ofMinutes(2);
-  private static final String PROMPT = "^local ●3/3 ›";
+  private static final String PROMPT = "^local ●3/3 managers ›";
 
   @TempDir static Path directory;
   @AutoClose private static DemoSwarm demo;
@@ -53,11 +53,13 @@ final class ReplTest {
   @Test
   void tab_offers_live_names_with_what_they_are() {
     try (var screen = shell()) {
+      screen.press("Tab").shows("^daily commands").shows("^rollback  Return the project");
+      screen.type("servi").press("Tab").shows("› service\\b").press("C-u");
       screen.line("service create -d --name shop --replicas 2 nginx").shows("services 1: 1 ok");
       screen.type("service ins").press("Tab").shows("service inspect");
       screen.type("sh").press("Tab").shows("service inspect shop");
       screen.press("C-u").type("node inspect ").press("Tab");
-      screen.shows("node1 +\\(leader ready, ").shows("node5 +\\(worker ready, ");
+      screen.shows("node1 +leader ready, ").shows("node5 +worker ready, ");
       screen.press("C-u").line("service rm shop").shows("^shop\nlocal .*›$");
       screen.press("C-d").shows("ENDED 0");
     }
@@ -68,13 +70,13 @@ final class ReplTest {
     try (var screen = shell()) {
       screen.line("context create prod --host " + socket()).shows("^prod$");
       screen.line("use prdo").shows("no context prdo").shows("did you mean prod\\?");
-      screen.line("use prod").shows("^prod: node1 answers").shows("^prod ●3/3 ›");
+      screen.line("use prod").shows("^prod: node1 answers").shows("^prod ●3/3 managers ›");
       screen.type("node inspect node");
       // The other swarm's names arrive a moment after the switch.
       Await.within(
           Duration.ofMinutes(1),
           "its nodes are offered",
-          () -> screen.press("Tab").text().contains("(worker ready, "));
+          () -> screen.press("Tab").text().contains("  worker ready, "));
       screen.press("C-u").line("use default").shows("^local .*no daemon ›");
       screen.line("skep --context prod node ls -q | wc -l").shows("^5$");
       screen.line("context rm prod").shows("^prod$").line("exit").shows("ENDED 0");
@@ -141,7 +143,7 @@ final class ReplTest {
   @Test
   void a_small_or_dumb_terminal_will_do() {
     try (var screen = shell(60, 12, "xterm-256color", "--ascii")) {
-      screen.shows("^\\[local 3/3\\] >").line("node ls -q | wc -l").shows("^5$");
+      screen.shows("^\\[local 3/3 managers\\] >").line("node ls -q | wc -l").shows("^5$");
       assertThat(screen.text()).doesNotContain("leader node");
     }
     try (var screen = shell(80, 24, "dumb", "")) {

@@ -5,6 +5,7 @@ import java.util.List;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.client.UserRequests;
+import skep.model.User.UserRole;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
 import skep.shell.context.DaemonApi;
@@ -36,6 +37,9 @@ final class DashboardCommands implements Dashboard.CommandRunner {
   private final DaemonApi daemon;
   private final CommandTable table = Commands.table();
   private final LineShell lines;
+
+  /// The user's, once a completion has read it.
+  private volatile UserRole role = UserRole.ADMIN;
 
   DashboardCommands(CommandContext context, DaemonApi daemon) {
     this.context = context;
@@ -111,7 +115,7 @@ final class DashboardCommands implements Dashboard.CommandRunner {
             context.daemonStarter(),
             context.nodeEntry(),
             context.release());
-    return new Shell(table, own, ShortNames.resolver(ProjectFinder.LOCAL)).run(words);
+    return new Shell(table, own, ShortNames.resolver(ProjectFinder.LOCAL), role).run(words);
   }
 
   private Names names() {
@@ -119,7 +123,9 @@ final class DashboardCommands implements Dashboard.CommandRunner {
       var names =
           ShellCompletion.names(
               daemon.client(), DaemonEndpoint.known(context.console().environment()));
-      return daemon.isLocal() ? names : names.withUser(UserRequests.self(daemon.client()));
+      var user = daemon.isLocal() ? names.user() : UserRequests.self(daemon.client());
+      role = user.role();
+      return names.withUser(user);
     } catch (ApiException | UnreachableException _) {
       // what the command table says is offered all the same
       return Names.NONE;

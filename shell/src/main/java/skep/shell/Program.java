@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import skep.base.Failures;
 import skep.client.ApiClient;
+import skep.model.User.UserRole;
 import skep.project.kit.Api;
 import skep.project.kit.Exit;
 import skep.project.kit.Pacer;
@@ -58,6 +59,9 @@ public final class Program {
 
   /// The demo that runs in this process.
   private final Optional<InteractiveDemo> demo;
+
+  /// The user's, once the prompt has read it.
+  private volatile UserRole role = UserRole.ADMIN;
 
   /// `main` makes this first of all that takes time.
   private final long startedNanos = System.nanoTime();
@@ -135,8 +139,15 @@ public final class Program {
   /// @param pacer how it is interrupted
   int command(List<String> words, Console own, Pacer pacer) {
     return new Shell(
-            Commands.table(words), context(own, pacer), ShortNames.resolver(ProjectFinder.LOCAL))
+            Commands.table(words),
+            context(own, pacer),
+            ShortNames.resolver(ProjectFinder.LOCAL),
+            role)
         .run(words);
+  }
+
+  void noteRole(UserRole known) {
+    role = known;
   }
 
   /// The same program for another daemon, or with another console.

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
+import skep.model.User.UserRole;
 import skep.project.kit.Exit;
 import skep.project.kit.Pacer;
 import skep.project.kit.UserError;
@@ -182,6 +183,15 @@ final class ScriptsAndPrompt {
               .isPresent();
       return new SwarmConnection(
           endpoint.title(), endpoint.socket().isPresent(), isMember, faces.client());
+    }
+
+    @Override
+    public synchronized void noteRole(SwarmConnection swarm, UserRole role) {
+      for (var program : all.values()) {
+        if (program.client().equals(swarm.client())) {
+          program.noteRole(role);
+        }
+      }
     }
 
     @Override

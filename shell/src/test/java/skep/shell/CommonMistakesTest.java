@@ -51,11 +51,6 @@ final class CommonMistakesTest {
   }
 
   @Test
-  void deploy_suggests_up() {
-    assertThat(Run.of(api, "deploy").exits(2).err()).contains("did you mean skep up?");
-  }
-
-  @Test
   void a_route_without_its_scheme_gets_it_named() {
     assertThat(Run.of(api, "service create -p b.lan:8080 nginx").exits(2).err())
         .contains("write b.lan:8080/https");

@@ -290,7 +290,7 @@ var e = "`skep %s ls --wrong` and `skep compose -p %s down -x`";
       return;
     }
     int length = TABLE.isNoun(words.getFirst()) ? 2 : 1;
-    if (words.getFirst().equals("help")
+    if (words.getFirst().matches("help|--help")
         || PLACEHOLDER.matcher(words.getFirst()).matches()
         || (isMention && words.size() < length)) {
       return;

@@ -1,24 +1,12 @@
 package skep.shell.kit;
 
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import skep.shell.kit.Command.Option;
 
 /// Help in Docker's layout, within 80 columns.
 public final class HelpText {
   private static final int COLUMNS = 80;
-
-  /// What the program's help lists first, in this order.
-  private static final List<String> DAILY =
-      List.of(
-          "up", "down", "env", "dash", "ps", "logs", "stats", "why", "doctor", "changes", "exec",
-          "run", "cp", "forward", "scale", "restart", "stop", "start");
-
-  /// Commands that other programs run.
-  private static final List<String> INTERNAL = List.of("daemon", "dial-stdio");
 
   private HelpText() {}
 
@@ -73,51 +61,15 @@ public final class HelpText {
     return out.toString();
   }
 
-  /// Help of the program.
-  public static String of(CommandTable table, List<Option> globals) {
-    var out = new StringBuilder();
-    out.append("Usage:  skep [OPTIONS] COMMAND\n\n");
-    out.append("Runs Docker hosts as one swarm\n");
-    var unlisted = new LinkedHashMap<>(table.nouns());
-    table.single().forEach(command -> unlisted.put(command.path().getFirst(), command.summary()));
-    var daily = take(unlisted, DAILY);
-    var internal = take(unlisted, INTERNAL);
-    section(out, "Daily Commands", daily);
-    section(out, "Management Commands", take(unlisted, table.nouns().keySet()));
-    section(out, "Other Commands", take(unlisted, List.copyOf(unlisted.keySet())));
-    section(out, "Internal Commands", internal);
-    out.append("\nGlobal Options:\n");
-    rows(out, globals.stream().map(HelpText::row).toList());
-    out.append("\nRun 'skep COMMAND --help' for more information on a command.\n");
-    return out.toString();
-  }
+  record Row(String left, String right) {}
 
-  /// Moves these words from `summaries` to rows.
-  private static List<Row> take(Map<String, String> summaries, Collection<String> words) {
-    var rows = new ArrayList<Row>();
-    for (var word : words) {
-      var summary = summaries.remove(word);
-      if (summary != null) {
-        rows.add(new Row("  " + word, summary));
-      }
-    }
-    return rows;
-  }
-
-  private static void section(StringBuilder out, String title, List<Row> rows) {
-    out.append('\n').append(title).append(":\n");
-    rows(out, rows);
-  }
-
-  private record Row(String left, String right) {}
-
-  private static Row row(Option option) {
+  static Row row(Option option) {
     var letter = option.letter().isEmpty() ? "      " : "  " + option.letter() + ", ";
     var type = option.isSwitch() ? "" : " " + option.type();
     return new Row(letter + option.name() + type, option.help());
   }
 
-  private static void rows(StringBuilder out, List<Row> rows) {
+  static void rows(StringBuilder out, List<Row> rows) {
     int left = rows.stream().mapToInt(row -> row.left().length()).max().orElse(0) + 3;
     for (var row : rows) {
       wrap(out, row.left() + " ".repeat(left - row.left().length()), row.right());

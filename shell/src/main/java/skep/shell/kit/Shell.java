@@ -1,19 +1,16 @@
 package skep.shell.kit;
 
 import java.nio.file.InvalidPathException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
+import skep.model.User.UserRole;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
 import skep.project.kit.UserError.PassedOnExit;
 import skep.shell.kit.Command.Option;
 import skep.template.Template.TemplateException;
-import skep.text.ClosestWord;
 
 /// Runs command lines: finds the command, parses its words, runs it, shows what went wrong.
 public final class Shell {
@@ -30,6 +27,7 @@ public final class Shell {
   private final CommandTable table;
   private final CommandContext context;
   private final NameResolver names;
+  private final UserRole role;
 
   /// Takes names as they are typed.
   public Shell(CommandTable table, CommandContext context) {
@@ -37,6 +35,13 @@ public final class Shell {
   }
 
   public Shell(CommandTable table, CommandContext context, NameResolver names) {
+    this(table, context, names, UserRole.ADMIN);
+  }
+
+  /// @param role limits the commands that hints name; `ADMIN` also while it is not known, since a
+  ///   typo is not worth a round trip
+  public Shell(CommandTable table, CommandContext context, NameResolver names, UserRole role) {
+    this.role = role;
     this.names = names;
     this.table = table;
     this.context = context;
@@ -103,7 +108,7 @@ public final class Shell {
     if (length == 2 && (words.size() == 1 || isHelp(words.get(1)))) {
       return help(List.of(first));
     }
-    var command = command(words.subList(0, length));
+    var command = command(words.subList(0, length), words);
     var rest = words.subList(length, words.size());
     if (asksForHelp(command, rest)) {
       return help(command.path());
@@ -157,16 +162,12 @@ public final class Shell {
     return true;
   }
 
-  private Command command(List<String> path) {
+  private Command command(List<String> path, List<String> line) {
     var found = table.find(path);
     if (found.isPresent()) {
       return found.get();
     }
     boolean isNested = path.size() == 2;
-    var candidates =
-        isNested
-            ? table.under(path.getFirst()).stream().map(c -> c.path().getLast()).toList()
-            : table.firstWords();
     var name = "skep " + String.join(" ", path);
     var parent = isNested ? "skep " + path.getFirst() : "skep";
     var instead = isNested ? table.grammar(path.getFirst()).absent().get(path.getLast()) : null;
@@ -184,38 +185,30 @@ public final class Shell {
       throw UserError.usage(
           "unknown flag: " + path.getFirst(), "put a command's flags after it; see 'skep --help'");
     }
-    var near =
-        ClosestWord.of(path.getLast(), candidates)
-            .map(word -> parent + " " + word)
-            .or(() -> isNested ? Optional.empty() : under(path.getFirst()));
-    throw UserError.usage(
-        "unknown command: " + name,
-        near.map(meant -> "did you mean " + meant + "? ").orElse("")
-            + "see '"
-            + parent
-            + " --help'");
+    var meant = new CommandHints(table, role).meant(path, line);
+    var question =
+        meant.isEmpty() ? "" : "did you mean skep " + String.join(" or skep ", meant) + "? ";
+    throw UserError.usage("unknown command: " + name, question + "see '" + parent + " --help'");
   }
 
-  /// A command of a noun, where the user typed the verb alone.
-  private Optional<String> under(String verb) {
-    if (verb.equals("deploy")) {
-      return Optional.of("skep up");
+  private String helpText(List<String> line) {
+    var words = line.stream().filter(word -> !word.startsWith("-")).toList();
+    if (words.isEmpty()) {
+      return line.contains(ProgramHelp.ALL.name())
+          ? ProgramHelp.all(table, GLOBALS)
+          : ProgramHelp.brief(table);
     }
-    return Stream.of("service", "node", "swarm")
-        .filter(noun -> table.find(List.of(noun, verb)).isPresent())
-        .map(noun -> "skep " + noun + " " + verb)
-        .findFirst();
+    if (words.equals(List.of("guide"))) {
+      return ProgramHelp.GUIDE;
+    }
+    int length = table.isNoun(words.getFirst()) ? 2 : 1;
+    return words.size() < length
+        ? HelpText.of(table, words.getFirst())
+        : HelpText.of(command(words.subList(0, length), words));
   }
 
-  private int help(List<String> path) {
-    var words = new ArrayList<>(path);
-    words.removeIf(word -> word.startsWith("-"));
-    var text =
-        words.isEmpty()
-            ? HelpText.of(table, GLOBALS)
-            : words.size() == 1 && table.isNoun(words.getFirst())
-                ? HelpText.of(table, words.getFirst())
-                : HelpText.of(command(words));
+  private int help(List<String> line) {
+    var text = helpText(line);
     return context
         .console()
         .pager()

@@ -6,10 +6,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SequencedMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import skep.model.User.UserRole;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
+import skep.shell.kit.CommandRoles;
 import skep.shell.kit.CommandTable;
+import skep.shell.kit.ProgramHelp;
 import skep.shell.line.Completer.Candidate;
 import skep.shell.names.NameSlots.NameForm;
 import skep.view.SafeText;
@@ -17,6 +20,7 @@ import skep.view.SafeText;
 /// Offers what can follow. Pure: the same table, names and text give the same candidates.
 public final class Completer {
   private static final List<String> SWALLOWED = List.of("skep", "docker");
+  private static final String DAILY_GROUP = "daily commands (type a letter for the others)";
 
   private final CommandTable table;
   private final SequencedMap<String, String> builtins;
@@ -93,6 +97,15 @@ public final class Completer {
         : List.of();
   }
 
+  /// For a line without a word: `up` and the daily commands of the help, if the role may run them.
+  public List<Candidate> daily(UserRole role) {
+    var offered = positions.first("", role);
+    return Stream.concat(Stream.of("up"), ProgramHelp.DAILY.stream())
+        .flatMap(word -> offered.stream().filter(each -> each.value().equals(word)))
+        .map(each -> Candidate.of(each.value(), each.description(), DAILY_GROUP))
+        .toList();
+  }
+
   /// Whether a file of this machine could be meant where nothing else is offered.
   public boolean wantsFile(Place place) {
     var words = place.words();
@@ -142,7 +155,7 @@ public final class Completer {
       return positions.names(Names.Kind.CONTEXT, names);
     }
     if (word.equals("help")) {
-      return positions.help(words.subList(1, words.size()));
+      return positions.help(words.subList(1, words.size()), current);
     }
     if (table.isNoun(word) && words.size() == 1) {
       return positions.verbs(word, names.user().role());
@@ -270,9 +283,9 @@ public final class Completer {
     }
 
     /// What help can be asked about.
-    List<Candidate> help(List<String> words) {
+    List<Candidate> help(List<String> words, String current) {
       if (words.isEmpty()) {
-        return first("", UserRole.ADMIN);
+        return current.startsWith("-") ? List.of(flag(ProgramHelp.ALL)) : first("", UserRole.ADMIN);
       }
       return words.size() == 1 && table.isNoun(words.getFirst())
           ? verbs(words.getFirst(), UserRole.ADMIN)

@@ -56,7 +56,7 @@ public final class HistoryFile {
         Pattern.compile(
             "SKEPTKN-|SWMTKN-|SKEPKEY-|SWMKEY-|--token\\b|--webhook\\b|passw(or)?d|passphrase|secret[_-]?key"
                 + "|api[_-]?key|(?:^|[\\s_-])token=|-----BEGIN"
-                + "|\\benv\\b.*\\b(?:set|import)\\b",
+                + "|\\b(?:config|secrets?)[ :]+set\\b|\\benv\\b.*\\b(?:set|import)\\b",
             Pattern.CASE_INSENSITIVE);
 
     private SecretLines() {}

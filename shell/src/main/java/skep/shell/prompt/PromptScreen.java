@@ -200,6 +200,7 @@ final class PromptScreen implements AutoCloseable {
       user = found;
       userReadAt = found.name().isEmpty() ? Instant.MAX.minus(USER_KNOWN) : Instant.now();
     }
+    parts.swarms().noteRole(of, found.role());
     refreshUsers();
     if (isNews) {
       tell("You are %s: %s.".formatted(found.name(), UserCommands.rights(found)));

@@ -148,7 +148,7 @@ public final class Repl implements AutoCloseable {
   private void addBuiltins() {
     parts.builtins().forEach(shell::add);
     shell.add(new Builtin("clear", "", "Clear the screen", this::clear));
-    shell.add(new Builtin("help", "[COMMAND]", "Show help", this::help));
+    shell.add(new Builtin("help", "[--all | COMMAND]", "Show help", this::help));
     shell.add(new Builtin("history", "[TEXT]", "Show what was typed", this::history));
     shell.add(
         new Builtin(
@@ -292,7 +292,7 @@ public final class Repl implements AutoCloseable {
     var words = new java.util.ArrayList<>(List.of("help"));
     words.addAll(arguments);
     int exit = parts.commands().run(words, to);
-    if (arguments.isEmpty()) {
+    if (arguments.stream().allMatch(word -> word.startsWith("-"))) {
       to.line("\nBuiltins:");
       shell.builtins().values().forEach(b -> to.line("  %-9s %s".formatted(b.name(), b.summary())));
       to.line(

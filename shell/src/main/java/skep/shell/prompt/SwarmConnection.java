@@ -5,6 +5,7 @@ import java.util.SequencedMap;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
+import skep.model.User.UserRole;
 import skep.shell.kit.Console;
 import skep.shell.line.Names;
 import skep.watch.SwarmWatch;
@@ -36,6 +37,9 @@ public record SwarmConnection(String name, boolean isLocal, boolean isMember, Ap
 
     /// The one that lines are for now.
     SwarmConnection current();
+
+    /// Tells the role of the user in a swarm, for the hints of its commands.
+    default void noteRole(SwarmConnection swarm, UserRole role) {}
 
     /// Names of all, with where each is.
     SequencedMap<String, String> contexts();

@@ -8,12 +8,18 @@ import org.jline.reader.Candidate;
 import org.jline.reader.Completer;
 import org.jline.reader.LineReader;
 import org.jline.reader.ParsedLine;
+import org.jline.utils.AttributedString;
+import org.jline.utils.AttributedStringBuilder;
+import org.jline.utils.AttributedStyle;
 import skep.shell.line.Completer.Wanted;
 import skep.shell.line.Names;
 
 /// Offers candidates of the completion engine to JLine; files of this machine where it has none to
 /// offer.
 final class TabCompleter implements Completer {
+  private static final int GAP = 2;
+  private static final String ELLIPSIS = "...";
+
   private final skep.shell.line.Completer completer;
   private final Supplier<Names> names;
 
@@ -28,24 +34,44 @@ final class TabCompleter implements Completer {
       return;
     }
     var place = parsed.place();
+    var known = names.get();
+    boolean isBlank =
+        place.wanted() == Wanted.WORD && place.words().isEmpty() && place.current().isEmpty();
+    var offered = isBlank ? completer.daily(known.user().role()) : completer.complete(place, known);
+    int width = offered.stream().mapToInt(found -> found.value().length()).max().orElse(0);
+    int columns = reader.getTerminal().getWidth();
     int order = 0;
-    for (var found : completer.complete(place, names.get())) {
+    for (var found : offered) {
+      var shown = shown(found.value(), found.description(), width, columns);
       candidates.add(
           new Candidate(
-              found.value(),
-              found.value(),
-              found.group(),
-              found.description().isEmpty() ? null : found.description(),
-              null,
-              null,
-              found.isWhole(),
-              order++));
+              found.value(), shown, found.group(), null, null, null, found.isWhole(), order++));
     }
     if (place.wanted() == Wanted.PROGRAM && !place.current().contains("/")) {
       programs(place.current(), candidates);
     } else if (candidates.isEmpty() && completer.wantsFile(place)) {
       files(place.current(), candidates);
     }
+  }
+
+  /// JLine aligns its own descriptions to the right, far from their words. So the description is a
+  /// part of the displayed word, and is cut to the terminal here.
+  ///
+  /// @param width of the longest word
+  private static String shown(String word, String description, int width, int columns) {
+    int room = columns - width - GAP - 1;
+    if (description.isEmpty() || room < ELLIPSIS.length()) {
+      return word;
+    }
+    var text = new AttributedString(description);
+    var fitted =
+        text.columnLength() <= room
+            ? description
+            : text.columnSubSequence(0, room - ELLIPSIS.length()) + ELLIPSIS;
+    return new AttributedStringBuilder()
+        .append(word + " ".repeat(width - word.length() + GAP))
+        .append(fitted, AttributedStyle.DEFAULT.faint())
+        .toAnsi();
   }
 
   private static void programs(String typed, List<Candidate> candidates) {

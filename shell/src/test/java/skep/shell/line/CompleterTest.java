@@ -55,6 +55,7 @@ class CompleterTest {
       textBlock =
           """
           nod                                    | node
+          help --a                               | --all
           al                                     | alias
           docker nod                             | node
           docker node prom                       | promote

@@ -48,6 +48,24 @@ final class RoleCompletionTest {
   }
 
   @Test
+  void an_empty_line_has_the_daily_commands_of_the_role() {
+    assertThat(COMPLETER.daily(UserRole.ADMIN))
+        .extracting(Completer.Candidate::value)
+        .startsWith("up")
+        .contains("env", "rollback")
+        .doesNotContain("service", "version")
+        .as("they fit 24 rows, with a title, the prompt and the status line")
+        .hasSizeLessThan(20);
+    assertThat(COMPLETER.daily(UserRole.DEPLOY))
+        .extracting(Completer.Candidate::value)
+        .contains("up", "rollback");
+    assertThat(COMPLETER.daily(UserRole.VIEW))
+        .extracting(Completer.Candidate::value)
+        .contains("logs", "releases")
+        .doesNotContain("up", "env", "rollback", "down");
+  }
+
+  @Test
   void only_granted_names_are_offered_where_others_would_be_refused() {
     assertThat(offered(UserRole.VIEW, "logs ")).contains("shop_web").doesNotContain("bank_web");
     assertThat(offered(UserRole.DEPLOY, "stack rm ")).containsExactly("shop");

@@ -77,6 +77,8 @@ class ReplTest {
         "node ls",
         "swarm join --token SKEPTKN-1-abc 10.0.0.1:2377",
         "env set -p shop A=hush",
+        "config:set A=hush",
+        "secrets set A=hush",
         "service create -e DB_PASSWORD=x i");
 
     var second = typed("history");
@@ -129,9 +131,10 @@ class ReplTest {
   @Test
   void help_lists_the_words_of_the_line_too() throws IOException {
     assertThat(typed("help", "help watch").screen())
-        .containsSubsequence("Daily Commands:", "  up ", "Internal Commands:", "  alias ")
-        .contains("Management Commands:", "  watch ", "/bin/sh")
+        .containsSubsequence("  up ", "Daily Commands:", "Builtins:", "  alias ")
+        .contains("  watch ", "/bin/sh")
         .contains("Usage:  watch [-n SECONDS] COMMAND");
+    assertThat(typed("help --all").screen()).containsSubsequence("  node ls ", "Builtins:");
   }
 
   @Test

@@ -1,11 +1,10 @@
-package skep.shell.line;
+package skep.shell.kit;
 
 import java.util.List;
 import skep.model.User.UserRole;
-import skep.shell.kit.Command;
 
 /// The role without which a command is not offered. The swarm decides what is allowed.
-final class CommandRoles {
+public final class CommandRoles {
   /// They only read, or need no swarm.
   private static final List<String> VIEW =
       names(
@@ -13,7 +12,7 @@ final class CommandRoles {
           changes, completion, compose config, compose logs, compose ls, compose ps,
           compose version, context, dash, demo, doctor, events, info, ingress, install, logs, ps,
           service logs, service revisions, service wait, node wait, stack config, stack revisions,
-          top, uninstall, version
+          releases, top, uninstall, version
           """);
 
   private static final List<String> DEPLOY =
@@ -22,7 +21,7 @@ final class CommandRoles {
           compose, config create, config rm, config update, cp, down, env, exec, forward,
           image push, image rm, job, maintenance, network create, network rm, restart, run, scale,
           secret create, secret rm, secret update, service, stack, start, stop, up, volume create,
-          volume rm, volume update
+          volume rm, volume update, rollback
           """);
 
   /// They read what only administrators may.
@@ -39,7 +38,7 @@ final class CommandRoles {
     return List.of(text.strip().split(",\\s+", -1));
   }
 
-  static UserRole of(Command command) {
+  public static UserRole of(Command command) {
     if (isIn(ADMIN, command)) {
       return UserRole.ADMIN;
     }
@@ -50,7 +49,7 @@ final class CommandRoles {
   }
 
   /// Whether the command works only on the user's own stacks.
-  static boolean isScoped(Command command) {
+  public static boolean isScoped(Command command) {
     return of(command) == UserRole.DEPLOY || command.path().getLast().matches("logs|revisions");
   }
 
