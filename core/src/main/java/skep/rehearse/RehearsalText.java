@@ -20,8 +20,8 @@ import skep.view.RehearsalLine;
 import skep.view.RehearsalLine.Effect;
 import skep.view.SafeText;
 
-/// A report as text. Each consequence is printed beside all the hosts or pairs that have it.
-/// Whole verdicts are rarely equal, so grouping by them would print hundreds for a large swarm.
+/// A report as text. Each consequence is printed beside all the hosts or pairs that have it. Whole
+/// verdicts are rarely equal, so grouping by them would print hundreds for a large swarm.
 public final class RehearsalText {
   private static final int WHO_WIDTH_MAX = 22;
   private static final int EFFECT_WIDTH = Effect.NO_QUORUM.word().length() + 2;

@@ -41,7 +41,7 @@ final class GuideTest {
       reader.types("rm .env").ok();
       s3.awaitReady();
       assertThat(follow("Backups")).contains("FALLBACK").doesNotContain("LOST", "warning");
-      assertThat(follow("Notices")).contains("0 problems");
+      assertThat(follow("Notices")).contains("0 problems", "verified").doesNotContain("GAP");
       Await.within(Newcomer.SOON, "a notice arrives", () -> !receiver.bodies().isEmpty());
       reader.writeVersion("from-ci");
       follow("Team and CI");

@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -71,6 +73,72 @@ final class RoughHostsTest {
     }
     assertEachManagerAnswers();
     assertThat(warnings).isEmpty();
+  }
+
+  /// The CA's address is the only thing that is typed and not in the README.
+  @Test
+  @Tag("slow")
+  void the_readme_alone_leads_to_a_status_without_gaps() throws Exception {
+    lab.host(4).exec("ufw", "allow", "8333/tcp").ok();
+    prepareExample();
+    try (var s3 = S3Server.start(lab.host(4));
+        var receiver = HttpsReceiver.start(lab)) {
+      var start = Readme.block("## Start", "sh");
+      var notices = Readme.block("## HTTPS and notices", "sh");
+      var backups = Readme.block("## Backups", "sh");
+      int installation = 1;
+      assertThat(installation + start.size() + notices.size() + backups.size())
+          .isLessThanOrEqualTo(14);
+      var inProject = start.get(1) + "; ";
+
+      type(Skep.program() + " install --prefix ~/.local").ok();
+      type(start.getFirst() + " --yes --ssh-config " + Operator.at(home).sshConfig()).ok();
+      type("curl -d text=hello " + type(inProject + start.get(2)).ok().lines().toList().getLast())
+          .ok();
+      var unprotected = type(inProject + "skep status");
+      assertThat(unprotected.exit()).isEqualTo(10);
+      assertThat(unprotected.stdout()).contains("skep backup --setup", "--webhook");
+
+      getCertificateAndNotice(receiver);
+      s3.awaitReady();
+      setUpBackups(inProject + backups.getFirst(), s3);
+      type(inProject + backups.get(1)).ok();
+
+      assertThat(type(inProject + backups.get(2)).ok())
+          .contains("https://app.example.com", "verified")
+          .doesNotContain("GAP", "$ skep");
+      Await.within(
+          SOON,
+          "the first standby copy is whole",
+          () -> type(inProject + backups.get(2)).ok().matches("(?s).*standby \\d+[sm].*"));
+    }
+    assertThat(warnings).isEmpty();
+  }
+
+  /// Answers the questions on a terminal.
+  private void setUpBackups(String line, S3Server s3) {
+    var answers = new LinkedHashMap<String, String>();
+    answers.put("Repository (", "s3:" + s3.url() + "/backups");
+    answers.put("access key ID: ", S3Server.KEY_ID);
+    answers.put("secret access key: ", S3Server.KEY);
+    answers.put("Password of the repository: ", BackupSwarm.PASSWORD);
+    answers.put("Again: ", BackupSwarm.PASSWORD);
+    try (var terminal = Tmux.open(120, 36, environment())) {
+      terminal.type("PATH=~/.local/bin:$PATH; cd; " + line + "; echo exit=$?.");
+      terminal.press("Enter");
+      answers.forEach(
+          (question, answer) -> {
+            terminal.await(SOON, question);
+            terminal.type(answer);
+            terminal.press("Enter");
+          });
+      Await.within(
+          Operator.LIMIT, "the setup ends", () -> terminal.screen().matches("(?s).*exit=\\d.*"));
+      System.out.println(terminal.screen());
+      assertThat(terminal.screen())
+          .contains("exit=0.")
+          .doesNotContain(S3Server.KEY, BackupSwarm.PASSWORD, "warning");
+    }
   }
 
   private void assertEachManagerAnswers() {
@@ -234,17 +302,18 @@ final class RoughHostsTest {
     for (int number = 1; number <= 3; number++) {
       script = script.replace("192.0.2.1" + number, lab.host(number).publicAddress());
     }
-    return Result.of(
-        Operator.LIMIT,
-        List.of(
-            "env",
-            "HOME=" + home,
-            "DOCKER_HOST=" + laptopEngine(),
-            "JAVA_HOME=" + System.getProperty("java.home"),
-            "PATH=" + home.resolve(".local/bin") + ":" + System.getenv("PATH"),
-            "SKEP_CACHE=" + Path.of("target/aot").toAbsolutePath(),
-            "sh",
-            "-c",
-            script));
+    var command = new ArrayList<>(List.of("env"));
+    environment().forEach((name, value) -> command.add(name + "=" + value));
+    command.addAll(List.of("sh", "-c", script));
+    return Result.of(Operator.LIMIT, command);
+  }
+
+  private Map<String, String> environment() {
+    return Map.of(
+        "HOME", home.toString(),
+        "DOCKER_HOST", laptopEngine(),
+        "JAVA_HOME", System.getProperty("java.home"),
+        "PATH", home.resolve(".local/bin") + ":" + System.getenv("PATH"),
+        "SKEP_CACHE", Path.of("target/aot").toAbsolutePath().toString());
   }
 }

@@ -80,12 +80,13 @@ public record ConsoleInterface(Console console) implements UserInterface {
       List<BackupSnapshot> offered, Function<BackupSnapshot, String> describe) {
     offered.forEach(
         each -> warn("  " + BackupSnapshot.shortId(each.id()) + "  " + describe.apply(each)));
-    var id = canAsk() ? word("ID of the snapshot: ") : "";
+    var id = word("ID of the snapshot: ");
     var named = offered.stream().filter(each -> each.id().startsWith(id)).toList();
     return id.isEmpty() || named.size() != 1 ? Optional.empty() : Optional.of(named.getFirst());
   }
 
+  /// Empty without a user to ask.
   private String word(String prompt) {
-    return console.keyboard().line(prompt).strip().toLowerCase(Locale.ROOT);
+    return canAsk() ? console.keyboard().line(prompt).strip().toLowerCase(Locale.ROOT) : "";
   }
 }
