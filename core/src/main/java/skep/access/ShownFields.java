@@ -11,6 +11,7 @@ import skep.model.ProjectMount;
 import skep.model.RouteLabels;
 import skep.model.SocketAccess;
 import skep.model.Volume;
+import skep.spec.ProjectBackup;
 import skep.text.Value;
 
 /// The fields of documents that are shown to those who may only read. Commands, options of drivers
@@ -261,7 +262,10 @@ public final class ShownFields {
   private static boolean isShown(String label, Audience audience) {
     return switch (LabelKind.of(label)) {
       case FOREIGN -> audience != Audience.USER || PUBLIC_LABEL.matcher(label).matches();
-      case BACKUP -> false;
+      // It names only mounts, and without it a volume would seem to lack its backup.
+      case BACKUP ->
+          audience != Audience.CONTAINER
+              && label.equals(ProjectBackup.LABEL_PREFIX + ProjectBackup.EXCLUDE);
       case HARMLESS, REFERENCE, VOLUME_HISTORY -> audience != Audience.CONTAINER;
       case RESERVED ->
           audience != Audience.CONTAINER

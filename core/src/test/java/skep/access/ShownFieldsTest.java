@@ -55,6 +55,21 @@ final class ShownFieldsTest {
   }
 
   @Test
+  void of_a_projects_backup_settings_a_user_sees_only_what_is_excluded() {
+    var service =
+        JsonText.read(
+            """
+            {"Labels":{"skep.compose.backup.repo":"hush","skep.compose.backup.exclude":"cache"}}
+            """);
+
+    assertThat(JsonText.write(ShownFields.ALL.of(service, Audience.USER)))
+        .contains("cache")
+        .doesNotContain("hush");
+    assertThat(JsonText.write(ShownFields.ALL.of(service, Audience.CONTAINER)))
+        .doesNotContain("cache");
+  }
+
+  @Test
   void a_user_sees_that_a_backup_has_failed_but_not_what_its_command_printed() {
     var volume =
         JsonText.read(
