@@ -75,7 +75,7 @@ _skep() {
   fi
   case $command in
   '')
-    choices='bootstrap certificate compose config context env image ingress job maintenance middleware network node registry route secret service stack swarm user volume changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps rehearse restart run scale start stats stop top uninstall up version why'
+    choices='bootstrap certificate compose config context env image ingress job maintenance middleware network node registry route secret service stack swarm user volume changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps rehearse restart run scale start stats status stop top uninstall up version why'
     flags='--context --help -h --version -v --command -c --file -f --keep-going --ascii'
     ;;
   bootstrap)
@@ -842,6 +842,10 @@ _skep() {
   'stats')
     flags='--format --since --until --help'
     takes=' --format --since --until '
+    ;;
+  'status')
+    flags='--all -a --format --project-name -p --help'
+    takes=' --format --project-name -p '
     ;;
   'stop')
     flags='--confirm --detach -d --dry-run --timeout --help'

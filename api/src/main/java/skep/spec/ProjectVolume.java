@@ -15,6 +15,9 @@ import java.util.regex.Pattern;
 /// @param path relative to the project (empty: the project itself), or absolute on the host
 /// @param isFile whether the volume holds one file, under that file's name
 public record ProjectVolume(String path, boolean isFile) {
+  /// Begins the name of a volume that stands for a directory of a project that runs in place.
+  public static final String IN_PLACE_PREFIX = "in-place--";
+
   private static final String HOST = "host";
   private static final String DIRECTORY = "__dir";
   private static final String FILE = "__file";

@@ -172,11 +172,11 @@ public final class BackupText {
         .map(text -> "the backup of the swarm " + text);
   }
 
-  private static boolean hasFailed(BackupInfo backup) {
+  static boolean hasFailed(BackupInfo backup) {
     return !backup.failure().isEmpty();
   }
 
-  private static boolean isLate(BackupInfo backup, Instant now) {
+  static boolean isLate(BackupInfo backup, Instant now) {
     return backup.nextRun().filter(due -> due.plus(LATE_AFTER).isBefore(now)).isPresent();
   }
 

@@ -7,6 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import skep.model.BackupInfo;
+import skep.model.BackupResult;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
@@ -101,6 +103,36 @@ public final class VolumeText {
         yield nodes.isEmpty() ? "on no node yet" : "on " + nodes + ", without a home";
       }
     };
+  }
+
+  /// `standby 52s`, `standby 12m LATE`, `no standby yet`; empty if none is wanted.
+  public static String standbyAge(VolumeInfo volume, Instant now) {
+    return volume
+        .standby()
+        .map(
+            standby ->
+                standby
+                        .asOf()
+                        .map(at -> "standby " + StandbyText.age(at, now))
+                        .orElse("no standby yet")
+                    + (!standby.error().isEmpty()
+                        ? " FAILING"
+                        : standby.isLate(now) ? " LATE" : ""))
+        .orElse("");
+  }
+
+  /// `backup 35m`, `backup 2d FAILED`, `no backup`.
+  public static String backupAge(VolumeInfo volume, Instant now) {
+    var backup = volume.backup();
+    var taken = backup.flatMap(BackupInfo::last).flatMap(BackupResult::takenAt);
+    var age =
+        taken
+            .map(at -> "backup " + StandbyText.age(at, now))
+            .orElse(backup.flatMap(BackupInfo::plan).isPresent() ? "no backup yet" : "no backup");
+    if (backup.filter(BackupText::hasFailed).isPresent()) {
+      return age + " FAILED";
+    }
+    return age + (backup.filter(it -> BackupText.isLate(it, now)).isPresent() ? " LATE" : "");
   }
 
   /// `n1: home, 41MiB, changed 3m ago`

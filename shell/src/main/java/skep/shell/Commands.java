@@ -22,6 +22,7 @@ import skep.shell.node.NodeTools;
 import skep.shell.project.DownCommand;
 import skep.shell.project.EnvCommands;
 import skep.shell.project.MaintenanceCommands;
+import skep.shell.project.StatusCommand;
 import skep.shell.project.UpCommand;
 import skep.shell.rehearse.RehearseCommand;
 import skep.shell.service.JobCommands;
@@ -58,6 +59,7 @@ public final class Commands {
     others.add(RehearseCommand.command());
     others.add(ServiceRun.command());
     others.add(StatsCommand.command());
+    others.add(StatusCommand.command());
     others.add(TaskCopy.command());
     others.add(UpCommand.command());
     others.add(DownCommand.command());

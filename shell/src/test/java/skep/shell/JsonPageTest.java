@@ -7,10 +7,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import skep.text.JsonText;
 import skep.text.Value;
@@ -20,6 +22,10 @@ import skep.text.Value;
 final class JsonPageTest {
   private static final Path PAGE = Path.of("..", "docs", "reference", "json.md");
   private static final Path TRANSCRIPTS = Path.of("src", "test", "resources", "transcripts");
+
+  /// From `StatusCommandTest`, because the transcripts' swarm has no project.
+  private static final Path STATUS = Path.of("src/test/resources/status/status-json.txt");
+
   private static final Pattern PRINTED =
       Pattern.compile("(?m)^\\$ (skep .* --format json)\n((?:[\\[{].*\n)+)(?:! .*\n)*exit 0$");
 
@@ -45,7 +51,8 @@ final class JsonPageTest {
         `[]` stands for each element of a list, and `*` for your own keys. This page is generated from the commands' output.
         """);
     try (var files = Files.list(TRANSCRIPTS)) {
-      for (var file : files.sorted().toList()) {
+      var all = Stream.concat(files, Stream.of(STATUS));
+      for (var file : all.sorted(Comparator.comparing(Path::getFileName)).toList()) {
         var printed = PRINTED.matcher(Files.readString(file, UTF_8));
         while (printed.find()) {
           append(page, printed.group(1), printed.group(2).lines().toList());

@@ -53,6 +53,11 @@ public final class Run implements Pacer, NodeEntry {
     return of(api, line, false, FakeKeyboard.NOBODY, environment);
   }
 
+  /// The same with a terminal for the output.
+  public static Run onTerminal(Map<String, String> environment, FakeApi api, String line) {
+    return of(api, line, true, FakeKeyboard.NOBODY, environment);
+  }
+
   /// With somebody at the terminal who types these lines.
   public static Run answered(FakeApi api, String line, String... typed) {
     return of(api, line, true, new FakeKeyboard(typed));

@@ -155,6 +155,7 @@ class TranscriptsTest {
           "stack services",
           "user ls",
           "stats",
+          "status",
           "version",
           "volume mv",
           "volume promote",

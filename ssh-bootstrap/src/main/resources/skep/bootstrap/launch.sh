@@ -19,8 +19,8 @@ socket= saved= context=${SKEP_CONTEXT-} host=${SKEP_HOST-} first=${1-}
 if [ "$first" = --context ]; then context=${2-} host='' first=${3-}; fi
 case $first in
 certificate | changes | completion | config | events | image | info | ingress | job | logs | \
-  maintenance | middleware | network | node | ps | registry | route | secret | service | stack | stats | swarm | \
-  user | volume | why | __complete)
+  maintenance | middleware | network | node | ps | registry | route | secret | service | stack | stats | \
+  status | swarm | user | volume | why | __complete)
   used=${XDG_CONFIG_HOME:-${HOME-}/.config}/skep/context
   if [ -z "$context" ] && [ -s "$used" ]; then read -r context <"$used" || :; fi
   case $host:$context in

@@ -7,7 +7,7 @@ import skep.spec.ProjectVolume;
 /// `in-place--srv--shop--db`. They give the directories backups and a home. No container mounts
 /// them: it gets a plain bind mount, so the directory may be deleted and replaced as under Compose.
 public final class InPlaceVolumes {
-  private static final String PREFIX = "in-place--";
+  private static final String PREFIX = ProjectVolume.IN_PLACE_PREFIX;
   private static final String OF_HOST = "host--";
 
   private InPlaceVolumes() {}

@@ -49,12 +49,28 @@ public final class ShortNames {
   public static NameResolver resolver(ProjectFinder finder) {
     return (context, arguments) -> {
       var names = new ShortNames(finder, context, arguments);
-      return new Resolved(names.checked(NameSlots.map(arguments, names::full)), names::hint);
+      return new Resolved(
+          names.withProject(names.checked(NameSlots.map(arguments, names::full))), names::hint);
     };
   }
 
   public static boolean isDeployed(CommandContext context, String stack) {
     return NameKind.STACK.exists(context, stack);
+  }
+
+  /// A daemon may run a command that only reads, so its handler cannot look for the directory's
+  /// project. If it takes `[PROJECT]` and nothing else selects one, it gets that project here.
+  private Arguments withProject(Arguments resolved) {
+    var command = resolved.command();
+    boolean isOpen =
+        command.isReading()
+            && command.positionals().usage().equals("[PROJECT]")
+            && resolved.positionals().isEmpty()
+            && !resolved.has("--project-name")
+            && !(resolved.has("--all") && resolved.isOn("--all"));
+    return isOpen && finder.mayExist(context)
+        ? new Arguments(command, resolved.values(), finder.stack(context).stream().toList())
+        : resolved;
   }
 
   /// Some commands have `--confirm` for an object's name, and then take the flag twice.

@@ -1,0 +1,155 @@
+package skep.view;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.TreeSet;
+
+/// How a project is, as `skep status` and the dashboard show it.
+///
+/// @param lines in the order of their topics; a topic may have several
+public record ProjectStatus(String name, List<StatusEntry> lines) {
+  private static final int SPACING = 2;
+
+  /// Below this width of its column, a text is not wrapped any further.
+  private static final int NARROWEST = 20;
+
+  public ProjectStatus {
+    lines = List.copyOf(lines);
+  }
+
+  /// What a line is about. Later versions add topics.
+  public enum StatusTopic {
+    URL,
+    RELEASE,
+    MAINTENANCE,
+    HEALTH,
+    ERRORS,
+    CERTIFICATE,
+    DATA,
+    ALERTS;
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// From best to worst.
+  public enum StatusState {
+    OK(Tone.GOOD),
+    /// Worth knowing, such as protection that the project cannot or need not have.
+    NOTE(Tone.FAINT),
+    /// Protection is missing.
+    GAP(Tone.WARNING),
+    /// It could not be read, and may hide a failure.
+    UNKNOWN(Tone.WARNING),
+    FAILING(Tone.BAD);
+
+    private final Tone tone;
+
+    StatusState(Tone tone) {
+      this.tone = tone;
+    }
+
+    public Tone tone() {
+      return tone;
+    }
+
+    public boolean needsAttention() {
+      return compareTo(NOTE) > 0;
+    }
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+
+    /// In capitals if it needs attention.
+    public String shown() {
+      return needsAttention() ? name() : word();
+    }
+  }
+
+  /// One line.
+  ///
+  /// @param subject name of the volume, route or other object; empty: the whole project
+  /// @param next the command that helps; never empty if the state needs attention
+  public record StatusEntry(
+      StatusTopic topic, String subject, StatusState state, String text, String next) {}
+
+  /// One row on a screen, in pieces that follow each other. The first two include their spacing.
+  ///
+  /// @param line that the row is a part of
+  public record StatusRow(StatusEntry line, String topic, String state, String text, String next) {}
+
+  /// That of the worst line; notes count as [StatusState#OK].
+  public StatusState state() {
+    return lines.stream()
+        .map(StatusEntry::state)
+        .filter(StatusState::needsAttention)
+        .max(Comparator.naturalOrder())
+        .orElse(StatusState.OK);
+  }
+
+  /// `all ok`, or `1 failing, 2 gaps`.
+  public String summary() {
+    var parts = new ArrayList<String>();
+    for (var state : List.of(StatusState.FAILING, StatusState.UNKNOWN, StatusState.GAP)) {
+      long count = lines.stream().filter(line -> line.state() == state).count();
+      if (count > 0) {
+        parts.add(count + " " + state.word() + (state == StatusState.GAP && count > 1 ? "s" : ""));
+      }
+    }
+    return parts.isEmpty() ? "all ok" : String.join(", ", parts);
+  }
+
+  /// The lines in columns. Texts are wrapped and never cut. A command stays whole, so that it can
+  /// be copied, and is shown only once.
+  ///
+  /// @param width in columns; 0: unlimited
+  /// @param isCompact whether a command follows its text in the same row where it fits
+  public List<StatusRow> rows(int width, boolean isCompact) {
+    int topics =
+        SPACING + lines.stream().mapToInt(it -> it.topic().word().length()).max().orElse(0);
+    int states =
+        SPACING + lines.stream().mapToInt(it -> it.state().word().length()).max().orElse(0);
+    int room = width == 0 ? Integer.MAX_VALUE : Math.max(NARROWEST, width - topics - states);
+    var rows = new ArrayList<StatusRow>();
+    var shown = new TreeSet<>(List.of(""));
+    for (var line : lines) {
+      var texts = wrapped(SafeText.line(line.text()), room);
+      var next = shown.add(line.next()) ? "$ " + SafeText.line(line.next()) : "";
+      if (!next.isEmpty()) {
+        boolean fits = isCompact && DisplayWidth.of(texts.getLast() + "  " + next) <= room;
+        texts.add(fits ? texts.removeLast() + "  " : "");
+      }
+      for (int i = 0; i < texts.size(); i++) {
+        rows.add(
+            new StatusRow(
+                line,
+                padded(i == 0 ? line.topic().word() : "", topics),
+                padded(i == 0 ? line.state().shown() : "", states),
+                texts.get(i),
+                i == texts.size() - 1 ? next : ""));
+      }
+    }
+    return rows;
+  }
+
+  private static String padded(String word, int width) {
+    return word + " ".repeat(width - word.length());
+  }
+
+  /// Breaks after a comma or semicolon where it can, so that an age stays beside its word.
+  private static List<String> wrapped(String text, int width) {
+    var rows = new ArrayList<String>();
+    for (var clause : text.split("(?<=[,;]) ", -1)) {
+      for (var piece :
+          DisplayWidth.of(clause) > width ? clause.split(" ", -1) : new String[] {clause}) {
+        boolean fits = !rows.isEmpty() && DisplayWidth.of(rows.getLast() + " " + piece) <= width;
+        rows.add(fits ? rows.removeLast() + " " + piece : piece);
+      }
+    }
+    return rows;
+  }
+}

@@ -1,0 +1,18 @@
+package skep.watch;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import skep.client.RevisionInfo;
+import skep.client.StatsHistory;
+import skep.view.ProjectStatus.StatusTopic;
+
+/// What [ProjectCheck] needs besides a [SwarmView].
+///
+/// @param revisions of the project, oldest first
+/// @param numbers of a range that ends now; they may include other projects
+/// @param unread for each topic whose data could not be read, the reason
+public record ProjectRecords(
+    List<RevisionInfo> revisions,
+    Optional<StatsHistory> numbers,
+    SortedMap<StatusTopic, String> unread) {}

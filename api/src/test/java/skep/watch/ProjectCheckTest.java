@@ -1,0 +1,223 @@
+package skep.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import skep.client.NetworkProblem;
+import skep.client.RevisionInfo;
+import skep.client.RouteInfo;
+import skep.client.StatsHistory;
+import skep.client.SwarmStatus;
+import skep.model.Certificate;
+import skep.model.ClusterObject;
+import skep.model.ModelJson;
+import skep.model.Network;
+import skep.model.Node;
+import skep.model.Service;
+import skep.model.Task;
+import skep.model.VolumeInfo;
+import skep.text.JsonText;
+import skep.text.Value;
+import skep.view.ProjectStatus;
+import skep.view.ProjectStatus.StatusEntry;
+import skep.view.ProjectStatus.StatusState;
+import skep.view.ProjectStatus.StatusTopic;
+import skep.view.StackHealth;
+import skep.view.SwarmObjects;
+import skep.watch.SwarmView.DaemonConnection;
+import skep.watch.SwarmView.SwarmNews;
+
+/// Each row edits the responses of a healthy project, which the tests of the command and of the
+/// dashboard share.
+final class ProjectCheckTest {
+  /// @param edits `REGEX => REPLACEMENT`, separated by `&`, with `'` for JSON's quotes
+  private static ProjectStatus status(String edits, Map<StatusTopic, String> unread)
+      throws IOException {
+    var text = Files.readString(Path.of("src/test/resources/status/healthy.json"));
+    for (var edit : edits.isEmpty() ? new String[0] : edits.replace('\'', '"').split(" & ", -1)) {
+      var parts = edit.split(" ?=> ?", -1);
+      assertThat(text).containsPattern(Pattern.compile(parts[0]));
+      text = text.replaceAll(parts[0], parts[1]);
+    }
+    var json = JsonText.read(text);
+    var objects = new ArrayList<ClusterObject>(list(json, "/nodes", Node.class));
+    objects.addAll(list(json, "/services", Service.class));
+    objects.addAll(list(json, "/skep/networks", Network.class));
+    objects.addAll(list(json, "/tasks", Task.class));
+    objects.addAll(list(json, "/certificates", Certificate.class));
+    var status = ModelJson.read(SwarmStatus.class, JsonText.write(json.get("/skep/status")));
+    var swarm =
+        SwarmView.UNKNOWN.after(
+            List.of(
+                new SwarmNews.Observed(
+                    status,
+                    List.of(),
+                    list(json, "/skep/routes", RouteInfo.class),
+                    list(json, "/skep/networks/problems", NetworkProblem.class),
+                    new DaemonConnection.Live("", Duration.ZERO, "")),
+                new SwarmNews.Loaded(SwarmObjects.of(1, objects)),
+                new SwarmNews.DataRead(
+                    new SwarmData(list(json, "/skep/volumes", VolumeInfo.class), List.of()))),
+            status.now());
+    var history =
+        ModelJson.read(StatsHistory.class, JsonText.write(json.get("/skep/stats/history")));
+    var records =
+        new ProjectRecords(
+            unread.containsKey(StatusTopic.RELEASE)
+                ? List.of()
+                : list(json, "/skep/stacks/shop/revisions", RevisionInfo.class),
+            unread.containsKey(StatusTopic.ERRORS) ? Optional.empty() : Optional.of(history),
+            new TreeMap<>(unread));
+    var project = StackHealth.of(swarm.health().services()).getFirst();
+    return ProjectCheck.of(project, swarm, records, status.now());
+  }
+
+  private static <T> List<T> list(Value json, String path, Class<T> type) {
+    return ModelJson.readList(type, JsonText.write(json.get(path)));
+  }
+
+  private static void check(
+      String edits, StatusTopic topic, StatusState state, String text, String next)
+      throws IOException {
+    var lines = status(edits, Map.of()).lines();
+    var first = lines.stream().filter(line -> line.topic() == topic).findFirst().orElseThrow();
+
+    assertThat(first.text()).contains(text);
+    assertThat(first.state()).isEqualTo(state);
+    assertThat(first.next()).isEqualTo(next.equals("-") ? "" : "skep " + next);
+    assertThat(lines).noneMatch(line -> line.state().needsAttention() && line.next().isEmpty());
+  }
+
+  @Test
+  void a_protected_project_is_ok_in_every_line() throws IOException {
+    var status = status("", Map.of());
+
+    assertThat(status.lines()).hasSize(8).allMatch(line -> line.state() == StatusState.OK);
+    assertThat(status.summary()).isEqualTo("all ok");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          'Standby' => 'X'                                  | GAP     | no standby, backup 35m                 | volume update --standby 5m shop_db
+          'Standby' => 'X' & ,\\s+\\{'ID':'n[23]'.*} =>     | NOTE    | no second node                         | -
+          'Standby' => 'X' & 'shop_db','Type' => 'in-place--db','Type' | NOTE | cannot have a standby       | -
+          14:02:30 => 13:02:30                              | GAP     | standby 60m LATE                        | volume inspect --pretty shop_db
+          'AsOf':'[^']*02:30Z','Since':'[^']*' => 'Since':'2026-01-01T14:03:00Z' | NOTE | no standby yet   | -
+          'Backup' => 'X'                                   | GAP     | standby 52s, no backup; on             | backup --setup -p shop
+          'Backup' => 'X' & 'Standby' => 'Y'                       | GAP     | no standby, no backup; on              | backup --setup -p shop
+          'Last' => 'X'                                     | GAP     | no backup yet                          | backup -p shop
+          'Backup' => 'X' & 'Labels':\\{ => $0'skep.compose.backup.repo':'r', | GAP | no backup            | backup -p shop
+          'Schedule' => 'X' & 'NextRun' => 'Y'              | GAP     | no schedule                            | backup --setup -p shop
+          T14:28 => T13:30                                  | GAP     | backup 35m LATE                        | backup -p shop shop_db
+          'NextRun' => 'Failure':'denied','NextRun'         | FAILING | the backup failed: denied              | backup -p shop shop_db
+          'Verification' => 'X'                             | GAP     | never verified                         | backup --verify -p shop
+          'PassedAt' => 'NextRun':'2026-01-01T04:00:00Z',$0 | GAP     | verification is overdue                | backup --verify -p shop
+          'PassedAt' => 'Failure':'3 files differ',$0       | FAILING | verification failed: 3 files differ    | backup --verify -p shop
+          'Destination':'[^']*' => 'Node':'n1','Destination':'/b' | NOTE | in a directory of n1             | -
+          'State':'ok' => 'State':'missing','Problem':'it is gone' | FAILING | it is gone                   | volume inspect --pretty shop_db
+          'Backup' => 'X' & 'Standby' => 'Y' & 'local' => 'scratch' | NOTE   | scratch data                           | -
+          'Backup' => 'X' & 'Standby' => 'Y' & 'local' => 'shared' | NOTE    | skep cannot back that up               | -
+          'Backup' => 'X' & 'Standby' => 'Y' & 'Target' => 'ReadOnly':true,$0 | NOTE | only reads it               | -
+          'Backup' => 'X' & 'Standby' => 'Y' & 'Labels':\\{ => $0'skep.compose.backup.exclude':'shop_db', | NOTE | excluded from backups | -
+          'Backup' => 'X' & 'Standby' => 'Y' & 'Source':'shop_db' => 'Source':'shop_{{.X}}' & 'Labels':\\{ => $0'skep.compose.backup.exclude':'shop_{{.X}}', | NOTE | excluded | -
+          '/skep/volumes': => $0[],'X':                     | UNKNOWN | could not be read                      | volume ls
+          '/skep/volumes': => $0[],'X': & 'Mounts' => 'Y'   | NOTE    | no volumes                             | -
+          """)
+  void data(String edits, StatusState state, String text, String next) throws IOException {
+    check(edits, StatusTopic.DATA, state, text, next);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          'serving' => 'closed'                             | URL         | FAILING | https://shop.example.com: closed | route inspect --pretty shop.example.com
+          '/skep/routes': => $0[],'X':                      | URL         | UNKNOWN | could not be read       | route ls
+          '/skep/routes': => $0[],'X': & skep[.]route => y    | URL         | NOTE    | no route                | -
+          '/skep/routes': => $0[],'X': & skep[.]route => y & 'Series' => 'Z' | ERRORS      | NOTE    | without a route         | -
+          'serving' => 'maintenance','Maintenance':'shop'   | MAINTENANCE | NOTE    | maintenance page        | maintenance off shop
+          'serving' => 'failing'                            | ERRORS      | FAILING | 12 of 151k              | service logs shop_web
+          'Errors':12 => 'Errors':1510                      | ERRORS      | NOTE    | 1.5k of 151k requests failed in 1h | stats shop
+          'Series' => 'X' & 42.0 => 0                       | ERRORS      | NOTE    | no requests recorded    | -
+          'Series' => 'Notes':['None from n2.'],$0          | ERRORS      | UNKNOWN | None from n2.           | stats shop
+          'Tls':'auto' => 'Tls':''                          | CERTIFICATE | NOTE    | no route uses HTTPS     | -
+          2026-03-03 => 2026-01-04                          | CERTIFICATE | GAP     | expires in 3d           | certificate inspect shop.example.com
+          2026-03-03 => 2025-12-31                          | CERTIFICATE | FAILING | expired                 | certificate inspect shop.example.com
+          '/certificates': => $0[],'X': & 'serving' => 'ordering' | CERTIFICATE | NOTE | being ordered      | -
+          '/certificates': => $0[],'X': & 'serving' => 'no certificate' | CERTIFICATE | FAILING | none for  | route inspect --pretty shop.example.com
+          'Deployment' => 'X'                               | RELEASE     | NOTE    | without a deployment    | -
+          'succeeded' => 'running' & 'EndedAt' => 'X'       | RELEASE     | NOTE    | 3h ago: running         | -
+          'succeeded' => 'running','Services':[{'ID':'web','Phase':'canary'}] & 'EndedAt' => 'X' | RELEASE | NOTE | (canary) | -
+          'succeeded' => 'rolled-back'                      | RELEASE     | FAILING | rolled back             | releases -p shop
+          'succeeded' => 'failed'                           | RELEASE     | FAILING | failed after 12s        | releases -p shop
+          'succeeded' => 'failed' & 'State':'running' => 'State':'failed' | RELEASE | FAILING | failed      | rollback -p shop
+          'State':'running' => 'State':'failed'             | HEALTH      | FAILING | shop_db fails           | service logs shop_db
+          'State':'running' => 'State':'starting'           | HEALTH      | NOTE    | shop_db is starting     | -
+          (node01'},'Status':\\{'State':)'ready' => $1'down' & ('Image':'postgres:17'.*?]}) => $1,'Placement':{'Constraints':['node.id==n1']} & ('ID':'db1'.*'State':)'running' => $1'pending','Err':'no suitable node' & 'NodeID':'n1','Spec' => 'Spec' | HEALTH | FAILING | docker-node01 is down | why shop_db
+          'TaskTemplate':\\{ => $0'Networks':[{'Target':'net1'}], & problems': \\[ => $0{'NodeID':'n1','Node':'docker-node01','Network':'shop_default','Text':'no link'} | HEALTH | FAILING | no link | doctor
+          'TaskTemplate':\\{ => $0'Networks':[{'Target':'net1'}], & problems': \\[ => $0{'NodeID':'n1','Node':'docker-node01','Network':'other','Text':'no link'} | HEALTH | OK | 4/4 tasks run | -
+          'WaitingNotices' => 'X'                           | ALERTS      | GAP     | no webhook              | swarm update --webhook URL
+          'WaitingNotices':0 => 'WaitingNotices':2          | ALERTS      | NOTE    | on their way            | -
+          'WaitingNotices' => 'Problems':[{'Kind':'webhook-failing','Text':'refused'}],$0 | ALERTS | FAILING | refused | swarm update --webhook URL
+          'Health' => 'X'                                   | ALERTS      | UNKNOWN | newer skep              | bootstrap apply
+          """)
+  void the_other_topics(
+      String edits, StatusTopic topic, StatusState state, String text, String next)
+      throws IOException {
+    check(edits, topic, state, text, next);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"URL", "RELEASE", "HEALTH", "ERRORS", "CERTIFICATE", "DATA"})
+  void what_was_not_read_is_unknown(StatusTopic topic) throws IOException {
+    var status = status("", Map.of(topic, "refused"));
+
+    assertThat(status.state()).isEqualTo(StatusState.UNKNOWN);
+    assertThat(status.lines())
+        .filteredOn(line -> line.topic() == topic)
+        .extracting(StatusEntry::state, StatusEntry::text)
+        .containsExactly(tuple(StatusState.UNKNOWN, "refused"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"HEALTHY => NO QUORUM", "'Writable':true => 'Writable':false"})
+  void nothing_is_ok_in_a_stale_view(String edits) throws IOException {
+    assertThat(status(edits, Map.of()).lines())
+        .allMatch(line -> line.state() == StatusState.UNKNOWN)
+        .allMatch(line -> line.next().equals("skep swarm status"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {56, 76, 116})
+  void rows_fit_and_keep_each_age_beside_its_word(int width) throws IOException {
+    var rows =
+        status("'Verification' => 'X'", Map.of()).rows(width, true).stream()
+            .map(row -> row.topic() + row.state() + row.text() + row.next())
+            .toList();
+
+    assertThat(rows).allMatch(row -> row.length() <= width);
+    assertThat(String.join("\n", rows))
+        .contains("standby 52s", "backup 35m", "never verified", "$ skep backup --verify -p shop");
+  }
+}

@@ -1,0 +1,163 @@
+package skep.shell.project;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.stack.Stacks;
+import skep.shell.format.Listing;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
+import skep.shell.kit.Command.Option;
+import skep.shell.kit.Command.Positionals;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.Console;
+import skep.shell.kit.OutputFlags;
+import skep.shell.kit.Terminals;
+import skep.text.Value;
+import skep.view.ProjectStatus;
+import skep.view.ProjectStatus.StatusEntry;
+import skep.view.ProjectStatus.StatusState;
+import skep.view.ProjectStatus.StatusTopic;
+import skep.view.SafeText;
+import skep.view.Tone;
+
+/// `skep status`: whether a project is all right, and the next command where it is not.
+public final class StatusCommand {
+  private static final Option ALL =
+      Option.flag("--all", "-a", "Show all projects, also in a project's directory");
+
+  /// Styles of ECMA-48.
+  private static final String BOLD = "1";
+
+  private static final String CYAN = "36";
+
+  private StatusCommand() {}
+
+  public static Command command() {
+    return Command.of("status", "Show how a project is: release, health, data and alerts")
+        .takes(Positionals.optional("[PROJECT]"))
+        .flags(ALL, OutputFlags.FORMAT, ProjectFlags.NAME)
+        .examples("skep status", "skep status --all", "skep status shop --format json")
+        .reads()
+        .runs(StatusCommand::run);
+  }
+
+  private static Exit run(CommandContext context, Arguments arguments) {
+    var project = project(arguments);
+    var all = StatusReader.read(context, project);
+    if (project.isPresent() && all.isEmpty()) {
+      throw new UserError(
+          Exit.NOT_FOUND,
+          "project %s is not deployed".formatted(project.get()),
+          "`skep up` deploys it, and `skep status --all` shows the others");
+    }
+    var format = arguments.text(OutputFlags.FORMAT.name());
+    if (!List.of("", "table", "wide").contains(format)) {
+      OutputFlags.list(context, arguments, listing(all));
+    } else if (all.isEmpty()) {
+      context.line("No project is deployed; `skep up` deploys one.");
+    } else {
+      Console.raw(
+          context.console().out(),
+          all.size() == 1 || format.equals("wide")
+              ? String.join("\n", all.stream().map(one -> text(context, one, _ -> true)).toList())
+              : overview(context, all));
+    }
+    var worst = all.stream().map(ProjectStatus::state).max(Comparator.naturalOrder());
+    return switch (worst.orElse(StatusState.OK)) {
+      case OK, NOTE -> Exit.OK;
+      case GAP -> Exit.CHANGES_PENDING;
+      case UNKNOWN -> Exit.PARTLY_FAILED;
+      case FAILING -> Exit.FAILED;
+    };
+  }
+
+  /// Empty for all projects. `ShortNames` has put the directory's project among the arguments.
+  private static Optional<String> project(Arguments arguments) {
+    var flag = ProjectFlags.NAME.name();
+    var names = arguments.has(flag) ? List.of(arguments.text(flag)) : arguments.positionals();
+    if ((arguments.has(flag) && !arguments.positionals().isEmpty())
+        || (!names.isEmpty() && arguments.isOn(ALL.name()))) {
+      throw UserError.usage("give only one of PROJECT, -p and --all", "");
+    }
+    return names.stream().findFirst().map(Stacks::checked);
+  }
+
+  /// Of each project its URL and what needs attention. Alerts are the same for all.
+  private static String overview(CommandContext context, List<ProjectStatus> all) {
+    var text = new StringBuilder();
+    for (var status : all) {
+      text.append(
+              text(
+                  context,
+                  only(status, status.name(), line -> line.topic() != StatusTopic.ALERTS),
+                  line ->
+                      line.state().needsAttention()
+                          || line.topic() == StatusTopic.URL
+                          || line.topic() == StatusTopic.MAINTENANCE))
+          .append('\n');
+    }
+    var alerts = only(all.getFirst(), "all projects", line -> line.topic() == StatusTopic.ALERTS);
+    return text.append(text(context, alerts, _ -> true)).toString();
+  }
+
+  private static ProjectStatus only(
+      ProjectStatus status, String name, Predicate<StatusEntry> test) {
+    return new ProjectStatus(name, status.lines().stream().filter(test).toList());
+  }
+
+  private static String text(
+      CommandContext context, ProjectStatus status, Predicate<StatusEntry> isShown) {
+    var console = context.console();
+    var text = new StringBuilder();
+    text.append(styled(console, BOLD, SafeText.line(status.name()) + ": "))
+        .append(styled(console, style(status.state().tone()), status.summary()))
+        .append('\n');
+    var indent = "  ";
+    int width = Math.max(0, OutputFlags.width(console) - indent.length());
+    for (var row : only(status, status.name(), isShown).rows(width, false)) {
+      text.append(indent + row.topic())
+          .append(styled(console, style(row.line().state().tone()), row.state()))
+          .append(row.text())
+          .append(styled(console, CYAN, row.next()))
+          .append('\n');
+    }
+    return text.toString();
+  }
+
+  private static String style(Tone tone) {
+    return switch (tone) {
+      case PLAIN, FAINT -> "";
+      case GOOD -> "32";
+      case WARNING -> "1;33";
+      case BAD -> "1;31";
+    };
+  }
+
+  private static String styled(Console console, String style, String text) {
+    boolean isColoured = console.isTerminal() && Terminals.hasColours(console.environment());
+    return !isColoured || style.isEmpty() || text.isBlank()
+        ? text
+        : "\033[" + style + "m" + text + "\033[0m";
+  }
+
+  private static Listing<ProjectStatus> listing(List<ProjectStatus> all) {
+    return Listing.of(all)
+        .column("Name", ProjectStatus::name)
+        .column("State", status -> status.state().word())
+        .column("Summary", ProjectStatus::summary)
+        .field("Lines", status -> Value.list(status.lines(), StatusCommand::fields));
+  }
+
+  private static Value fields(StatusEntry line) {
+    return Value.noFields()
+        .with("Topic", Value.of(line.topic().word()))
+        .with("Subject", Value.of(line.subject()))
+        .with("State", Value.of(line.state().word()))
+        .with("Text", Value.of(line.text()))
+        .with("Next", Value.of(line.next()));
+  }
+}

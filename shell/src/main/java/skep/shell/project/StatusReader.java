@@ -1,0 +1,188 @@
+package skep.shell.project;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.DataWarning;
+import skep.client.IngressPort;
+import skep.client.NetworkProblem;
+import skep.client.PushedImages.ImageUse;
+import skep.client.RevisionInfo;
+import skep.client.RouteInfo;
+import skep.client.StatsHistory;
+import skep.client.SwarmStatus;
+import skep.model.Certificate;
+import skep.model.ClusterObject;
+import skep.model.Network;
+import skep.model.Node;
+import skep.model.Service;
+import skep.model.Task;
+import skep.model.User;
+import skep.model.User.UserRole;
+import skep.model.VolumeInfo;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
+import skep.project.stack.Stacks;
+import skep.shell.kit.CommandContext;
+import skep.view.ProjectStatus;
+import skep.view.ProjectStatus.StatusTopic;
+import skep.view.StackHealth;
+import skep.view.SwarmObjects;
+import skep.watch.ProjectCheck;
+import skep.watch.ProjectRecords;
+import skep.watch.SwarmData;
+import skep.watch.SwarmView;
+import skep.watch.SwarmView.DaemonConnection;
+import skep.watch.SwarmView.SwarmNews;
+
+/// Reads the input of [ProjectCheck] once. One project takes one round trip; all projects take a
+/// second one for their revisions.
+final class StatusReader {
+  private static final int NOT_FOUND = 404;
+  private static final ApiPath STATUS = ApiPath.of("skep", "status");
+  private static final ApiPath NODES = ApiPath.of("nodes");
+  private static final ApiPath CERTIFICATES = ApiPath.of("certificates");
+  private static final ApiPath PORTS = ApiPath.of("skep", "ingress");
+  private static final ApiPath ROUTES = ApiPath.of("skep", "routes");
+  private static final ApiPath NETWORKS = ApiPath.of("skep", "networks");
+  private static final ApiPath NETWORK_PROBLEMS = ApiPath.of("skep", "networks", "problems");
+  private static final ApiPath VOLUMES = ApiPath.of("skep", "volumes");
+  private static final ApiPath WARNINGS = ApiPath.of("skep", "data-warnings");
+  private static final ApiPath IMAGES = ApiPath.of("skep", "images");
+  private static final ApiPath USER = ApiPath.of("skep", "whoami");
+
+  private final CommandContext context;
+  private final SortedMap<StatusTopic, String> unread = new TreeMap<>();
+
+  private StatusReader(CommandContext context) {
+    this.context = context;
+  }
+
+  /// @param project empty: all
+  /// @return by name; none if there is no such project
+  static List<ProjectStatus> read(CommandContext context, Optional<String> project) {
+    return new StatusReader(context).read(project);
+  }
+
+  private List<ProjectStatus> read(Optional<String> project) {
+    var services = project.map(Stacks::servicesOf).orElse(ApiPath.of("services"));
+    var tasks = project.map(Stacks::tasksOf).orElse(ApiPath.of("tasks"));
+    // Without a range it is the last hour, by the manager's clock.
+    var history =
+        ApiPath.of("skep", "stats", "history").with("name", project.orElse("")).with("points", "1");
+    var api = context.api();
+    api.prefetch(
+        services, tasks, NODES, STATUS, CERTIFICATES, PORTS, ROUTES, NETWORKS, NETWORK_PROBLEMS);
+    api.prefetch(
+        VOLUMES, WARNINGS, IMAGES, history, project.map(StatusReader::revisions).orElse(USER));
+
+    var swarm = view(services, tasks);
+    var stacks =
+        StackHealth.of(swarm.health().services()).stream()
+            .filter(stack -> project.isEmpty() || project.get().equals(stack.name()))
+            .toList();
+    var stale = ProjectCheck.staleness(swarm);
+    if (stacks.isEmpty() && stale.isPresent()) {
+      throw new UserError(
+          Exit.PARTLY_FAILED,
+          "%s, so it is not known whether %s exists"
+              .formatted(stale.get(), project.map(name -> "project " + name).orElse("a project")),
+          "see `skep swarm status`");
+    }
+    var numbers =
+        attempt(StatusTopic.ERRORS, unread, () -> context.get(StatsHistory.class, history));
+    // Refused requests would fill the history.
+    var user = project.isEmpty() ? user() : Optional.<User>empty();
+    var granted =
+        stacks.stream()
+            .map(StackHealth::name)
+            .filter(name -> user.isEmpty() || user.get().has(UserRole.VIEW, name))
+            .toList();
+    granted.forEach(name -> api.prefetch(revisions(name)));
+
+    var all = new ArrayList<ProjectStatus>();
+    for (var stack : stacks) {
+      var own = new TreeMap<>(unread);
+      List<RevisionInfo> revisions = List.of();
+      if (granted.contains(stack.name())) {
+        var path = revisions(stack.name());
+        revisions =
+            attempt(StatusTopic.RELEASE, own, () -> context.list(RevisionInfo.class, path))
+                .orElse(List.of());
+      } else {
+        own.put(StatusTopic.RELEASE, "the project is not granted to " + user.orElseThrow().name());
+      }
+      var records = new ProjectRecords(revisions, numbers, own);
+      all.add(ProjectCheck.of(stack, swarm, records, swarm.asOf()));
+    }
+    return all;
+  }
+
+  /// Its time is the manager's, so that a wrong clock on this machine makes nothing overdue.
+  private SwarmView view(ApiPath services, ApiPath tasks) {
+    var objects = new ArrayList<ClusterObject>(context.list(Service.class, services));
+    objects.addAll(context.list(Task.class, tasks));
+    objects.addAll(context.list(Node.class, NODES));
+    objects.addAll(list(StatusTopic.CERTIFICATE, Certificate.class, CERTIFICATES));
+    objects.addAll(list(StatusTopic.HEALTH, Network.class, NETWORKS));
+    var status = context.get(SwarmStatus.class, STATUS);
+    var observed =
+        new SwarmNews.Observed(
+            status,
+            list(StatusTopic.URL, IngressPort.class, PORTS),
+            list(StatusTopic.URL, RouteInfo.class, ROUTES),
+            list(StatusTopic.HEALTH, NetworkProblem.class, NETWORK_PROBLEMS),
+            new DaemonConnection.Live(status.source(), Duration.ZERO, ""));
+    var data =
+        new SwarmData(
+            list(StatusTopic.DATA, VolumeInfo.class, VOLUMES),
+            list(StatusTopic.DATA, DataWarning.class, WARNINGS),
+            list(StatusTopic.HEALTH, ImageUse.class, IMAGES));
+    var loaded = new SwarmNews.Loaded(SwarmObjects.of(1, objects));
+    return SwarmView.UNKNOWN.after(
+        List.of(observed, loaded, new SwarmNews.DataRead(data)), status.now());
+  }
+
+  private static ApiPath revisions(String project) {
+    return ApiPath.of("skep", "stacks", project, "revisions");
+  }
+
+  private Optional<User> user() {
+    try {
+      return Optional.of(context.get(User.class, USER));
+    } catch (ApiException _) {
+      return Optional.empty(); // Earlier versions have no users.
+    }
+  }
+
+  /// A version that lacks the list has none of its objects.
+  private <T> List<T> list(StatusTopic topic, Class<T> type, ApiPath path) {
+    try {
+      return context.list(type, path);
+    } catch (ApiException e) {
+      if (e.status() != NOT_FOUND) {
+        unread.putIfAbsent(topic, ApiException.reason(e));
+      }
+      return List.of();
+    }
+  }
+
+  private static <T> Optional<T> attempt(
+      StatusTopic topic, SortedMap<StatusTopic, String> unread, Supplier<T> request) {
+    try {
+      return Optional.of(request.get());
+    } catch (ApiException e) {
+      boolean isOlder = e.status() == NOT_FOUND && e.kind().isEmpty();
+      unread.put(
+          topic,
+          isOlder ? "the managers need a newer skep to report this" : ApiException.reason(e));
+      return Optional.empty();
+    }
+  }
+}
