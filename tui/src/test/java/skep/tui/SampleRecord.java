@@ -138,7 +138,7 @@ public final class SampleRecord {
     NODES.forEach(node -> subjects.put(node, SeriesKind.NODE));
     subjects.forEach(
         (name, kind) -> {
-          var points = times.stream().map(time -> point(kind, time, step)).toList();
+          var points = times.stream().map(time -> point(kind, name, time, step)).toList();
           var restarts =
               Optional.of(points.stream().mapToLong(one -> one.restarts().orElseThrow()).sum());
           if (!points.isEmpty()) {
@@ -149,7 +149,7 @@ public final class SampleRecord {
     return all;
   }
 
-  private static StatsPoint point(SeriesKind kind, Instant time, Duration step) {
+  private static StatsPoint point(SeriesKind kind, String name, Instant time, Duration step) {
     double minute = time.getEpochSecond() / 60.0;
     double load =
         (0.65 - 0.35 * Math.cos((minute / 60 - 3) * Math.PI / 12))
@@ -165,7 +165,7 @@ public final class SampleRecord {
     return StatsPointBuilder.builder()
         .time(time)
         .minutes((int) step.toMinutes())
-        .isPartial(time.equals(PARTIAL))
+        .isPartial(time.equals(PARTIAL) && (kind != SeriesKind.NODE || name.equals("n4")))
         .cpuPercent(Optional.of(45 * load))
         .memoryBytes(Optional.of((memory + (isHost ? 3000 : 0)) << 20))
         .memoryLimitBytes(Optional.of((isHost ? 8192L : 384L) << 20))

@@ -26,12 +26,12 @@ public sealed interface Action {
   /// All of them, in the order in which help lists them.
   static List<Action> all() {
     var all = new ArrayList<Action>();
-    all.addAll(List.of(Move.values()));
-    all.addAll(List.of(Go.values()));
+    all.addAll(List.of(Do.values()));
     all.addAll(List.of(Inspect.values()));
+    all.addAll(List.of(Go.values()));
     all.addAll(List.of(Time.values()));
     all.addAll(List.of(ListAct.values()));
-    all.addAll(List.of(Do.values()));
+    all.addAll(List.of(Move.values()));
     return all;
   }
 

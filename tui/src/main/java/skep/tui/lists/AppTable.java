@@ -164,7 +164,7 @@ public final class AppTable {
     columns.add(
         Column.text("NAME", 8, 0, (AppRow row) -> name(row, isTree))
             .sortedBy(Comparator.comparing(AppRow::name, NaturalOrder.ORDER)));
-    columns.add(Column.number("REPL", 5, 0, AppTable::replicas, row -> (double) row.running()));
+    columns.add(Column.number("READY", 5, 0, AppTable::replicas, row -> (double) row.running()));
     columns.add(Column.text("STATE", 8, 0, this::state));
     columns.add(Column.text("RELEASE", 7, 3, this::release));
     boolean hasRequests =
@@ -401,18 +401,17 @@ public final class AppTable {
   private Cell data(VolumeInfo volume) {
     var tone = VolumeText.tone(volume);
     var parts = new ArrayList<Cell>();
-    parts.add(Cell.of("data " + VolumeText.location(volume)));
     if (tone != Tone.GOOD) {
       parts.add(new Cell(VolumeText.state(volume), Style.of(tone)));
     }
     if (volume.standby().isPresent()) {
       var standby = VolumeTable.standby(volume, sight);
-      parts.add(new Cell("standby " + standby.text(), standby.style()));
+      parts.add(new Cell(VolumeText.standbyAge(volume, sight.now()), standby.style()));
     }
     var backup = VolumeTable.backup(volume, sight);
-    parts.add(
-        new Cell(
-            volume.backup().isEmpty() ? "no backup" : "backup " + backup.text(), backup.style()));
+    parts.add(new Cell(VolumeText.backupAge(volume, sight.now()), backup.style()));
+    // Last, because a narrow column cuts the end.
+    parts.add(Cell.of("data " + VolumeText.location(volume)));
     boolean isWarning = parts.stream().anyMatch(part -> part.style() == Style.WARN);
     return new Cell(
         parts.stream().map(Cell::text).collect(Collectors.joining(", ")),

@@ -35,7 +35,7 @@ public final class ServiceTable {
   private static List<Column<ServiceHealth>> columns(DashRows sight) {
     return List.of(
         Column.text("NAME", 8, 0, row -> Cell.of(row.name())),
-        Column.number("REPL", 5, 0, ServiceTable::replicas, row -> (double) row.running()),
+        Column.number("READY", 5, 0, ServiceTable::replicas, row -> (double) row.running()),
         Column.text("STATE", 8, 0, row -> new Cell(row.word(), Style.of(row.tone()))),
         Column.text("IMAGE", 10, 2, row -> Cell.of(row.image())),
         Column.number(
@@ -60,7 +60,7 @@ public final class ServiceTable {
             row -> last(load(row, sight).memory(), bytes -> Amounts.bytes(bytes.longValue())),
             row -> newest(load(row, sight).memory())),
         Column.text("LOAD", SAMPLES, 4, row -> Cell.dim(spark(load(row, sight).cpu()))),
-        Column.text("MODE", 6, 5, row -> Cell.dim(mode(row))),
+        Column.text("MODE", 10, 5, row -> Cell.dim(mode(row))),
         Column.wide("PORTS/NOTE", 18, 1, row -> note(row, sight)));
   }
 
@@ -96,7 +96,7 @@ public final class ServiceTable {
 
   private static String mode(ServiceHealth row) {
     var mode = row.service().spec().mode();
-    return mode.isJob() ? "job" : mode.isReplicated() ? "repl" : "global";
+    return mode.isJob() ? "job" : mode.isReplicated() ? "replicated" : "global";
   }
 
   /// How far its update is; empty without one.

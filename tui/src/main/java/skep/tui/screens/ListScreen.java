@@ -10,6 +10,7 @@ import skep.tui.lists.Amounts;
 import skep.tui.lists.AppTable;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Describe;
+import skep.tui.lists.ProjectFacts;
 import skep.tui.lists.Ref;
 import skep.tui.model.DashModel;
 import skep.tui.model.Pane;
@@ -34,6 +35,10 @@ final class ListScreen {
     var here = model.here();
     if (here.view() == View.SERVICE && !here.isZoomed() && !here.isSplit()) {
       ServicePage.draw(frame, area.below(1), model, sight);
+      return;
+    }
+    if (here.view() == View.STACK && !here.isZoomed() && !sight.time().isPast()) {
+      ProjectPage.draw(frame, area.below(1), model, sight);
       return;
     }
     if (here.view() == View.PLOTS) {
@@ -249,14 +254,10 @@ final class ListScreen {
                           .plus(String.join(" ", row.options()), Style.DIM))
               .orElse(Line.EMPTY);
       case STACK ->
-          sight.stacks().stream()
-              .filter(row -> place.about().filter(Ref.stack(row.name())::equals).isPresent())
-              .map(
-                  row ->
-                      Line.of("%d/%d ".formatted(row.running(), row.desired()))
-                          .plus(row.state().word(), Style.of(row.state().tone()))
-                          .plus("  " + row.ports(), Style.DIM))
-              .findFirst()
+          place
+              .about()
+              .flatMap(ref -> ProjectFacts.of(sight, ref.id()))
+              .map(status -> Line.of(status.summary(), Style.of(status.state().tone())))
               .orElse(Line.EMPTY);
       case MANAGERS ->
           Line.of(

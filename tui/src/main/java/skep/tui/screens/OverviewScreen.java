@@ -209,7 +209,7 @@ final class OverviewScreen {
   private static void tour(Frame frame, Area area, DashModel model) {
     frame.put(area.x() + 2, area.y() + 1, area.right(), "Nothing runs here yet.", Style.STRONG);
     int y = area.y() + 3;
-    for (var line : Tour.lines(model.keys())) {
+    for (var line : Tour.lines(model.keys(), true)) {
       if (y < area.bottom()) {
         line.draw(frame, area.x(), y++, area.right());
       }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import skep.client.StatsHistory;
 import skep.client.StatsPoint;
+import skep.client.StatsSeries;
 import skep.model.SeriesKind;
 import skep.tui.cells.Area;
 import skep.tui.cells.Frame;
@@ -17,6 +18,7 @@ import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.lists.Amounts;
 import skep.tui.lists.DashRows;
+import skep.tui.lists.PlotRange;
 import skep.tui.lists.Ref;
 import skep.tui.lists.ShownTime.SeriesInRange;
 import skep.tui.lists.TimelineTable;
@@ -36,6 +38,10 @@ final class PlotBand {
   private static final int LEAST_WIDTH = 24;
   private static final int GOOD_WIDTH = 30;
   private static final int GAP = 2;
+  private static final int LEAST_POINTS = 3;
+
+  /// After this time a new node reports whole minutes.
+  private static final Duration JOINING = Duration.ofMinutes(2);
 
   private record TitledPlot(String title, Line value, Plot plot) {}
 
@@ -45,6 +51,7 @@ final class PlotBand {
   private final Optional<SeriesInRange> recorded;
   private final Optional<StatsPoint> minute;
   private final List<Instant> deploys;
+  private final boolean isTooNew;
 
   /// @param about empty: the swarm
   PlotBand(DashModel model, DashRows sight, Optional<Ref> about) {
@@ -53,7 +60,9 @@ final class PlotBand {
     var name = about.map(sight::nameOf).orElse("");
     this.deploys = TimelineTable.deploys(sight, name);
     var kind = about.isEmpty() ? Optional.of(SeriesKind.SWARM) : sight.kindOfSeries(about.get());
-    this.recorded = kind.flatMap(known -> sight.time().series(known, name));
+    var series = kind.flatMap(known -> sight.time().series(known, name));
+    this.recorded = series.flatMap(this::sinceItsStart);
+    this.isTooNew = series.isPresent() && recorded.isEmpty();
     this.minute = kind.flatMap(known -> sight.time().numbers(known, name));
     recorded.ifPresent(this::addRecorded);
     if (!sight.time().isPast()) {
@@ -82,7 +91,11 @@ final class PlotBand {
     var inner = area.below(1).inset(2, 0);
     if (plots.isEmpty()) {
       var gap = sight.time().data().gap();
-      Line.of(gap.isEmpty() ? "nothing is recorded in this range" : gap, Style.DIM)
+      var why =
+          isTooNew
+              ? "plots begin after %d recorded minutes".formatted(LEAST_POINTS)
+              : "nothing is recorded in this range";
+      Line.of(gap.isEmpty() ? why : gap, Style.DIM)
           .draw(frame, inner.x(), inner.y(), inner.right());
       return;
     }
@@ -124,22 +137,70 @@ final class PlotBand {
     if (deploys.stream().anyMatch(at -> !at.isBefore(since) && !at.isAfter(until))) {
       line = line.plus(" ▲", Style.STRONG).plus(" deploy ", Style.DIM);
     }
-    // No warning: the minute in which a node joins is incomplete, and an absent node is a problem.
-    var incomplete = recorded.flatMap(PlotBand::lastIncomplete);
+    // No warning, because an absent node is a problem.
+    var incomplete = recorded.flatMap(this::lastIncomplete);
     if (incomplete.isPresent()) {
-      line = line.plus(" sums of " + sight.minute(incomplete.get()) + " lack a node ", Style.DIM);
+      var at = incomplete.get();
+      line =
+          line.plus(" sums of %s lack %s ".formatted(sight.minute(at), silentNodes(at)), Style.DIM);
     }
     var notes = recorded.map(SeriesInRange::history).map(StatsHistory::notes).orElse(List.of());
     return notes.isEmpty() ? line : line.plus(" " + String.join("; ", notes) + " ", Style.WARN);
   }
 
-  /// The last step that has all its minutes and is still incomplete, so its sums may be too low.
-  private static Optional<Instant> lastIncomplete(SeriesInRange found) {
-    long whole = found.history().step().toMinutes();
+  /// The last step that has all its minutes and is still incomplete, so its sums may be too low. A
+  /// node's first minutes are always incomplete, and nothing ran there that would be missing.
+  private Optional<Instant> lastIncomplete(SeriesInRange found) {
+    var step = found.history().step();
+    var joins = sight.nodes().stream().map(row -> row.node().createdAt()).toList();
     return found.series().points().stream()
-        .filter(point -> point.isPartial() && point.minutes() >= whole)
+        .filter(point -> point.isPartial() && point.minutes() >= step.toMinutes())
         .map(StatsPoint::time)
+        .filter(
+            at ->
+                joins.stream()
+                    .noneMatch(
+                        join -> join.isBefore(at.plus(step)) && join.plus(JOINING).isAfter(at)))
         .max(Instant::compareTo);
+  }
+
+  /// Only the numbers of the whole swarm tell the names.
+  private String silentNodes(Instant at) {
+    var names =
+        sight.time().data().histories().stream()
+            .flatMap(history -> history.series().stream())
+            .filter(series -> series.kind() == SeriesKind.NODE)
+            .filter(
+                series ->
+                    series.points().stream().anyMatch(it -> it.time().equals(at) && it.isPartial()))
+            .map(StatsSeries::name)
+            .distinct()
+            .toList();
+    if (names.size() > 2) {
+      return names.size() + " nodes";
+    }
+    return names.isEmpty() ? "a node" : String.join(" and ", names);
+  }
+
+  /// The last hour of something new begins when it did, or its plots would be nearly empty.
+  private Optional<SeriesInRange> sinceItsStart(SeriesInRange found) {
+    var all = found.history();
+    var points = found.series().points();
+    if (sight.time().isPast() || sight.time().data().query().range() != PlotRange.HOUR) {
+      return Optional.of(found);
+    }
+    if (points.size() < LEAST_POINTS) {
+      return Optional.empty();
+    }
+    var shorter =
+        new StatsHistory(
+            points.getFirst().time(),
+            all.until(),
+            all.step(),
+            all.recordedSince(),
+            all.notes(),
+            all.series());
+    return Optional.of(new SeriesInRange(shorter, found.series()));
   }
 
   private void addRecorded(SeriesInRange found) {
@@ -197,6 +258,9 @@ final class PlotBand {
   }
 
   private void add(String title, Line value, Plot plot) {
+    if (!sight.time().isPast() && plot.values().stream().noneMatch(Double::isFinite)) {
+      return;
+    }
     var marked = plot.withMarks(deploys);
     plots.add(
         new TitledPlot(title, value, sight.time().shown().map(marked::withCursor).orElse(marked)));

@@ -195,7 +195,7 @@ final class Popups {
     if (canChange) {
       lines.add(Line.EMPTY);
       lines.add(Line.of("First steps", Style.HEADING));
-      lines.addAll(Tour.lines(model.keys()));
+      lines.addAll(Tour.lines(model.keys(), model.sight().services().isEmpty()));
     }
     var group = "";
     for (var action : Action.all()) {

@@ -10,9 +10,14 @@ import skep.tui.keys.KeyMap;
 final class Tour {
   private Tour() {}
 
-  static List<Line> lines(KeyMap keys) {
+  /// @param isEmpty whether the swarm has no services
+  static List<Line> lines(KeyMap keys, boolean isEmpty) {
     return List.of(
-        line(keys.key(Action.Do.COMMAND), "service create --name web -p 80:80 nginx"),
+        line(
+            keys.key(Action.Do.COMMAND),
+            isEmpty
+                ? "service create --name web -p 80:80 nginx"
+                : "runs any command of skep, such as status"),
         line(
             keys.key(Action.Go.OPEN),
             "opens what the cursor is on, %s goes back".formatted(keys.key(Action.Go.BACK))),

@@ -21,6 +21,7 @@ import skep.tui.lists.PlotRange;
 import skep.tui.lists.RecordedData;
 import skep.tui.lists.Ref;
 import skep.tui.screens.DashView;
+import skep.view.SwarmObjects.ObjectChange;
 
 /// Moving through time, and what the past shows and refuses.
 final class PastTest {
@@ -72,8 +73,20 @@ final class PastTest {
 
   @Test
   void plots_say_which_minute_lacks_a_node() {
-    assertThat(screen(at(after("1"), SampleRecord.PARTIAL))).contains("sums of 08:01 lack a node");
-    assertThat(screen(at(after("1"), SampleRecord.BURST))).doesNotContain("lack a node");
+    assertThat(screen(at(after("1"), SampleRecord.PARTIAL))).contains("sums of 08:01 lack n4");
+    assertThat(screen(at(after("1"), SampleRecord.BURST))).doesNotContain(" lack ");
+  }
+
+  @Test
+  void the_first_minutes_of_a_node_lack_nothing() {
+    var model = after("1");
+    var node = model.swarm().objects().nodes().firstEntry().getValue();
+    var joined = node.withCreatedAt(SampleRecord.PARTIAL.minusSeconds(20));
+    var change = new ObjectChange(300, SampleSwarm.NOW, false, joined, "");
+
+    assertThat(screen(at(SampleSwarm.changed(model, change), SampleRecord.PARTIAL)))
+        .contains("REQUESTS")
+        .doesNotContain(" lack ");
   }
 
   @Test

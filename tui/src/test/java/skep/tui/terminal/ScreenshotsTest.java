@@ -50,6 +50,11 @@ final class ScreenshotsTest {
   }
 
   @Test
+  void a_project_page() throws IOException {
+    compare("project", ProjectPageTest.page("gaps", new Size(120, 36)));
+  }
+
+  @Test
   void the_history() throws IOException {
     compare("history", SampleShop.after(new Size(100, 15), ": h i s t o r y Enter"));
   }

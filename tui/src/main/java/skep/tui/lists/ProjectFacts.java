@@ -1,0 +1,59 @@
+package skep.tui.lists;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import skep.client.StatsHistory;
+import skep.tui.cells.Line;
+import skep.tui.cells.Style;
+import skep.view.ProjectStatus;
+import skep.view.ProjectStatus.StatusState;
+import skep.view.ProjectStatus.StatusTopic;
+import skep.watch.ProjectCheck;
+import skep.watch.ProjectRecords;
+
+/// What a project's page says above its lists: the lines of `skep status`.
+public final class ProjectFacts {
+  private ProjectFacts() {}
+
+  /// Empty for a project that is gone.
+  public static Optional<ProjectStatus> of(DashRows rows, String name) {
+    var fetched = rows.fetched().to(new Fetched.Request.Revisions(name));
+    var refusal = rows.rights().toRead(Ref.stack(name));
+    var recorded = rows.time().data();
+    // After a step from another page or from the past, the last response is not about this.
+    boolean isCurrent =
+        recorded.query().at().isEmpty() && List.of("", name).contains(recorded.query().subject());
+    Optional<StatsHistory> numbers =
+        isCurrent ? recorded.histories().stream().findFirst() : Optional.empty();
+
+    var unread = new TreeMap<StatusTopic, String>();
+    if (fetched.revisions().isEmpty()) {
+      unread.put(StatusTopic.RELEASE, refusal.isEmpty() ? fetched.gap() : refusal);
+    }
+    if (numbers.isEmpty()) {
+      unread.put(StatusTopic.ERRORS, (isCurrent ? recorded : RecordedData.NOTHING).gap());
+    }
+    var records = new ProjectRecords(fetched.revisions(), numbers, unread);
+    return rows.stacks().stream()
+        .filter(stack -> stack.name().equals(name))
+        .findFirst()
+        .map(stack -> ProjectCheck.of(stack, rows.swarm(), records, rows.now()));
+  }
+
+  public static List<Line> lines(ProjectStatus status, int width) {
+    return status.rows(width, true).stream()
+        .map(
+            row ->
+                Line.of(row.topic(), Style.HEADING)
+                    .plus(row.state(), Style.of(row.line().state().tone()))
+                    .plus(
+                        row.text(),
+                        row.line().topic() == StatusTopic.URL
+                                && row.line().state() == StatusState.OK
+                            ? Style.STRONG
+                            : Style.PLAIN)
+                    .plus(row.next(), Style.ACCENT))
+        .toList();
+  }
+}
