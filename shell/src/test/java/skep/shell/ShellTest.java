@@ -112,6 +112,7 @@ class ShellTest {
               info         Display system-wide information
               install      Install this program, its completions and manual pages
               rehearse     Show what the failure of hosts would cost; changes nothing
+              status       Show how a project is: release, health, data and alerts
               top          Show the dashboard; another name for dash
               uninstall    Remove this program and its caches from this machine
               version      Show the skep version information
