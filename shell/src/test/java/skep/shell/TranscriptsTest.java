@@ -157,6 +157,7 @@ class TranscriptsTest {
           "stack services",
           "user ls",
           "stats",
+          "status",
           "version",
           "volume mv",
           "volume promote",
