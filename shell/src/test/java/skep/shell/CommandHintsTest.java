@@ -46,6 +46,9 @@ final class CommandHintsTest {
           VIEW   | audit                  | changes
           VIEW   | revisions              | releases
           DEPLOY | releases:rollback v3   | rollback
+          VIEW   | app details            | status
+          ADMIN  | pg:backups             | backup
+          DEPLOY | pg:backups             |
           ADMIN  | restore                | volume restore
           ADMIN  | pg:backups:restore b1  | volume restore
           DEPLOY | restore                |

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import skep.shell.kit.CommandTable;
+import skep.shell.kit.ProgramHelp;
 import skep.shell.kit.Shell;
 
 final class ProgramHelpTest {
@@ -44,6 +45,7 @@ final class ProgramHelpTest {
     named.addAll(UNNAMED);
 
     assertThat(named).containsExactlyInAnyOrderElementsOf(TABLE.firstWords());
+    assertThat(named).containsSequence(ProgramHelp.DAILY);
   }
 
   @Test

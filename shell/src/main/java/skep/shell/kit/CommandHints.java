@@ -22,6 +22,7 @@ public record CommandHints(CommandTable table, UserRole role) {
       bootstrap apply | server bootstrap
       up | deploy, redeploy, app boot, accessory boot, container release
       down | destroy, remove, apps destroy, app remove
+      status | details, app details, apps info, checks, health, open, apps open
       releases | release, revisions, history, apps releases, app containers
       rollback | revert, undo, releases rollback
       exec | ssh, console, shell, app exec, accessory exec, ps exec, psql, pg psql
@@ -51,7 +52,8 @@ public record CommandHints(CommandTable table, UserRole role) {
       maintenance on | maintenance on, app maintenance
       maintenance off | maintenance off, app live
       volume | volumes
-      volume backup | backups, pg backups
+      backup | backups, pg backups
+      backup --setup | pg backups schedule
       volume restore | restore, pg backups restore
       volume snapshots | snapshots, volumes snapshots
       node ls | server, servers, hosts
