@@ -110,7 +110,7 @@ class SavedSwarmTest {
           .doesNotContain("skep-m1");
     }
     assertThat(withStoredHost("127.0.0.2", "replace node8 127.0.0.1:4").exits(3).err())
-        .contains("far (node9, 127.0.0.2)");
+        .contains("node9 (127.0.0.2)");
   }
 
   @Test
