@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.ConnectException;
+import java.net.URLEncoder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -38,6 +39,10 @@ public final class ApiClient {
   /// Header with the credentials for a service's image: Docker's JSON document in base64.
   public static final String REGISTRY_AUTH = "X-Registry-Auth";
 
+  /// Header of a change: who the client says that it is, URL-encoded. For the history only.
+  public static final String PERSON = "Skep-Person";
+
+  private static final int PERSON_CHARS_MAX = 100;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
   /// Time limit of a response. The daemon's own limits are parts of it.
@@ -55,6 +60,7 @@ public final class ApiClient {
   private final boolean isUnix;
   private final Duration connectTimeout;
   private final Duration timeout;
+  private final String person;
 
   private ApiClient(
       String name,
@@ -62,7 +68,9 @@ public final class ApiClient {
       DaemonDialer dialer,
       boolean isUnix,
       Duration connectTimeout,
-      Duration timeout) {
+      Duration timeout,
+      String person) {
+    this.person = person;
     this.name = name;
     this.hint = hint;
     this.dialer = dialer;
@@ -79,7 +87,13 @@ public final class ApiClient {
   /// @param hint says what to do when the daemon does not answer; called only then
   public static ApiClient unix(Path socket, Supplier<String> hint) {
     return new ApiClient(
-        socket.toString(), hint, DaemonDialer.unix(socket), true, CONNECT_TIMEOUT, DEFAULT_TIMEOUT);
+        socket.toString(),
+        hint,
+        DaemonDialer.unix(socket),
+        true,
+        CONNECT_TIMEOUT,
+        DEFAULT_TIMEOUT,
+        "");
   }
 
   /// A client of a daemon that is reached through `dialer`.
@@ -87,18 +101,24 @@ public final class ApiClient {
   /// @param name of the daemon, for messages
   /// @param hint what to do when the daemon does not answer
   public static ApiClient over(String name, String hint, DaemonDialer dialer) {
-    return new ApiClient(name, () -> hint, dialer, false, CONNECT_TIMEOUT, DEFAULT_TIMEOUT);
+    return new ApiClient(name, () -> hint, dialer, false, CONNECT_TIMEOUT, DEFAULT_TIMEOUT, "");
   }
 
   /// The same client with another limit for a whole response.
   public ApiClient withTimeout(Duration timeout) {
-    return new ApiClient(name, hint, dialer, isUnix, connectTimeout, timeout);
+    return new ApiClient(name, hint, dialer, isUnix, connectTimeout, timeout, person);
   }
 
   /// The same client with another limit for connecting. A connection that has to log in over SSH
   /// first takes longer.
   public ApiClient withConnectTimeout(Duration connectTimeout) {
-    return new ApiClient(name, hint, dialer, isUnix, connectTimeout, timeout);
+    return new ApiClient(name, hint, dialer, isUnix, connectTimeout, timeout, person);
+  }
+
+  /// The same client, whose changes the history lists with this name; empty: with none.
+  public ApiClient withPerson(String person) {
+    var sent = person.substring(0, Math.min(person.length(), PERSON_CHARS_MAX));
+    return new ApiClient(name, hint, dialer, isUnix, connectTimeout, timeout, sent);
   }
 
   /// What to do when the daemon does not answer.
@@ -233,7 +253,7 @@ public final class ApiClient {
       this(method, path, body, requestId, "");
     }
 
-    byte[] bytes() {
+    byte[] bytes(String person) {
       var content = body.getBytes(UTF_8);
       var head = new StringBuilder(256);
       head.append(method).append(' ').append(path).append(" HTTP/1.1\r\n");
@@ -243,6 +263,9 @@ public final class ApiClient {
       }
       if (!registryAuth.isEmpty()) {
         head.append(REGISTRY_AUTH).append(": ").append(registryAuth).append("\r\n");
+      }
+      if (!person.isEmpty() && !method.equals("GET")) {
+        head.append(PERSON).append(": ").append(URLEncoder.encode(person, UTF_8)).append("\r\n");
       }
       if (method.equals("POST")) {
         head.append("Content-Type: application/json\r\n");
@@ -297,7 +320,7 @@ public final class ApiClient {
       var out = connection.out();
       sent = true;
       try {
-        out.write(request.bytes());
+        out.write(request.bytes(person));
         out.flush();
       } catch (IOException e) {
         writeFailure = Optional.of(e);

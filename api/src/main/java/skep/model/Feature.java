@@ -91,6 +91,7 @@ public record Feature(String name, int level) {
   public static final Feature MAINTENANCE = new Feature("maintenance", 44);
   public static final Feature HOST_DATA = new Feature("the host directories of a stack", 44);
   public static final Feature TIME_LIMITS = new Feature("a job's time limit", 44);
+  public static final Feature CLAIMED_NAMES = new Feature("the name that a client claims", 44);
 
   /// The feature level of this version. The first format change after a release raises it by one.
   public static final int LEVEL = 44;

@@ -95,18 +95,29 @@ public record HistoryEntry(
   /// @param login who became root, with `sudo` for example; empty: nobody, or unknown
   /// @param node name of that node
   /// @param key fingerprint of the key of a {@link User}, whose name is then `user`; empty: none
+  /// @param person whom the client has named. Nothing verifies this, so it decides nothing, and is
+  ///   shown only beside the rest
   @Json
   public record Author(
       @Json.Property("User") String user,
       @Json.Property("Login") String login,
       @Json.Property("Node") String node,
-      @Json.Property("Key") String key) {
+      @Json.Property("Key") String key,
+      @Json.Property("Person") Optional<String> person) {
+    private static final int PERSON_MAX = 32;
+
     @Json.Creator
     public Author {
       key = Fields.text(key);
+      person = Fields.option(person);
       user = Fields.text(user);
       login = Fields.text(login);
       node = Fields.text(node);
+    }
+
+    /// Without a person.
+    public Author(String user, String login, String node, String key) {
+      this(user, login, node, key, Optional.empty());
     }
 
     /// An operator on a node's own socket.
@@ -114,8 +125,25 @@ public record HistoryEntry(
       this(user, login, node, "");
     }
 
-    /// `ann@node1`, `ann@node1 as root`, or `ci (key SHA256:ab12cd34)`.
+    /// With the name that the client has sent, unless it adds nothing. It loses `@`, brackets and
+    /// anything else by which it could pass for a verified identity.
+    public Author claiming(String name) {
+      var plain =
+          name.replaceFirst("(?s)@.*", "").replaceAll("[^\\p{L}\\p{M}\\p{N}._'-]+", " ").strip();
+      int[] kept = plain.codePoints().limit(PERSON_MAX).toArray();
+      var claim = new String(kept, 0, kept.length).strip();
+      boolean isNews = !List.of("", user, login).contains(claim);
+      return new Author(user, login, node, key, isNews ? Optional.of(claim) : Optional.empty());
+    }
+
+    /// `ann@node1`, `ann@node1 as root`, or `ci (key SHA256:ab12cd34)`. With a person, `bob as
+    /// root@node1` or `bob via ops@node1 as root`.
     public String text() {
+      return person.map(name -> name + (login.isEmpty() ? " as " : " via ")).orElse("")
+          + verified();
+    }
+
+    private String verified() {
       if (!key.isEmpty()) {
         return "%s (key %s)".formatted(user, key.substring(0, Math.min(key.length(), 15)));
       }

@@ -5,12 +5,21 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import skep.model.ScheduleStatus;
 import skep.text.GoDuration;
 
 /// The runs of a scheduled job in words. Times are in the job's time zone, like its cron line.
 public final class ScheduleText {
+  /// A minute of each hour, or a time of each day or of one day of the week.
+  private static final Pattern USUAL =
+      Pattern.compile("([0-5]?\\d) (?:\\* \\* \\* \\*|([01]?\\d|2[0-3]) \\* \\* (?:\\*|([0-7])))");
+
+  private static final List<String> DAYS =
+      List.of("Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday");
+
   private ScheduleText() {}
 
   /// `2026-01-02 03:00`, or `never`.
@@ -46,6 +55,29 @@ public final class ScheduleText {
     return status.nextRun().isEmpty()
         ? last + ", schedule stopped"
         : last + ", next " + next(status) + " " + status.schedule().timeZone();
+  }
+
+  /// `daily at 03:00` for a usual cron line, and `at '0 3 1 * *'` for any other.
+  static String words(String cron) {
+    if (cron.matches("@(hourly|daily|weekly|monthly|yearly)")) {
+      return cron.substring(1);
+    }
+    var usual = USUAL.matcher(cron);
+    if (!usual.matches()) {
+      return "at '" + cron + "'";
+    }
+    var minute = twoDigits(usual.group(1));
+    if (usual.group(2) == null) {
+      return "hourly at :" + minute;
+    }
+    var time = twoDigits(usual.group(2)) + ":" + minute;
+    return usual.group(3) == null
+        ? "daily at " + time
+        : "on %ss at %s".formatted(DAYS.get(Integer.parseInt(usual.group(3)) % DAYS.size()), time);
+  }
+
+  private static String twoDigits(String number) {
+    return number.length() == 1 ? "0" + number : number;
   }
 
   private static String time(ScheduleStatus status, Instant at) {

@@ -59,6 +59,8 @@ public final class ProblemList {
   /// How long a service may wait for another that is starting before that is a problem.
   private static final Duration START_WAIT = Duration.ofMinutes(10);
 
+  private static final Duration JOIN_TIME = Duration.ofMinutes(1);
+
   private final List<ServiceHealth> services;
   private final List<Node> nodes;
   private final List<Node> absent;
@@ -102,7 +104,9 @@ public final class ProblemList {
     list.data();
     reports.data().volumes().forEach(list::backup);
     LostImages.find(reports.data().images(), list.nodes, list::add);
-    list.problems.addAll(0, list.absent.stream().map(list::absentNode).toList());
+    list.problems.addAll(
+        0,
+        list.absent.stream().filter(node -> !list.isJoining(node)).map(list::absentNode).toList());
     // The sort is stable.
     list.problems.sort(Comparator.comparing(problem -> !problem.isError()));
     return List.copyOf(list.problems);
@@ -134,6 +138,15 @@ public final class ProblemList {
     return nodes.stream()
         .filter(node -> ids.contains(node.id()) && node.status().state() != NodeState.READY)
         .toList();
+  }
+
+  /// A new node has neither a name nor a state until its first report. That is no problem, unless
+  /// it takes long or causes one.
+  private boolean isJoining(Node node) {
+    return node.status().state() == NodeState.UNKNOWN
+        && node.hostname().isEmpty()
+        && now.isBefore(node.createdAt().plus(JOIN_TIME))
+        && !effects.containsKey(node.id());
   }
 
   /// Lists the problem, unless the absence of one of `causes` explains it.

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.URLDecoder;
 import java.net.URLEncoder;
+import skep.client.ApiClient;
 import skep.model.HistoryEntry.Author;
 import skep.model.Limits;
 
@@ -27,6 +28,15 @@ public final class AuthorHeader {
           : new Author("", "", node);
     } catch (IllegalArgumentException _) {
       return new Author("", "", node);
+    }
+  }
+
+  /// The name that the client claims; empty if it has sent none that can be read.
+  static String person(ApiRequest request) {
+    try {
+      return decoded(request.header(ApiClient.PERSON).orElse(""));
+    } catch (IllegalArgumentException _) {
+      return "";
     }
   }
 

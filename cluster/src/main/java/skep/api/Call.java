@@ -9,6 +9,7 @@ import skep.client.ApiClient;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlException.Kind;
 import skep.manager.requests.Lookup;
+import skep.model.Feature;
 import skep.model.HistoryEntry.Author;
 import skep.model.Limits;
 import skep.model.Node;
@@ -47,10 +48,14 @@ public record Call(ApiRequest request, String id, Caller caller) {
         request.origin() instanceof ApiRequest.Origin.Forwarded from
             ? manager.state().node(from.nodeId()).map(Node::name).orElse(from.nodeId())
             : manager.state().manager(manager.group().self()).map(Node::name).orElse("");
-    return caller
-        .user()
-        .map(user -> new Author(user.name(), "", node, request.key().orElseThrow()))
-        .orElseGet(() -> AuthorHeader.read(request, node));
+    var author =
+        caller
+            .user()
+            .map(user -> new Author(user.name(), "", node, request.key().orElseThrow()))
+            .orElseGet(() -> AuthorHeader.read(request, node));
+    return manager.state().managersWithout(Feature.CLAIMED_NAMES).isEmpty()
+        ? author.claiming(AuthorHeader.person(request))
+        : author;
   }
 
   /// Whether the client is one of Docker's.

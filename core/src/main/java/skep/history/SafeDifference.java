@@ -31,7 +31,7 @@ final class SafeDifference {
   /// Fields whose numbers are nanoseconds.
   private static final Pattern DURATION =
       Pattern.compile(
-          "(.*\\.)?(\\w*Period|\\w*Interval|Delay|Monitor|Window|Timeout|RetryAfter|\\w*Expiry)");
+          "(?!Raft\\.)(.*\\.)?(\\w*Period|\\w*Interval|Delay|Monitor|Window|Timeout|RetryAfter|\\w*Expiry)");
 
   /// Fields that only follow from others.
   private static final Pattern DERIVED =

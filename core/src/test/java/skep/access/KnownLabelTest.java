@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import skep.access.KnownLabel.SetBy;
+import skep.view.DifferenceText;
 
 class KnownLabelTest {
   /// Names of files and hosts, and a prefix by which the code recognizes several labels.
@@ -25,6 +26,22 @@ class KnownLabelTest {
           "skep.init",
           "skep.invalid",
           "skep.files.");
+
+  @Test
+  void plans_and_history_have_words_for_every_label() {
+    for (var row : KnownLabel.ALL) {
+      var label = "Labels." + row.name() + (row.name().endsWith(".") ? "x" : "");
+      for (var path : List.of(label, "Mounts./d.VolumeOptions." + label)) {
+        for (var rest : List.of(" added", ": none -> 1", ": 1 -> 2", ": 1 -> none")) {
+          assertThat(DifferenceText.of(List.of(path + rest)))
+              .as("FieldWords needs a row for %s", row.name())
+              .singleElement()
+              .asString()
+              .doesNotContain("skep.", "Labels", "Options");
+        }
+      }
+    }
+  }
 
   @Test
   void every_label_in_the_sources_is_in_the_table_and_no_row_is_unused() throws IOException {

@@ -101,7 +101,7 @@ final class DisksAndLoginsTest {
           .ok();
     }
     assertThat(skep.ok(1, "stack", "rollback", "shop"))
-        .contains("revision 1", "shop_web  Env.V changed");
+        .contains("revision 1", "shop_web  environment V changed");
     assertThat(skep.ok(1, "service", "inspect", "shop_web"))
         .contains("app:1@sha256:")
         .doesNotContain("RegistryAuth");

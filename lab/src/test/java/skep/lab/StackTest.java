@@ -114,7 +114,7 @@ final class StackTest {
     skep.shell(1, "cd /tmp/votes; printf sesame2 > key; sed -i 's/, votes/, all, votes/' result")
         .ok();
     assertThat(OURS.run("skep stack diff", "nginx:2"))
-        .contains("Secrets.key: other data")
+        .contains("secret key: data changed")
         .doesNotContain("sesame", "c2VzYW1l");
     for (var stack : List.of(OURS, THEIRS)) {
       stack.deploy(stack.client, "nginx:2");

@@ -168,7 +168,7 @@ final class WeekTest {
     assertThat(deploy.stdout() + deploy.stderr()).contains("about to crash", "rollback");
     ok("skep scale -d shop_web=1");
 
-    assertThat(ok("skep stack rollback --to 2 shop")).contains("test/crash", "Replicas");
+    assertThat(ok("skep stack rollback --to 2 shop")).contains("test/crash", "replicas");
 
     awaitOutput("skep service ls --format '{{.Replicas}} {{.Image}}.'", "2/2 " + image("nginx:2."));
     assertThat(ok("shop /banner")).isEqualTo("second");

@@ -25,6 +25,7 @@ import skep.project.kit.Api;
 import skep.project.kit.Exit;
 import skep.project.kit.Pacer;
 import skep.shell.ShellCompletion.DaemonNames;
+import skep.shell.context.ClaimedName;
 import skep.shell.context.ConnectionNotes;
 import skep.shell.context.DaemonApi;
 import skep.shell.context.DaemonEndpoint;
@@ -82,7 +83,7 @@ public final class Program {
         socket.isPresent()
             ? Optional.empty()
             : Optional.of(new RemoteDaemon(endpoint, console, notes));
-    this.client =
+    var anonymous =
         remote.isPresent()
             ? remote.get().client()
             : ApiClient.unix(
@@ -90,6 +91,7 @@ public final class Program {
                 () ->
                     DaemonService.hint(
                         socket.orElseThrow(), console.environment(), BootUnit.ofThisHost()));
+    this.client = anonymous.withPerson(ClaimedName.of(console.environment()));
     this.version = version;
   }
 

@@ -135,7 +135,8 @@ final class EnvCommandsTest {
     assertThat(skep("stack revisions all").exits(0).out()).doesNotContain("hush");
     var plan = here("up --dry-run").exits(0);
     assertThat(plan.err()).contains("the swarm overrides KEY, TOKEN of .env");
-    assertThat(plan.out()).doesNotContain("Args", "Image", "MODE", "Memory", "all_token", "hush");
+    assertThat(plan.out())
+        .doesNotContain("command changed", "image ", "MODE", "memory limit", "all_token", "hush");
     assertThat(here("env set MEMORY=hush-3").exits(1).err())
         .contains("is not a size")
         .doesNotContain("hush");

@@ -86,7 +86,7 @@ final class KeptChangesTest {
     write("two", "environment: [A=1, B=1], scale: 2");
     up("");
     assertThat(skep("service update --dry-run --env-add C=hunter2 two_web").exits(0).out())
-        .containsPattern("update +service +two_web +Env.C added")
+        .containsPattern("update +service +two_web +environment C added")
         .doesNotContain("hunter2");
     skep("service update -d --env-add A=2 --env-add C=3 --replicas 4 --image registry.test/x two_web")
         .exits(0);

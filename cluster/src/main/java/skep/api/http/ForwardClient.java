@@ -49,6 +49,7 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
           ApiClient.REQUEST_ID,
           ApiClient.REGISTRY_AUTH,
           ApiClient.FOR_DOCKER,
+          ApiClient.PERSON,
           AuthorHeader.NAME,
           ApiRequest.KEY,
           JsonList.STREAM,

@@ -25,21 +25,4 @@ public record PlannedChanges(StackChanges changes, List<Service> deployed) {
         && change.details().stream()
             .allMatch(field -> field.startsWith("Labels." + ComposeLabels.MARK));
   }
-
-  public StackChanges inPlainWords() {
-    var shown = changes.changes().stream().map(this::inPlainWords).toList();
-    return new StackChanges(shown, changes.unchanged(), changes.warnings());
-  }
-
-  private StackChange inPlainWords(StackChange change) {
-    return onlyAddsLabels(change)
-        ? new StackChange(
-            change.action(),
-            change.kind(),
-            change.id(),
-            change.name(),
-            List.of(
-                "only gets the %s labels; its running tasks stay".formatted(ComposeLabels.MARK)))
-        : change;
-  }
 }

@@ -1,5 +1,6 @@
 package skep.project.up;
 
+import skep.client.StackDocument.StackChange;
 import skep.compose.StackSpecs;
 import skep.project.files.ProjectFiles;
 
@@ -18,6 +19,14 @@ public record UpPlan(
     ProjectFiles files,
     UpRestarts restarts,
     boolean hasAllServices) {
+
+  /// Whether the change would name an order if it replaced a running task. Jobs have none, and
+  /// restarts are added after the plan.
+  public boolean hasOrder(StackChange change) {
+    return !restarts.services().containsKey(change.name())
+        && changes.deployed().stream()
+            .anyMatch(old -> old.id().equals(change.id()) && !old.spec().mode().isJob());
+  }
 
   /// Whether no service is withheld.
   public boolean isWhole() {

@@ -15,6 +15,7 @@ import skep.project.kit.Api;
 import skep.project.kit.Exit;
 import skep.project.kit.UserDirectories;
 import skep.project.kit.UserError;
+import skep.shell.context.ClaimedName;
 import skep.shell.context.ConnectionNotes;
 import skep.shell.context.Contexts;
 import skep.shell.context.DaemonApi;
@@ -47,7 +48,8 @@ record HostStore(Api api) {
         socket.isPresent()
             ? ApiClient.unix(socket.get())
             : new RemoteDaemon(endpoint, context.console(), notes).client();
-    return new HostStore(new DaemonApi(client, endpoint, context::warn, notes));
+    var named = client.withPerson(ClaimedName.of(context.console().environment()));
+    return new HostStore(new DaemonApi(named, endpoint, context::warn, notes));
   }
 
   /// The managers of a context; none if it does not exist.

@@ -51,6 +51,7 @@ final class ManPage {
     page.item(
         "SKEP_HEAP", "The daemon's heap limit, such as 2g; a quarter of the memory when not set");
     page.item("SKEP_STATE", "Where the daemon keeps its state; /var/lib/skep when not set");
+    page.item("SKEP_AUTHOR", "Your name in the history of changes; your login when not set");
     page.item("SKEP_KEEP_CONNECTION", "0: each command makes an SSH login of its own");
     page.item("SKEP_COMPLETION_MS", "How long another shell's Tab may take; 400 when not set");
     page.item("SKEP_DEBUG", "1: a bug in skep is shown with its stack trace");

@@ -16,6 +16,7 @@ import skep.project.kit.UserError;
 import skep.project.kit.UserError.PassedOnExit;
 import skep.shell.format.TextTable;
 import skep.shell.kit.Command.Option;
+import skep.view.DifferenceText;
 
 /// `--dry-run` of the commands that change the swarm: the leader checks and plans the change as
 /// ever, says what it would do, and does nothing. A command that would make several changes is run
@@ -103,7 +104,7 @@ public final class DryRunFlag {
           change.action(),
           change.kind(),
           change.name().isEmpty() ? change.id() : change.name(),
-          change.detail());
+          DifferenceText.ofJoined(change.detail()));
     }
     context.console().out().print(lines);
   }

@@ -61,14 +61,14 @@ public record UpRun(CommandContext context, UpFlags flags) {
       plan.files().rows().forEach(table::row);
       context.console().out().print(table.toString());
     }
-    var changes = plan.changes().inPlainWords();
+    var changes = plan.changes().changes();
     if (plan.changes().onlyAddsLabels()) {
       context.line(
           "%s is unchanged: its services %s the %s labels, which select Docker Compose's rules; no task is replaced"
               .formatted(
                   plan.specs().stack(), isDry ? "would only get" : "only get", ComposeLabels.MARK));
     } else if (!changes.changes().isEmpty()) {
-      StackDeploy.show(context, changes, isDry ? "WOULD" : "PLAN");
+      StackDeploy.show(context, changes, isDry ? "WOULD" : "PLAN", plan::hasOrder);
     } else if (plan.isWhole()) {
       context.line(plan.files().upToDate());
     }

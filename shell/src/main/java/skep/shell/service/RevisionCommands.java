@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import skep.client.ApiPath;
 import skep.client.RevisionInfo;
 import skep.client.StackDocument.StackChanges;
@@ -27,6 +28,7 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.OutputFlags;
 import skep.text.JsonText;
 import skep.text.Value;
+import skep.view.DifferenceText;
 
 /// Lists the revisions of a service or a stack, and returns to one.
 ///
@@ -49,6 +51,7 @@ public record RevisionCommands(String noun) {
   private Exit runList(CommandContext context, Arguments arguments) {
     var revisions = list(context, arguments.positional(0));
     var now = Instant.now();
+    boolean isForPeople = Listing.isTable(arguments.text("--format"));
     var listing =
         Listing.of(revisions)
             .column("Revision", each -> Long.toString(each.number()))
@@ -68,25 +71,39 @@ public record RevisionCommands(String noun) {
         context,
         arguments,
         listing
-            .column("Summary", RevisionCommands::summary)
+            .column("Summary", each -> summary(each, isForPeople))
             .wide("CommitID", each -> each.source().commit())
             .wide("Uncommitted", each -> each.source().isUncommitted() ? "yes" : "")
             .wide("Rollback", each -> each.source().isRollback() ? "yes" : "")
             .wide("CreatedAt", each -> each.createdAt().toString())
-            .wide("Changes", each -> String.join("; ", each.changes())));
+            .wide(
+                "Changes",
+                each ->
+                    String.join(
+                        "; ", isForPeople ? inWords(each, DifferenceText::of) : each.changes())));
     return Exit.OK;
   }
 
-  private static String summary(RevisionInfo revision) {
-    var fields = summary(revision.changes());
+  private List<String> inWords(RevisionInfo revision, UnaryOperator<List<String>> translation) {
+    return noun.equals("stack")
+        ? DifferenceText.ofStack(revision.changes(), translation)
+        : translation.apply(revision.changes());
+  }
+
+  /// The fields that changed, without their values. Programs get their paths.
+  private String summary(RevisionInfo revision, boolean isForPeople) {
+    var fields =
+        firstOf(
+            isForPeople
+                ? inWords(revision, DifferenceText::brief)
+                : revision.changes().stream()
+                    .map(change -> change.replaceFirst(": (?:(?!: ).)* -> .*", ""))
+                    .toList());
     var rollback = revision.rollbackText();
     return rollback.isEmpty() || fields.isEmpty() ? rollback + fields : rollback + ": " + fields;
   }
 
-  /// The fields that changed, without their values.
-  private static String summary(List<String> changes) {
-    var fields =
-        changes.stream().map(change -> change.replaceFirst(": (?:(?!: ).)* -> .*", "")).toList();
+  private static String firstOf(List<String> fields) {
     return fields.size() <= CHANGES_SHOWN
         ? String.join(", ", fields)
         : String.join(", ", fields.subList(0, CHANGES_SHOWN))
@@ -119,7 +136,8 @@ public record RevisionCommands(String noun) {
     }
     context.line("Returning %s to revision %d:".formatted(name, number));
     for (var change : preview.changes()) {
-      change.details().forEach(detail -> context.line("  " + change.name() + "  " + detail));
+      DifferenceText.of(change.details())
+          .forEach(detail -> context.line("  " + change.name() + "  " + detail));
     }
     return ModelJson.read(StackChanges.class, context.api().post(path, ""));
   }
@@ -157,7 +175,8 @@ public record RevisionCommands(String noun) {
   static void reportPrevious(CommandContext context, Value before) {
     var service = ModelJson.read(Service.class, JsonText.write(before));
     service.previousSpec().stream()
-        .flatMap(previous -> SpecDifference.of(service.spec(), previous, id -> id).stream())
+        .map(previous -> SpecDifference.of(service.spec(), previous, id -> id))
+        .flatMap(lines -> DifferenceText.of(lines).stream())
         .forEach(change -> context.warn("rolling back " + change));
   }
 }

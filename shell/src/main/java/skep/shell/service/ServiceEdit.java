@@ -21,6 +21,7 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.DryRunFlag;
 import skep.text.JsonText;
 import skep.text.Value;
+import skep.view.DifferenceText;
 
 /// `skep service edit`: the service's spec in the user's editor, then what would change, a
 /// question, and the update.
@@ -109,7 +110,7 @@ final class ServiceEdit {
       CommandContext context, Value service, Value spec, String name, Path file) {
     var before = ModelJson.read(ServiceSpec.class, JsonText.write(service.get("Spec")));
     var after = ModelJson.read(ServiceSpec.class, JsonText.write(spec));
-    SpecDifference.of(before, after, id -> id).forEach(context::line);
+    DifferenceText.of(SpecDifference.of(before, after, id -> id)).forEach(context::line);
     DryRunFlag.show(
         context,
         context

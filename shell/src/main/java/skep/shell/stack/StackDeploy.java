@@ -24,6 +24,7 @@ import skep.shell.ingress.FirewallWarnings;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
+import skep.view.DifferenceText;
 import skep.view.ServiceHealth.ServiceState;
 
 /// Brings a stack in line with its compose files: `stack deploy` and `stack diff`. The leader
@@ -189,15 +190,28 @@ public final class StackDeploy {
 
   /// @param heading of the column that has the actions
   public static void show(CommandContext context, StackChanges changes, String heading) {
+    show(context, changes, heading, _ -> false);
+  }
+
+  /// @param hasOrder see [DifferenceText#ofPlan]
+  public static void show(
+      CommandContext context,
+      StackChanges changes,
+      String heading,
+      Predicate<StackChange> hasOrder) {
     if (changes.changes().isEmpty()) {
       context.line("nothing would change");
       return;
     }
     var lines = new TextTable(heading + "  KIND  NAME  DETAIL");
     for (var change : changes.changes()) {
-      var first = change.details().isEmpty() ? "" : change.details().getFirst();
+      var details =
+          change.kind().equals(Service.KIND.word())
+              ? DifferenceText.ofPlan(change.name(), change.details(), hasOrder.test(change))
+              : change.details().stream().map(DifferenceText::ofJoined).toList();
+      var first = details.isEmpty() ? "" : details.getFirst();
       lines.row(change.action().toLowerCase(Locale.ROOT), change.kind(), change.name(), first);
-      change.details().stream().skip(1).forEach(more -> lines.row("", "", "", more));
+      details.stream().skip(1).forEach(more -> lines.row("", "", "", more));
     }
     context.console().out().print(lines.toString());
   }

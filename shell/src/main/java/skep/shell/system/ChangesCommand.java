@@ -21,6 +21,7 @@ import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.OutputFlags;
 import skep.view.DisplayWidth;
+import skep.view.HistoryText;
 import skep.view.SafeText;
 
 /// `skep changes`: who changed what, and what failed, on one time line.
@@ -86,7 +87,8 @@ public record ChangesCommand(CommandContext context, Arguments arguments) {
             .wide("LastAt", entry -> entry.lastTime().toString())
             .wide("User", author(Author::user))
             .wide("Login", author(Author::login))
-            .wide("Via", author(Author::node));
+            .wide("Via", author(Author::node))
+            .wide("Person", author(author -> author.person().orElse("")));
     int width = OutputFlags.width(context.console());
     if (width == 0
         || !arguments.text("--format").isEmpty()
@@ -111,7 +113,9 @@ public record ChangesCommand(CommandContext context, Arguments arguments) {
         .column("Time", entry -> local(entry.time()))
         .column("Who", HistoryEntry::who)
         .column("Action", HistoryEntry::action)
-        .column("Kind", entry -> entry.objectKind().replace('_', ' '))
+        .column(
+            "Kind",
+            entry -> isForPeople() ? HistoryText.kind(entry) : entry.objectKind().replace('_', ' '))
         .column("Name", HistoryEntry::name);
   }
 
@@ -119,12 +123,17 @@ public record ChangesCommand(CommandContext context, Arguments arguments) {
     return entry -> entry.author().map(part).orElse("");
   }
 
+  /// Programs get the API's names of kinds and fields.
+  private boolean isForPeople() {
+    return Listing.isTable(arguments.text("--format"));
+  }
+
   private String details(HistoryEntry entry) {
     return String.join("; ", lines(entry));
   }
 
   private List<String> lines(HistoryEntry entry) {
-    var lines = new ArrayList<>(entry.details());
+    var lines = new ArrayList<>(isForPeople() ? HistoryText.details(entry) : entry.details());
     var where = entry.nodes().isEmpty() ? "" : " on " + String.join(", ", entry.nodes());
     if (entry.count() > 1) {
       lines.add("%d times until %s%s".formatted(entry.count(), local(entry.lastTime()), where));

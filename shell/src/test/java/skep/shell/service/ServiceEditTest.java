@@ -32,7 +32,7 @@ final class ServiceEditTest {
         .exits(0)
         .prints(
             """
-            Image: nginx:1 -> nginx:2
+            image nginx:1 -> nginx:2
             WOULD     KIND      NAME      DETAIL
             update    service   web       1 task is replaced
             web

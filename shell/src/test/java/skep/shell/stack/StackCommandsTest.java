@@ -135,7 +135,7 @@ class StackCommandsTest {
         .prints(
             """
             WOULD     KIND      NAME       DETAIL
-            update    service   shop_db    Image: redis:latest -> postgres:latest
+            update    service   shop_db    image redis:latest -> postgres:latest
             remove    service   shop_old  \s
             """);
     Run.of(api, "stack deploy --dry-run -c " + file + " shop")

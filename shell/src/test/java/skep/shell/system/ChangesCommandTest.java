@@ -32,11 +32,20 @@ class ChangesCommandTest {
         .prints(
             """
             TIME                  WHO              ACTION        KIND      NAME      DETAILS
-            2026-01-01 11:00:00   ann@m1 as root   update        service   web       Image: a:1 -> a:2; Env.PW changed
+            2026-01-01 11:00:00   ann@m1 as root   update        service   web       image a:1 -> a:2; environment PW changed
             2026-01-01 11:00:05                    task failed   service   web       non-zero exit (1); 7 times until 2026-01-01 11:09:00 on w1, w2
             """);
     assertThat(api.calls.getLast())
         .isEqualTo("GET /skep/changes?limit=5&name=web&since=1767265200");
+  }
+
+  @Test
+  void programs_get_the_paths_and_the_claimed_name_apart() {
+    var api = api(HISTORY.replace("\"Login\":\"ann\"", "\"Person\":\"bob\""));
+
+    assertThat(Run.of(api, "changes --format json").out())
+        .contains("a:2; Env.PW changed", "\"Person\":\"bob\"", "\"User\":\"root\"");
+    assertThat(Run.of(api, "changes").out()).contains("bob as root@m1");
   }
 
   @Test

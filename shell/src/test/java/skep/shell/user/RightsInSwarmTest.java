@@ -318,7 +318,7 @@ final class RightsInSwarmTest {
     assertThat(ApiClient.unix(tools.resolve("ann")).get("/services").body())
         .doesNotContainPattern("tree-\\p{XDigit}{40}");
     assertThat(run(tools.resolve("ann"), "stack revisions bank").exits(0).out())
-        .contains("Args changed");
+        .contains("command changed");
   }
 
   @Test

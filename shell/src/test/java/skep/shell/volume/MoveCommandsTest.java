@@ -60,7 +60,7 @@ final class MoveCommandsTest {
 
     assertThat(
             skep("volume update --dry-run --label-add new=2 --label-rm old tagged").exits(0).out())
-        .contains("label new=2; no label old")
+        .contains("label new: 2; label old removed")
         .doesNotContain("same");
   }
 

@@ -226,7 +226,7 @@ public final class Describe {
     add("Time", HistoryTable.time(sight, entry.time()));
     add("Who", entry.who());
     add("Action", entry.action());
-    add("Object", entry.objectKind().replace('_', ' ') + " " + entry.name());
+    add("Object", HistoryTable.object(entry));
     add("Stack", entry.stack());
     lines.add("");
     lines.addAll(HistoryTable.details(sight, entry));

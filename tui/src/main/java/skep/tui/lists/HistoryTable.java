@@ -11,6 +11,7 @@ import skep.model.HistoryEntry;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
+import skep.view.HistoryText;
 
 /// Changes and failures, newest first, as `skep changes` has them.
 public final class HistoryTable {
@@ -41,9 +42,7 @@ public final class HistoryTable {
     columns.add(Column.text("WHO", 6, 1, entry -> Cell.of(entry.who())));
     columns.add(Column.text("ACTION", 6, 0, HistoryTable::action));
     if (hasNames) {
-      columns.add(
-          Column.text("KIND", 6, 4, entry -> Cell.dim(entry.objectKind().replace('_', ' '))));
-      columns.add(Column.text("NAME", 8, 0, entry -> Cell.of(entry.name())));
+      columns.add(Column.text("OBJECT", 12, 0, entry -> Cell.of(object(entry))));
     }
     columns.add(
         Column.wide("DETAILS", 12, 0, entry -> Cell.of(String.join("; ", details(rows, entry)))));
@@ -60,7 +59,7 @@ public final class HistoryTable {
   }
 
   static List<String> details(DashRows rows, HistoryEntry entry) {
-    var lines = new ArrayList<>(entry.details());
+    var lines = new ArrayList<>(HistoryText.details(entry));
     var where = entry.nodes().isEmpty() ? "" : " on " + String.join(", ", entry.nodes());
     if (entry.count() > 1) {
       lines.add(
@@ -69,6 +68,10 @@ public final class HistoryTable {
       lines.add(where.strip());
     }
     return lines;
+  }
+
+  static String object(HistoryEntry entry) {
+    return HistoryText.kind(entry) + " " + entry.name();
   }
 
   static String time(DashRows rows, Instant at) {

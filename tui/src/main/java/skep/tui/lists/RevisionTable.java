@@ -10,6 +10,7 @@ import skep.model.Deployment.RolloutPhase;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
+import skep.view.DifferenceText;
 import skep.view.Tone;
 
 /// The revisions of a stack, newest first, as `skep stack revisions` has them.
@@ -65,7 +66,7 @@ public final class RevisionTable {
           .filter(canary -> !canary.isOpen() || rollout.phase() == RolloutPhase.CANARY)
           .ifPresent(canary -> lines.add(rollout.name() + ": " + canary.text()));
     }
-    lines.addAll(row.changes());
+    lines.addAll(DifferenceText.ofStack(row.changes(), DifferenceText::of));
     return lines;
   }
 

@@ -18,6 +18,7 @@ import skep.model.Service;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
+import skep.view.HistoryText;
 import skep.view.QuorumText;
 import skep.view.Tone;
 
@@ -30,9 +31,16 @@ public final class TimelineTable {
 
   /// @param since start of its first minute
   /// @param length zero for a change or a single failure
+  /// @param mark `▲` for a deploy
   /// @param subjects names of the stacks, services and nodes that it concerns
   public record Moment(
-      Instant since, Duration length, Tone tone, String name, String text, List<String> subjects) {
+      Instant since,
+      Duration length,
+      Tone tone,
+      String mark,
+      String name,
+      String text,
+      List<String> subjects) {
 
     /// Its id begins with the minute, in seconds.
     Ref ref() {
@@ -70,7 +78,7 @@ public final class TimelineTable {
                 0,
                 row ->
                     new Cell(
-                        (row.tone() == Tone.PLAIN ? "▲" : row.tone().mark()) + " " + row.name(),
+                        row.mark() + " " + row.name(),
                         row.covers(shown.orElse(latest)) ? Style.of(row.tone()) : Style.PLAIN)),
             Column.wide(
                 "WHAT",
@@ -98,7 +106,8 @@ public final class TimelineTable {
         // One deploy changes many objects of a stack.
         var owner = entry.stack().isEmpty() ? entry.name() : entry.stack();
         changes
-            .computeIfAbsent(List.of(minute(entry.time()), owner), _ -> new ArrayList<>())
+            .computeIfAbsent(
+                List.of(minute(entry.time()), owner, entry.who()), _ -> new ArrayList<>())
             .add(entry);
       } else if (entry.type() == EntryType.FAILURE
           && incidents.stream().noneMatch(incident -> explains(incident, entry))) {
@@ -133,10 +142,12 @@ public final class TimelineTable {
   private static Moment moment(Incident incident, Map<String, String> stacks) {
     var problem = incident.problem();
     var names = Stream.concat(Stream.of(problem.name()), problem.services().stream()).toList();
+    var tone = problem.isError() ? Tone.BAD : Tone.WARNING;
     return new Moment(
         incident.since(),
         Duration.between(incident.since(), incident.until()),
-        problem.isError() ? Tone.BAD : Tone.WARNING,
+        tone,
+        tone.mark(),
         problem.name(),
         problem.cause(),
         Stream.concat(names.stream(), names.stream().map(name -> stacks.getOrDefault(name, "")))
@@ -148,6 +159,7 @@ public final class TimelineTable {
         minute(entry.time()),
         Duration.between(minute(entry.time()), minute(entry.lastTime())),
         Tone.BAD,
+        Tone.BAD.mark(),
         entry.name(),
         text(entry) + (entry.count() > 1 ? ", %d times".formatted(entry.count()) : ""),
         subjects(List.of(entry)));
@@ -165,13 +177,16 @@ public final class TimelineTable {
         minute(first.time()),
         Duration.ZERO,
         Tone.PLAIN,
+        deploys.isEmpty() ? "·" : "▲",
         services > 1 ? first.stack() : first.name(),
         text + (first.who().isEmpty() ? "" : ", by " + first.who()),
         subjects(entries));
   }
 
   private static String text(HistoryEntry entry) {
-    return entry.action() + (entry.details().isEmpty() ? "" : ": " + entry.details().getFirst());
+    var action = entry.type() == EntryType.CHANGE ? HistoryText.action(entry) : entry.action();
+    var details = HistoryText.details(entry);
+    return action + (details.isEmpty() ? "" : ": " + details.getFirst());
   }
 
   private static List<String> subjects(List<HistoryEntry> entries) {

@@ -10,6 +10,7 @@ import skep.tui.lists.DashRows;
 import skep.tui.lists.Fetched.Request.Rehearse;
 import skep.tui.lists.Ref;
 import skep.tui.model.ProposedActions.ProposedAction;
+import skep.view.DifferenceText;
 import skep.view.ManagerAdvice;
 import skep.view.ManagerChange;
 import skep.view.NodeHealth;
@@ -442,11 +443,16 @@ final class ActionRequest {
                         .formatted(row.name(), now.mode().replicas(), before.mode().replicas()));
               }
               var networks = sight.swarm().objects().networks();
-              SpecDifference.of(
-                      now, before, id -> networks.containsKey(id) ? networks.get(id).name() : id)
-                  .stream()
-                  .filter(
-                      line -> !line.startsWith("Image:") && !line.startsWith("Mode.Replicated."))
+              var others =
+                  SpecDifference.of(
+                          now,
+                          before,
+                          id -> networks.containsKey(id) ? networks.get(id).name() : id)
+                      .stream()
+                      .filter(
+                          line ->
+                              !line.startsWith("Image:") && !line.startsWith("Mode.Replicated."));
+              DifferenceText.of(others.toList())
                   .forEach(line -> effects.add(row.name() + ": " + line));
             });
     effects.add(
