@@ -167,7 +167,7 @@ public final class DifferenceText {
     var backup = new ArrayList<FieldChange>();
     for (var change : changes.stream().flatMap(DifferenceText::members).toList()) {
       var words = FieldWords.of(change.path());
-      if (BackupChange.option(change).isPresent()) {
+      if (BackupDifference.option(change).isPresent()) {
         backup.add(change);
       } else {
         (words.form() == ValueForm.NOTE ? notes : texts)
@@ -175,7 +175,7 @@ public final class DifferenceText {
       }
     }
     if (!backup.isEmpty()) {
-      texts.add(isBrief ? "backup" : BackupChange.text(backup));
+      texts.add(isBrief ? "backup" : BackupDifference.text(backup));
     }
     // A label of a service and one of its containers have the same path.
     return (texts.isEmpty() ? notes : texts).stream().distinct().toList();

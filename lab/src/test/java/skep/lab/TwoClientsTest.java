@@ -60,6 +60,8 @@ final class TwoClientsTest {
     alice("skep service update -q --publish-add shop.test:80/http shop_web").ok();
     alice("docker -H unix:///run/skep/skep.sock service update -d --env-add EXTRA=x shop_web").ok();
     assertServes("v1 hi x");
+    assertThat(bob("changes shop_web").ok())
+        .containsPattern("bob (as|via) \\S+@docker-node01.*environment GREETING changed");
 
     var database = bob("service ps -q shop_db").ok();
     var again = bob("up -q --no-build");
@@ -142,7 +144,7 @@ final class TwoClientsTest {
 
   private Result bob(String line) {
     var command = new ArrayList<>(List.of("sh", "-c", "cd \"$0\" && exec \"$@\"", home + "/shop"));
-    var host = List.of("SKEP_HOST=ssh://root@" + skep.host(1).address());
+    var host = List.of("SKEP_HOST=ssh://root@" + skep.host(1).address(), "SKEP_AUTHOR=bob");
     command.addAll(Operator.at(home).command(host, line.split(" ", -1)));
     return printed("bob$ skep " + line, Result.of(LIMIT, command));
   }

@@ -11,8 +11,8 @@ import skep.view.FieldChange.ChangeVerb;
 import skep.view.FieldWords.ValueForm;
 
 /// The changed backup labels of a service or a volume as one line.
-final class BackupChange {
-  private BackupChange() {}
+final class BackupDifference {
+  private BackupDifference() {}
 
   /// The option that the change is about, if it is one of a backup.
   static Optional<String> option(FieldChange change) {
