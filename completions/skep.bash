@@ -75,7 +75,7 @@ _skep() {
   fi
   case $command in
   '')
-    choices='bootstrap certificate compose config context env image ingress job maintenance middleware network node registry route secret service stack swarm user volume changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps rehearse releases restart rollback run scale start stats stop top uninstall up version why'
+    choices='bootstrap certificate compose config context env image ingress job maintenance middleware network node registry route secret service stack swarm user volume backup changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps rehearse releases restart rollback run scale start stats status stop top uninstall up version why'
     flags='--context --help -h --version -v --command -c --file -f --keep-going --ascii'
     ;;
   bootstrap)
@@ -142,15 +142,15 @@ _skep() {
     choices='backup create home inspect ls mv promote prune restore rm snapshots update verify'
     ;;
   'bootstrap add')
-    flags='--cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --role --label --dry-run --help'
+    flags='--cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --role --label --verbose --dry-run --help'
     takes=' --cluster --ssh-config --host-keys --jar --runtime --format --role --label '
     ;;
   'bootstrap adopt')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --verbose --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
     takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap apply')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --verbose --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
     takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap check')
@@ -166,19 +166,19 @@ _skep() {
     takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap replace')
-    flags='--cluster --ssh-config --host-keys --password-stdin --install-docker --open-firewall --yes -y --jar --runtime --format --move-volumes --dry-run --help'
+    flags='--cluster --ssh-config --host-keys --password-stdin --install-docker --open-firewall --yes -y --jar --runtime --format --move-volumes --verbose --dry-run --help'
     takes=' --cluster --ssh-config --host-keys --jar --runtime --format '
     ;;
   'bootstrap reset')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --host --confirm --help'
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --verbose --host --confirm --help'
     takes=' --file -f --cluster --ssh-config --host-keys --jar --format --host --confirm '
     ;;
   'bootstrap resume')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --dry-run --help'
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --verbose --dry-run --help'
     takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format '
     ;;
   'bootstrap rm')
-    flags='--cluster --ssh-config --host-keys --password-stdin --yes -y --format --node --force --move-volumes --dry-run --help'
+    flags='--cluster --ssh-config --host-keys --password-stdin --yes -y --format --node --force --move-volumes --verbose --dry-run --help'
     takes=' --cluster --ssh-config --host-keys --format --node '
     ;;
   'bootstrap schema')
@@ -755,6 +755,10 @@ _skep() {
     flags='--command --confirm --known-hosts-secret --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --help'
     takes=' --command --confirm --known-hosts-secret --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout '
     ;;
+  'backup')
+    flags='--confirm --file -f --keep --known-hosts-file --password-file --project-directory --project-name -p --repo --s3-key-file --s3-key-id-file --s3-region --schedule --setup --ssh-key-file --verify --help'
+    takes=' --confirm --file -f --keep --known-hosts-file --password-file --project-directory --project-name -p --repo --s3-key-file --s3-key-id-file --s3-region --schedule --ssh-key-file '
+    ;;
   'changes')
     flags='--format --since --tail -n --help'
     takes=' --format --since --tail -n '
@@ -850,6 +854,10 @@ _skep() {
   'stats')
     flags='--format --since --until --help'
     takes=' --format --since --until '
+    ;;
+  'status')
+    flags='--all -a --format --project-name -p --help'
+    takes=' --format --project-name -p '
     ;;
   'stop')
     flags='--confirm --detach -d --dry-run --timeout --help'

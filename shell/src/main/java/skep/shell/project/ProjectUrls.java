@@ -103,7 +103,7 @@ final class ProjectUrls {
         .findFirst()
         .map(
             each ->
-                "note: every host answers on port %d, not only %s"
+                "note: port %d is published on every host, not only on %s"
                     .formatted(each.port().publishedPort(), each.host()));
   }
 

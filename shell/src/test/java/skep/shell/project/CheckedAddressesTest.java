@@ -60,7 +60,7 @@ final class CheckedAddressesTest {
     var route = new ProjectAddresses.ProjectAddress("web", "https://shop.test", 100);
 
     assertThat(ProjectUrls.otherHosts(List.of(own, mesh), mesh.guess()))
-        .contains("note: every host answers on port 8080, not only 192.0.2.1");
+        .contains("note: port 8080 is published on every host, not only on 192.0.2.1");
     assertThat(ProjectUrls.otherHosts(List.of(own, mesh), own.guess())).isEmpty();
     assertThat(ProjectUrls.otherHosts(List.of(own, mesh), route)).isEmpty();
   }
