@@ -153,6 +153,10 @@ final class DryRunAndFormatTest {
       assertThat(run.out()).contains("daemon");
       return run.complains("");
     }
+    if (command.equals("status")) {
+      // The swarm has no webhook, which is a gap.
+      return run.exits(10).complains("");
+    }
     if (row.size() == 2) {
       return run.exits(0);
     }
