@@ -97,7 +97,7 @@ public interface Engine {
   }
 
   /// Calls `changed` when a container has joined or left any network of the engine, and when the
-  /// engine is back. Reconnects by itself until closed.
+  /// engine is back. The swarm's own containers may be left out. Reconnects by itself until closed.
   default AutoCloseable watchNetworks(Runnable changed) {
     return () -> {};
   }

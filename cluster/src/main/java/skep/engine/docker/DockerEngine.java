@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -86,6 +88,11 @@ public final class DockerEngine implements Engine, AutoCloseable {
   private final DockerImages images;
   private final DockerExits exits;
   private final FrozenHealth health = new FrozenHealth(RUNTIME.resolve("freezes"));
+
+  /// Ids of containers that are known to be of tasks. A missing one only costs a needless search
+  /// for plain containers.
+  private final Set<String> taskContainers = ConcurrentHashMap.newKeySet();
+
   private volatile NodeDescription node = NodeDescription.UNKNOWN;
 
   /// Host id of a container's root; more than 0 with `userns-remap`.
@@ -199,7 +206,12 @@ public final class DockerEngine implements Engine, AutoCloseable {
     return async(
         () -> {
           var found = new ArrayList<TaskContainer>();
-          for (var id : ids(Map.of(Labels.SWARM_ID, clusterId))) {
+          var earlier = new HashSet<>(taskContainers);
+          var ids = ids(Map.of(Labels.SWARM_ID, clusterId));
+          ids.forEach(earlier::remove);
+          taskContainers.removeAll(earlier);
+          taskContainers.addAll(ids);
+          for (var id : ids) {
             inspectIfPresent(id).ifPresent(found::add);
           }
           files.sweep(false, this::taskIds);
@@ -270,6 +282,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
                   new TaskTemplate(task, node).files(fileData),
                   firstUserId,
                   mounted -> create(mounted, given, isPublished));
+          taskContainers.add(made.containerId());
           networks.connect(made.containerId(), given, !task.endpoint().ports().isEmpty());
           return made;
         });
@@ -343,7 +356,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   @Override
   public AutoCloseable watchNetworks(Runnable changed) {
-    return DockerWatch.ofNetworks(untimedClient, changed);
+    return DockerWatch.ofNetworks(untimedClient, taskContainers::contains, changed);
   }
 
   @Override

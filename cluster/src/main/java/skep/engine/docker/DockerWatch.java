@@ -3,15 +3,18 @@ package skep.engine.docker;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.EventsCmd;
 import com.github.dockerjava.api.model.Event;
+import com.github.dockerjava.api.model.EventActor;
 import com.github.dockerjava.api.model.EventType;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import skep.engine.Engine.EngineListener;
 
@@ -62,16 +65,26 @@ final class DockerWatch implements AutoCloseable {
   }
 
   /// Calls `changed` when a container has joined or left a network, and when the engine is back.
-  static DockerWatch ofNetworks(DockerClient client, Runnable changed) {
+  ///
+  /// @param isIgnored by the id of a container
+  static DockerWatch ofNetworks(
+      DockerClient client, Predicate<String> isIgnored, Runnable changed) {
     return new DockerWatch(
         client,
         events -> events.withEventTypeFilter(EventType.NETWORK),
         event -> {
-          if (NETWORK_CHANGES.contains(String.valueOf(event.getAction()))) {
+          if (NETWORK_CHANGES.contains(String.valueOf(event.getAction()))
+              && container(event).filter(isIgnored).isEmpty()) {
             changed.run();
           }
         },
         whenBack(changed));
+  }
+
+  private static Optional<String> container(Event ofNetwork) {
+    return Optional.ofNullable(ofNetwork.getActor())
+        .map(EventActor::getAttributes)
+        .map(attributes -> attributes.get("container"));
   }
 
   /// Calls `removed` with the name of each removed volume. Calls `changed` after that, when a
