@@ -250,7 +250,6 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
                   keep();
                   reportedProblems = allProblems();
                   waitingForIt.forEach(result -> result.complete(reportedProblems));
-                  keepStandby();
                 }));
   }
 
@@ -299,17 +298,21 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     Runnable served =
         () -> {
           unserved = services.serve(table);
-          plain.scan(table);
+          plain.follow(table);
           whenDone.run();
           var ready = waiting.stream().filter(each -> isKnown(each.task())).toList();
           waiting.removeAll(ready);
           ready.forEach(each -> result(each.task(), each.result()));
         };
-    // Changes of tasks alone need no change of the devices.
+    // Changes of tasks alone need no change of the devices or of the standby resolver.
     if (hasChecked && problems.isEmpty() && !isRemoving && isBuiltAlike(before, table)) {
       served.run();
     } else {
-      build(served);
+      build(
+          () -> {
+            served.run();
+            keepStandby();
+          });
     }
   }
 

@@ -16,6 +16,7 @@ import skep.engine.Engine.PlainContainer;
 import skep.loop.EventLoop;
 import skep.model.NodeDescription.AttachedContainer;
 import skep.overlay.table.OverlayTable;
+import skep.overlay.table.OverlayTable.OverlayNetwork;
 
 /// Containers that people attach to this node's networks, as with `docker run --network`. Finds
 /// them, so that the swarm can resolve their names, and leads their lookups to this node's resolver
@@ -79,10 +80,35 @@ final class PlainContainers implements AutoCloseable {
     return attached;
   }
 
+  /// Takes a new table. Most differ only in their tasks, which is no reason to scan: the engine's
+  /// events announce containers.
+  void follow(OverlayTable now) {
+    if (attachable(now).equals(attachable(table))) {
+      table = now;
+    } else {
+      scan(now);
+    }
+  }
+
+  /// What a scan depends on.
+  private List<OverlayNetwork> attachable(OverlayTable of) {
+    return of.networks().stream()
+        .filter(network -> network.settings().isAttachable())
+        .map(
+            network ->
+                new OverlayNetwork(
+                    network.id(),
+                    network.settings(),
+                    network.member(nodeId).stream().toList(),
+                    List.of(),
+                    List.of()))
+        .toList();
+  }
+
   /// Scans the containers again. Costs nothing while the node has no attachable network.
   void scan(OverlayTable now) {
     table = now;
-    boolean isAttachable = now.networks().stream().anyMatch(each -> each.settings().isAttachable());
+    boolean isAttachable = !attachable(now).isEmpty();
     if (isAttachable && watch.isEmpty()) {
       watch = Optional.of(engine.watchNetworks(() -> loop.execute(this::scanSoon)));
     }

@@ -3,8 +3,10 @@ package skep.overlay.linux;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import skep.base.Failures;
 import skep.base.ProcessResult;
@@ -18,6 +20,7 @@ final class VirtualIps {
 
   private final String nodeId;
   private final Path namespace;
+  private final BiFunction<List<String>, String, ProcessResult> programs;
   private VirtualIpRules wanted = VirtualIpRules.NONE;
   private boolean isLoaded;
   private boolean isRouted;
@@ -25,6 +28,13 @@ final class VirtualIps {
 
   /// @param namespace file of the network namespace with the node's own addresses
   VirtualIps(String nodeId, Path namespace) {
+    this(nodeId, namespace, (words, input) -> Subprocess.system(words).input(input).run());
+  }
+
+  /// @param programs runs a command line with an input
+  VirtualIps(
+      String nodeId, Path namespace, BiFunction<List<String>, String, ProcessResult> programs) {
+    this.programs = programs;
     this.nodeId = nodeId;
     this.namespace = namespace;
   }
@@ -115,9 +125,7 @@ final class VirtualIps {
 
   private ProcessResult run(String input, String... words) {
     var entering = Stream.of("nsenter", "--net=" + namespace);
-    return Subprocess.system(Stream.concat(entering, Stream.of(words)).toArray(String[]::new))
-        .input(input)
-        .run();
+    return programs.apply(Stream.concat(entering, Stream.of(words)).toList(), input);
   }
 
   private static Optional<String> failure(ProcessResult result) {

@@ -2,8 +2,17 @@ package skep.overlay.linux;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import skep.engine.Engine;
+import skep.overlay.table.OverlayTable;
+import skep.overlay.table.OverlayTable.OverlayService;
+import skep.sim.SimScheduler;
 
 class PlainContainersTest {
   private static final String DOCKERS =
@@ -35,6 +44,41 @@ class PlainContainersTest {
     var own = "nameserver 8.8.8.8";
 
     assertThat(resolvConf(own, "10.0.1.254")).isEqualTo(own);
+  }
+
+  @Test
+  void only_a_change_of_an_attachable_network_makes_a_table_a_reason_to_scan() {
+    var calls = new ArrayList<String>();
+    InvocationHandler recorder =
+        (_, method, _) -> {
+          calls.add(method.getName());
+          return method.getName().equals("watchNetworks")
+              ? (AutoCloseable) () -> calls.add("close")
+              : new CompletableFuture<>();
+        };
+    var engine =
+        (Engine)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Engine.class}, recorder);
+    var plain = new PlainContainers(engine, "n1", new SimScheduler(1).process("overlay"), () -> {});
+
+    for (int task = 1; task <= 30; task++) {
+      plain.follow(table("10.0.1.", task));
+    }
+    assertThat(calls).containsExactly("watchNetworks", "plainContainers");
+
+    calls.clear();
+    plain.follow(table("10.0.2.", 1));
+    plain.scan(table("10.0.2.", 1));
+    plain.follow(OverlayTable.EMPTY);
+    assertThat(calls).containsExactly("plainContainers", "plainContainers", "close");
+  }
+
+  private static OverlayTable table(String prefix, int task) {
+    var tasks = List.of(OverlayResolverTest.task("t" + task, "1", prefix + task));
+    var service = new OverlayService("s", "web", List.of(), List.of(), tasks);
+    var network = OverlayResolverTest.network("net1", "app", prefix, List.of(service), List.of());
+    return new OverlayTable(task, List.of(), List.of(network));
   }
 
   private static String resolvConf(String text, String resolver) {

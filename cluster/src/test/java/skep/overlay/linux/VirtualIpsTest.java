@@ -22,6 +22,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import skep.base.ProcessResult;
 import skep.base.Subprocess;
 import skep.overlay.linux.VirtualIpRules.VirtualIp;
 import skep.overlay.table.OverlayTable;
@@ -90,6 +92,30 @@ class VirtualIpsTest {
                     local 10.0.9.2 dev n5009 scope host\s
                     """))
         .isEqualTo("route del local 10.0.9.2 dev n5009 table local\n");
+  }
+
+  @Test
+  void a_table_starts_one_program_if_tasks_changed_and_otherwise_none(@TempDir Path directory) {
+    var started = new ArrayList<String>();
+    var ips =
+        new VirtualIps(
+            "n1",
+            directory.resolve("no-namespace"),
+            (words, _) -> {
+              started.add(String.join(" ", words.subList(2, words.size())));
+              return new ProcessResult(ProcessResult.Ending.EXITED, 0, "", "");
+            });
+    var tasks = new ArrayList<>(List.of("20"));
+    assertThat(ips.apply(table("20"))).isEmpty();
+    started.clear();
+
+    for (int task = 21; task <= 50; task++) {
+      tasks.add(String.valueOf(task));
+      assertThat(ips.apply(table(tasks.toArray(String[]::new)))).isEmpty();
+      assertThat(ips.apply(table(tasks.toArray(String[]::new)))).isEmpty();
+    }
+
+    assertThat(started).hasSize(30).containsOnly("nft -f -");
   }
 
   @Test
