@@ -36,6 +36,7 @@ import skep.ingress.table.IngressTable;
 import skep.ingress.table.TaskSocket;
 import skep.ingress.tls.HostCertificates;
 import skep.loop.EventLoop;
+import skep.loop.LatestValue;
 import skep.loop.ThreadLoop;
 import skep.model.Certificate;
 import skep.model.ModelJson;
@@ -87,6 +88,10 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   private Optional<String> guardProblem = Optional.empty();
   private Optional<EventLoop.Timer> guardTimer = Optional.empty();
   private boolean isBegun;
+
+  // Both change with each task that starts, and each change that is applied runs `nft`.
+  private final LatestValue<Guard> wantedGuard = new LatestValue<>(loop, this::takeGuard);
+  private final LatestValue<List<TaskSocket>> wantedMask = new LatestValue<>(loop, mask::apply);
 
   private IngressRuntime(String nodeId, Optional<ProxyProcess> process, Optional<Path> kept) {
     this.settings =
@@ -199,20 +204,21 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
       return;
     }
     firewall.ifPresent(host -> host.nodes(wanted.nodes()));
-    loop.execute(
-        () -> {
-          if (!wanted.equals(guarded)) {
-            guarded = wanted;
-            applyGuard();
-          }
-          repairGuard();
-        });
+    wantedGuard.set(wanted);
+  }
+
+  private void takeGuard(Guard wanted) {
+    if (!wanted.equals(guarded)) {
+      guarded = wanted;
+      applyGuard();
+    }
+    repairGuard();
   }
 
   @Override
   public void maskGateway(List<TaskSocket> sockets) {
     if (proxy.isPresent()) {
-      loop.execute(() -> mask.apply(sockets));
+      wantedMask.set(sockets);
     }
   }
 
