@@ -43,6 +43,9 @@ final class SimEngine implements Engine {
 
   final MemoryVolumes volumes = new MemoryVolumes(new VolumeHost(), disk);
 
+  /// How often each of the calls about containers was made, by its name.
+  final TreeMap<String, Integer> calls = new TreeMap<>();
+
   private final TreeMap<String, BridgeNetwork> networks = new TreeMap<>();
   private final SimScheduler world;
   private final Random random;
@@ -145,11 +148,13 @@ final class SimEngine implements Engine {
 
   @Override
   public CompletableFuture<List<TaskContainer>> containers() {
+    count("list");
     return answer(20, () -> List.copyOf(containers.values()));
   }
 
   @Override
   public CompletableFuture<Void> pull(Task task, Consumer<String> progress) {
+    count("pull");
     var image = task.spec().containerSpec().image();
     int millis =
         isDiskFull || images.contains(image)
@@ -169,6 +174,7 @@ final class SimEngine implements Engine {
 
   @Override
   public CompletableFuture<TaskContainer> create(Task task, TaskNetworks given) {
+    count("create");
     return answer(
         100,
         () -> {
@@ -255,6 +261,7 @@ final class SimEngine implements Engine {
 
   @Override
   public CompletableFuture<Void> start(String containerId) {
+    count("start");
     return done(
         200,
         () -> {
@@ -281,6 +288,7 @@ final class SimEngine implements Engine {
 
   @Override
   public CompletableFuture<Void> stop(String containerId, Duration grace) {
+    count("stop");
     var stopped = containers.get(containerId);
     if (stopped != null && stopped.phase() == Phase.RUNNING) {
       onStop.accept(stopped.taskId());
@@ -305,6 +313,7 @@ final class SimEngine implements Engine {
 
   @Override
   public CompletableFuture<Void> rename(String containerId, Optional<String> name) {
+    count("rename");
     return done(
         10,
         () -> {
@@ -320,6 +329,7 @@ final class SimEngine implements Engine {
 
   @Override
   public CompletableFuture<Void> remove(String containerId) {
+    count("remove");
     return done(
         50,
         () -> {
@@ -336,11 +346,13 @@ final class SimEngine implements Engine {
 
   @Override
   public CompletableFuture<TaskContainer> inspect(String containerId) {
+    count("inspect");
     return answer(10, () -> get(containerId));
   }
 
   @Override
   public CompletableFuture<TaskProbe> probe(TaskContainer container) {
+    count("probe");
     return answer(
         10,
         () -> new TaskProbe("", listens(container.taskId()) ? List.of("80/tcp") : List.of(), 0, 0));
@@ -387,6 +399,10 @@ final class SimEngine implements Engine {
       programs.ended(containerId, exitCode);
       changed(container);
     }
+  }
+
+  private void count(String call) {
+    calls.merge(call, 1, Integer::sum);
   }
 
   private void changed(TaskContainer container) {

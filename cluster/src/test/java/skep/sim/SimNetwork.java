@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -26,10 +27,15 @@ final class SimNetwork {
   private static final Duration SILENCE_LIMIT = Duration.ofSeconds(6);
   private static final Duration DIAL_LIMIT = Duration.ofSeconds(5);
 
+  /// How many messages of each kind were sent, by the name of its class.
+  final TreeMap<String, Integer> sent = new TreeMap<>();
+
   private final SimScheduler world;
   private final Random random;
   private final Set<String> cuts = new LinkedHashSet<>();
   private final List<Connection> connections = new ArrayList<>();
+
+  private boolean isRepeating = true;
 
   /// Who listens at an address; null: nobody.
   private final Function<String, @Nullable Listener> listeners;
@@ -46,6 +52,11 @@ final class SimNetwork {
   void cut(String from, String to) {
     cuts.add(from + ">" + to);
     connections.stream().filter(c -> c.joins(from, to)).toList().forEach(Connection::noticeSilence);
+  }
+
+  /// From now on no message arrives twice.
+  void repeatNoMessages() {
+    isRepeating = false;
   }
 
   void healAll() {
@@ -177,6 +188,7 @@ final class SimNetwork {
 
     @Override
     public void send(AgentMessage message) {
+      sent.merge(message.getClass().getSimpleName(), 1, Integer::sum);
       var to = other();
       var broken = connection().isBroken;
       if (broken) {
@@ -190,7 +202,7 @@ final class SimNetwork {
       to.lastArrivalNanos = arrival;
       var wire = random.nextInt(50) == 0 ? reread(message) : message;
       deliver(to, wire, Duration.ofNanos(arrival - world.nanoTime()));
-      boolean isRepeated = random.nextInt(500) == 0;
+      boolean isRepeated = random.nextInt(500) == 0 && isRepeating;
       if (isRepeated) {
         // No stream does that, but a peer's bug may.
         deliver(
