@@ -1,7 +1,9 @@
 package skep.lab;
 
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
 /// The deploy whose cost is measured: ten services with three replicas each in one overlay network,
@@ -29,21 +31,39 @@ record FixedStack(Skep skep, String socket) {
   ///
   /// @return seconds until all replicas ran
   double deploy() {
-    var service = "{image: '%s', deploy: {replicas: %d}}".formatted(image(skep), REPLICAS);
-    var file = new StringBuilder("services:\n");
+    return deploy(_ -> "", "");
+  }
+
+  /// The same with a route to each service, and an attachable network as `skep up` makes it.
+  double deployWithRoutes() {
+    return deploy("skep.route.s%d.test=80"::formatted, "networks: {default: {attachable: true}}\n");
+  }
+
+  /// @param label of the service with this number; empty: none
+  /// @param networks that section of the file
+  private double deploy(IntFunction<String> label, String networks) {
+    var image = image(skep);
+    var file = new StringBuilder(networks + "services:\n");
     for (int number = 1; number <= SERVICES; number++) {
-      file.append("  s%d: %s\n".formatted(number, service));
+      file.append(
+          "  s%d: {image: '%s', deploy: {replicas: %d, labels: [%s]}}\n"
+              .formatted(number, image, REPLICAS, label.apply(number)));
     }
     var api = new SwarmSocket(skep.host(1).root().resolve(socket));
     long started = System.nanoTime();
     docker("stack deploy --resolve-image never -c - bench <<END\n" + file + "END");
-    Await.within(
-        TIMEOUT,
-        "the stack runs",
-        () -> api.tasks().stream().filter(task -> task.isRunning()).count() == SERVICES * REPLICAS);
+    Await.within(TIMEOUT, "the stack runs", () -> isRunning(api));
     double seconds = (System.nanoTime() - started) / 1e9;
     Await.within(TIMEOUT, "its containers run", () -> count("ps") == SERVICES * REPLICAS);
     return seconds;
+  }
+
+  private static boolean isRunning(SwarmSocket api) {
+    try {
+      return api.tasks().stream().filter(task -> task.isRunning()).count() == SERVICES * REPLICAS;
+    } catch (UncheckedIOException busy) {
+      return false;
+    }
   }
 
   /// Adds a service with a route to the stack, and waits until each node's proxy serves it.
