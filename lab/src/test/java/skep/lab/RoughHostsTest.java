@@ -119,10 +119,10 @@ final class RoughHostsTest {
   private void setUpBackups(String line, S3Server s3) {
     var answers = new LinkedHashMap<String, String>();
     answers.put("Repository (", "s3:" + s3.url() + "/backups");
-    answers.put("access key ID: ", S3Server.KEY_ID);
-    answers.put("secret access key: ", S3Server.KEY);
-    answers.put("Password of the repository: ", BackupSwarm.PASSWORD);
-    answers.put("Again: ", BackupSwarm.PASSWORD);
+    answers.put("access key ID:", S3Server.KEY_ID);
+    answers.put("secret access key:", S3Server.KEY);
+    answers.put("Password of the repository:", BackupSwarm.PASSWORD);
+    answers.put("Again:", BackupSwarm.PASSWORD);
     try (var terminal = Tmux.open(120, 36, environment())) {
       terminal.type("PATH=~/.local/bin:$PATH; cd; " + line + "; echo exit=$?.");
       terminal.press("Enter");
