@@ -59,8 +59,8 @@ final class PreviewRecipeTest {
                 .formatted(key))
         .exits(0);
     login = UserSockets.open(demo.socket(), 1, root.resolve("ci"));
-    for (var secret : List.of("restic", "s3-id", "s3-key")) {
-      admin("secret create %s %s".formatted(secret, key)).exits(0);
+    for (var secret : List.of("password", "s3-key-id", "s3-key")) {
+      admin("secret create shop-backup-%s %s".formatted(secret, key)).exits(0);
     }
     admin("network create proxy").exits(0);
   }
@@ -120,9 +120,21 @@ final class PreviewRecipeTest {
       assertThat(text).contains(before);
       text = text.replace(before, diff.replaceAll("(?m)^-.*\n", "").replaceAll("(?m)^[ +]", ""));
     }
-    return text.replace("s3:s3.example.test", "s3:http://127.0.0.1:1")
+    return (text + backupSettings())
+        .replace("s3:s3.example.com", "s3:http://127.0.0.1:1")
         .replaceAll("schedule: \".*\"", "schedule: \"0 3 29 2 *\"")
         .replace("interval: 5s", "interval: 100ms");
+  }
+
+  /// The lines that `skep backup --setup` adds, as the manual shows them.
+  private static String backupSettings() throws IOException {
+    return Pattern.compile("(?m)^    x-skep-backup:\n(      .*\n)+")
+        .matcher(Files.readString(DOCS.resolve("data/backups.md")))
+        .results()
+        .findFirst()
+        .orElseThrow()
+        .group()
+        .indent(-4);
   }
 
   private static void write(String text) throws IOException {
