@@ -173,7 +173,8 @@ final class UpAttempt {
         kept,
         files,
         UpRestarts.of(context, specs, deployed, this::isRecreated, changes.onlyAddsLabels()),
-        app.omitted().isEmpty());
+        app.omitted().isEmpty(),
+        canSpare);
   }
 
   /// @param removed receives the services that are removed before the deployment

@@ -11,6 +11,7 @@ import skep.project.files.ProjectFiles;
 /// @param changes as the leader foresees them
 /// @param files to send
 /// @param hasAllServices false if profiles or the choice of services leave some out
+/// @param hasComposeRules whether all managers know them; an earlier leader names no order
 public record UpPlan(
     StackSpecs specs,
     StackSpecs prepared,
@@ -18,12 +19,14 @@ public record UpPlan(
     KeptChanges kept,
     ProjectFiles files,
     UpRestarts restarts,
-    boolean hasAllServices) {
+    boolean hasAllServices,
+    boolean hasComposeRules) {
 
   /// Whether the change would name an order if it replaced a running task. Jobs have none, and
   /// restarts are added after the plan.
   public boolean hasOrder(StackChange change) {
-    return !restarts.services().containsKey(change.name())
+    return hasComposeRules
+        && !restarts.services().containsKey(change.name())
         && changes.deployed().stream()
             .anyMatch(old -> old.id().equals(change.id()) && !old.spec().mode().isJob());
   }
