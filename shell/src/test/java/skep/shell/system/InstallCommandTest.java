@@ -42,7 +42,9 @@ class InstallCommandTest {
     Run.of(new FakeApi(), "install --prefix " + directory + "/p --jar " + program).exits(0);
     var check = Run.of(new FakeApi(), "bootstrap check root@127.0.0.1:1 --jar " + program).exits(4);
 
-    assertThat(check.out()).as("only the host is at fault").contains("1 problem\n X m1 cannot");
+    assertThat(check.out())
+        .as("only the host is at fault")
+        .contains("1 problem\n X 127.0.0.1 cannot");
     assertThat(directory.resolve("p/lib/skep.jar")).hasSameBinaryContentAs(jar);
   }
 
