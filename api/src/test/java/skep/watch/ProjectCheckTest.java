@@ -156,7 +156,7 @@ final class ProjectCheckTest {
           '/skep/routes': => $0[],'X':                      | URL         | UNKNOWN | could not be read       | route ls
           '/skep/routes': => $0[],'X': & skep[.]route => y    | URL         | NOTE    | no route                | -
           '/skep/routes': => $0[],'X': & skep[.]route => y & 'Series' => 'Z' | ERRORS      | NOTE    | without a route         | -
-          'serving' => 'maintenance','Maintenance':'shop'   | MAINTENANCE | NOTE    | maintenance page        | maintenance off shop
+          'serving' => 'maintenance','Maintenance':'shop'   | MAINTENANCE | FAILING | maintenance page        | maintenance off shop
           'serving' => 'failing'                            | ERRORS      | FAILING | 12 of 151k              | service logs shop_web
           'Errors':12 => 'Errors':1510                      | ERRORS      | NOTE    | 1.5k of 151k requests failed in 1h | stats shop
           'Series' => 'X' & 42.0 => 0                       | ERRORS      | NOTE    | no requests recorded    | -
@@ -164,7 +164,7 @@ final class ProjectCheckTest {
           'Tls':'auto' => 'Tls':''                          | CERTIFICATE | NOTE    | no route uses HTTPS     | -
           2026-03-03 => 2026-01-04                          | CERTIFICATE | GAP     | expires in 3d           | certificate inspect shop.example.com
           2026-03-03 => 2025-12-31                          | CERTIFICATE | FAILING | expired                 | certificate inspect shop.example.com
-          '/certificates': => $0[],'X': & 'serving' => 'ordering' | CERTIFICATE | NOTE | being ordered      | -
+          '/certificates': => $0[],'X': & 'serving' => 'ordering' | CERTIFICATE | FAILING | being ordered   | route inspect --pretty shop.example.com
           '/certificates': => $0[],'X': & 'serving' => 'no certificate' | CERTIFICATE | FAILING | none for  | route inspect --pretty shop.example.com
           'Deployment' => 'X'                               | RELEASE     | NOTE    | without a deployment    | -
           'succeeded' => 'running' & 'EndedAt' => 'X'       | RELEASE     | NOTE    | 3h ago: running         | -
@@ -173,7 +173,9 @@ final class ProjectCheckTest {
           'succeeded' => 'failed'                           | RELEASE     | FAILING | failed after 12s        | releases -p shop
           'succeeded' => 'failed' & 'State':'running' => 'State':'failed' | RELEASE | FAILING | failed      | rollback -p shop
           'State':'running' => 'State':'failed'             | HEALTH      | FAILING | shop_db fails           | service logs shop_db
-          'State':'running' => 'State':'starting'           | HEALTH      | NOTE    | shop_db is starting     | -
+          'State':'running' => 'State':'starting'           | HEALTH      | FAILING | shop_db is starting     | why shop_db
+          ('ID':'web1'.*'State':)'running' => $1'starting'  | HEALTH      | NOTE    | shop_web is starting    | -
+          ('ID':'web.'.*'State':)'running' => $1'starting' & 'serving' => $0,'Notes':['no task runs'] | URL | FAILING | no task runs | why shop_web
           (node01'},'Status':\\{'State':)'ready' => $1'down' & ('Image':'postgres:17'.*?]}) => $1,'Placement':{'Constraints':['node.id==n1']} & ('ID':'db1'.*'State':)'running' => $1'pending','Err':'no suitable node' & 'NodeID':'n1','Spec' => 'Spec' | HEALTH | FAILING | docker-node01 is down | why shop_db
           'TaskTemplate':\\{ => $0'Networks':[{'Target':'net1'}], & problems': \\[ => $0{'NodeID':'n1','Node':'docker-node01','Network':'shop_default','Text':'no link'} | HEALTH | FAILING | no link | doctor
           'TaskTemplate':\\{ => $0'Networks':[{'Target':'net1'}], & problems': \\[ => $0{'NodeID':'n1','Node':'docker-node01','Network':'other','Text':'no link'} | HEALTH | OK | 4/4 tasks run | -
@@ -186,6 +188,38 @@ final class ProjectCheckTest {
       String edits, StatusTopic topic, StatusState state, String text, String next)
       throws IOException {
     check(edits, topic, state, text, next);
+  }
+
+  /// The worker has no task, and the edits say why.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          (worker:7.*)1 => $10 & 'shop_worker','Labels':\\{ => $0'skep.stopped.replicas':'1', | FAILING | shop_worker is stopped | start shop_worker
+          'shop_worker','Labels':\\{ => $0'skep.compose':'true','skep.compose.created':'true', | FAILING | shop_worker is stopped | start shop_worker
+          (worker:7.*)1 => $10                                                          | NOTE    | shop_worker is stopped | -
+          (worker:7.*)1 => $10 & 'ID':'worker', => $0'Endpoint':{'Ports':[{'TargetPort':80,'PublishedPort':81}]}, | FAILING | shop_worker is stopped | start shop_worker
+          'Replicas':\\d => 'Replicas':0 & '/tasks': => $0[],'X':                        | FAILING | nothing runs           | releases -p shop
+          """)
+  void a_service_without_tasks(String edits, StatusState state, String text, String next)
+      throws IOException {
+    check(",\\s+\\{'ID':'worker1'.*} => & " + edits, StatusTopic.HEALTH, state, text, next);
+  }
+
+  @Test
+  void a_task_that_has_completed_is_missed_only_if_it_published_a_port() throws IOException {
+    var completed = "('ID':'worker1'.*)'running'(.*)'running' => $1'shutdown'$2'complete'";
+    var port = "'ID':'worker', => $0'Endpoint':{'Ports':[{'TargetPort':80,'PublishedPort':81}]},";
+
+    check(completed, StatusTopic.HEALTH, StatusState.OK, "3/3 tasks run", "-");
+    check(
+        completed + " & " + port,
+        StatusTopic.HEALTH,
+        StatusState.FAILING,
+        "shop_worker is complete",
+        "why shop_worker");
   }
 
   @ParameterizedTest
