@@ -66,7 +66,7 @@ final class UninstallCommand {
     if (!arguments.isOn("--yes")) {
       confirm(context);
     }
-    plan.connections().forEach(socket -> close(context, socket));
+    plan.controlSockets().forEach(socket -> close(context, socket));
     plan.groups().forEach(group -> group.paths().forEach(UninstallCommand::delete));
     plan.directories().stream()
         .filter(directory -> Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS))

@@ -20,7 +20,7 @@ import skep.project.kit.UserError;
 /// What `skep uninstall` removes. Only `--purge` takes whole directories; everywhere else files are
 /// chosen by the names that skep gives them.
 ///
-/// @param connections control sockets of the SSH connections that contexts keep
+/// @param connections sockets of the kept SSH logins
 /// @param groups in the order of removal: the program is last, so that a failed run can be repeated
 /// @param directories removed at the end if they are empty
 /// @param notes what stays, and how to remove it
@@ -28,10 +28,15 @@ record UninstallPlan(
     List<Path> connections, List<Group> groups, List<Path> directories, List<String> notes) {
   private static final String AOT_CACHE = "[0-9-]+skep[a-z]*\\.aot(\\.tmp)?";
   private static final String USER_CACHE =
-      AOT_CACHE + "|jdk|runtimes|ssh-askpass|ssh-[0-9a-f-]{36}|tools|engines|old|arm64-java.tar.gz";
+      AOT_CACHE
+          + "|jdk|runtimes|image-configs|ssh-askpass|ssh-[0-9a-f-]{36}"
+          + "|tools|engines|old|arm64-java.tar.gz";
 
-  /// OpenSSH's `%C`.
+  /// OpenSSH's `%C`: earlier releases kept a login in a ControlMaster.
   private static final String CONTROL_SOCKET = "[0-9a-f]{40}";
+
+  /// A keeper ends by itself when its socket is gone.
+  private static final String CONNECTION = CONTROL_SOCKET + "|[0-9a-f-]+\\.login";
 
   /// Files that are shown as one line.
   record Group(String what, Path place, List<Path> paths) {}
@@ -51,11 +56,11 @@ record UninstallPlan(
     var prefix = givenPrefix.or(() -> ownPrefix);
     var plan =
         new UninstallPlan(
-            entries(user.runtime(), CONTROL_SOCKET),
+            entries(user.runtime(), CONNECTION),
             new ArrayList<>(),
             List.of(user.runtime(), user.cache()),
             new ArrayList<>());
-    plan.add("sockets", user.runtime(), entries(user.runtime(), CONTROL_SOCKET + "|.*\\.sock"));
+    plan.add("sockets", user.runtime(), entries(user.runtime(), CONNECTION + "|.*\\.sock"));
     plan.addCaches(environment, user);
     var shared = host.root().resolve("var/cache/skep");
     if (Files.isRegularFile(program) && Files.isWritable(shared) && !isNode(host)) {
@@ -75,6 +80,13 @@ record UninstallPlan(
     }
     plan.notes.add("swarms and their volumes stay: `skep bootstrap reset` removes skep from hosts");
     return plan;
+  }
+
+  /// The connections that only `ssh` can end.
+  List<Path> controlSockets() {
+    return connections.stream()
+        .filter(socket -> socket.getFileName().toString().matches(CONTROL_SOCKET))
+        .toList();
   }
 
   private static Optional<Path> prefixOf(Path program, Path root) {

@@ -88,9 +88,22 @@ final class UninstallCommandTest {
         .hasSize(others.size() + 2);
   }
 
+  /// A keeper ends when its socket is gone.
+  @Test
+  void a_kept_login_is_named_and_ended() throws IOException {
+    var socket = "home/.cache/skep/0123456789-abcdef0123.login";
+    create(socket);
+
+    var run = uninstallInstalled("--yes").exits(0);
+
+    assertThat(run.out()).contains("  kept SSH connections: 1\n");
+    assertThat(run.err()).isEmpty();
+    assertThat(files()).doesNotContain(socket);
+  }
+
   @Test
   void purge_leaves_nothing() throws IOException {
-    create("var/cache/skep/1-2-3-4-5-6-skep.aot");
+    create("var/cache/skep/1-2-3-4-5-6-skep.aot", "home/.cache/skep/image-configs");
 
     uninstallInstalled("--purge --yes").exits(0);
 
