@@ -26,8 +26,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @DeletesHosts
 class MixedVersionsTest {
-  /// A manager takes a snapshot after 5,000 commits. Each pair of writes is two.
-  private static final int PAIRS = 2_600;
+  /// A manager of level 0 takes a snapshot after 5,000 commits, and later ones after 1,000.
+  private static final int MOST_COMMITS = 6_000;
+
+  /// This build keeps 100 entries from before its snapshot. A follower that lacks more gets the
+  /// snapshot.
+  private static final int FEWEST_COMMITS = 200;
 
   private static final Duration SOON = Duration.ofMinutes(2);
   private static final Pattern TOKEN = Pattern.compile("\"(Worker|Manager)\":\"(SKEPTKN-[^\"]+)\"");
@@ -70,14 +74,14 @@ class MixedVersionsTest {
     var containers = containers();
 
     // A new manager reads an old one's snapshot and log, and follows an old leader.
-    writeMany();
+    writeUntilSnapshot(node("a"));
     node("b").restart(now);
     write();
 
     // A new manager leads old ones. The one that was away gets a snapshot from it.
     node("c").stop();
     lead("b");
-    writeMany();
+    writeUntilSnapshot(node("b"));
     node("c").start(old);
     write();
 
@@ -230,10 +234,21 @@ class MixedVersionsTest {
     create("after-" + created.size(), 0);
   }
 
-  private void writeMany() {
-    for (int i = 0; i < PAIRS; i++) {
-      ask("POST", "/services/create", spec("brief", 0));
-      ask("DELETE", "/services/brief", "");
+  /// A snapshot replaces the file of the log.
+  private void writeUntilSnapshot(Node leader) {
+    writeBriefly(leader, FEWEST_COMMITS);
+    var file = leader.logInode();
+    for (int commits = 0; leader.logInode().equals(file); commits += 100) {
+      assertThat(commits).as("commits without a snapshot").isLessThan(MOST_COMMITS);
+      writeBriefly(leader, 100);
+    }
+  }
+
+  /// Straight to the leader, because forwarding would double the time.
+  private void writeBriefly(Node leader, int commits) {
+    for (int i = 0; i < commits; i += 2) {
+      exchange(leader, "POST", "/services/create", spec("brief", 0));
+      exchange(leader, "DELETE", "/services/brief", "");
     }
   }
 
@@ -281,6 +296,9 @@ class MixedVersionsTest {
           try {
             return responses.add(exchange(node("worker"), method, target, body));
           } catch (UncheckedIOException notYet) {
+            return false;
+          } catch (IllegalStateException refused) {
+            assertThat(refused).hasMessageContaining("status=503");
             return false;
           }
         });
@@ -332,6 +350,10 @@ class MixedVersionsTest {
               MixedVersionsTest.this
                   .ask("GET", "/nodes/" + name, "")
                   .contains("\"Reachability\":\"reachable\""));
+    }
+
+    String logInode() {
+      return skep.shell(number, "stat -c %i /var/lib/skep/raft/raft.log").ok();
     }
 
     SwarmSocket socket() {
