@@ -133,7 +133,9 @@ final class ProjectUpgradeTest {
     var deployed = project(client + "up -p early");
 
     assertThat(deployed.ok()).contains(":8081");
-    project("RELEASE=2 " + client + "up -p early").ok();
+    var updated = project("RELEASE=2 " + client + "up -p early");
+    // An earlier leader may name no order for a service whose tasks it replaces.
+    assertThat(updated.ok() + updated.stderr()).contains("RELEASE").doesNotContain("no restart");
     // `up` returns when the new task serves, and the old one stops after that.
     Await.within(Skep.SOON, "the old task has ended", () -> skep.running("early_web", 1, 2) == 1);
     return deployed.stderr();
