@@ -6,8 +6,7 @@ import org.junit.jupiter.api.ClassOrderer;
 import org.junit.jupiter.api.ClassOrdererContext;
 
 /// Runs classes with the same {@link SharedSwarm} in a row, and those with {@link DeletesHosts}
-/// last. New hosts are expensive: each pulls its images and trains its AOT caches again, and runs
-/// commands slowly until then.
+/// last. New hosts are expensive: each boots and pulls its images again.
 public final class LabOrder implements ClassOrderer {
   @Override
   public void orderClasses(ClassOrdererContext context) {

@@ -83,7 +83,7 @@ record Operator(Path home, Path jar, Path sshConfig) {
     var command = new ArrayList<>(List.of("env", "HOME=" + home, "SKEP_SSH_CONFIG=" + sshConfig));
     command.add("SKEP_RUNTIME_MIRROR=off"); // unless the test has a TemurinServer
     command.addAll(environment);
-    command.addAll(Skep.launch(jar, words));
+    command.addAll(Skep.launchOften(jar, words));
     return command;
   }
 

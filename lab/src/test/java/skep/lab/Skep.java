@@ -207,6 +207,7 @@ record Skep(Lab lab) {
     if (INSTALLED.add(host.name())) {
       host.install(jar, "/usr/local/lib/skep.jar");
       host.install(command(), "/usr/local/bin/skep");
+      SharedAotCaches.install(host, jar);
       host.exec("docker", "pull", "-q", image("nginx")).ok();
     }
     host.exec(
@@ -237,7 +238,17 @@ record Skep(Lab lab) {
   /// A command line that runs a jar on this machine through its own launcher. It leaves no AOT
   /// cache behind.
   static List<String> launch(Path jar, String... words) {
-    var start = Stream.of("env", "SKEP_AOT=0", "SKEP_JAR=" + jar, "sh", launcherOf(jar).toString());
+    return launch("SKEP_AOT=0", jar, words);
+  }
+
+  /// The same for many commands. Those of the built jar share their AOT caches in `target`.
+  static List<String> launchOften(Path jar, String... words) {
+    var cache = "SKEP_CACHE=" + Path.of("target/aot").toAbsolutePath();
+    return jar.equals(jar()) ? launch(cache, jar, words) : launch(jar, words);
+  }
+
+  private static List<String> launch(String setting, Path jar, String... words) {
+    var start = Stream.of("env", setting, "SKEP_JAR=" + jar, "sh", launcherOf(jar).toString());
     return Stream.concat(start, Stream.of(words)).toList();
   }
 
