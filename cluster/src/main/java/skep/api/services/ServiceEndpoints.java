@@ -98,7 +98,11 @@ public final class ServiceEndpoints {
                     all,
                     id -> {
                       var written = writes.manager().state().service(id).map(Service::specVersion);
-                      return ApiResponse.json(200, new ServiceUpdated(all, written));
+                      return ApiResponse.json(
+                          200,
+                          call.isForDocker()
+                              ? new ServiceUpdated(all)
+                              : new ServiceUpdated(all, written));
                     }));
   }
 

@@ -29,6 +29,7 @@ import skep.api.NodeControl.NodeInfo;
 import skep.api.SampleSwarm;
 import skep.api.local.NodeApi;
 import skep.api.users.UserEndpoints.LoginAccount;
+import skep.client.ApiClient;
 import skep.client.ManagerReport;
 import skep.client.SwarmStatus;
 import skep.engine.Engine.Connection;
@@ -430,6 +431,18 @@ class SwarmApiTest {
       assertThat(call("POST", path, spec).text())
           .contains("m.digestauth.users may protect", "service web: route a.test is closed");
     }
+  }
+
+  @Test
+  void the_version_of_an_update_is_not_sent_to_dockers_clients() {
+    var spec = ModelJson.write(SampleSwarm.service("x", "web", 1).spec());
+    var update = request("POST", "/services/web/update?version=1", spec);
+    manager.write(draft -> draft.put(SampleSwarm.service("made-id", "written", 1)));
+
+    assertThat(api.handle(update).join().text()).contains("SkepSpecVersion");
+    assertThat(api.handle(update.withHeader(ApiClient.FOR_DOCKER, "1")).join().text())
+        .contains("Warnings")
+        .doesNotContain("Skep");
   }
 
   @Test
