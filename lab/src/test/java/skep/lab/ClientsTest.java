@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,13 +22,19 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ClientsTest {
   private static final Duration LIMIT = Duration.ofMinutes(3);
-  private static final Path RESOURCES = Path.of("src", "test", "resources").toAbsolutePath();
+
+  /// On host 1, which does not see a checkout in `/tmp`.
+  private static final Path RESOURCES = Path.of("/srv/clients");
+
   private static Skep skep;
 
   @BeforeAll
   static void form() {
     skep = Skep.onFreshHosts();
     skep.form("worker", "worker");
+    for (var name : List.of("swarm.yml", "prometheus.yml", "dashboards.py")) {
+      skep.host(1).install(Path.of("src/test/resources", name), RESOURCES + "/");
+    }
   }
 
   private static void assumeInstalled(String program) {

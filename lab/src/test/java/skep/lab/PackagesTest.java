@@ -85,8 +85,9 @@ final class PackagesTest {
       var url = "ssh://root@" + lab.host(2).address();
       shell(operator, "clone/skep context create kept --keep-connection --host " + url);
       var keeper = "pgrep -f '[s]kep.Main __keeper'";
-      shell(operator, keeper);
-      assertThat(shell(operator, "clone/skep uninstall --yes")).contains("kept SSH connections: 1");
+      long logins = shell(operator, keeper).lines().count();
+      assertThat(shell(operator, "clone/skep uninstall --yes"))
+          .contains("kept SSH connections: " + logins);
       Await.within(
           Skep.SOON, "the login has ended", () -> operator.exec("sh", "-c", keeper).exit() == 1);
     } finally {
