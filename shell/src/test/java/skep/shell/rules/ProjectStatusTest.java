@@ -102,6 +102,23 @@ final class ProjectStatusTest {
   }
 
   @Test
+  void a_stopped_service_is_failing_until_it_is_started() throws IOException {
+    var project =
+        ComposeDirectory.create(directory, "wiki").compose("services: {web: *base, db: *base}");
+    swarm.skep(in(project), "up").exits(0);
+
+    for (var stop : new String[] {"stop web", "compose stop web"}) {
+      swarm.skep(in(project), stop).exits(0);
+      assertThat(swarm.skep("status wiki").exits(1).out())
+          .containsPattern("health +FAILING +wiki_web is stopped")
+          .contains("$ skep start wiki_web\n");
+
+      swarm.skep("start wiki_web").exits(0);
+      assertThat(swarm.skep("status wiki").exits(10).out()).containsPattern("health +ok +2/2");
+    }
+  }
+
+  @Test
   void it_waits_for_few_round_trips() throws IOException {
     var project = ComposeDirectory.create(directory, "daily").compose("services: {web: *base}");
     swarm.skep(in(project), "up").exits(0);
