@@ -71,6 +71,8 @@ public final class AffectedVolumes {
             .filter(mount -> ProjectMount.of(mount).isPresent())
             .map(mount -> mount.source())
             .toList();
+    var oldFacts = new VolumeFacts(before);
+    var facts = new VolumeFacts(after);
     return names.stream()
         .map(
             name ->
@@ -79,20 +81,19 @@ public final class AffectedVolumes {
                     next.info(name),
                     before.object(Volume.KIND, name).isPresent(),
                     ofDirectories.contains(name),
-                    isGuess(before, after, name)))
+                    isGuess(oldFacts, facts, name)))
         .toList();
   }
 
   /// Whether the preview has chosen a project's new volume one of several possible nodes. The
   /// deployment chooses again, when images are built and dependencies are ready.
-  private static boolean isGuess(ClusterState before, ClusterState after, String name) {
-    var facts = new VolumeFacts(after);
+  private static boolean isGuess(VolumeFacts before, VolumeFacts facts, String name) {
     var users = facts.usersOf(name);
     return users.stream().anyMatch(user -> ComposeLabels.isMarked(user.service().labels()))
         && !facts.homes(name).isEmpty()
         && facts.homes(name).stream().allMatch(home -> home.state() == HomeState.NEW)
-        && new VolumeFacts(before).homes(name).isEmpty()
-        && after.nodes().values().stream()
+        && before.homes(name).isEmpty()
+        && facts.state().nodes().values().stream()
                 .filter(node -> users.stream().allMatch(user -> user.allows(node)))
                 .count()
             > 1;

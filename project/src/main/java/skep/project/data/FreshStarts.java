@@ -16,6 +16,7 @@ final class FreshStarts {
   private final Set<String> inFiles;
   private final List<DataMount> wanted;
   private final List<DataMount> former;
+  private final List<DataMount> deployed;
 
   /// A new volume in the place of data.
   ///
@@ -37,6 +38,10 @@ final class FreshStarts {
     this.swarm = swarm;
     this.inFiles = inFiles;
     this.wanted = wanted;
+    this.deployed =
+        swarm.servicesOf(project).stream()
+            .flatMap(service -> DataMount.of(service).stream())
+            .toList();
     this.former =
         swarm.formerMounts().stream()
             .filter(each -> each.isOf(project))
@@ -67,9 +72,8 @@ final class FreshStarts {
   private boolean isNew(DataMount mount) {
     return swarm.volumesOf(mount).stream()
             .allMatch(volume -> VolumeCensus.isLocal(volume) && !VolumeCensus.hasData(volume))
-        && swarm.servicesOf(project).stream()
-            .flatMap(service -> DataMount.of(service).stream())
-            .noneMatch(old -> old.hasPlaceOf(mount) && old.source().equals(mount.source()));
+        && deployed.stream()
+            .noneMatch(old -> old.source().equals(mount.source()) && old.hasPlaceOf(mount));
   }
 
   /// The service's own data at this path or, for a new service, that of one that has left the

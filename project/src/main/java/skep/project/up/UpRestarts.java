@@ -1,6 +1,9 @@
 package skep.project.up;
 
+import static java.util.stream.Collectors.groupingBy;
+
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -33,30 +36,50 @@ public record UpRestarts(SortedMap<String, Service> services) {
       Predicate<String> isForced,
       boolean keepsCompleted) {
     var services = new TreeMap<String, Service>();
+    var tasks = new TaskLists(context);
     for (var service : deployed) {
       var wanted = specs.services().get(service.name());
       // A restart of a scheduled job would be a run.
       if (wanted != null
           && service.schedule().isEmpty()
           && (isForced.test(service.name())
-              || hasExited(context, service, Stacks.isOneShot(wanted), keepsCompleted))) {
+              || hasExited(context, tasks, service, Stacks.isOneShot(wanted), keepsCompleted))) {
         services.put(service.name(), service);
       }
     }
     return new UpRestarts(services);
   }
 
+  /// Reads a stack's tasks once, and only if a service needs them.
+  private record TaskLists(ProjectContext context, Map<String, Map<String, List<Task>>> byStack) {
+    TaskLists(ProjectContext context) {
+      this(context, new TreeMap<>());
+    }
+
+    List<Task> of(Service service) {
+      return byStack
+          .computeIfAbsent(service.stack(), this::read)
+          .getOrDefault(service.id(), List.of());
+    }
+
+    private Map<String, List<Task>> read(String stack) {
+      return context.list(Task.class, Stacks.tasksOf(stack)).stream()
+          .collect(groupingBy(Task::serviceId));
+    }
+  }
+
   /// A job runs again only if it has failed and others await it.
   private static boolean hasExited(
-      ProjectContext context, Service service, boolean isOneShot, boolean keepsCompleted) {
+      ProjectContext context,
+      TaskLists all,
+      Service service,
+      boolean isOneShot,
+      boolean keepsCompleted) {
     var mode = service.spec().mode();
     if ((mode.isJob() && !isOneShot) || (mode.isReplicated() && mode.replicas() == 0)) {
       return false;
     }
-    var tasks =
-        context.list(Task.class, Stacks.tasksOf(service.stack())).stream()
-            .filter(task -> task.serviceId().equals(service.id()))
-            .toList();
+    var tasks = all.of(service);
     if (tasks.isEmpty() || tasks.stream().anyMatch(Task::isLive)) {
       return false;
     }

@@ -1,6 +1,7 @@
 package skep.shell.files;
 
 import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,13 +19,13 @@ import skep.client.ApiClient;
 import skep.node.Demo;
 import skep.shell.Run;
 
-/// The client's work for a project grows with its size, not with the square. Work is counted in
-/// allocated bytes, which the machine's load does not change.
+/// The work for a project, of the client and of the leader's preview, grows with its size, not with
+/// the square. Work is counted in allocated bytes, which the machine's load does not change.
 @Tag("slow")
 final class LargeUpTest {
   @TempDir Path directory;
 
-  private record Work(long first, long again) {}
+  private record Work(long preview, long first, long again) {}
 
   @Test
   void ten_times_the_services_with_volumes_take_about_ten_times_the_work() throws IOException {
@@ -34,6 +36,7 @@ final class LargeUpTest {
       var small = work(api, 50);
       var large = work(api, 500);
 
+      assertThat(large.preview()).isPositive().isLessThan(20 * small.preview());
       assertThat(large.first()).isLessThan(15 * small.first());
       assertThat(large.again()).isLessThan(15 * small.again());
     }
@@ -50,7 +53,21 @@ final class LargeUpTest {
                 .collect(joining("", "volumes:\n", ""));
     var file = Files.writeString(directory.resolve("compose.yaml"), text);
     var up = "up --no-wait --pull never -f %s -p p%d".formatted(file, services);
-    return new Work(allocated(api, up), allocated(api, up + " --dry-run"));
+    var before = allocatedByPreviews();
+    Run.live(api, up + " --dry-run").exits(0);
+    long preview =
+        allocatedByPreviews().entrySet().stream()
+            .mapToLong(thread -> thread.getValue() - before.getOrDefault(thread.getKey(), 0L))
+            .sum();
+    return new Work(preview, allocated(api, up), allocated(api, up + " --dry-run"));
+  }
+
+  /// By thread id, because an idle thread ends.
+  private static Map<Long, Long> allocatedByPreviews() {
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().equals("skep-preview"))
+        .collect(toMap(Thread::threadId, it -> threads.getThreadAllocatedBytes(it.threadId())));
   }
 
   private static long allocated(ApiClient api, String line) {
