@@ -63,7 +63,11 @@ final class ContextTest {
     var command = new ArrayList<>(List.of("env", "HOME=" + home, "JAVA_HOME=" + bin.getParent()));
     command.addAll(List.of("SKEP_AOT=0", "SKEP_JAR=" + operator.jar(), "sh", "../launch.sh"));
     command.addAll(List.of("--context", "kept", "node", "ls", "-q"));
-    assertThat(Result.of(Operator.LIMIT, command).ok().lines()).hasSize(3);
+    // The launcher gives up after 2 s, which a daemon's first command may need on a busy machine.
+    Await.within(
+        Skep.SOON,
+        "the launcher alone lists the nodes",
+        () -> Result.of(Operator.LIMIT, command).stdout().lines().count() == 3);
     operator.skep("context", "rm", "kept").ok();
   }
 

@@ -111,7 +111,9 @@ final class ProxiedHostTest {
   }
 
   private static void assertKillLeavesNoSsh(Operator operator) throws IOException {
-    var skep = new ProcessBuilder(operator.command(List.of("SKEP_HOST=ssh://root@box"))).start();
+    // A kept login outlives its command on purpose.
+    var own = List.of("SKEP_HOST=ssh://root@box", "SKEP_KEEP_CONNECTION=0");
+    var skep = new ProcessBuilder(operator.command(own)).start();
     List<ProcessHandle> helpers;
     try {
       skep.outputWriter().append("node ls\n").flush();
