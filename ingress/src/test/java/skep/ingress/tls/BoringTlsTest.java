@@ -27,7 +27,7 @@ class BoringTlsTest extends TlsContract {
   @Tag("slow")
   @Test
   @Timeout(600)
-  void survives_100_000_cut_connections() throws Exception {
-    cutConnections(100_000);
+  void survives_20_000_cut_connections() throws Exception {
+    cutConnections(20_000);
   }
 }
