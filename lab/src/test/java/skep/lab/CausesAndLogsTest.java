@@ -61,10 +61,12 @@ final class CausesAndLogsTest {
         2,
         counter,
         "echo >>/runs/n; n=$(wc -l </runs/n); echo run $n; [ $n -gt 50 ] && exec sleep 999; exit $((n % 5 > 0))");
-    create("hog", 1, "--limit-memory 16M --restart-condition none", "sleep 1; exec " + HOG);
-    create("parent", 1, "--limit-memory 16M", "sleep 1; " + HOG + "; exec sleep 999");
     create(
         "killed", 1, "--limit-memory 16M --restart-condition none", "sh -c 'kill -9 $$'; exit $?");
+    // Beside a real OOM kill on the same host, it would be "probably out of memory".
+    await("ps killed", "non-zero exit (137)\"");
+    create("hog", 1, "--limit-memory 16M --restart-condition none", "sleep 1; exec " + HOG);
+    create("parent", 1, "--limit-memory 16M", "sleep 1; " + HOG + "; exec sleep 999");
     create("talker", 1, "", "seq 60000; echo '{\"level\":50,\"msg\":\"the end\"}'; exec sleep 999");
 
     memory();
@@ -77,7 +79,6 @@ final class CausesAndLogsTest {
   private void memory() {
     await("ps hog", "non-zero exit (137): " + OOM);
     await("ps parent", "killed: " + OOM);
-    await("ps killed", "non-zero exit (137)\"");
     var _ = shown("ps hog parent killed");
     softly.assertThat(shown("why parent").stdout()).contains(OOM, "--limit-memory 32M parent");
     softly.assertThat(shown("changes parent").stdout()).contains("process killed", OOM);

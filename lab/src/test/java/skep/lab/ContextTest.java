@@ -56,7 +56,9 @@ final class ContextTest {
 
   /// The daemon of a host answers over a connection that is kept: what is in Java's place fails.
   private void answersWithoutJava(Operator operator, String url) {
-    operator.skep("context", "create", "kept", "--host", url, "--keep-connection").ok();
+    // The launcher is given no login whose configuration a variable has chosen.
+    var config = "--ssh-config=" + operator.sshConfig();
+    operator.skep("context", "create", "kept", "--host", url, config, "--keep-connection").ok();
     var java = operator.write("java", "#!/bin/sh\nexit 77\n");
     var bin = home.resolve("none/bin");
     Result.of(Operator.LIMIT, List.of("install", "-D", java.toString(), bin + "/java")).ok();
