@@ -3,10 +3,12 @@ package skep.orchestrator;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import skep.data.volumes.VolumeFacts;
 import skep.model.ClusterObject;
+import skep.model.ComposeLabels;
 import skep.model.Node;
 import skep.model.NodeVolumes;
 import skep.model.Service;
@@ -44,7 +46,7 @@ final class DirtyVolumes {
     switch (object) {
       case Volume volume -> {
         volumes.add(volume.name());
-        concernsAll |= !spec(before, volume).equals(spec(after, volume));
+        concernsAll |= !settings(before, volume).equals(settings(after, volume));
       }
       case NodeVolumes list -> addList(list);
       case VolumeMove move -> volumes.addAll(move.volumes().keySet());
@@ -73,8 +75,12 @@ final class DirtyVolumes {
     }
   }
 
-  private static VolumeSpec spec(ClusterState state, Volume volume) {
-    return state.object(Volume.KIND, volume.id()).map(Volume::spec).orElse(VolumeSpec.NONE);
+  /// Without the notes that `up` keeps in labels, which no reconciler reads.
+  private static VolumeSpec settings(ClusterState state, Volume volume) {
+    var spec = state.object(Volume.KIND, volume.id()).map(Volume::spec).orElse(VolumeSpec.NONE);
+    var labels = new TreeMap<>(spec.labels());
+    labels.keySet().removeIf(label -> label.startsWith(ComposeLabels.MARK + "."));
+    return new VolumeSpec(spec.driver(), spec.options(), labels);
   }
 
   private void addList(NodeVolumes list) {
