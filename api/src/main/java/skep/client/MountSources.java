@@ -15,6 +15,10 @@ public record MountSources(
   /// DeclaredVolumes}.
   public static final String PULL = "files.image-volumes";
 
+  /// Parameter of {@link #PULL}, with any value: until the result, which begins with `{`, the node
+  /// sends the state of the download every few seconds. Earlier versions send only the result.
+  public static final String WITH_PROGRESS = "progress";
+
   /// Transfer kind: the node reads an image's name and, on a second line, a user or nothing for the
   /// image's own. It returns `UID:GID`, or nothing if neither names a user that the image has. It
   /// fails if it lacks the image.

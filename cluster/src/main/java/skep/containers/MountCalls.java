@@ -5,6 +5,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import skep.access.ImageScope;
 import skep.api.ApiResponse;
@@ -29,6 +33,7 @@ import skep.model.TaskSpec;
 public record MountCalls(Engine engine) {
   public static final String PATH = "/local/mount-sources";
 
+  private static final int PROGRESS_SECONDS = 2;
   private static final String ID = "\\d{1,9}";
 
   public ApiResponse respond(String body) {
@@ -106,7 +111,8 @@ public record MountCalls(Engine engine) {
         throw new IOException(refusal.get());
       }
     }
-    pull(withLogin.apply(spec));
+    boolean isWatched = !grant.param(MountSources.WITH_PROGRESS).isEmpty();
+    pull(withLogin.apply(spec), isWatched ? Optional.of(stream) : Optional.empty());
     try {
       var found = declared(image).orElseThrow(() -> new IOException("no such image: " + image));
       stream.writeText(ModelJson.write(found));
@@ -117,6 +123,11 @@ public record MountCalls(Engine engine) {
 
   /// Gets the image as a task with this spec would.
   public void pull(TaskSpec spec) throws IOException {
+    pull(spec, Optional.empty());
+  }
+
+  /// Progress is written by this thread, so that a slow client does not hold up the Engine's.
+  private void pull(TaskSpec spec, Optional<TransferStream> watcher) throws IOException {
     var task =
         new Task(
             "pull",
@@ -135,13 +146,31 @@ public record MountCalls(Engine engine) {
             Optional.empty(),
             0);
     try {
-      engine.pull(task, _ -> {}).get();
+      var progress = new AtomicReference<>("");
+      var pulled = engine.pull(task, progress::set);
+      while (!awaitBriefly(pulled)) {
+        var text = String.valueOf(progress.get());
+        if (watcher.isPresent() && !text.isEmpty()) {
+          watcher.get().writeText(text);
+        }
+      }
     } catch (ExecutionException e) {
       throw new IOException(Failures.message(Optional.ofNullable(e.getCause()).orElse(e)), e);
     } catch (EngineException e) {
       throw new IOException(e.getMessage(), e);
     } catch (InterruptedException e) {
       throw Failures.interrupted("this node's daemon is stopping");
+    }
+  }
+
+  /// Returns whether the pull has ended.
+  private static boolean awaitBriefly(Future<?> pull)
+      throws ExecutionException, InterruptedException {
+    try {
+      pull.get(PROGRESS_SECONDS, TimeUnit.SECONDS);
+      return true;
+    } catch (TimeoutException _) {
+      return false;
     }
   }
 }

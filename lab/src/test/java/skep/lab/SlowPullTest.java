@@ -51,7 +51,7 @@ final class SlowPullTest {
 
       var up = skep.host(1).exec(LIMIT, "skep", "up", "-f", "/tmp/queued.yaml");
 
-      assertThat(up.ok())
+      assertThat(up.ok() + up.stderr())
           .doesNotContain("nothing arrived")
           .contains("downloading: queued behind other images");
       assertThat(skep.ok(1, "service", "ps", "-q", "queued_web")).hasLineCount(1);

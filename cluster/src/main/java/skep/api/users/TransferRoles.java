@@ -1,7 +1,6 @@
 package skep.api.users;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -90,8 +89,10 @@ public final class TransferRoles {
   /// The image of a pull is named in the stream, which only the node reads.
   private static Call withImageScope(ScopeQuery asked, TransferRequest request) {
     var scope = ModelJson.write(ImageScope.of(asked.user(), asked.state()));
-    var scoped =
-        new TransferRequest(request.node(), request.kind(), Map.of(ImageScope.PARAMETER, scope));
+    var params = new TreeMap<>(request.params());
+    params.keySet().retainAll(List.of(MountSources.WITH_PROGRESS));
+    params.put(ImageScope.PARAMETER, scope);
+    var scoped = new TransferRequest(request.node(), request.kind(), params);
     var call = asked.call();
     var http = call.request();
     return new Call(

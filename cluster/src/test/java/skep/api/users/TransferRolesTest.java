@@ -75,6 +75,13 @@ class TransferRolesTest {
   }
 
   @Test
+  void a_pull_keeps_its_request_for_progress_and_no_other_parameter() {
+    var asked = ask("new", MountSources.PULL, Map.of(MountSources.WITH_PROGRESS, "1", "x", "y"));
+
+    assertThat(asked.params()).containsOnlyKeys(MountSources.WITH_PROGRESS, ImageScope.PARAMETER);
+  }
+
+  @Test
   void a_node_that_would_ignore_the_scope_gets_no_pull() {
     assertThatThrownBy(() -> ask("old", MountSources.PULL, Map.of()))
         .hasMessageContaining("needs a newer version of skep");

@@ -4,6 +4,8 @@ import static java.util.stream.Collectors.joining;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -42,6 +44,7 @@ import skep.text.ImageName;
 import skep.text.JsonText;
 import skep.text.Value;
 import skep.tree.Utf8Paths;
+import skep.view.SafeText;
 
 /// Mounts a named volume at each `VOLUME` of an image that nothing else mounts. The scheduler must
 /// know of it before the first task, so an image that no node has is pulled on one.
@@ -50,6 +53,9 @@ import skep.tree.Utf8Paths;
 /// database's image never writes there, and a home would stop all deployments when its host dies.
 record ImageVolumeMounts(ProjectContext context, SwarmFacts facts, FilePlan plan) {
   private static final int NODES_TRIED = 3;
+
+  /// Between two lines about one download.
+  private static final Duration PROGRESS_PERIOD = Duration.ofSeconds(10);
 
   /// @param mayPull false for a dry run
   /// @return by service, what its image declares, where that is known
@@ -163,11 +169,22 @@ record ImageVolumeMounts(ProjectContext context, SwarmFacts facts, FilePlan plan
   /// @throws ApiException if the node cannot be reached
   private DeclaredVolumes pullOn(Node node, ServiceMounts service) throws IOException {
     sendLogin(node, image(service));
-    var request = new TransferRequest(node.id(), MountSources.PULL, Map.of());
+    var request =
+        new TransferRequest(node.id(), MountSources.PULL, Map.of(MountSources.WITH_PROGRESS, "1"));
     try (var stream = context.api().transfer(request)) {
       stream.writeText(
           JsonText.write(SpecJson.template(SpecJson.withImage(service.spec(), image(service)))));
-      return ModelJson.read(DeclaredVolumes.class, stream.readText());
+      var text = stream.readText();
+      var dueAt = Instant.MIN;
+      while (!text.startsWith("{")) {
+        var now = context.pacer().now();
+        if (!now.isBefore(dueAt)) {
+          dueAt = now.plus(PROGRESS_PERIOD);
+          context.warn(SafeText.line("%s  %s: %s".formatted(service.name(), node.name(), text)));
+        }
+        text = stream.readText();
+      }
+      return ModelJson.read(DeclaredVolumes.class, text);
     }
   }
 
