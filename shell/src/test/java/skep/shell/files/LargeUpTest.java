@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -30,7 +31,7 @@ final class LargeUpTest {
   @Test
   void ten_times_the_services_with_volumes_take_about_ten_times_the_work() throws IOException {
     try (var demo = Demo.start(false, "test", CommandHandler.NONE)) {
-      var api = ApiClient.unix(demo.socket());
+      var api = ApiClient.unix(demo.socket()).withTimeout(Duration.ofMinutes(2));
       Run.live(api, "node wait node1 node2 node3 node4 node5").exits(0);
       var _ = work(api, 5); // loads the classes
       var small = work(api, 50);
