@@ -42,10 +42,12 @@ final class CommandFrames implements LineSource {
   private final Thread thread;
   private volatile boolean hasBegun;
 
-  /// Frames that wait until it is known whether the output fits on the screen.
+  /// Frames that wait until it is known whether the daemon runs the command to its end.
   private final List<String> held = new ArrayList<>();
 
   private Optional<ScreenRows> rows = Optional.empty();
+  private boolean isDeferring;
+  private boolean isFollowing;
   private volatile boolean isGivenUp;
   private volatile boolean isClosed;
   private boolean isOver;
@@ -76,14 +78,33 @@ final class CommandFrames implements LineSource {
     return hasBegun;
   }
 
-  /// Holds output back as long as it fits on the screen. When it does not, the command is given up.
+  /// Holds all further output back until the exit. If it does not fit on the screen, the command is
+  /// given up.
   void hold(ScreenRows screen) {
     rows = Optional.of(screen);
   }
 
+  /// Holds back what `writes` prints until other output follows, so that the command can still be
+  /// given up.
+  void defer(Runnable writes) {
+    isDeferring = !hasBegun && !isFollowing;
+    try {
+      writes.run();
+    } finally {
+      isDeferring = false;
+    }
+  }
+
+  /// The command waits for a stream, maybe for long, so nothing is deferred any more.
+  void follow() {
+    isFollowing = true;
+    if (rows.isEmpty()) {
+      release();
+    }
+  }
+
   /// Sends what was held back.
-  void release() {
-    rows = Optional.empty();
+  private void release() {
     try {
       for (var frame : isGivenUp ? List.<String>of() : held) {
         hasBegun = true;
@@ -104,6 +125,7 @@ final class CommandFrames implements LineSource {
   }
 
   void exit(int code) {
+    release();
     end(EXIT, new byte[] {(byte) code});
   }
 
@@ -133,10 +155,11 @@ final class CommandFrames implements LineSource {
             if (isGivenUp) {
               return;
             }
-            if (rows.isEmpty()) {
+            if (rows.isEmpty() && !isDeferring) {
+              release();
               hasBegun = true;
               put(kind, bytes, from, length);
-            } else if (rows.get().fits(bytes, from, length)) {
+            } else if (rows.isEmpty() || rows.get().fits(bytes, from, length)) {
               held.add(frame(kind, bytes, from, length));
             } else {
               throw givenUp("the output is longer than the screen");

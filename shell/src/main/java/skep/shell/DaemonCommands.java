@@ -173,13 +173,7 @@ final class DaemonCommands implements CommandHandler {
       return command.applyAsInt(console);
     }
     output.hold(new ScreenRows(() -> ScreenRows.size(console.environment())));
-    try {
-      return command.applyAsInt(console);
-    } finally {
-      console.out().flush();
-      console.err().flush();
-      output.release();
-    }
+    return command.applyAsInt(console);
   }
 
   private void follow(AtomicReference<Semaphore> permit) {

@@ -63,7 +63,7 @@ final class DaemonReads implements Api, AutoCloseable {
           .ifPresent(
               stale -> {
                 hasWarned = true;
-                warnings.accept("warning: " + stale.text());
+                output.defer(() -> warnings.accept("warning: " + stale.text()));
               });
     }
     return text;
@@ -99,7 +99,10 @@ final class DaemonReads implements Api, AutoCloseable {
   public LineFeed stream(ApiPath path) {
     onStream.run();
     return switch (answer(path).body()) {
-      case Body.Lines(var source) -> new SourceFeed(source);
+      case Body.Lines(var source) -> {
+        output.follow();
+        yield new SourceFeed(source);
+      }
       case Body.Text _, Body.Bytes _ -> throw output.givenUp("no lines at " + path);
     };
   }

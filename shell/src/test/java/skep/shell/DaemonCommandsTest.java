@@ -13,7 +13,9 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.api.ApiResponse;
 import skep.api.ApiResponse.Body;
+import skep.api.ReadAccess;
 import skep.text.ShellWords;
 
 /// What a daemon prints for a command is what a process of its own prints.
@@ -33,6 +36,7 @@ class DaemonCommandsTest {
   private static final String PROGRAM = ProgramIdentity.file(JAR);
 
   private final SampleSwarm swarm = new SampleSwarm();
+  private ReadAccess reads = swarm.reads();
   private final DaemonCommands commands =
       new DaemonCommands(JAR, InstantSource.fixed(SampleSwarm.NOW), () -> "1.2.3");
 
@@ -112,6 +116,39 @@ class DaemonCommandsTest {
     assertThat(ran("__complete -- --context ''").isElsewhere).isTrue();
   }
 
+  /// The launcher runs a command only if the daemon has printed nothing of it.
+  @Test
+  void a_warning_of_stale_data_does_not_keep_a_command_in_the_daemon() throws Exception {
+    reads = stale(reads);
+    var screen = Map.of("terminal", "1", "TERM", "xterm", "COLUMNS", "200", "LINES", "50");
+
+    var shortName = printed("service ps db", Map.of("project", "?"));
+
+    assertThat(shortName.err).isEmpty();
+    assertThat(shortName.isElsewhere).isTrue();
+    for (var list : List.of(ran("service ls"), printed("service ls", screen))) {
+      assertThat(list.err).startsWith("warning: no leader: as of ").hasLineCount(1);
+      assertThat(list.out).startsWith("ID");
+    }
+    assertThat(ran("service ls -q --filter name=nosuch").err).startsWith("warning: no leader");
+  }
+
+  private static ReadAccess stale(ReadAccess current) {
+    return new ReadAccess() {
+      @Override
+      public CompletableFuture<ApiResponse> get(String pathAndQuery) {
+        return current
+            .get(pathAndQuery)
+            .thenApply(it -> it.withHeader("Skep-Linearizable", "false"));
+      }
+
+      @Override
+      public Optional<LocalCopy> copy() {
+        return current.copy();
+      }
+    };
+  }
+
   @Test
   void a_table_is_as_wide_as_the_operators_terminal() throws Exception {
     var wide = printed("service ls", Map.of("terminal", "1", "COLUMNS", "200"));
@@ -184,7 +221,7 @@ class DaemonCommandsTest {
     settings.forEach((name, value) -> entries.add(name + "=" + value));
     entries.add("");
     entries.addAll(ShellWords.split(line));
-    return commands.answer(String.join("\0", entries) + "\0", swarm.reads());
+    return commands.answer(String.join("\0", entries) + "\0", reads);
   }
 
   /// What the launcher makes of the frames.

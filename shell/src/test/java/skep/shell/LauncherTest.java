@@ -77,7 +77,9 @@ class LauncherTest {
             .timeout(Duration.ofSeconds(60))
             .run()
             .requireExit();
-    return new Result(result.code(), result.stdout(), result.stderr());
+    // A long pause of this JVM makes the managers elect a leader anew.
+    var errors = result.stderr().replaceFirst("^warning: no (leader|quorum): as of .*\n", "");
+    return new Result(result.code(), result.stdout(), errors);
   }
 
   private static List<String> shells() {
@@ -123,7 +125,9 @@ class LauncherTest {
 
     for (var name : List.of("name: blog", "name: ${NAME}", "'name': blog")) {
       Files.writeString(file, services + name);
-      assertThat(inspect(root, "shop", "web").exit()).as(name).isEqualTo(JAVA);
+      assertThat(inspect(root, "shop", "web"))
+          .as(name)
+          .isEqualTo(new Result(JAVA, "a JVM started\n", ""));
     }
     Files.writeString(root.resolve("compose.yml"), services + "name: shop");
     assertThat(inspect(root, ".", "web")).isEqualTo(found);
