@@ -217,8 +217,11 @@ final class RouteCheck {
             StatusTopic.CERTIFICATE, host, FAILING, "being ordered for " + host, inspection(route));
       } else if (route.state().equals(RouteInfo.NO_CERTIFICATE)) {
         sheet.add(StatusTopic.CERTIFICATE, host, FAILING, "none for " + host, inspection(route));
-      } else {
+      } else if (host.startsWith("*")) {
+        // Its hosts may each have a certificate of their own.
         sheet.add(StatusTopic.CERTIFICATE, host, NOTE, "none for " + host, "");
+      } else {
+        sheet.unknown(StatusTopic.CERTIFICATE, "none found for " + host, "skep certificate ls");
       }
     }
     long count = valid.stream().distinct().count();
