@@ -13,9 +13,8 @@ import java.time.Duration;
 import java.util.List;
 
 /// Gives a new host the AOT caches that a host in service has. Otherwise each host would train its
-/// own, and until then its commands and its daemon would take about twice the CPU time. The
-/// launcher trains them once for each build, on the first host. Hosts that `bootstrap` sets up
-/// start without.
+/// own beside the test. The launcher trains them once for each build, on the first host. Hosts that
+/// `bootstrap` sets up start without.
 final class SharedAotCaches {
   private static final Duration TRAINING_LIMIT = Duration.ofMinutes(5);
 
