@@ -62,7 +62,10 @@ final class WaysOutTest {
     assertThat(skep.ok(1, "node", "ls").lines()).hasSize(3);
     skep.host(3).start();
     skep.startDaemon(3);
-    assertThat(skep.typed(3, "swarm leave -f").ok()).startsWith("Node left the swarm.");
+    Await.within(
+        DOWN,
+        "the removed node has left by itself",
+        () -> skep.typed(3, "info").stdout().contains("Swarm: inactive"));
     skep.join(3, "manager");
     assertThat(row("docker-node03")).contains(" Reachable ");
 
