@@ -217,7 +217,7 @@ final class PowerCutTest {
     new PowerCuts(
             host,
             _ -> {
-              awaitReady(host, 1);
+              awaitTask(host);
               Await.within(TIMEOUT, "no backup runs", () -> sh(host, isIdle).equals("0"));
             })
         .afterEach(
@@ -236,8 +236,8 @@ final class PowerCutTest {
   void backup_to_a_file_and_restore() {
     var host = hostWithVolume();
     var saved = checksums(host);
-    var cuts = new PowerCuts(host, _ -> awaitReady(host, 1));
-    cuts.afterEach(
+    new PowerCuts(host, _ -> awaitTask(host))
+        .afterEach(
             on(host, "volume backup --max-pause 1m data /root/data.tar"),
             wrote(COPIES, "*/whole.json"))
         .ok();
@@ -271,7 +271,7 @@ final class PowerCutTest {
     // Without a task, because the start of a container would sync the disk.
     sh(host, "skep service rm app");
     Await.within(TIMEOUT, "the task is gone", () -> sh(host, "docker ps -aq").isEmpty());
-    cuts.afterEach(restore).ok();
+    new PowerCuts(host, _ -> awaitReady(host, 1)).afterEach(restore).ok();
     assertThat(checksums(host)).isEqualTo(saved);
   }
 
@@ -287,6 +287,12 @@ final class PowerCutTest {
     var generation = "skep volume inspect -f '{{range .Copies}}{{.Generation}}{{end}}' data";
     Await.within(TIMEOUT, "the volume is marked", () -> sh(host, generation).matches("\\d+"));
     return host;
+  }
+
+  /// A backup fails if a container starts during it, as one does after a boot.
+  private static void awaitTask(Host host) {
+    awaitReady(host, 1);
+    inTask(host, "true");
   }
 
   private static String checksums(Host host) {
