@@ -39,7 +39,12 @@ import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import skep.Await;
 import skep.ingress.DataPath.DataPathSettings;
+import skep.ingress.http2.HeadEncoder;
+import skep.ingress.http2.Http2Session;
 import skep.ingress.linux.LinuxDataPath;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
@@ -183,6 +188,30 @@ class Http2RoutesTest extends DataPathFixture {
 
   private long active() {
     return path.routes().stream().mapToLong(RouteCounters::active).sum();
+  }
+
+  /// curl does not retry a request that a new connection has refused.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_replaced_proxy_serves_the_first_request_of_a_connection(boolean hasBegun)
+      throws IOException {
+    var old = (LinuxDataPath) path;
+    try (var socket = Client.connect(port)) {
+      var peer = new Http2Peer(socket, Http2Session.client(new HeadEncoder()));
+      if (hasBegun) {
+        peer.flush();
+      }
+      await("it is accepted", () -> old.drain(Duration.ZERO) == 1);
+
+      old.stopAccepting();
+      assertThat(old.drain(Duration.ZERO)).isOne();
+      var stream = peer.session().open();
+      peer.write(stream, "GET /a HTTP/1.1\r\nHost: plain.test\r\n\r\n");
+
+      assertThat(peer.readTo(stream, "GET /a plain.test http")).startsWith("HTTP/1.1 200");
+      assertThat(peer.session().isLeaving()).isTrue();
+      assertThat(old.drain(Await.LIMIT)).isZero();
+    }
   }
 
   @Test

@@ -9,6 +9,7 @@ final class Http2ServerConnection extends Http2Connection {
   private static final long IDLE_NANOS = 75_000_000_000L;
 
   private final RequestOrigin peer;
+  private boolean hasRequest;
 
   private Http2ServerConnection(ServerConnection before, RequestOrigin peer) {
     super(before);
@@ -29,6 +30,19 @@ final class Http2ServerConnection extends Http2Connection {
     var bytes = new Http2ByteStream(this, stream);
     var request = ServerConnection.begin(http, bytes, peer);
     stream.listen(() -> bytes.tell(request));
+    hasRequest = true;
+    if (http.isLeaving()) {
+      leave();
+    }
+  }
+
+  /// Waits for the first request, since clients such as curl retry only on a connection that they
+  /// have used before.
+  @Override
+  void leave() {
+    if (hasRequest) {
+      super.leave();
+    }
   }
 
   @Override
