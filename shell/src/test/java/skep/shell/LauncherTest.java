@@ -77,7 +77,7 @@ class LauncherTest {
             .timeout(Duration.ofSeconds(60))
             .run()
             .requireExit();
-    // A long pause of this JVM makes the managers elect a leader anew.
+    // A long pause of this JVM makes the managers elect a new leader.
     var errors = result.stderr().replaceFirst("^warning: no (leader|quorum): as of .*\n", "");
     return new Result(result.code(), result.stdout(), errors);
   }

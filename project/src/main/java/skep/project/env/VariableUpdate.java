@@ -3,7 +3,6 @@ package skep.project.env;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import skep.client.ApiException;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.StackSpecs;
 import skep.project.image.ImagePins;
@@ -12,6 +11,7 @@ import skep.project.image.RegistryImages;
 import skep.project.kit.Exit;
 import skep.project.kit.ProjectContext;
 import skep.project.kit.UserError;
+import skep.project.kit.VersionConflicts;
 import skep.project.stack.StackWrite;
 
 /// Changes a project's variables together with the services that use them.
@@ -23,8 +23,6 @@ public record VariableUpdate(
     List<String> removed,
     boolean interrupts,
     boolean isDry) {
-  /// A rollout changes the versions of its services several times.
-  private static final int ATTEMPTS = 8;
 
   /// @param specs of the services that use the variables
   /// @param notes for people
@@ -38,32 +36,24 @@ public record VariableUpdate(
 
   /// Plans again if somebody else has changed the project meanwhile.
   public SentVariables send(ProjectContext context) {
-    for (int attempt = 1; ; attempt++) {
-      var project = DeployedProject.read(context, stack);
-      var unknown =
-          removed.stream().filter(name -> !project.variables().values().containsKey(name)).toList();
-      if (!unknown.isEmpty()) {
-        throw new UserError(
-            Exit.NOT_FOUND,
-            "%s has no stored variable %s".formatted(stack, String.join(", ", unknown)),
-            "see `skep env ls -p %s`; nothing was changed".formatted(stack));
-      }
-      var plan = new VariablePlan(project, set, removed);
-      var specs = pinned(context, plan);
-      try {
-        var changes =
-            new StackWrite(specs)
-                .with(plan.change())
-                .interrupting(interrupts)
-                .dry(isDry)
-                .send(context);
-        return new SentVariables(specs, changes, List.copyOf(plan.notes()));
-      } catch (ApiException e) {
-        if (attempt == ATTEMPTS || e.kind().filter("OUT_OF_SEQUENCE"::equalsIgnoreCase).isEmpty()) {
-          throw e;
-        }
-      }
+    return VersionConflicts.retried(() -> planAndSend(context));
+  }
+
+  private SentVariables planAndSend(ProjectContext context) {
+    var project = DeployedProject.read(context, stack);
+    var unknown =
+        removed.stream().filter(name -> !project.variables().values().containsKey(name)).toList();
+    if (!unknown.isEmpty()) {
+      throw new UserError(
+          Exit.NOT_FOUND,
+          "%s has no stored variable %s".formatted(stack, String.join(", ", unknown)),
+          "see `skep env ls -p %s`; nothing was changed".formatted(stack));
     }
+    var plan = new VariablePlan(project, set, removed);
+    var specs = pinned(context, plan);
+    var changes =
+        new StackWrite(specs).with(plan.change()).interrupting(interrupts).dry(isDry).send(context);
+    return new SentVariables(specs, changes, List.copyOf(plan.notes()));
   }
 
   private static StackSpecs pinned(ProjectContext context, VariablePlan plan) {

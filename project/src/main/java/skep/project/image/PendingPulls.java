@@ -7,6 +7,7 @@ import skep.compose.StackSpecs;
 import skep.model.ComposeLabels;
 import skep.model.Service;
 import skep.project.kit.ProjectContext;
+import skep.project.kit.VersionConflicts;
 import skep.project.stack.SpecJson;
 import skep.text.ImageName;
 
@@ -22,17 +23,22 @@ public final class PendingPulls {
   public static boolean store(ProjectContext context, Service service, String image) {
     boolean isNew = !service.spec().taskTemplate().containerSpec().image().equals(image);
     if (!service.labels().getOrDefault(LABEL, "").equals(isNew ? image : "")) {
-      var document = context.get("services", service.id());
-      var spec = document.get("Spec");
-      context.post(
-          ApiPath.of("services", service.id(), "update")
-              .with("version", document.at("Version.Index").text())
-              .with("registryAuthFrom", "spec"),
-          isNew
-              ? SpecJson.withLabel(spec, LABEL, image)
-              : SpecJson.withoutLabels(spec, LABEL::equals));
+      VersionConflicts.retry(() -> setLabel(context, service.id(), isNew ? image : ""));
     }
     return isNew;
+  }
+
+  /// @param image empty removes the label
+  private static void setLabel(ProjectContext context, String serviceId, String image) {
+    var document = context.get("services", serviceId);
+    var spec = document.get("Spec");
+    context.post(
+        ApiPath.of("services", serviceId, "update")
+            .with("version", document.at("Version.Index").text())
+            .with("registryAuthFrom", "spec"),
+        image.isEmpty()
+            ? SpecJson.withoutLabels(spec, LABEL::equals)
+            : SpecJson.withLabel(spec, LABEL, image));
   }
 
   /// Pins the tags that have no digest yet, and were pulled.

@@ -16,6 +16,7 @@ import skep.model.StackOrigin;
 import skep.project.kit.Exit;
 import skep.project.kit.ProjectContext;
 import skep.project.kit.UserError;
+import skep.project.kit.VersionConflicts;
 import skep.project.stack.StackBasis.OutdatedPlan;
 import skep.text.JsonText;
 import skep.text.Value;
@@ -111,7 +112,7 @@ public final class StackWrite {
     try {
       return ModelJson.read(StackChanges.class, context.api().post(path, text));
     } catch (ApiException e) {
-      if (hasBasis && e.kind().filter("OUT_OF_SEQUENCE"::equalsIgnoreCase).isPresent()) {
+      if (hasBasis && VersionConflicts.isConflict(e)) {
         throw new OutdatedPlan();
       }
       if (e.status() == NOT_FOUND && "page not found".equals(e.getMessage())) {

@@ -15,6 +15,7 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.project.kit.ProjectContext;
+import skep.project.kit.VersionConflicts;
 import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
 import skep.text.JsonText;
@@ -112,7 +113,7 @@ public record UpRestarts(SortedMap<String, Service> services) {
             context.line("restarting " + name);
           }
           if (!changed.containsKey(name)) {
-            restart(context, old);
+            VersionConflicts.retry(() -> restart(context, old));
           }
           restarted.put(name, old.id());
         });

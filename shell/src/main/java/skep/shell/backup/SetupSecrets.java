@@ -12,9 +12,9 @@ import skep.client.DryRun;
 import skep.client.UnreachableException;
 import skep.model.ModelJson;
 import skep.project.kit.ProjectContext;
+import skep.project.kit.SpecUpdate;
 import skep.project.kit.UserError;
 import skep.project.volume.BackupClient;
-import skep.text.JsonText;
 import skep.text.Value;
 
 /// The secrets of one `skep backup --setup`. They are on trial until a backup has worked with them,
@@ -54,11 +54,9 @@ final class SetupSecrets implements AutoCloseable {
 
   /// Nobody can read a secret, but a dry run tells whether this data would change it.
   private boolean has(Value secret, String data) {
-    var path =
-        ApiPath.of("secrets", secret.get("ID").text(), "update")
-            .with("version", secret.at("Version.Index").text())
-            .with("dryRun", "1");
-    var response = context.api().post(path, JsonText.write(secret.get("Spec").with("Data", data)));
+    var spec = secret.get("Spec").with("Data", data);
+    var response =
+        SpecUpdate.of("secrets", secret).send(context, spec, path -> path.with("dryRun", "1"));
     return ModelJson.read(DryRun.class, response).changes().isEmpty();
   }
 

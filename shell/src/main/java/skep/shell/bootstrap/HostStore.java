@@ -15,6 +15,7 @@ import skep.project.kit.Api;
 import skep.project.kit.Exit;
 import skep.project.kit.UserDirectories;
 import skep.project.kit.UserError;
+import skep.project.kit.VersionConflicts;
 import skep.shell.context.ClaimedName;
 import skep.shell.context.ConnectionNotes;
 import skep.shell.context.Contexts;
@@ -29,7 +30,6 @@ import skep.text.JsonText;
 record HostStore(Api api) {
   private static final ApiPath PATH = ApiPath.of("skep", "hosts");
   private static final Duration TIMEOUT = Duration.ofSeconds(45);
-  private static final int ATTEMPTS = 3;
 
   static HostStore on(RemoteHost manager) {
     return new HostStore(
@@ -97,20 +97,14 @@ record HostStore(Api api) {
 
   /// Applies a change to the latest list, again if another administrator wrote in between.
   void update(Function<HostRoster, HostList> change) {
-    for (int attempt = 1; ; attempt++) {
-      var before = read();
-      var after = change.apply(before);
-      try {
-        if (!after.equals(before.list())) {
-          api.post(PATH, ModelJson.write(after));
-        }
-        return;
-      } catch (ApiException e) {
-        if (attempt == ATTEMPTS || e.kind().filter("OUT_OF_SEQUENCE"::equals).isEmpty()) {
-          throw e;
-        }
-      }
-    }
+    VersionConflicts.retry(
+        () -> {
+          var before = read();
+          var after = change.apply(before);
+          if (!after.equals(before.list())) {
+            api.post(PATH, ModelJson.write(after));
+          }
+        });
   }
 
   /// Whether the daemon lacks the route, or another manager lacks the feature.

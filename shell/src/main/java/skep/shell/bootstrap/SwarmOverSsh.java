@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
@@ -20,6 +21,7 @@ import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.UnreachableException;
+import skep.project.kit.VersionConflicts;
 import skep.shell.context.RemoteDaemon.ApiOverSsh;
 import skep.text.JsonText;
 import skep.text.Value;
@@ -104,25 +106,34 @@ final class SwarmOverSsh implements SwarmAdmin {
 
   @Override
   public void promote(RemoteHost manager, String node) throws HostException {
-    update(manager, node, "Role", Value.of("manager"));
+    update(manager, node, spec -> spec.with("Role", "manager"));
   }
 
   @Override
   public void label(RemoteHost manager, String node, Work.Label work) throws HostException {
-    var labels = texts(get(manager, ApiPath.of("nodes", node)).at("Spec.Labels"));
-    labels.putAll(work.labels());
-    var fields = new TreeMap<String, Value>();
-    labels.forEach((name, text) -> fields.put(name, Value.of(text)));
-    update(manager, node, "Labels", new Value.Fields(fields));
+    update(
+        manager,
+        node,
+        spec -> {
+          var labels = new TreeMap<>(spec.get("Labels").fields());
+          work.labels().forEach((name, text) -> labels.put(name, Value.of(text)));
+          return spec.with("Labels", new Value.Fields(labels));
+        });
   }
 
-  private static void update(RemoteHost manager, String node, String field, Value value)
+  /// A node changes by itself, most of all just after it has joined: then the edit is made again.
+  private static void update(RemoteHost manager, String node, UnaryOperator<Value> edit)
       throws HostException {
-    var now = get(manager, ApiPath.of("nodes", node));
-    post(
-        manager,
-        ApiPath.of("nodes", node, "update").with("version", now.at("Version.Index").text()),
-        JsonText.write(now.at("Spec").with(field, value)));
+    answer(
+        () ->
+            VersionConflicts.retried(
+                () -> {
+                  var now = JsonText.read(read(manager, ApiPath.of("nodes", node)));
+                  var path =
+                      ApiPath.of("nodes", node, "update")
+                          .with("version", now.at("Version.Index").text());
+                  return write(manager, path, JsonText.write(edit.apply(now.get("Spec"))));
+                }));
   }
 
   @Override
@@ -190,7 +201,7 @@ final class SwarmOverSsh implements SwarmAdmin {
     }
     // a manager gives up its part before it leaves, so that the others do not miss it
     if (membership.isManager() && !others.isEmpty()) {
-      update(others.getFirst(), membership.node(), "Role", Value.of("worker"));
+      update(others.getFirst(), membership.node(), spec -> spec.with("Role", "worker"));
       await(() -> !membership(host).isManager(), "it is still a manager");
     }
     post(host, ApiPath.of("swarm", "leave").with("force", "true"), "");
@@ -232,7 +243,7 @@ final class SwarmOverSsh implements SwarmAdmin {
   /// the others could not continue.
   void remove(RemoteHost manager, NodeRow node) throws HostException {
     if (node.isManager()) {
-      update(manager, node.id(), "Role", Value.of("worker"));
+      update(manager, node.id(), spec -> spec.with("Role", "worker"));
       await(
           () ->
               get(manager, ApiPath.of("nodes", node.id()))
@@ -247,7 +258,7 @@ final class SwarmOverSsh implements SwarmAdmin {
   /// Moves the tasks of a node to others; returns when none runs there, or when the node is down
   /// and so cannot report that.
   void drain(RemoteHost manager, String node) throws HostException {
-    update(manager, node, "Availability", Value.of("drain"));
+    update(manager, node, spec -> spec.with("Availability", "drain"));
     await(
         () ->
             nodes(manager).stream().noneMatch(row -> row.id().equals(node) && row.isReady())
@@ -286,17 +297,22 @@ final class SwarmOverSsh implements SwarmAdmin {
   }
 
   private static Value get(RemoteHost host, ApiPath path) throws HostException {
-    return JsonText.read(
-        answer(() -> api(host).withTimeout(READ_TIMEOUT).get(path.toString()).body()));
+    return JsonText.read(answer(() -> read(host, path)));
   }
 
   private static void post(RemoteHost host, ApiPath path, String json) throws HostException {
-    answer(
-        () ->
-            api(host)
-                .withTimeout(MEMBERSHIP_TIMEOUT)
-                .post(path.toString(), json, UUID.randomUUID().toString())
-                .body());
+    answer(() -> write(host, path, json));
+  }
+
+  private static String read(RemoteHost host, ApiPath path) {
+    return api(host).withTimeout(READ_TIMEOUT).get(path.toString()).body();
+  }
+
+  private static String write(RemoteHost host, ApiPath path, String json) {
+    return api(host)
+        .withTimeout(MEMBERSHIP_TIMEOUT)
+        .post(path.toString(), json, UUID.randomUUID().toString())
+        .body();
   }
 
   private static String answer(Supplier<String> call) throws HostException {

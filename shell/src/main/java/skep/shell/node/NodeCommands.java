@@ -9,11 +9,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.model.Node;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
+import skep.project.kit.VersionConflicts;
 import skep.project.volume.VolumeClient;
 import skep.shell.flags.Environment;
 import skep.shell.format.Listing;
@@ -36,7 +36,6 @@ import skep.view.NodeHealth;
 
 /// `skep node ...`.
 public final class NodeCommands {
-  private static final int UPDATE_ATTEMPTS = 3;
   private static final List<String> FILTERS =
       List.of("id", "label", "membership", "name", "node.label", "role");
 
@@ -245,21 +244,14 @@ public final class NodeCommands {
   /// A node changes by itself too, as when it comes and goes: then the edit is made on what it has
   /// become.
   static void update(CommandContext context, String name, UnaryOperator<Value> edit) {
-    for (int attempt = 1; ; attempt++) {
-      var node = fetch(context, name);
-      var path =
-          ApiPath.of("nodes", node.get("ID").text(), "update")
-              .with("version", node.at("Version.Index").text());
-      try {
-        context.api().post(path, JsonText.write(edit.apply(node.get("Spec"))));
-        return;
-      } catch (ApiException e) {
-        boolean isMoved = e.kind().filter("OUT_OF_SEQUENCE"::equals).isPresent();
-        if (!isMoved || attempt == UPDATE_ATTEMPTS) {
-          throw e;
-        }
-      }
-    }
+    VersionConflicts.retry(
+        () -> {
+          var node = fetch(context, name);
+          var path =
+              ApiPath.of("nodes", node.get("ID").text(), "update")
+                  .with("version", node.at("Version.Index").text());
+          context.api().post(path, JsonText.write(edit.apply(node.get("Spec"))));
+        });
   }
 
   /// The node's document; `self` is the one whose daemon answers.

@@ -18,6 +18,7 @@ import skep.client.ApiPath;
 import skep.model.Service;
 import skep.model.StoredFile;
 import skep.project.kit.Exit;
+import skep.project.kit.SpecUpdate;
 import skep.project.kit.UserError;
 import skep.project.kit.UserError.FileTrouble;
 import skep.project.rollout.AwaitedService;
@@ -167,10 +168,8 @@ public record FileCommands(String noun) {
     if (arguments.positionals().size() == 2) {
       spec = spec.with("Data", data(arguments.positional(1)));
     }
-    var path =
-        ApiPath.of(noun + "s", before.get("ID").text(), "update")
-            .with("version", before.at("Version.Index").text());
-    context.post(isRolled ? path.with("roll", "1") : path, spec);
+    SpecUpdate.of(noun + "s", before)
+        .send(context, spec, path -> isRolled ? path.with("roll", "1") : path);
     context.line(name);
     var file = context.get(noun + "s", name);
     var users = new TreeMap<String, String>();

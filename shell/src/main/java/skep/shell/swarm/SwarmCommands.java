@@ -10,6 +10,7 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.model.AddressPool;
 import skep.project.kit.Exit;
+import skep.project.kit.SpecUpdate;
 import skep.project.kit.UserError;
 import skep.shell.ingress.IngressCommands.IngressSettings;
 import skep.shell.kit.Arguments;
@@ -262,13 +263,8 @@ public final class SwarmCommands {
 
   private static void rotate(CommandContext context, String role) {
     var swarm = swarm(context);
-    context
-        .api()
-        .post(
-            ApiPath.of("swarm", "update")
-                .with("version", swarm.at("Version.Index").text())
-                .with("rotate" + OutputFlags.capital(role) + "Token", "true"),
-            JsonText.write(swarm.get("Spec")));
+    var flag = "rotate" + OutputFlags.capital(role) + "Token";
+    SpecUpdate.ofSwarm(swarm).send(context, swarm.get("Spec"), path -> path.with(flag, "true"));
   }
 
   private static Exit runLeave(CommandContext context, Arguments arguments) {

@@ -19,6 +19,7 @@ import skep.model.Node.NodeState;
 import skep.model.Service;
 import skep.model.SocketAccess;
 import skep.project.kit.Exit;
+import skep.project.kit.SpecUpdate;
 import skep.project.kit.UserError;
 import skep.project.kit.UserError.FileTrouble;
 import skep.project.kit.Wait;
@@ -172,7 +173,7 @@ public final class SwarmTrustCommands {
             .with("CAConfig.SigningCACert", file(arguments, "--ca-cert"))
             .with("CAConfig.SigningCAKey", file(arguments, "--ca-key"))
             .with("CAConfig.ForceRotate", swarm.at("Spec.CAConfig.ForceRotate").number() + 1);
-    post(context, swarm, settings(spec, arguments), List.of());
+    SpecUpdate.ofSwarm(swarm).send(context, settings(spec, arguments), path -> path);
     if (arguments.isOn("--detach")) {
       return Exit.OK;
     }
@@ -227,7 +228,8 @@ public final class SwarmTrustCommands {
             "cannot rotate because autolock is not turned on",
             "turn it on with: skep swarm update --autolock");
       }
-      post(context, swarm, swarm.get("Spec"), List.of("rotateManagerUnlockKey"));
+      SpecUpdate.ofSwarm(swarm)
+          .send(context, swarm.get("Spec"), path -> path.with("rotateManagerUnlockKey", "true"));
       if (!isQuiet) {
         context.line("Successfully rotated manager unlock key.\n");
       }
@@ -266,7 +268,7 @@ public final class SwarmTrustCommands {
           spec.with(
               "SkepWebhook", url.equals("-") ? secret(context.console().keyboard(), "URL") : url);
     }
-    context.api().post(PoolFlags.addTo(updatePath(swarm), arguments), JsonText.write(spec));
+    SpecUpdate.ofSwarm(swarm).send(context, spec, path -> PoolFlags.addTo(path, arguments));
     PoolFlags.verify(context, arguments);
     ExternalAccountFlags.verify(context, arguments);
     context.line("Swarm updated.");
@@ -294,7 +296,7 @@ public final class SwarmTrustCommands {
   private static Exit buildTunnels(CommandContext context) {
     var swarm = swarm(context);
     if (!swarm.at("Spec." + PORTS).isPresent()) {
-      post(context, swarm, swarm.get("Spec").with(PORTS, false), List.of());
+      SpecUpdate.ofSwarm(swarm).send(context, swarm.get("Spec").with(PORTS, false), path -> path);
     }
     return new Wait(context.pacer(), TUNNELS_TIMEOUT, TUNNELS_POLL)
         .until(
@@ -416,18 +418,6 @@ public final class SwarmTrustCommands {
 
   private static Value swarm(CommandContext context) {
     return context.get("swarm");
-  }
-
-  private static ApiPath updatePath(Value swarm) {
-    return ApiPath.of("swarm", "update").with("version", swarm.at("Version.Index").text());
-  }
-
-  private static void post(CommandContext context, Value swarm, Value spec, List<String> switches) {
-    var path = updatePath(swarm);
-    for (var name : switches) {
-      path = path.with(name, "true");
-    }
-    context.api().post(path, JsonText.write(spec));
   }
 
   static String file(Arguments arguments, String flag) {

@@ -13,7 +13,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.host.Script;
+import skep.bootstrap.plan.Work;
 
 class SwarmOverSshTest {
   @Test
@@ -52,6 +56,42 @@ class SwarmOverSshTest {
     }
 
     assertThat(polls).hasValue(3);
+  }
+
+  @Test
+  void labels_are_added_to_a_node_that_changes_meanwhile() throws IOException, HostException {
+    var reads = new AtomicInteger();
+    var stored = new AtomicReference<String>();
+    var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          int status = 200;
+          var json = "{}";
+          if (exchange.getRequestMethod().equals("GET")) {
+            json =
+                "{\"Version\":{\"Index\":%d},\"Spec\":{\"Labels\":{\"seen\":\"%<d\"}}}"
+                    .formatted(reads.incrementAndGet());
+          } else if (exchange.getRequestURI().getQuery().equals("version=4")) {
+            stored.set(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+          } else {
+            status = 409;
+            json = "{\"message\":\"update out of sequence\",\"kind\":\"OUT_OF_SEQUENCE\"}";
+          }
+          try (exchange) {
+            exchange.sendResponseHeaders(status, json.length());
+            exchange.getResponseBody().write(json.getBytes(UTF_8));
+          }
+        });
+    server.start();
+    try {
+      var work = new Work.Label(new TreeMap<>(Map.of("skep.name", "web-1")));
+      new SwarmOverSsh().label(new ApiOnlyHost(server.getAddress()), "n1", work);
+    } finally {
+      server.stop(0);
+    }
+
+    assertThat(stored).hasValue("{\"Labels\":{\"seen\":\"4\",\"skep.name\":\"web-1\"}}");
   }
 
   @ParameterizedTest

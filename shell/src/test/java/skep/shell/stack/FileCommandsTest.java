@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 
@@ -52,6 +54,19 @@ class FileCommandsTest {
     assertThat(api.body("POST /configs/c1/update"))
         .contains("\"Data\":\"bmV3\"", "\"Labels\":{\"a\":\"b\"}");
     assertThat(api.calls).anyMatch(call -> call.startsWith("POST /configs/c1/update?version=7"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"v1, 0", "v2, 4"})
+  void an_update_is_sent_again_unless_somebody_else_has_replaced_the_data(String now, int exit)
+      throws Exception {
+    api.on("GET /configs/site", config("v1"))
+        .on("GET /configs/c1", config(now).replace("\"Index\":7", "\"Index\":8"))
+        .refuse("POST /configs/c1/update", 409, "update out of sequence", "OUT_OF_SEQUENCE")
+        .on("POST /configs/c1/update", "")
+        .on("GET /services", "[]");
+
+    Run.of(api, "config update site " + file()).exits(exit);
   }
 
   @Test

@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 
@@ -25,7 +27,7 @@ class SwarmTrustCommandsTest {
 
   private static String swarm(int version, boolean isLocking, String root, boolean isRotating) {
     return """
-    {"ID":"c1","Version":{"Index":%d},"RootRotationInProgress":%b,
+    {"ID":"c1","Version":{"Index":%d},"RootRotationInProgress":%b,"JoinTokens":{"Worker":"t"},
      "TLSInfo":{"TrustRoot":"%s","CertIssuerPublicKey":"%s key"},
      "Spec":{"Name":"default","CAConfig":{"ForceRotate":3},
              "EncryptionConfig":{"AutoLockManagers":%b}}}\
@@ -54,6 +56,33 @@ class SwarmTrustCommandsTest {
 
     run.exits(0);
     assertThat(run.out()).contains("--autolock").contains("--cert-expiry");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "swarm update --worker-access read",
+        "swarm ca --rotate --detach",
+        "swarm unlock-key --rotate",
+        "swarm join-token --rotate -q worker"
+      })
+  void an_update_is_sent_again_unless_somebody_else_has_changed_the_settings(String line) {
+    var rotated = overtakenBy(swarm(10, true, "new", false));
+
+    Run.of(rotated, line).exits(0);
+    Run.of(overtakenBy(swarm(10, false, "old", true)), line).exits(4);
+
+    assertThat(rotated.calls).anyMatch(call -> call.matches("POST /swarm/update.*version=10 .*"));
+  }
+
+  /// Refuses the first update of the swarm, which has become `after` since it was read.
+  private static FakeApi overtakenBy(String after) {
+    return new FakeApi()
+        .on("GET /swarm", swarm(9, true, "old", true))
+        .on("GET /swarm", after)
+        .on("GET /swarm/unlockkey", "{\"UnlockKey\":\"SKEPKEY-1-k\"}")
+        .refuse("POST /swarm/update", 409, "update out of sequence", "OUT_OF_SEQUENCE")
+        .on("POST /swarm/update", "");
   }
 
   @Test
