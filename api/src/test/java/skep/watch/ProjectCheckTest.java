@@ -167,6 +167,7 @@ final class ProjectCheckTest {
           '/certificates': => $0[],'X': & 'serving' => 'ordering' | CERTIFICATE | FAILING | being ordered   | route inspect --pretty shop.example.com
           '/certificates': => $0[],'X': & 'serving' => 'no certificate' | CERTIFICATE | FAILING | none for  | route inspect --pretty shop.example.com
           '/certificates': => $0[],'X':                     | CERTIFICATE | UNKNOWN | none found for shop     | certificate ls
+          'Route':'shop => 'Route':'*.shop                  | CERTIFICATE | NOTE    | none for *.shop         | -
           'Deployment' => 'X'                               | RELEASE     | NOTE    | without a deployment    | -
           'succeeded' => 'running' & 'EndedAt' => 'X'       | RELEASE     | NOTE    | 3h ago: running         | -
           'succeeded' => 'running','Services':[{'ID':'web','Phase':'canary'}] & 'EndedAt' => 'X' | RELEASE | NOTE | (canary) | -

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,6 +132,24 @@ class DaemonCommandsTest {
       assertThat(list.out).startsWith("ID");
     }
     assertThat(ran("service ls -q --filter name=nosuch").err).startsWith("warning: no leader");
+  }
+
+  @Test
+  void a_deferred_warning_is_shown_before_a_stream_that_stays_silent() throws Exception {
+    var silence = new Semaphore(0);
+    var frames =
+        CommandFrames.of(
+            output -> {
+              var err = output.err();
+              output.defer(() -> err.append("warning: no leader").flush());
+              output.follow();
+              silence.acquireUninterruptibly();
+            });
+
+    var first = frames.next(Duration.ofSeconds(30)).orElseThrow();
+    silence.release();
+
+    assertThat(first).singleElement().asString().endsWith("warning: no leader");
   }
 
   private static ReadAccess stale(ReadAccess current) {

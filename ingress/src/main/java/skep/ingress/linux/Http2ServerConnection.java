@@ -36,8 +36,8 @@ final class Http2ServerConnection extends Http2Connection {
     }
   }
 
-  /// Waits for the first request, since clients such as curl retry only on a connection that they
-  /// have used before.
+  /// Waits for the first request. curl repeats one that was refused or sent on a reused connection,
+  /// but fails if a new connection ends before it could send any.
   @Override
   void leave() {
     if (hasRequest) {
