@@ -289,11 +289,8 @@ final class Membership {
     }
   }
 
-  /// A failed dial-back is not final while this node opens its firewall.
   private String obstacleToVote() {
-    return parts.filter(own -> own.agent().mayOpenFirewall()).isPresent()
-        ? ""
-        : role().map(AgentMessage.Role::message).orElse("");
+    return role().map(AgentMessage.Role::message).orElse("");
   }
 
   /// Starts the parts of a member that has its files, or none of them.

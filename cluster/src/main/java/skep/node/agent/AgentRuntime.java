@@ -316,12 +316,6 @@ public final class AgentRuntime implements AutoCloseable {
     return transfers;
   }
 
-  /// Whether skep opens its ports in the host's firewall, or does not know yet.
-  public boolean mayOpenFirewall() {
-    var firewall = means.ingress().firewall();
-    return firewall.isManaged() || !firewall.isRead();
-  }
-
   public Overlay overlay() {
     return means.overlay();
   }

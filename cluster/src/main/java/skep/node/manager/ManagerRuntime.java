@@ -428,25 +428,25 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
 
   /// A new manager is one once it has a vote; until then the group does not count on it.
   ///
-  /// @param obstacle what is in the way as far as is known; empty: nothing
+  /// @param obstacle the leader's last error in dialling this manager; empty: none. It counts only
+  ///   at the timeout, since it may be from before this node listened or opened its firewall.
   /// @throws ControlException when that takes longer
   public void awaitVote(int seconds, Supplier<String> obstacle) {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     while (!isVoter()) {
-      if (!obstacle.get().isEmpty()) {
-        throw new ControlException(
-            Kind.NOT_IN_SWARM,
-            "Timeout was reached before node joined as a manager: %s. It has no vote until this is fixed; see \"skep node ls\"."
-                .formatted(obstacle.get()));
-      }
       if (System.nanoTime() - deadline > 0) {
-        throw new ControlException(
-            Kind.NOT_IN_SWARM,
-            "Timeout was reached before this manager had caught up with the others. It goes on in"
-                + " the background; see \"skep node ls\".");
+        throw new ControlException(Kind.NOT_IN_SWARM, withoutVote(obstacle.get()));
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
     }
+  }
+
+  private static String withoutVote(String obstacle) {
+    return obstacle.isEmpty()
+        ? "Timeout was reached before this manager had caught up with the others. It goes on in"
+            + " the background; see \"skep node ls\"."
+        : "Timeout was reached before node joined as a manager: %s. It has no vote until this is fixed; see \"skep node ls\"."
+            .formatted(obstacle);
   }
 
   private boolean isVoter() {

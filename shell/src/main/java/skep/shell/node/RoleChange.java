@@ -31,6 +31,10 @@ public final class RoleChange {
   /// By node id.
   private final Map<String, Asked> asked = new LinkedHashMap<>();
 
+  /// The leader's last error in dialling a new manager, by node id. It counts only when the time is
+  /// up, since it may be from before that manager listened or opened its firewall.
+  private final Map<String, String> dialErrors = new LinkedHashMap<>();
+
   /// Whether something is in the way of a change.
   private boolean isStuck;
 
@@ -77,7 +81,8 @@ public final class RoleChange {
                 "the change goes on in the background; see `skep node ls`",
                 this::isDone,
                 () -> {
-                  asked.values().forEach(change -> context.warn(late(change)));
+                  asked.forEach(
+                      (id, change) -> context.warn(late(change, dialErrors.getOrDefault(id, ""))));
                   return Exit.TIMED_OUT;
                 });
     if (waited != Exit.INTERRUPTED) {
@@ -120,6 +125,7 @@ public final class RoleChange {
   /// Whether all changes are carried out, or cannot be.
   private boolean isDone() {
     for (var node : found()) {
+      dialErrors.put(node.id(), node.managerStatus().map(ManagerStatus::message).orElse(""));
       var open = Optional.ofNullable(asked.get(node.id()));
       if (open.filter(change -> isDone(change, node)).isPresent()) {
         asked.remove(node.id());
@@ -142,20 +148,15 @@ public final class RoleChange {
 
   /// What waiting will not fix.
   private static Optional<String> obstacle(Asked change, Node node) {
-    if (!change.isPromotion()) {
-      return Optional.empty();
-    }
-    if (node.status().state() == NodeState.DOWN) {
-      return Optional.of(
-          "%s is down: it becomes a manager when it is back".formatted(change.name()));
-    }
-    return node.managerStatus()
-        .map(ManagerStatus::message)
-        .filter(message -> !message.isEmpty())
-        .map(message -> "%s has no vote until this is fixed: %s".formatted(change.name(), message));
+    return change.isPromotion() && node.status().state() == NodeState.DOWN
+        ? Optional.of("%s is down: it becomes a manager when it is back".formatted(change.name()))
+        : Optional.empty();
   }
 
-  private static String late(Asked change) {
+  private static String late(Asked change, String dialError) {
+    if (change.isPromotion() && !dialError.isEmpty()) {
+      return "%s has no vote until this is fixed: %s".formatted(change.name(), dialError);
+    }
     return "%s is not a %s yet; it goes on in the background, see `skep node ls`"
         .formatted(change.name(), change.isPromotion() ? "manager" : "worker");
   }

@@ -197,6 +197,21 @@ class RoleChangeTest {
   }
 
   @Test
+  void a_promotion_outlasts_a_dial_from_before_the_new_manager_listened() {
+    var before = nodes(voter("n1"), voter("n2"), worker("n3"));
+    var starting =
+        nodes(
+            voter("n1"),
+            voter("n2"),
+            node("n3", "manager", manager("\"Message\":\"could not connect\"")));
+    var after = nodes(voter("n1"), voter("n2"), voter("n3"));
+
+    Run.of(swarm(List.of(before, starting, starting, after)), "node promote n3")
+        .exits(0)
+        .complains("managers 2 -> 3, can lose 0 -> 1\n");
+  }
+
+  @Test
   void a_node_that_is_down_is_not_waited_for() {
     var before = nodes(voter("n1"), voter("n2"), node("n3", "worker", "down", ""));
     var asked = nodes(voter("n1"), voter("n2"), node("n3", "manager", "down", ""));

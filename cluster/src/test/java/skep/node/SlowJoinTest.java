@@ -1,0 +1,61 @@
+package skep.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static skep.Await.await;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import skep.agent.Ingress;
+import skep.client.SwarmRequests.JoinRequest;
+import skep.engine.embedded.EmbeddedEngine;
+import skep.node.state.NodeSettings;
+import skep.store.ClusterState;
+
+@Timeout(120)
+class SlowJoinTest {
+  private @TempDir Path directory;
+
+  @Test
+  void a_manager_joins_although_the_leader_dialled_it_before_it_listened() throws IOException {
+    var address = Demo.address();
+    try (var first = new Daemon(EmbeddedNodes.settings(path("m1"), path("m1.sock"), "m1"))) {
+      first.node().init(EmbeddedNodes.init(address)).join();
+      var leader = first.node().manager().orElseThrow();
+      var token = leader.state().cluster().orElseThrow().joinTokens().orElseThrow().manager();
+      var slow =
+          new NodeSettings(
+              path("m2"),
+              path("m2.sock"),
+              "m2",
+              _ -> new EmbeddedEngine("m2", "test"),
+              _ -> {
+                await("the leader reports its dial", () -> hasFailedDial(leader.state()));
+                return Ingress.NONE;
+              },
+              "test");
+
+      try (var second = new Daemon(slow)) {
+        var own = Demo.address();
+        var request = new JoinRequest(own, own, List.of(address), token, Optional.empty());
+        second.node().join(request).join();
+
+        assertThat(second.node().manager().orElseThrow().group().quorum().voters()).isEqualTo(2);
+      }
+    }
+  }
+
+  private Path path(String name) {
+    return directory.resolve(name);
+  }
+
+  private static boolean hasFailedDial(ClusterState state) {
+    return state.nodes().values().stream()
+        .flatMap(node -> node.managerStatus().stream())
+        .anyMatch(status -> status.message().contains("could not connect"));
+  }
+}
