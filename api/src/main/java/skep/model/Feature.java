@@ -73,7 +73,7 @@ public record Feature(String name, int level) {
   public static final Feature STATS = new Feature("recorded numbers", 42);
   public static final Feature SAVED_LOGS = new Feature("the logs of removed tasks", 43);
 
-  // The changes of the next release all have level 44.
+  // These were released together in 0.5.0.
   public static final Feature CONFINED_AUTH = new Feature("a deployer's auth server", 44);
   public static final Feature HOST_VOLUMES = new Feature("the report of a host's volume", 44);
   public static final Feature IMAGE_SCOPES = new Feature("a pull for a deployer", 44);
@@ -94,8 +94,10 @@ public record Feature(String name, int level) {
   public static final Feature TIME_LIMITS = new Feature("a job's time limit", 44);
   public static final Feature CLAIMED_NAMES = new Feature("the name that a client claims", 44);
 
+  // The changes of the next release all have level 45.
+
   /// The feature level of this version. The first format change after a release raises it by one.
-  public static final int LEVEL = 44;
+  public static final int LEVEL = 45;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {
