@@ -32,13 +32,13 @@
     <avaje.jsonb.version>3.11</avaje.jsonb.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <docker.java.version>3.7.1</docker.java.version>
-    <jackson.version>2.21.9</jackson.version>
+    <jackson.version>2.23.0</jackson.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jetty.version>12.1.15</jetty.version>
     <jsch.version>2.28.8</jsch.version>
     <jgroups.version>5.5.7.Final</jgroups.version>
-    <jline.version>3.30.16</jline.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jline.version>3.30.17</jline.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <jsr305.version>3.0.2</jsr305.version>
     <lanterna.version>3.1.5</lanterna.version>
     <microraft.version>0.7</microraft.version>
@@ -46,9 +46,9 @@
     <cron.utils.version>9.2.1</cron.utils.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
-    <snakeyaml.engine.version>3.0.1</snakeyaml.engine.version>
+    <snakeyaml.engine.version>3.2</snakeyaml.engine.version>
     <record.builder.version>52</record.builder.version>
-    <slf4j.version>2.0.18</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.0</awaitility.version>
@@ -78,7 +78,7 @@
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-annotations</artifactId>
-        <version>2.21</version>
+        <version>2.23</version>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>
@@ -249,7 +249,7 @@
       <dependency>
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
-        <version>1.5.7-28</version>
+        <version>1.6.0-1</version>
       </dependency>
       <dependency>
         <!-- tar and gzip; docker-java needs both anyway -->
@@ -258,15 +258,15 @@
         <version>1.28.0</version>
       </dependency>
       <dependency>
-        <!-- the version that docker-java brings -->
+        <!-- newer than the version that docker-java brings -->
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-lang3</artifactId>
-        <version>3.19.0</version>
+        <version>3.22.0</version>
       </dependency>
       <dependency>
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
-        <version>2.21.0</version>
+        <version>2.22.0</version>
       </dependency>
       <dependency>
         <!-- hashes of passwords as htpasswd writes them; docker-java needs it anyway -->
