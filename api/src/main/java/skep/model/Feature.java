@@ -99,6 +99,7 @@ public record Feature(String name, int level) {
   public static final Feature STOP_TIMEOUTS = new Feature("a stop with its own timeout", 45);
   public static final Feature NODE_RESOURCES = new Feature("a node's exhausted resources", 45);
   public static final Feature ADDRESS_FAMILIES = new Feature("a port on one address family", 45);
+  public static final Feature HOST_IDS = new Feature("the id of a node's host", 45);
 
   /// The feature level of this version. The first format change after a release raises it by one.
   public static final int LEVEL = 45;

@@ -17,6 +17,8 @@ import skep.model.NodeDescription.AttachedContainer;
 /// A host in the swarm.
 ///
 /// @param number of its address in the tunnel of encrypted networks (skep's field); 0: none yet
+/// @param hostId random id that the host sends with each of its joins (skep's field); absent if the
+///   host or a manager had an earlier version then, and for the node that founded the swarm
 @Json
 @RecordBuilder
 public record Node(
@@ -28,7 +30,8 @@ public record Node(
     @Json.Property("Description") NodeDescription description,
     @Json.Property("Status") NodeStatus status,
     @Json.Property("ManagerStatus") Optional<ManagerStatus> managerStatus,
-    @Json.Property("SkepNumber") int number)
+    @Json.Property("SkepNumber") int number,
+    @Json.Property("SkepHostID") Optional<String> hostId)
     implements ClusterObject, NodeBuilder.With {
   public static final ObjectKind<Node> KIND =
       new ObjectKind<>("Node", "NODE", Node.class, Access.READ)
@@ -55,6 +58,31 @@ public record Node(
     description = Fields.or(description, NodeDescription.UNKNOWN);
     status = Fields.or(status, new NodeStatus(NodeState.UNKNOWN, "", ""));
     managerStatus = Fields.option(managerStatus);
+    hostId = Fields.option(hostId);
+  }
+
+  /// A node without the id of its host.
+  public Node(
+      String id,
+      Version version,
+      Instant createdAt,
+      Instant updatedAt,
+      NodeSpec spec,
+      NodeDescription description,
+      NodeStatus status,
+      Optional<ManagerStatus> managerStatus,
+      int number) {
+    this(
+        id,
+        version,
+        createdAt,
+        updatedAt,
+        spec,
+        description,
+        status,
+        managerStatus,
+        number,
+        Optional.empty());
   }
 
   /// A node without an address in the tunnel of encrypted networks.

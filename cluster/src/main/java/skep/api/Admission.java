@@ -64,18 +64,21 @@ public interface Admission {
   /// @param csrPem request for a key that never leaves its node
   /// @param advertiseAddr `host:port` where other nodes can dial the new one
   /// @param level the new node's {@link Feature} level
+  /// @param hostId the same in each join of one host; absent from earlier versions
   @Json
   record JoinAsk(
       @Json.Property("Token") String token,
       @Json.Property("CSR") String csrPem,
       @Json.Property("Availability") Optional<Availability> availability,
       @Json.Property("AdvertiseAddr") String advertiseAddr,
-      @Json.Property("SkepLevel") int level) {
+      @Json.Property("SkepLevel") int level,
+      @Json.Property("SkepHostID") Optional<String> hostId) {
 
     public JoinAsk {
       token = Fields.text(token);
       csrPem = Fields.text(csrPem);
       availability = Fields.option(availability);
+      hostId = Fields.option(hostId);
       advertiseAddr = Fields.text(advertiseAddr);
     }
 

@@ -39,9 +39,11 @@ import skep.manager.requests.ControlRequest.StoreResult;
 import skep.model.Cluster;
 import skep.model.Cluster.JoinTokens;
 import skep.model.ClusterSpec.CaConfig;
+import skep.model.Node.NodeState;
 import skep.node.address.Addresses;
 import skep.node.process.IngressRuntime;
 import skep.node.state.NodeSettings;
+import skep.node.state.StateDirectory;
 import skep.outgoing.OutgoingHttp;
 
 /// The `skep demo` command: three managers and two workers in this process, on loopback, with the
@@ -159,13 +161,6 @@ public final class Demo implements AutoCloseable {
             .filter(manager -> manager.group().isLeader())
             .findFirst()
             .orElseThrow(() -> new IOException("the demo swarm has no leader"));
-    // A node that has just joined has no name until its agent reports.
-    for (int i = 0;
-        i < 100
-            && leader.state().nodes().values().stream().anyMatch(node -> node.hostname().isEmpty());
-        i++) {
-      LockSupport.parkNanos(50_000_000);
-    }
     var state = leader.state();
     var night = new DemoNight(state, front, leaking, Instant.now(), ZoneId.systemDefault());
     var entries = new Timeline(state).backdated(night.begin(), night.entries());
@@ -218,9 +213,37 @@ public final class Demo implements AutoCloseable {
               .node()
               .join(new JoinRequest(own, own, List.of(port), token, Optional.empty())));
     }
-    for (var join : joins) {
-      await(join);
+    for (int number = 2; number <= NODES; number++) {
+      try {
+        await(joins.get(number - 2));
+      } catch (IOException e) {
+        // On a busy machine the wait of a join can end while the admitted node goes on starting.
+        if (!new StateDirectory(settings.get(number - 1).state()).isMember()) {
+          throw e;
+        }
+      }
     }
+    awaitAllNodes(first);
+  }
+
+  private static void awaitAllNodes(Daemon first) throws IOException {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(STEP_SECONDS);
+    while (first.node().manager().filter(Demo::isComplete).isEmpty()) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new IOException(
+            "the demo's nodes did not all become ready in time; try again when this machine is less busy");
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+    }
+  }
+
+  /// A node that has just joined has no name until its agent reports.
+  private static boolean isComplete(ManagerAccess manager) {
+    long ready =
+        manager.state().nodes().values().stream()
+            .filter(node -> node.status().state() == NodeState.READY && !node.hostname().isEmpty())
+            .count();
+    return ready == NODES && manager.group().quorum().voters() == MANAGERS;
   }
 
   private static JoinTokens tokens(Daemon daemon) throws IOException {

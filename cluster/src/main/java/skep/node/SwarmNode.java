@@ -161,7 +161,7 @@ final class SwarmNode implements NodeControl, AutoCloseable {
           member.requireOutside();
           member.setCondition(LocalState.PENDING, "");
           try {
-            var joined = Joining.join(request, Addresses.ofThisHost());
+            var joined = Joining.join(request, Addresses.ofThisHost(), directory.hostId());
             // It lasts before it runs: a manager that got a vote must not forget its swarm.
             member.begin(joined.identity(), joined.saved(), joined.epoch(), directory::finish);
             member.awaitActive();

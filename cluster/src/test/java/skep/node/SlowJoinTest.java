@@ -5,6 +5,7 @@ import static skep.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.agent.Ingress;
 import skep.client.SwarmRequests.JoinRequest;
 import skep.engine.embedded.EmbeddedEngine;
+import skep.node.address.Addresses;
+import skep.node.join.Joining;
 import skep.node.state.NodeSettings;
+import skep.node.state.StateDirectory;
 import skep.store.ClusterState;
 
 @Timeout(120)
@@ -46,6 +50,34 @@ class SlowJoinTest {
 
         assertThat(second.node().manager().orElseThrow().group().quorum().voters()).isEqualTo(2);
       }
+    }
+  }
+
+  @Test
+  void two_joins_of_one_host_have_its_id_and_another_host_has_its_own() throws IOException {
+    var address = Demo.address();
+    try (var first = new Daemon(EmbeddedNodes.settings(path("m1"), path("m1.sock"), "m1"));
+        var second = new Daemon(EmbeddedNodes.settings(path("w1"), path("w1.sock"), "w1"))) {
+      first.node().init(EmbeddedNodes.init(address)).join();
+      var leader = first.node().manager().orElseThrow();
+      var token = leader.state().cluster().orElseThrow().joinTokens().orElseThrow().worker();
+      var own = Demo.address();
+      var request = new JoinRequest(own, own, List.of(address), token, Optional.empty());
+      var hosts = new ArrayList<String>();
+      for (var host : List.of("w1", "w2")) {
+        // The host never stores this response, as after a power cut.
+        var state = new StateDirectory(path(host));
+        var lost = Joining.join(request, Addresses.ofThisHost(), state.hostId());
+        state.forget();
+        hosts.add(
+            leader.state().node(lost.identity().nodeId()).orElseThrow().hostId().orElseThrow());
+      }
+
+      second.node().join(request).join();
+
+      assertThat(hosts).doesNotHaveDuplicates();
+      assertThat(leader.state().nodes().values().stream().flatMap(node -> node.hostId().stream()))
+          .containsExactlyInAnyOrder(hosts.getFirst(), hosts.getFirst(), hosts.getLast());
     }
   }
 

@@ -10,7 +10,8 @@ import skep.store.ClusterState;
 /// node before the host has its certificate, so a lost response or a power cut leaves one that
 /// never connects. It has no tasks and no data, but the swarm would never be healthy again.
 ///
-/// It waits until that node is Down, because hosts behind one NAT may join at the same time.
+/// A slow node looks the same for a while, and several nodes may share an address. So the proof is
+/// the host's id. The address must agree too, because the clones of a disk image share that id.
 public final class AbandonedJoins implements Reconciler {
   @Override
   public Plan reconcile(Inputs inputs) {
@@ -52,6 +53,8 @@ public final class AbandonedJoins implements Reconciler {
   private static boolean replaces(Node next, Node node) {
     return next.status().state() == NodeState.READY
         && next.createdAt().isAfter(node.createdAt())
+        && next.hostId().isPresent()
+        && next.hostId().equals(node.hostId())
         && next.address().equals(node.address());
   }
 }

@@ -17,16 +17,19 @@ import skep.model.NodeDescription;
 import skep.model.RootKey;
 
 class AbandonedJoinsTest {
+  private static final Optional<String> HOST = Optional.of("host");
+
   private final World world = new World();
 
   private static Node silent(String id) {
     return World.node(id)
+        .withHostId(HOST)
         .withDescription(NodeDescription.ofLevel(Feature.LEVEL))
         .withStatus(new NodeStatus(NodeState.DOWN, "", "10.0.0.1"));
   }
 
   private static Node later() {
-    return World.node("later").withCreatedAt(Instant.EPOCH.plusSeconds(1));
+    return World.node("later").withHostId(HOST).withCreatedAt(Instant.EPOCH.plusSeconds(1));
   }
 
   @Test
@@ -58,18 +61,33 @@ class AbandonedJoinsTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"one, two", "one,", ", two", ","})
+  void a_slow_node_stays_although_a_later_one_has_its_address(String slowHost, String laterHost) {
+    var slow = silent("a").withHostId(Optional.ofNullable(slowHost));
+    var manager = slow.withId("b").withSpec(slow.spec().withRole(NodeRole.MANAGER));
+    world.put(slow, manager, later().withHostId(Optional.ofNullable(laterHost)));
+
+    world.settle();
+
+    assertThat(world.state().nodes()).containsOnlyKeys("a", "b", "later");
+    assertThat(world.state().node("b").orElseThrow().spec().role()).isEqualTo(NodeRole.MANAGER);
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "has connected, DOWN,    true,  READY, 10.0.0.1, 1",
     "still joins,   UNKNOWN, false, READY, 10.0.0.1, 1",
     "no successor,  DOWN,    false, DOWN,  10.0.0.1, 1",
-    "another host,  DOWN,    false, READY, 10.0.0.2, 1",
-    "the same NAT,  DOWN,    false, READY, 10.0.0.1, -1"
+    "a clone,       DOWN,    false, READY, 10.0.0.2, 1",
+    "an older join, DOWN,    false, READY, 10.0.0.1, -1"
   })
   void other_nodes_stay(
       String why, NodeState own, boolean hasName, NodeState other, String address, int later) {
     world.put(
-        (hasName ? World.node("a") : silent("a")).withStatus(new NodeStatus(own, "", "10.0.0.1")),
+        (hasName ? World.node("a").withHostId(HOST) : silent("a"))
+            .withStatus(new NodeStatus(own, "", "10.0.0.1")),
         World.node("b")
+            .withHostId(HOST)
             .withStatus(new NodeStatus(other, "", address))
             .withCreatedAt(Instant.EPOCH.plusSeconds(later)));
 

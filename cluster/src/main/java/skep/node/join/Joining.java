@@ -7,6 +7,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -47,9 +48,11 @@ public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
 
   /// Tries the managers in order.
   ///
+  /// @param hostId lets the swarm recognize an earlier join of this host that was interrupted
   /// @throws ControlException when the swarm refuses or an address is invalid
   /// @throws IOException when no manager can be reached
-  public static Joining join(JoinRequest request, Addresses addresses) throws IOException {
+  public static Joining join(JoinRequest request, Addresses addresses, String hostId)
+      throws IOException {
     if (request.remoteAddrs().isEmpty()) {
       throw new ControlException(Kind.INVALID, "at least 1 RemoteAddr is required to join");
     }
@@ -71,7 +74,8 @@ public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
                 key.csrPem(new SecureRandom()),
                 request.availability(),
                 advertise.toString(),
-                Feature.LEVEL);
+                Feature.LEVEL,
+                Optional.of(hostId));
         var response = ask(manager.toString(), token, ask);
         var joined = member(key, response, listen, advertise);
         return new Joining(

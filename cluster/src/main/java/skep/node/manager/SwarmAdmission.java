@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import skep.api.Admission;
 import skep.api.http.JoinClient;
+import skep.base.Hashes;
 import skep.ca.Issuer;
 import skep.ca.JoinToken;
 import skep.ca.NodeCertificate;
@@ -72,7 +73,8 @@ public final class SwarmAdmission implements Admission {
       var role = role(cluster, ask.token());
       var nodeId = new RandomIds(RANDOM).get();
       var certificate = sign(ask.csrPem(), new PeerIdentity(nodeId, role, cluster.id()));
-      var node = row(nodeId, role, ask);
+      // The hash has a fixed size, whatever the host has sent.
+      var node = row(nodeId, role, ask).withHostId(ask.hostId().map(Hashes::sha256Hex));
       var raftId = node.managerStatus().map(ManagerStatus::raftId).orElse("");
       return manager
           .submit("join-" + nodeId, new ControlRequest.AddNode(node))

@@ -16,6 +16,7 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.UUID;
 import skep.base.AtomicFile;
 import skep.base.Directories;
 import skep.ca.NodeIdentity;
@@ -33,6 +34,7 @@ import skep.seal.SealKey;
 public record StateDirectory(Path path) {
   private static final String MARK = "unfinished";
   private static final String LOCK = "lock";
+  private static final String HOST_ID = "host-id";
   private static final String KEYS = "data.key";
   private static final String KEPT = "kept-";
   private static final String ASIDE = "aside-";
@@ -57,6 +59,17 @@ public record StateDirectory(Path path) {
     }
     channel.close();
     throw new IOException("another skep daemon runs on " + path);
+  }
+
+  /// A random id, made at the first call. It outlasts memberships, so it proves to a swarm that two
+  /// joins came from one host.
+  public String hostId() throws IOException {
+    var file = path.resolve(HOST_ID);
+    if (!Files.exists(file) || Files.size(file) == 0) {
+      make();
+      AtomicFile.at(file).write(UUID.randomUUID().toString());
+    }
+    return new String(Files.readAllBytes(file), US_ASCII);
   }
 
   public boolean isMember() {

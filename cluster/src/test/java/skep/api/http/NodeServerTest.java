@@ -47,7 +47,7 @@ class NodeServerTest {
   }
 
   private static JoinAsk ask(String token) {
-    return new JoinAsk(token, "csr", Optional.empty(), "10.0.0.9:2377", 0);
+    return new JoinAsk(token, "csr", Optional.empty(), "10.0.0.9:2377", 0, Optional.empty());
   }
 
   @Test

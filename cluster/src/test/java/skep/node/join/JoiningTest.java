@@ -24,7 +24,7 @@ class JoiningTest {
       var request = new JoinRequest("0.0.0.0:2377", "", List.of(manager), token, Optional.empty());
 
       assertThatIOException()
-          .isThrownBy(() -> Joining.join(request, new Addresses(List.of())))
+          .isThrownBy(() -> Joining.join(request, new Addresses(List.of()), "host"))
           .withMessageContainingAll(manager, "refused", "firewall")
           .withMessageNotContaining("Exception");
     }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import skep.manager.requests.ControlException.Kind;
 import skep.model.Cluster;
+import skep.model.Feature;
 import skep.model.Limits;
 import skep.model.MetricsAddress;
 import skep.model.Node;
@@ -132,7 +133,8 @@ final class ClusterRequests {
     if (node.isManagerOrToBe()) {
       handler.roles().mayBecomeManager(node);
     }
-    draft.put(node);
+    boolean isKnown = draft.state().managersWithout(Feature.HOST_IDS).isEmpty();
+    draft.put(isKnown ? node : node.withHostId(Optional.empty()));
     return node.id();
   }
 

@@ -140,6 +140,24 @@ class ControlHandlerTest {
     handler.handle(new ControlRequest.AddNode(manager.withDescription(NodeDescription.ofLevel(1))));
   }
 
+  @Test
+  void the_id_of_a_joining_host_is_stored_only_when_all_managers_know_it() {
+    for (int level : List.of(Feature.HOST_IDS.level() - 1, Feature.HOST_IDS.level())) {
+      var own = new Draft(ClusterState.EMPTY);
+      own.put(StoredObjects.cluster());
+      own.put(
+          StoredObjects.node("m1", NodeRole.MANAGER)
+              .withDescription(NodeDescription.ofLevel(level)));
+      var joining = StoredObjects.node("n1", NodeRole.WORKER).withHostId(Optional.of("host"));
+
+      new ControlHandler(own, NOW, () -> "fresh", GROUP)
+          .handle(new ControlRequest.AddNode(joining));
+
+      assertThat(own.state().node("n1").orElseThrow().hostId().isPresent())
+          .isEqualTo(level == Feature.HOST_IDS.level());
+    }
+  }
+
   record Refused(String what, ControlRequest request, Kind kind, String text) {
     @Override
     public String toString() {
