@@ -177,8 +177,12 @@ public final class SwarmTls {
       var context = SSLContext.getInstance(Protocol.TLS13);
       var keys = key == null ? new KeyManager[0] : new KeyManager[] {key};
       context.init(keys, new TrustManager[] {trust}, new SecureRandom());
-      context.getServerSessionContext().setSessionTimeout(NO_TICKETS_SECONDS);
-      context.getClientSessionContext().setSessionTimeout(NO_TICKETS_SECONDS);
+      for (var cache :
+          List.of(context.getServerSessionContext(), context.getClientSessionContext())) {
+        cache.setSessionTimeout(NO_TICKETS_SECONDS);
+        // Otherwise the JDK keeps up to 20,480 sessions for that long. A size of 0 means no limit.
+        cache.setSessionCacheSize(1);
+      }
       return context;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every JDK has " + Protocol.TLS13, e);

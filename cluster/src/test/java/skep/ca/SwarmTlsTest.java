@@ -7,6 +7,7 @@ import static skep.ca.TestSwarm.NOW;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -129,6 +130,21 @@ class SwarmTlsTest {
       removed.add("m1");
 
       assertThat(server.connect(client).refusals()).contains("node m1 was removed");
+    }
+  }
+
+  @Test
+  void sessions_of_closed_connections_do_not_pile_up() throws Exception {
+    var own = tls(SWARM.node("m1", NodeRole.MANAGER)).mutual(ANY);
+    var client = tls(SWARM.node("m2", NodeRole.MANAGER)).mutual(ANY);
+    try (var server = new Loopback(own)) {
+      for (int i = 0; i < 4; i++) {
+        assertThat(server.connect(client).refusals()).isEmpty();
+      }
+    }
+
+    for (var cache : List.of(own.getServerSessionContext(), client.getClientSessionContext())) {
+      assertThat(Collections.list(cache.getIds())).hasSizeLessThanOrEqualTo(1);
     }
   }
 
