@@ -1,0 +1,3 @@
+ARG REGISTRY
+FROM $REGISTRY/test/nginx
+COPY version /version
