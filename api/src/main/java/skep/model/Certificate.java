@@ -116,13 +116,18 @@ public record Certificate(
     return "*" + host.substring(Math.max(0, host.indexOf('.')));
   }
 
+  /// Whether an order is open or the name is being checked for the first one, without a problem.
+  public boolean isOrdering() {
+    return problem.isEmpty() && (order.isPresent() || (notAfter.isEmpty() && nextTry.isPresent()));
+  }
+
   /// How the certificate is doing, for people: `valid`, `ordering`, `expired`, or the problem.
   public String status(Instant now) {
     boolean isValid = notAfter.filter(now::isBefore).isPresent();
     if (!problem.isEmpty()) {
       return isValid ? "valid, not renewed: " + problem : problem;
     }
-    if (order.isPresent()) {
+    if (isOrdering()) {
       return isValid ? "valid, being renewed" : "ordering";
     }
     return isValid ? "valid" : "expired";

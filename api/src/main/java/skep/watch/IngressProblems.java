@@ -34,7 +34,10 @@ record IngressProblems(
     SwarmReports reports,
     Instant now) {
 
-  /// How long proxies, firewalls and the CA get to follow a change of a service.
+  /// How long a new route may wait for port 80, the checks of its name and the CA.
+  private static final Duration ORDERING_TIME = Duration.ofMinutes(5);
+
+  /// How long proxies and firewalls get to follow a change of a service.
   private static final Duration SETTLING = Duration.ofMinutes(1);
 
   /// What one node reports about the port or route of a service.
@@ -62,12 +65,12 @@ record IngressProblems(
     return absent.stream().anyMatch(node -> node.id().equals(nodeId));
   }
 
-  private boolean isSettling(String service) {
+  private boolean isChangedWithin(Duration time, String service) {
     return services.stream()
         .anyMatch(
             row ->
                 row.name().equals(service)
-                    && row.service().updatedAt().plus(SETTLING).isAfter(now));
+                    && row.service().updatedAt().plus(time).isAfter(now));
   }
 
   private List<Fault> proxyFaults() {
@@ -91,7 +94,7 @@ record IngressProblems(
     }
     faults.removeIf(fault -> isAbsent(fault.nodeId()));
     faults.removeIf(
-        fault -> !fault.isError() && !fault.isProxyDown() && isSettling(fault.service()));
+        fault -> !fault.isError() && !fault.isProxyDown() && isChangedWithin(SETTLING, fault.service()));
     return faults;
   }
 
@@ -166,7 +169,7 @@ record IngressProblems(
     if (!ofHost.isEmpty() && !isFailing && !state.equals(RouteInfo.CLOSED)) {
       return Optional.empty();
     }
-    if (state.equals(RouteInfo.ORDERING) && isSettling(route.service())) {
+    if (state.equals(RouteInfo.ORDERING) && isChangedWithin(ORDERING_TIME, route.service())) {
       return Optional.empty();
     }
     boolean isError =
@@ -207,7 +210,7 @@ record IngressProblems(
     boolean isValid = left.filter(Duration::isPositive).isPresent();
     boolean endsSoon = isValid && left.get().compareTo(ProblemList.EXPIRES_SOON) < 0;
     boolean isRefused = !certificate.problem().isEmpty();
-    if (!isRefused && !endsSoon && (isValid || certificate.order().isPresent())) {
+    if (!isRefused && !endsSoon && (isValid || certificate.isOrdering())) {
       return Optional.empty();
     }
     var name = certificate.name();

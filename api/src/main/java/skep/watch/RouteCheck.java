@@ -214,7 +214,7 @@ final class RouteCheck {
         valid.add(best.get());
       } else if (route.state().equals(RouteInfo.ORDERING)) {
         sheet.add(
-            StatusTopic.CERTIFICATE, host, FAILING, "being ordered for " + host, inspection(route));
+            StatusTopic.CERTIFICATE, host, NOTE, "being ordered for " + host, inspection(route));
       } else if (route.state().equals(RouteInfo.NO_CERTIFICATE)) {
         sheet.add(StatusTopic.CERTIFICATE, host, FAILING, "none for " + host, inspection(route));
       } else if (host.startsWith("*")) {

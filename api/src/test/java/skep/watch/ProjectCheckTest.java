@@ -164,7 +164,7 @@ final class ProjectCheckTest {
           'Tls':'auto' => 'Tls':''                          | CERTIFICATE | NOTE    | no route uses HTTPS     | -
           2026-03-03 => 2026-01-04                          | CERTIFICATE | GAP     | expires in 3d           | certificate inspect shop.example.com
           2026-03-03 => 2025-12-31                          | CERTIFICATE | FAILING | expired                 | certificate inspect shop.example.com
-          '/certificates': => $0[],'X': & 'serving' => 'ordering' | CERTIFICATE | FAILING | being ordered   | route inspect --pretty shop.example.com
+          '/certificates': => $0[],'X': & 'serving' => 'ordering' | CERTIFICATE | NOTE    | being ordered   | route inspect --pretty shop.example.com
           '/certificates': => $0[],'X': & 'serving' => 'no certificate' | CERTIFICATE | FAILING | none for  | route inspect --pretty shop.example.com
           '/certificates': => $0[],'X':                     | CERTIFICATE | UNKNOWN | none found for shop     | certificate ls
           'Route':'shop => 'Route':'*.shop                  | CERTIFICATE | NOTE    | none for *.shop         | -

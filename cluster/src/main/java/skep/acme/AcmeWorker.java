@@ -190,6 +190,16 @@ public final class AcmeWorker implements CertificateWorker {
       return AcmeSchedule.afterFailure(withProblem(certificate, problem), clock.instant());
     }
 
+    /// A name that does not respond proves nothing, so it is no problem of a first certificate: the
+    /// order follows within a minute, and the CA then reports what is wrong.
+    private Certificate unanswered(Certificate certificate, String text) {
+      if (certificate.notAfter().isPresent()) {
+        return failed(certificate, text);
+      }
+      LOG.log(Level.INFO, () -> "certificate of " + host + ": " + text);
+      return AcmeSchedule.afterFailure(certificate, clock.instant());
+    }
+
     /// The CA refused, which ends the order.
     private Certificate refused(Certificate certificate, AcmeException refusal)
         throws InterruptedException {
@@ -273,7 +283,7 @@ public final class AcmeWorker implements CertificateWorker {
         }
         case NameResult.Silent(var text) -> {
           if (certificate.failures() < SILENT_CHECKS) {
-            return failed(certificate, text + "; nothing is ordered yet");
+            return unanswered(certificate, text + "; nothing is ordered yet");
           }
           isSilent = true;
         }

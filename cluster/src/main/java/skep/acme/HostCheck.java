@@ -38,11 +38,6 @@ record HostCheck(SecureRandom random, HttpPorts ports) implements NameProbe {
   private static final int REDIRECTS_MAX = 10;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /// Nodes open port 80 with the first route, which may be the one of this host.
-  private static final Duration OPENING = Duration.ofSeconds(2);
-
-  private static final Duration PAUSE = Duration.ofMillis(50);
-
   HostCheck(SecureRandom random) {
     this(random, HttpPorts.DEFAULT);
   }
@@ -53,16 +48,6 @@ record HostCheck(SecureRandom random, HttpPorts ports) implements NameProbe {
     if (refusal.isPresent()) {
       return new NameResult.Elsewhere(refusal.get());
     }
-    long begun = System.nanoTime();
-    var result = ask(host, swarmId);
-    while (result instanceof NameResult.Silent && System.nanoTime() - begun < OPENING.toNanos()) {
-      Thread.sleep(PAUSE);
-      result = ask(host, swarmId);
-    }
-    return result;
-  }
-
-  private NameResult ask(String host, String swarmId) throws InterruptedException {
     try {
       var addresses =
           Arrays.stream(InetAddress.getAllByName(host))

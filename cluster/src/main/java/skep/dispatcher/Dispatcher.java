@@ -293,6 +293,12 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     return facts;
   }
 
+  /// Like [#ingress], measured against a table that has all changes of the state. On the loop only.
+  public IngressFacts ingressServed() {
+    tables.flush();
+    return tables.ingress.facts();
+  }
+
   /// The revision whose web certificates every node serves at least. On the loop only.
   public long certificatesServed() {
     return tables.certificates.servedEverywhere(store.state());

@@ -83,9 +83,18 @@ public final class RouteCertificates {
             ? Optional.of(
                 "skep orders no certificate for a name with *: use `skep certificate add`")
             : problem(named(host));
-    notes.add(obstacle.orElse("a certificate is being ordered"));
+    notes.add(obstacle.orElse(progress(host)));
     var without = obstacle.isPresent() ? Coverage.MISSING : Coverage.ORDERING;
     return new CertificateHealth(isValid ? Coverage.COVERED : without, notes);
+  }
+
+  private String progress(String host) {
+    boolean isSilent =
+        named(host).filter(each -> each.isOrdering() && each.order().isEmpty()).isPresent();
+    return isSilent
+        ? "no response on port 80 of %s yet; a certificate is ordered after a few checks"
+            .formatted(host)
+        : "a certificate is being ordered";
   }
 
   /// No certificate is for every name. The route serves the names that have one.

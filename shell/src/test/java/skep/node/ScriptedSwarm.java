@@ -22,6 +22,9 @@ import skep.data.copier.InProcessCopier;
 import skep.engine.scripted.ScriptedContainer;
 import skep.engine.scripted.ScriptedEngine;
 import skep.engine.scripted.ScriptedRegistry;
+import skep.ingress.table.IngressFacts.PortCounters;
+import skep.ingress.table.IngressFacts.PortFault;
+import skep.ingress.table.IngressTable;
 import skep.node.address.HostPort;
 import skep.node.process.IngressRuntime;
 import skep.node.state.NodeSettings;
@@ -39,6 +42,21 @@ public final class ScriptedSwarm implements AutoCloseable {
 
   /// Those that run, by the node's number.
   private final Map<Integer, Daemon> daemons = new TreeMap<>();
+
+  private volatile List<PortFault> portFaults = List.of();
+
+  private final Ingress withoutPorts =
+      new Ingress() {
+        @Override
+        public CompletableFuture<List<PortFault>> serve(IngressTable table) {
+          return CompletableFuture.completedFuture(portFaults);
+        }
+
+        @Override
+        public List<PortCounters> traffic() {
+          return List.of();
+        }
+      };
 
   private record ScriptedHost(
       NodeSettings settings, ScriptedEngine engine, InProcessCopier copier) {}
@@ -78,7 +96,7 @@ public final class ScriptedSwarm implements AutoCloseable {
                 directory.resolve(name + ".sock"),
                 name,
                 _ -> engine,
-                servesPorts ? IngressRuntime::portable : _ -> Ingress.NONE,
+                servesPorts ? IngressRuntime::portable : _ -> withoutPorts,
                 "test")
             .withDialer(registry)
             .withOverlay((_, _) -> engine.overlay())
@@ -94,6 +112,11 @@ public final class ScriptedSwarm implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /// What the nodes that serve no ports report about them from now on.
+  public void reportPortFaults(PortFault... faults) {
+    portFaults = List.of(faults);
   }
 
   public Path socket(int node) {

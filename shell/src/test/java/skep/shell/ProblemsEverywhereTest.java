@@ -391,11 +391,14 @@ final class ProblemsEverywhereTest {
   }
 
   @Test
-  void a_new_route_gets_a_minute_for_its_certificate_and_the_firewalls() {
+  void a_new_route_gets_a_minute_for_the_firewalls_and_five_for_its_certificate() {
     var swarm = new FaultySwarm().route(RouteInfo.ORDERING, "").proxy("opening 443/tcp in ufw");
 
     assertHealthy(swarm.changedAt(NOW.minusSeconds(59)));
     assertThat(swarm.changedAt(NOW.minusSeconds(60)).view().problemList(NOW))
+        .extracting(Problem::kind)
+        .containsExactly(ProblemKind.PROXY_FAILING);
+    assertThat(swarm.changedAt(NOW.minusSeconds(300)).view().problemList(NOW))
         .extracting(Problem::kind)
         .containsExactly(ProblemKind.PROXY_FAILING, ProblemKind.ROUTE_UNSERVED);
   }

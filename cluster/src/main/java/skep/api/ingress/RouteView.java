@@ -1,5 +1,6 @@
 package skep.api.ingress;
 
+import skep.certificates.PortWait;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -103,6 +104,12 @@ public record RouteView(ClusterState state, IngressFacts facts) {
     boolean isServed = state.equals(RouteInfo.SERVING) || state.equals(RouteInfo.CLOSED);
     if (state.equals(RouteInfo.SERVING)) {
       var health = certificates.of(spec);
+      if (health.coverage() == RouteCertificates.Coverage.ORDERING) {
+        var opening = PortWait.opening(state(), facts);
+        if (!opening.isEmpty()) {
+          notes.add("port 80 is not open yet on " + String.join(", ", opening));
+        }
+      }
       notes.addAll(health.notes());
       state =
           switch (health.coverage()) {

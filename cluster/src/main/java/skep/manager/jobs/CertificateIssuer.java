@@ -1,5 +1,7 @@
 package skep.manager.jobs;
 
+import skep.ingress.table.IngressFacts;
+import skep.certificates.PortWait;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,12 +46,15 @@ public final class CertificateIssuer implements Store.Listener {
   private final Store store;
   private final LeaderLoop leader;
   private final LongSupplier served;
+  private final Supplier<IngressFacts> ingress;
   private final CertificateWorker worker;
   private final Supplier<String> ids;
   private final TreeSet<String> busy = new TreeSet<>();
   private Optional<Instant> wakeAt = Optional.empty();
   private boolean isDirty = true;
   private long servedBefore;
+  private PortWait portWait = PortWait.NONE;
+  private boolean hasHeldOrder;
 
   /// Carries out steps; may take minutes.
   @FunctionalInterface
@@ -60,18 +65,21 @@ public final class CertificateIssuer implements Store.Listener {
   }
 
   /// @param served revision of the state whose certificates all nodes serve; called on the loop
+  /// @param ingress the nodes' reports about their ports; called on the loop
   /// @param ids unique ids of requests
   public CertificateIssuer(
       EventLoop loop,
       Store store,
       LeaderLoop leader,
       LongSupplier served,
+      Supplier<IngressFacts> ingress,
       CertificateWorker worker,
       Supplier<String> ids) {
     this.loop = loop;
     this.store = store;
     this.leader = leader;
     this.served = served;
+    this.ingress = ingress;
     this.worker = worker;
     this.ids = ids;
   }
@@ -109,19 +117,31 @@ public final class CertificateIssuer implements Store.Listener {
     var now = loop.now();
     long servedNow = served.getAsLong();
     boolean isDue = wakeAt.filter(at -> !now.isBefore(at)).isPresent();
-    if (!isDirty && !isDue && servedNow == servedBefore) {
+    boolean isReleased = hasHeldOrder && !awaitsPort(now);
+    if (!isDirty && !isDue && !isReleased && servedNow == servedBefore) {
       return;
     }
     isDirty = false;
     servedBefore = servedNow;
     var plan = CertificateReconciler.plan(store.state(), servedNow, now);
     wakeAt = plan.wakeAt();
+    hasHeldOrder =
+        plan.steps().stream().anyMatch(CertificateStep.PlaceOrder.class::isInstance)
+            && awaitsPort(now);
     for (var step : plan.steps()) {
+      if (hasHeldOrder && step instanceof CertificateStep.PlaceOrder) {
+        continue;
+      }
       boolean hasRoom = busy.size() < STEPS_MAX && (busy.isEmpty() || hasKeys(step));
       if (hasRoom && busy.add(step.host())) {
         carryOut(step);
       }
     }
+  }
+
+  private boolean awaitsPort(Instant now) {
+    portWait = portWait.next(store.state(), ingress.get(), now);
+    return portWait.holdsOrders(now);
   }
 
   /// Whether the step's account or CA exists. Two concurrent steps would each create one.

@@ -223,6 +223,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
               store,
               leader,
               dispatcher::certificatesServed,
+              dispatcher::ingressServed,
               new AcmeWorker(RANDOM, InstantSource.system()),
               new RandomIds(RANDOM))
           .start();

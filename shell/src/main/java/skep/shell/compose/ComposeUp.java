@@ -156,6 +156,9 @@ final class ComposeUp {
       return Exit.OK;
     }
     var exit = deploy.run().await(result.get(), _ -> !arguments.isOn("--wait"));
+    if (exit == Exit.OK && arguments.isOn("--wait")) {
+      return deploy.run().awaitCertificates(result.get());
+    }
     return exit == Exit.OK && attachment.isPresent()
         ? attachment.get().follow(result.get().plan().prepared())
         : exit;

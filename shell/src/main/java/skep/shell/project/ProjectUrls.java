@@ -26,7 +26,6 @@ import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.project.CheckedAddresses.Published;
 import skep.shell.project.ProjectAddresses.ProjectAddress;
-import skep.shell.service.ConvergenceWait;
 
 /// Waits for the certificates of a project's routes, and prints where the project is reached. The
 /// last line is the application's URL, if it has one.
@@ -41,30 +40,16 @@ final class ProjectUrls {
   /// @throws UserError when a route does not serve its clients, or the application does not answer
   static Exit print(
       CommandContext context, Arguments arguments, StackSpecs specs, Duration answerLimit) {
-    if (isOrdering(routes(context, specs))) {
-      context.line("waiting for certificates");
-      var exit =
-          ConvergenceWait.asLongAs(context, arguments)
-              .until(
-                  context,
-                  "The certificates are still being ordered.",
-                  () -> !isOrdering(routes(context, specs)),
-                  () -> {
-                    throw new UserError(
-                        Exit.TIMED_OUT,
-                        "the services run, but a certificate is still being ordered",
-                        "see `skep route ls`");
-                  });
-      if (exit != Exit.OK) {
-        return exit;
-      }
+    var wait = new CertificateWait(context, specs.services().keySet(), RouteInfo::refusesClients);
+    var exit = wait.run(arguments);
+    if (exit != Exit.OK) {
+      return exit;
     }
-    var routes = routes(context, specs);
     var services =
         context.list(Service.class, Stacks.servicesOf(specs.stack())).stream()
             .filter(service -> specs.services().containsKey(service.name()))
             .toList();
-    var served = routes.stream().filter(ProjectUrls::isServed).toList();
+    var served = wait.routes().stream().filter(ProjectUrls::isServed).toList();
     var nodes = context.list(Node.class, ApiPath.of("nodes"));
     var ports = ports(context, services, nodes);
     var addresses =
@@ -74,17 +59,7 @@ final class ProjectUrls {
       otherHosts(ports, addresses.getLast()).ifPresent(context::warn);
     }
     show(context, specs.stack(), addresses);
-    var broken = routes.stream().filter(RouteInfo::refusesClients).toList();
-    for (var route : broken) {
-      context.warn(
-          "%s: %s: %s".formatted(route.route(), route.state(), String.join("; ", route.notes())));
-    }
-    if (!broken.isEmpty()) {
-      throw new UserError(
-          Exit.FAILED,
-          "the services run, but clients cannot reach " + broken.getFirst().route(),
-          "see `skep route inspect %s`".formatted(broken.getFirst().route()));
-    }
+    wait.requireServed();
     return Exit.OK;
   }
 
@@ -124,16 +99,6 @@ final class ProjectUrls {
       }
     }
     context.line(hasUrl ? addresses.getLast().address() : stack + " is up");
-  }
-
-  private static List<RouteInfo> routes(CommandContext context, StackSpecs specs) {
-    return context.list(RouteInfo.class, ApiPath.of("skep", "routes")).stream()
-        .filter(route -> specs.services().containsKey(route.service()))
-        .toList();
-  }
-
-  private static boolean isOrdering(List<RouteInfo> routes) {
-    return routes.stream().anyMatch(route -> route.state().equals(RouteInfo.ORDERING));
   }
 
   private static boolean isServed(RouteInfo route) {

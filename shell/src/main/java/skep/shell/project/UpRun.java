@@ -1,5 +1,6 @@
 package skep.shell.project;
 
+import skep.client.RouteInfo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -94,6 +95,22 @@ public record UpRun(CommandContext context, UpFlags flags) {
     }
     if (exit == Exit.OK && result.plan().isWhole()) {
       result.plan().files().verify();
+    }
+    return exit;
+  }
+
+  /// For `compose up --wait`, which does not ask the application.
+  ///
+  /// @throws UserError if a route gets no certificate
+  public Exit awaitCertificates(UpResult result) {
+    var wait =
+        new CertificateWait(
+            context,
+            result.specs().services().keySet(),
+            route -> route.state().equals(RouteInfo.NO_CERTIFICATE));
+    var exit = wait.run(withTimeout(flags.arguments(), flags.timeout()));
+    if (exit == Exit.OK) {
+      wait.requireServed();
     }
     return exit;
   }

@@ -84,8 +84,7 @@ public final class RouteTables {
     }
     var left = Duration.between(sight.now(), found.get().notAfter().orElse(sight.now()));
     if (!left.isPositive()) {
-      boolean isOrdering = found.get().order().isPresent() && found.get().problem().isEmpty();
-      return isOrdering
+      return found.get().isOrdering()
           ? new Cell("ordering", Style.WARN)
           : new Cell(found.get().notAfter().isPresent() ? "expired" : "missing", Style.BAD);
     }
