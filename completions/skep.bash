@@ -791,8 +791,8 @@ _skep() {
     takes=' --format '
     ;;
   'down')
-    flags='--confirm --dry-run --env-file --file -f --profile --project-directory --project-name -p --remove-orphans --timeout --volumes -v --yes -y --help'
-    takes=' --confirm --env-file --file -f --profile --project-directory --project-name -p --timeout --rmi '
+    flags='--confirm --dry-run --env-file --file -f --profile --project-directory --project-name -p --remove-orphans --stop-timeout -t --timeout --volumes -v --yes -y --help'
+    takes=' --confirm --env-file --file -f --profile --project-directory --project-name -p --stop-timeout -t --timeout --rmi '
     ;;
   'events')
     flags='--filter --follow -f --format --since --until --help'

@@ -2,6 +2,7 @@ package skep.model;
 
 import io.avaje.jsonb.Json;
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -33,6 +34,8 @@ import skep.model.ServiceSpec.EndpointSpec;
 /// @param genericResources what it has of its node's resources
 /// @param networkOf id of the task whose network namespace it joins, chosen with its node (skep's
 ///   field), see [SharedNetwork]
+/// @param stopTimeout given by the request that stops it, in place of its spec's grace period
+///   (skep's field), see [#stopGrace]
 @Json
 @RecordBuilder
 public record Task(
@@ -55,7 +58,8 @@ public record Task(
     @Json.Property("JobIteration") Optional<JobIteration> jobIteration,
     @Json.Property("ServiceLabels") SortedMap<String, String> serviceLabels,
     @Json.Property("GenericResources") List<GenericResource> genericResources,
-    @Json.Property("SkepNetworkOf") Optional<String> networkOf)
+    @Json.Property("SkepNetworkOf") Optional<String> networkOf,
+    @Json.Property("SkepStopTimeout") Optional<Duration> stopTimeout)
     implements ClusterObject, TaskBuilder.With {
   public static final ObjectKind<Task> KIND =
       new ObjectKind<>("Task", "TASK", Task.class, Access.READ)
@@ -64,6 +68,9 @@ public record Task(
               task -> task.desiredState.wire(),
               Arrays.stream(TaskState.values()).map(TaskState::wire).toArray(String[]::new))
           .filteredBy("runtime", _ -> "container");
+
+  /// The longest [#stopTimeout].
+  public static final Duration STOP_TIMEOUT_MAX = Duration.ofDays(1);
 
   @Json.Creator
   public Task {
@@ -85,6 +92,53 @@ public record Task(
     serviceLabels = Fields.map(serviceLabels);
     genericResources = Fields.list(genericResources);
     networkOf = Fields.option(networkOf);
+    stopTimeout = Fields.option(stopTimeout);
+  }
+
+  /// A task without a stop timeout.
+  public Task(
+      String id,
+      Version version,
+      Instant createdAt,
+      Instant updatedAt,
+      String serviceId,
+      String serviceName,
+      int slot,
+      Optional<String> nodeId,
+      TaskSpec spec,
+      EndpointSpec endpoint,
+      Version specVersion,
+      TaskStatus status,
+      TaskState desiredState,
+      Optional<Instant> startAfter,
+      int attempt,
+      List<NetworkAttachment> networks,
+      Optional<JobIteration> jobIteration,
+      SortedMap<String, String> serviceLabels,
+      List<GenericResource> genericResources,
+      Optional<String> networkOf) {
+    this(
+        id,
+        version,
+        createdAt,
+        updatedAt,
+        serviceId,
+        serviceName,
+        slot,
+        nodeId,
+        spec,
+        endpoint,
+        specVersion,
+        status,
+        desiredState,
+        startAfter,
+        attempt,
+        networks,
+        jobIteration,
+        serviceLabels,
+        genericResources,
+        networkOf,
+        Optional.empty());
   }
 
   /// A task with a network namespace of its own.
@@ -292,6 +346,11 @@ public record Task(
         && status.containerStatus().filter(container -> container.pid() > 0).isPresent();
   }
 
+  /// The time between the stop signal and SIGKILL.
+  public Duration stopGrace() {
+    return stopTimeout.orElse(spec.containerSpec().stopGrace());
+  }
+
   /// Whether the task should run and has not ended.
   public boolean isLive() {
     return desiredState.compareTo(TaskState.RUNNING) <= 0 && !state().isTerminal();
@@ -320,7 +379,8 @@ public record Task(
 
   @Override
   public Feature feature() {
-    return spec.feature().and(PortConfig.feature(endpoint.ports()));
+    var feature = spec.feature().and(PortConfig.feature(endpoint.ports()));
+    return stopTimeout.isPresent() ? feature.and(Feature.STOP_TIMEOUTS) : feature;
   }
 
   @Override

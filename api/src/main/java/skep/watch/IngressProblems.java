@@ -68,9 +68,7 @@ record IngressProblems(
   private boolean isChangedWithin(Duration time, String service) {
     return services.stream()
         .anyMatch(
-            row ->
-                row.name().equals(service)
-                    && row.service().updatedAt().plus(time).isAfter(now));
+            row -> row.name().equals(service) && row.service().updatedAt().plus(time).isAfter(now));
   }
 
   private List<Fault> proxyFaults() {
@@ -94,7 +92,8 @@ record IngressProblems(
     }
     faults.removeIf(fault -> isAbsent(fault.nodeId()));
     faults.removeIf(
-        fault -> !fault.isError() && !fault.isProxyDown() && isChangedWithin(SETTLING, fault.service()));
+        fault ->
+            !fault.isError() && !fault.isProxyDown() && isChangedWithin(SETTLING, fault.service()));
     return faults;
   }
 

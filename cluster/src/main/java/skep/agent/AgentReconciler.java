@@ -302,8 +302,7 @@ public final class AgentReconciler {
   }
 
   private static TaskStep stop(Task task, TaskContainer container) {
-    var grace = task.spec().containerSpec().stopGrace();
-    return TaskStep.run(new EngineOperation.Stop(container.containerId(), grace));
+    return TaskStep.run(new EngineOperation.Stop(container.containerId(), task.stopGrace()));
   }
 
   /// The ingress may use host-mode ports too: one target port can be published both ways.

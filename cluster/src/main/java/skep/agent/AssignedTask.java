@@ -207,7 +207,7 @@ final class AssignedTask {
     mounts = TaskMounts.of(assigned, node);
     health.assigned(assigned);
     task = Optional.of(furtherOf(assigned));
-    grace = assigned.spec().containerSpec().stopGrace();
+    grace = assigned.stopGrace();
     // The leader's note has replaced what the health check said, which must be reported again.
     boolean isNoted =
         assigned.state() == seen.status().state()

@@ -1,5 +1,6 @@
 package skep.api;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -13,6 +14,7 @@ import skep.model.Feature;
 import skep.model.HistoryEntry.Author;
 import skep.model.Limits;
 import skep.model.Node;
+import skep.model.Task;
 
 /// A request with the variable part of its route.
 ///
@@ -89,6 +91,17 @@ public record Call(ApiRequest request, String id, Caller caller) {
       throw new ControlException(
           Kind.INVALID, "invalid %s version '%s': not a number".formatted(kind, raw));
     }
+  }
+
+  /// The grace period for the tasks that this request stops.
+  public Optional<Duration> stopTimeout() {
+    var given = request.query("stopTimeout");
+    long max = Task.STOP_TIMEOUT_MAX.toSeconds();
+    if (given.filter(raw -> !raw.matches("\\d{1,9}") || Long.parseLong(raw) > max).isPresent()) {
+      throw new ControlException(
+          Kind.INVALID, "invalid stopTimeout: give the seconds, from 0 to " + max);
+    }
+    return given.map(Long::parseLong).map(Duration::ofSeconds);
   }
 
   public <T> T body(Class<T> type) {

@@ -53,7 +53,10 @@ public interface ManagerAccess {
 
   /// Submits the request of a user.
   default CompletableFuture<String> submit(Call call, ControlRequest request) {
-    return submit(call.requestId(), request, Optional.of(call.author(this)));
+    var timed =
+        call.stopTimeout()
+            .<ControlRequest>map(timeout -> new ControlRequest.WithStopTimeout(request, timeout));
+    return submit(call.requestId(), timed.orElse(request), Optional.of(call.author(this)));
   }
 
   /// Like {@link skep.manager.LeaderLoop#preview}; for the leader only.

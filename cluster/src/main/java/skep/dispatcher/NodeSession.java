@@ -1,5 +1,6 @@
 package skep.dispatcher;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -53,6 +54,7 @@ final class NodeSession {
   /// @param maskedPorts see {@link SourceAddresses#maskedPorts}
   private record Sent(
       TaskState desiredState,
+      Optional<Duration> stopTimeout,
       boolean isLeaving,
       String hostname,
       SortedMap<String, String> composeLabels,
@@ -61,6 +63,7 @@ final class NodeSession {
       var labels = task.serviceLabels();
       return new Sent(
           task.desiredState(),
+          task.stopTimeout(),
           StopOrder.isMarked(task),
           task.spec().containerSpec().hostname(),
           ComposeLabels.isMarked(labels) ? labels : Collections.emptySortedMap(),

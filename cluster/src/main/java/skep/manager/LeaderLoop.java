@@ -497,8 +497,8 @@ public final class LeaderLoop implements Store.Listener {
 
   private static boolean isDeployment(LeaderInput input) {
     return input instanceof Asked asked
-        && (asked.request() instanceof ControlRequest.DeployStack
-            || asked.request() instanceof ControlRequest.RollBack);
+        && (asked.request().plain() instanceof ControlRequest.DeployStack
+            || asked.request().plain() instanceof ControlRequest.RollBack);
   }
 
   /// Requests come before observations, so that their changes are together, see {@link

@@ -137,6 +137,7 @@ public final class ShownFields {
       TASK.plus(
           """
           Spec{ %s } ServiceName Endpoint SpecVersion StartAfter Attempt SkepNetworkOf
+          SkepStopTimeout
           Status{ Err SkepCause }
           """
               .formatted(OWN_TASK_SPEC));

@@ -334,7 +334,7 @@ final class SlotKeeper {
               && !mayOutlast(slot, other)
               && !mayStartBeside(slot, task, other);
       if (!other.id().equals(task.id()) && isWaitedFor) {
-        var timeout = STOP_MARGIN.plus(other.spec().containerSpec().stopGrace());
+        var timeout = STOP_MARGIN.plus(other.stopGrace());
         // Tasks created with a clock that was days ahead move the creation times of later ones into
         // the future.
         boolean isMadeLater = task.createdAt().isAfter(inputs.now());

@@ -34,6 +34,7 @@ import skep.orchestrator.ScheduleReconciler;
 import skep.orchestrator.SlotNodesReconciler;
 import skep.orchestrator.StandbyReconciler;
 import skep.orchestrator.StopOrder;
+import skep.orchestrator.StopTimeouts;
 import skep.orchestrator.TaskReaper;
 import skep.orchestrator.VolumeReconciler;
 import skep.scheduler.Scheduler;
@@ -73,6 +74,7 @@ public final class Pass {
           new StandbyReconciler(),
           new NetworkUpgrade(),
           new NetworkMembers(),
+          new StopTimeouts(),
           new TaskReaper(),
           new FileVersionReaper());
 

@@ -53,6 +53,27 @@ final class LifeCycleTest {
   private final Skep skep = Skep.onFreshHosts(2);
 
   @Test
+  void a_container_that_flushes_for_20_seconds_finishes_under_a_longer_stop_timeout() {
+    skep.form("worker");
+    skep.host(2).exec("mkdir", "-p", "/var/flush").ok();
+    write(
+        "shop",
+        """
+          db:
+            <<: *base
+            volumes: ["/var/flush:/out"]
+            entrypoint: [sh, -c]
+            stop_signal: TERM
+            command: ["trap 'sleep 20; echo flushed >/out/log; exit' TERM; sleep 999 & wait"]
+        """);
+    run("cd /srv/shop && skep compose up --wait").ok();
+
+    run("cd /srv/shop && skep compose down -t 60").ok();
+
+    assertThat(skep.host(2).exec("cat", "/var/flush/log").ok()).contains("flushed");
+  }
+
+  @Test
   void slow_starts_are_not_killed_and_slots_keep_their_host_names() {
     skep.form("worker");
     write("shop", "  old: *base\n");

@@ -1,6 +1,5 @@
 package skep.api.ingress;
 
-import skep.certificates.PortWait;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import skep.certificates.PortWait;
 import skep.certificates.RouteCertificates;
 import skep.client.RouteInfo;
 import skep.client.RouteInfo.RequestsOfNode;

@@ -1,7 +1,5 @@
 package skep.manager.jobs;
 
-import skep.ingress.table.IngressFacts;
-import skep.certificates.PortWait;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +12,8 @@ import java.util.function.Supplier;
 import skep.base.Failures;
 import skep.certificates.CertificateReconciler;
 import skep.certificates.CertificateStep;
+import skep.certificates.PortWait;
+import skep.ingress.table.IngressFacts;
 import skep.loop.EventLoop;
 import skep.manager.LeaderLoop;
 import skep.manager.Store;

@@ -1,5 +1,6 @@
 package skep.manager.requests;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.Secret;
 import skep.model.User;
 import skep.model.Volume;
+import skep.orchestrator.StopTimeouts;
 import skep.revisions.Revisions;
 import skep.store.ClusterState;
 import skep.store.Draft;
@@ -61,10 +63,11 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
   }
 
   private Handled handle(
-      ControlRequest request,
+      ControlRequest asked,
       Draft draft,
       Function<Draft, ControlHandler> handlers,
       boolean isBeforeBuild) {
+    var request = asked.plain();
     caller
         .limited()
         .ifPresent(user -> refuse(AccessRules.checkOwners(user, before, compared(request))));
@@ -104,6 +107,12 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
     if (!caller.isAdmin() && !(request instanceof ControlRequest.Remove)) {
       CapacityCheck.requireMargin(before, own);
     }
+    Optional<Duration> stopTimeout =
+        asked instanceof ControlRequest.WithStopTimeout timed
+            ? Optional.of(timed.timeout())
+            : Optional.empty();
+    // It reaches only the tasks of services that the caller was allowed to change.
+    StopTimeouts.store(before, actions, stopTimeout, own);
     own.batch().actions().forEach(draft::add);
     return new Handled(result, actions);
   }

@@ -75,6 +75,8 @@ public final class ControlHandler {
   /// @throws ControlException when the request is refused
   public String handle(ControlRequest request) {
     return switch (request) {
+      // CheckedRequests stores the timeout, once the request is allowed.
+      case ControlRequest.WithStopTimeout(var inner, _) -> handle(inner);
       case ControlRequest.InitCluster init -> clusterRequests().init(init);
       case ControlRequest.UpdateCluster update -> clusterRequests().updateCluster(update);
       case ControlRequest.CreateService(var spec) -> services().createService(spec);

@@ -47,6 +47,19 @@ public sealed interface ControlRequest {
         : name.replaceAll("(?<=.)(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
   }
 
+  /// A request whose stops take `timeout` in place of the tasks' grace periods.
+  record WithStopTimeout(ControlRequest request, Duration timeout) implements ControlRequest {
+    @Override
+    public String operation() {
+      return request.operation();
+    }
+  }
+
+  /// The request without a [WithStopTimeout] around it.
+  default ControlRequest plain() {
+    return this instanceof WithStopTimeout timed ? timed.request() : this;
+  }
+
   /// The first log entry of a new swarm.
   record InitCluster(Cluster cluster, RootKey rootKey, Node firstManager)
       implements ControlRequest {}

@@ -13,13 +13,14 @@ import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Console;
+import skep.shell.project.StopTimeout;
 import skep.text.GoDuration;
 
 /// Flags that several commands of Compose have, and their translation into skep's.
 final class ComposeArguments {
   static final Option INDEX = value("--index", "int", "Number of the replica");
   static final Option STOP_TIMEOUT =
-      value("--timeout", "-t", "int", "Only checked: tasks get their stop_grace_period");
+      value("--timeout", "-t", "int", "Seconds until SIGKILL, in place of stop_grace_period");
   static final Option WAIT_TIMEOUT = value("--wait-timeout", "int", "Longest wait, in seconds");
 
   private ComposeArguments() {}
@@ -28,7 +29,10 @@ final class ComposeArguments {
     var _ = choice(arguments, "--ansi", "auto", "never", "always");
     var _ = choice(arguments, "--progress", "auto", "tty", "plain", "quiet", "json");
     var _ = arguments.parsed("--parallel", Integer::parseInt);
-    var _ = arguments.parsed(STOP_TIMEOUT.name(), Integer::parseInt);
+  }
+
+  static Optional<StopTimeout> stopTimeout(Arguments arguments) {
+    return StopTimeout.of(arguments, STOP_TIMEOUT.name());
   }
 
   /// @param words the first is the default

@@ -141,9 +141,10 @@ public final class ComposeCommands {
 
   private static Exit run(Command command, CommandContext context, Arguments arguments) {
     ComposeArguments.checkGlobals(arguments);
+    var timed = ComposeArguments.stopTimeout(arguments).map(timeout -> timeout.appliedTo(context));
     try {
       DockerPlugin.requireNode(context, command);
-      var exit = command.handler().run(context, arguments);
+      var exit = command.handler().run(timed.orElse(context), arguments);
       return PLAIN_FAILURES.contains(exit) ? Exit.FAILED : exit;
     } catch (UserError e) {
       throw PLAIN_FAILURES.contains(e.exit())

@@ -53,6 +53,7 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
             flag("--yes", "-y", "Do not ask, unless the stack came from another repository"));
     var flags = new ArrayList<>(DownCommand.command().options());
     flags.removeIf(flag -> own.stream().anyMatch(other -> other.name().equals(flag.name())));
+    flags.remove(DownCommand.STOP_TIMEOUT);
     flags.addAll(own);
     return Command.of("compose down", "Remove the project, or services and their dependents")
         .takes(Positionals.any("[SERVICE...]"))
@@ -107,7 +108,7 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
     var arguments = stack.arguments();
     var progress = ComposeArguments.progress(stack.context(), arguments);
     boolean isDry = ComposeArguments.isDry(arguments);
-    stack.warnOfStopTimeout(leaving);
+    stack.warnOfOldNodes(leaving);
     var volumes = arguments.isOn("--volumes") ? volumes() : List.<VolumeInfo>of();
     if (!volumes.isEmpty()) {
       progress.warn(

@@ -31,6 +31,7 @@ import skep.shell.kit.CommandContext;
 import skep.shell.project.DownCommand;
 import skep.shell.service.ServiceCommands;
 import skep.shell.service.TaskStart;
+import skep.shell.stack.GracePeriods;
 import skep.shell.stack.StackWait;
 
 /// `skep compose start`, `stop` and `restart`, in the order of `depends_on`.
@@ -94,7 +95,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
   private static ComposeStack opened(CommandContext context, Arguments arguments) {
     var stack = ComposeStack.open(context, arguments, arguments.positionals());
     stack.warnOfAbsence();
-    stack.warnOfStopTimeout(stack.selected());
+    stack.warnOfOldNodes(stack.selected());
     return stack;
   }
 
@@ -252,14 +253,17 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
   }
 
   private void awaitEnd(Service service) {
-    var limit = service.spec().taskTemplate().containerSpec().stopGrace().plus(STOP_MARGIN);
+    var graces = new GracePeriods(progress.pacer(), STOP_MARGIN);
     try {
       var _ =
-          new Wait(progress.pacer(), limit, POLL)
+          new Wait(progress.pacer(), STOP_MARGIN, POLL)
+              .extendedWhile(graces::areRunning)
               .found(
-                  () ->
-                      Optional.of(service)
-                          .filter(_ -> stack.tasks(service).stream().noneMatch(TaskStart::isUp)),
+                  () -> {
+                    var up = stack.tasks(service).stream().filter(TaskStart::isUp).toList();
+                    graces.observe(up);
+                    return up.isEmpty() ? Optional.of(service) : Optional.empty();
+                  },
                   () -> {
                     throw new UserError(
                         Exit.TIMED_OUT,

@@ -25,7 +25,6 @@ import skep.project.stack.Stacks;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.project.CommandProject;
-import skep.text.GoDuration;
 
 /// A project as its files and the swarm have it at the start of a command. A *key* is the name of a
 /// service in the files. Faults of the files do not keep anybody from reaching what runs.
@@ -197,21 +196,10 @@ record ComposeStack(
             });
   }
 
-  /// A running task cannot get another grace period.
-  void warnOfStopTimeout(Collection<Service> services) {
-    var seconds = arguments.parsed(ComposeArguments.STOP_TIMEOUT.name(), Integer::parseInt);
-    var others = new ArrayList<String>();
-    for (var service : services) {
-      var grace = service.spec().taskTemplate().containerSpec().stopGrace();
-      if (seconds.filter(wanted -> wanted != grace.toSeconds()).isPresent()) {
-        others.add(keyOf(service.name()) + " " + GoDuration.format(grace));
-      }
-    }
-    if (!others.isEmpty()) {
-      context.warn(
-          "warning: --timeout does not apply; tasks get their stop_grace_period: "
-              + String.join(", ", others));
-    }
+  /// Warns if `--timeout` cannot reach the tasks of these services.
+  void warnOfOldNodes(Collection<Service> services) {
+    ComposeArguments.stopTimeout(arguments)
+        .ifPresent(timeout -> timeout.warnOfOldNodes(context, services, this::keyOf));
   }
 
   /// The tasks of a service now, the newest first.

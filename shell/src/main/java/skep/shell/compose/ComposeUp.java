@@ -134,7 +134,7 @@ final class ComposeUp {
             ? arguments.positionals()
             : chosen;
     var existing = named.stream().flatMap(key -> stack.service(key).stream()).toList();
-    stack.warnOfStopTimeout(existing);
+    stack.warnOfOldNodes(existing);
     boolean isWider =
         arguments.isOn("--always-recreate-deps") && !arguments.positionals().isEmpty();
     var overrides =

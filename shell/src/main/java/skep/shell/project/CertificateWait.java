@@ -12,8 +12,8 @@ import skep.project.kit.UserError;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.service.ConvergenceWait;
-import skep.view.SafeText;
 import skep.text.ShellWords;
+import skep.view.SafeText;
 
 /// Waits while certificates of a project's routes are being ordered, and says for what. Used once.
 final class CertificateWait {

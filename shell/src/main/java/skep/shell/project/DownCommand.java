@@ -18,6 +18,7 @@ import skep.project.up.KeptChanges;
 import skep.project.volume.VolumeClient;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
+import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
 import skep.shell.service.ConvergenceWait;
@@ -27,6 +28,11 @@ import skep.shell.stack.StackRemoval;
 
 /// `skep down`: removes the stack of a Compose project, and keeps its data.
 public final class DownCommand {
+  /// Its `--timeout` limits the wait, as in skep's other commands.
+  public static final Option STOP_TIMEOUT =
+      Option.value(
+          "--stop-timeout", "-t", "int", "Seconds until SIGKILL, in place of stop_grace_period");
+
   private DownCommand() {}
 
   public static Command command() {
@@ -39,6 +45,7 @@ public final class DownCommand {
             ProjectFlags.DIRECTORY,
             ProjectFlags.NAME,
             flag("--remove-orphans", "", "Remove services that are in no file too (the default)"),
+            STOP_TIMEOUT,
             ConvergenceWait.TIMEOUT,
             flag("--volumes", "-v", "Refused: only `skep volume rm` deletes data"),
             flag("--yes", "-y", "Do not ask, unless the stack came from another repository"))
@@ -54,9 +61,13 @@ public final class DownCommand {
           "skep down never deletes data",
           "run it without --volumes; it names the volumes for `skep volume rm`");
     }
+    var timed = StopTimeout.of(arguments, STOP_TIMEOUT.name()).map(it -> it.appliedTo(context));
     try {
       return remove(
-          context, arguments, CommandProject.open(context, arguments, List.of()), List.of());
+          timed.orElse(context),
+          arguments,
+          CommandProject.open(context, arguments, List.of()),
+          List.of());
     } catch (ComposeException e) {
       throw FileFaults.refused(context, e);
     }
@@ -74,6 +85,8 @@ public final class DownCommand {
             .toList();
     var leaving = services.stream().map(Service::name).toList();
     KeptChanges.warnOfLoss(context, services);
+    StopTimeout.of(arguments, STOP_TIMEOUT.name())
+        .ifPresent(timeout -> timeout.warnOfOldNodes(context, services, service -> service));
     if (!leaving.isEmpty()) {
       confirm(context, arguments, project, staying.isEmpty() ? name : String.join(", ", leaving));
     }

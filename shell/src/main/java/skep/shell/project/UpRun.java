@@ -1,10 +1,10 @@
 package skep.shell.project;
 
-import skep.client.RouteInfo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import skep.client.RouteInfo;
 import skep.model.ComposeLabels;
 import skep.model.Service;
 import skep.project.kit.Exit;

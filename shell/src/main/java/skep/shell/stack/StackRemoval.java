@@ -2,6 +2,7 @@ package skep.shell.stack;
 
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import skep.client.ApiPath;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.StackSpecs;
@@ -73,12 +74,19 @@ public final class StackRemoval {
       List<String> stacks,
       List<String> staying,
       Exit exit) {
+    var graces = new GracePeriods(context.pacer(), ConvergenceWait.timeout(arguments));
     var waited =
         ConvergenceWait.asLongAs(context, arguments)
+            .extendedWhile(() -> !arguments.has("--timeout") && graces.areRunning())
             .until(
                 context,
                 "The tasks go on ending.",
-                () -> stacks.stream().allMatch(stack -> hasEnded(context, stack, staying)),
+                () -> {
+                  var ending =
+                      stacks.stream().flatMap(stack -> ending(context, stack, staying)).toList();
+                  graces.observe(ending);
+                  return ending.isEmpty();
+                },
                 () -> {
                   throw new UserError(
                       Exit.TIMED_OUT,
@@ -88,9 +96,9 @@ public final class StackRemoval {
     return waited == Exit.OK ? exit : waited;
   }
 
-  private static boolean hasEnded(CommandContext context, String stack, List<String> staying) {
+  private static Stream<Task> ending(CommandContext context, String stack, List<String> staying) {
     var label = ClusterObject.STACK_LABEL + "=" + stack;
     return context.list(Task.class, ApiPath.of("tasks").filter("label", label)).stream()
-        .allMatch(task -> task.state().isTerminal() || staying.contains(task.serviceName()));
+        .filter(task -> !task.state().isTerminal() && !staying.contains(task.serviceName()));
   }
 }

@@ -59,6 +59,7 @@ public final class StackWait {
   private final ProgressScreen screen;
   private final RolloutText text;
   private final StartDeadline starts;
+  private final GracePeriods graces;
   private final SortedMap<String, ShownRow> rows = new TreeMap<>();
   private final Map<String, String> printed = new HashMap<>();
 
@@ -78,6 +79,7 @@ public final class StackWait {
     this.isStartEnough = isStartEnough;
     this.isQuiet = arguments.isOn("--quiet");
     this.starts = new StartDeadline(context.pacer().now(), ConvergenceWait.timeout(arguments));
+    this.graces = new GracePeriods(context.pacer(), ConvergenceWait.timeout(arguments));
     this.screen = new ProgressScreen(context.console(), isQuiet);
     this.text = new RolloutText(context, new ProgressScreen(context.console(), true));
   }
@@ -119,7 +121,9 @@ public final class StackWait {
   private Exit run(boolean awaitsStarts) {
     var exit =
         ConvergenceWait.asLongAs(context, arguments)
-            .extendedWhile(() -> awaitsStarts && starts.isAhead(context.pacer().now()))
+            .extendedWhile(
+                () ->
+                    awaitsStarts && (starts.isAhead(context.pacer().now()) || graces.areRunning()))
             .until(
                 context,
                 "Operation continuing in background.\nUse " + psCommand() + " to check progress.",
@@ -226,6 +230,9 @@ public final class StackWait {
     row.health().ifPresent(text::warnOfOrder);
     if (!rollout.phase().isFailure()) {
       row.health().ifPresent(health -> starts.observe(health, context.pacer().now()));
+      // Only the stops of this command count, or a crash loop would extend the wait for ever.
+      var tasks = row.judge().stream().flatMap(judge -> judge.tasks().stream());
+      graces.observe(tasks.filter(task -> task.stopTimeout().isPresent()).toList());
       rollout.canary().ifPresent(canary -> starts.observe(canary, context.pacer().now()));
       var state = RolloutText.line(row).orElseGet(() -> count(rollout, row.health().orElseThrow()));
       return new ShownRow(row, state, rollout.phase().isOver() || hasStarted(row), false);

@@ -3,6 +3,7 @@ package skep.engine.scripted;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,7 @@ public final class ScriptedContainer {
 
   private volatile Health health = Health.STARTING;
   private volatile boolean isProbed;
-  private volatile boolean isToldToStop;
+  private volatile Optional<Duration> stopGrace = Optional.empty();
   private volatile CompletableFuture<Void> work = CompletableFuture.completedFuture(null);
 
   /// @param files secrets and configs, by version id
@@ -135,12 +136,21 @@ public final class ScriptedContainer {
   }
 
   public boolean isToldToStop() {
-    return isToldToStop;
+    return stopGrace.isPresent();
+  }
+
+  /// The grace period of the last stop that the engine was asked for.
+  public Optional<Duration> stopGrace() {
+    return stopGrace;
+  }
+
+  public void forgetStop() {
+    stopGrace = Optional.empty();
   }
 
   /// @return completes when the container may end
-  CompletableFuture<Void> stop() {
-    isToldToStop = true;
+  CompletableFuture<Void> stop(Duration grace) {
+    stopGrace = Optional.of(grace);
     closePorts();
     return work;
   }

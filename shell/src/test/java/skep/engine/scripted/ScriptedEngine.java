@@ -134,7 +134,7 @@ public final class ScriptedEngine implements Engine {
   @Override
   public CompletableFuture<Void> stop(String containerId, Duration grace) {
     return find(containerId)
-        .map(ScriptedContainer::stop)
+        .map(container -> container.stop(grace))
         .orElse(CompletableFuture.completedFuture(null))
         .thenCompose(_ -> embedded.stop(containerId, grace));
   }

@@ -78,7 +78,7 @@ final class ComposeCommandsTest {
     assertThat(skep("compose exec --index 3 web true").exits(1).err()).contains("container #3");
 
     assertThat(skep("compose stop -t 60").exits(0).err())
-        .containsSubsequence("stop_grace_period: db 10s", "Stopping shop_web", "Stopping shop_db");
+        .containsSubsequence("Stopping shop_web", "Stopping shop_db");
     skep("compose ps --services").prints("tool\n");
     skep("compose ps --services --status exited").prints("db\nweb\n");
     assertThat(skep("compose start web").exits(0).err())

@@ -1,0 +1,94 @@
+package skep.shell.project;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import skep.shell.FakeApi;
+import skep.shell.Run;
+
+/// What a command does about a stop timeout, beside sending it.
+final class StopTimeoutClientTest {
+  private static final String SERVICE =
+      """
+      {"ID":"s1","Version":{"Index":1},"Spec":{"Name":"shop_db","Labels":{"com.docker.stack.namespace":"shop"},
+       "Mode":{"Replicated":{"Replicas":1}},"TaskTemplate":{"ContainerSpec":{"Image":"db"}}}}""";
+
+  @TempDir Path directory;
+
+  private static String task(String fields) {
+    return """
+      [{"ID":"t1","ServiceID":"s1","ServiceName":"shop_db","NodeID":"n1",%s
+        "Spec":{"ContainerSpec":{"Image":"db"}},"Status":{"State":"running"}}]"""
+        .formatted(fields);
+  }
+
+  private static FakeApi swarm(String node, String role, int level, String task) {
+    return new FakeApi()
+        .on(
+            "GET /nodes",
+            """
+            [{"ID":"%1$s","Spec":{"Role":"%2$s"},"Description":{"Hostname":"%1$s","SkepLevel":%3$d}}]"""
+                .formatted(node, role, level))
+        .on("GET /services", "[" + SERVICE + "]")
+        .on("GET /services/s1", SERVICE)
+        .on("POST /services/s1/update", "{}")
+        .on(
+            "POST /skep/stacks/shop",
+            "{\"Changes\":[{\"Kind\":\"service\",\"Name\":\"shop_db\",\"Action\":\"remove\"}]}")
+        .on("GET /tasks", task);
+  }
+
+  private Run compose(FakeApi api, String line) throws IOException {
+    Files.writeString(
+        directory.resolve("compose.yaml"), "{name: shop, services: {db: {image: db}}}");
+    return Run.in(Map.of("HOME", "/nowhere", "PWD", directory.toString()), api, "compose " + line);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "n1, worker,  44, 60, true",
+    "n2, manager, 44, 60, true",
+    "n2, worker,  44, 60, false",
+    "n1, manager, 45, 60, false",
+    "n1, manager, 44, 10, false"
+  })
+  void an_older_manager_or_node_of_the_task_gets_a_warning(
+      String node, String role, int level, int seconds, boolean warns) throws IOException {
+    var run = compose(swarm(node, role, level, task("")), "stop --dry-run -t " + seconds).exits(0);
+
+    var warning = "upgraded on %s; tasks get their stop_grace_period: db 10s".formatted(node);
+    assertThat(run.err().contains(warning)).as(run.err()).isEqualTo(warns);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0", "-1, 86400", "100000, 86400"})
+  void the_longest_timeout_is_a_day(int given, int sent) throws IOException {
+    var api = swarm("n1", "manager", 45, "[]");
+
+    compose(api, "stop -t " + given).exits(0);
+
+    assertThat(api.calls).anyMatch(call -> call.contains("stopTimeout=" + sent + "&"));
+  }
+
+  @Test
+  void the_waits_outlast_the_timeout_of_a_task() throws IOException {
+    var stopping = task("\"DesiredState\":\"remove\",\"SkepStopTimeout\":600000000000,");
+    var api = swarm("n1", "manager", 45, stopping);
+
+    assertThat(waited(compose(api, "stop -t 600").exits(1))).isEqualTo(12);
+    assertThat(waited(Run.of(api, "stack rm shop").exits(5))).isEqualTo(12);
+    assertThat(waited(Run.of(api, "stack rm --timeout 1m shop").exits(5))).isEqualTo(1);
+  }
+
+  private static long waited(Run run) {
+    return Duration.between(Run.START, run.now()).toMinutes();
+  }
+}
