@@ -27,6 +27,9 @@ import skep.ingress.tls.TlsLibrary;
 
 /// BoringSSL in this process.
 public final class BoringTls implements TlsLibrary {
+  /// Groups for the key exchange. The library's default lacks the post-quantum one.
+  private static final List<String> GROUPS = List.of("X25519MLKEM768", "X25519", "P-256", "P-384");
+
   private static @Nullable BoringTls loaded;
 
   /// Frees the native memory of certificates that were replaced, after their last use.
@@ -189,6 +192,10 @@ public final class BoringTls implements TlsLibrary {
       long context =
           SSLContext.make(SSL.SSL_PROTOCOL_TLSV1_2 | SSL.SSL_PROTOCOL_TLSV1_3, SSL.SSL_MODE_SERVER);
       SSLContext.setCipherSuite(context, String.join(":", CIPHERS_12), false);
+      if (!SSLContext.setCurvesList(context, GROUPS.toArray(String[]::new))) {
+        SSLContext.free(context);
+        throw new TlsException("BoringSSL lacks one of the groups " + GROUPS);
+      }
       SSLContext.setMode(
           context,
           SSLContext.getMode(context)
