@@ -78,7 +78,8 @@ public interface DataPath extends AutoCloseable {
       Consumer<Throwable> onBug,
       HostCertificates certificates,
       RequestLog requests,
-      int connectionsPerClient) {
+      int connectionsPerClient,
+      HttpTimeouts httpTimeouts) {
 
     /// Without HTTPS.
     public DataPathSettings(
@@ -95,17 +96,47 @@ public interface DataPath extends AutoCloseable {
           onBug,
           HostCertificates.none(),
           new RequestLog(),
-          0);
+          0,
+          HttpTimeouts.DEFAULT);
     }
 
     public DataPathSettings withCertificates(HostCertificates given) {
       return new DataPathSettings(
-          nodeId, connectTimeout, ejection, udpIdle, onBug, given, requests, connectionsPerClient);
+          nodeId,
+          connectTimeout,
+          ejection,
+          udpIdle,
+          onBug,
+          given,
+          requests,
+          connectionsPerClient,
+          httpTimeouts);
     }
 
     public DataPathSettings withConnectionsPerClient(int max) {
       return new DataPathSettings(
-          nodeId, connectTimeout, ejection, udpIdle, onBug, certificates, requests, max);
+          nodeId,
+          connectTimeout,
+          ejection,
+          udpIdle,
+          onBug,
+          certificates,
+          requests,
+          max,
+          httpTimeouts);
+    }
+
+    public DataPathSettings withHttpTimeouts(HttpTimeouts given) {
+      return new DataPathSettings(
+          nodeId,
+          connectTimeout,
+          ejection,
+          udpIdle,
+          onBug,
+          certificates,
+          requests,
+          connectionsPerClient,
+          given);
     }
 
     /// Swarms span one network or close ones: 300 ms is far more than a round trip.

@@ -227,6 +227,7 @@ class HeldRequestsTest extends DataPathFixture {
     client.close();
 
     await("its place is free", () -> active() == 0);
+    assertThat(path.routes().getFirst().unanswered()).isZero();
   }
 
   @Test

@@ -136,6 +136,12 @@ public final class Http2Session {
     return streams.isEmpty();
   }
 
+  /// Whether every open stream waits for room to send.
+  public boolean isBlocked() {
+    return waiting.size() >= streams.size()
+        && streams.values().stream().allMatch(stream -> stream.isWaiting);
+  }
+
   /// Counts a head, which its reader keeps as well.
   void holdHead(int more) {
     heldByHeads += more;

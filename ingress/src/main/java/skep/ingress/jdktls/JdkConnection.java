@@ -108,6 +108,10 @@ final class JdkConnection implements TlsConnection {
 
   @Override
   public int write(long plain, int bytes, ByteBuffer toSend) throws TlsException {
+    if (engine.isOutboundDone()) {
+      // In TLS 1.2, the JDK closes both directions at the client's `close_notify`.
+      throw new TlsException("the connection is closed");
+    }
     var left = memory(plain, bytes);
     while (isReady && left.hasRemaining() && wrap(left, toSend)) {}
     return left.position();

@@ -38,6 +38,10 @@ final class ClientLimit {
     return false;
   }
 
+  boolean isReachedBy(String address) {
+    return open.getOrDefault(address, 0) >= max;
+  }
+
   void closed(String address) {
     if (open.merge(address, -1, Integer::sum) == 0) {
       open.remove(address, 0); // unless another connection has come meanwhile

@@ -54,6 +54,8 @@ final class Exchange {
   private boolean isSent;
   private boolean isBodyRefused;
   private boolean isResponding;
+  private boolean isTunnel;
+  private boolean isPaused;
   private boolean isTaskKept;
   private boolean isAwaited;
   private boolean isClosed;
@@ -123,6 +125,16 @@ final class Exchange {
     return isResponding;
   }
 
+  /// Whether the task has switched to another protocol, such as WebSocket.
+  boolean isTunnel() {
+    return isTunnel;
+  }
+
+  /// Whether the response waits for the client to read, or to open its HTTP/2 window.
+  boolean isPaused() {
+    return isPaused;
+  }
+
   /// Whether the route still has the options under which the request was admitted and rewritten,
   /// and no maintenance has begun since.
   boolean isRouteUnchanged() {
@@ -132,6 +144,9 @@ final class Exchange {
   MemoryBudget.Kind kind() {
     if (connector.isHeld()) {
       return MemoryBudget.Kind.HELD;
+    }
+    if (isPaused) {
+      return MemoryBudget.Kind.BLOCKED;
     }
     boolean isStream = isResponding && (!isAwaited || spec.isTaskHttp2());
     return isStream ? MemoryBudget.Kind.STREAM : MemoryBudget.Kind.EXCHANGE;
@@ -172,6 +187,13 @@ final class Exchange {
     route.requests().refused();
     connector.countForCanary(true);
     client.respond(failure(status, reason).withCookies(authCookies));
+  }
+
+  /// The client has ended its input while the request was held. That is no failure of the service,
+  /// so it is not counted.
+  void abandon() {
+    var reason = "the client closed its side of the connection before a task was ready";
+    client.respondToDeparted(failure(503, reason).withCookies(authCookies));
   }
 
   private OwnResponse failure(int status, String reason) {
@@ -400,6 +422,7 @@ final class Exchange {
       throw new BadMessage(502, "101 without an Upgrade request");
     }
     isResponding = true;
+    isTunnel = isSwitch;
     keptBody = null;
     head = HttpEnd.NOTHING;
     isTaskKept = response.isKeptAlive();
@@ -448,12 +471,9 @@ final class Exchange {
       return 1;
     }
     int room = client.isDrained() ? client.stream.room() : 0;
-    if (room == 0) {
-      return waitForClient();
-    }
-    if (requestBody.isComplete()) {
-      // Only the task is waited for, which may take its time.
-      client.cancelTimeout();
+    isPaused = room == 0;
+    if (isPaused) {
+      return 0;
     }
     int bytes = by.receive(readSize(room));
     // After a failed write, a reset looks like a proper end.

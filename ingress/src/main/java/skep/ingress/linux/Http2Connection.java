@@ -45,6 +45,11 @@ abstract class Http2Connection extends HttpEnd {
   /// How long the connection is kept without streams.
   abstract long idleNanos();
 
+  /// Whether the connection is kept beyond that, because the other side has paused reading.
+  boolean isPaused() {
+    return false;
+  }
+
   /// Who is on the other side, for the log.
   abstract String peer();
 
@@ -208,9 +213,10 @@ abstract class Http2Connection extends HttpEnd {
     if (isOver || session.isIdle()) {
       session.trim();
       recount();
-      if (deadlineNanos == 0) {
+      boolean isDue = now - deadlineNanos > 0;
+      if (deadlineNanos == 0 || (isDue && !isOver && isPaused())) {
         deadlineNanos = now + idleNanos();
-      } else if (now - deadlineNanos > 0) {
+      } else if (isDue) {
         leaveNow();
       }
     } else {

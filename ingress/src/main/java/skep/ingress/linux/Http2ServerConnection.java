@@ -6,8 +6,6 @@ import skep.ingress.http2.Http2Stream;
 /// The server side of an HTTP/2 connection. Each of its requests is a {@link ServerConnection}, so
 /// they have the same routes, rules and tasks as those of HTTP/1.1. Loop thread only.
 final class Http2ServerConnection extends Http2Connection {
-  private static final long IDLE_NANOS = 75_000_000_000L;
-
   private final RequestOrigin peer;
   private boolean hasRequest;
 
@@ -47,12 +45,20 @@ final class Http2ServerConnection extends Http2Connection {
 
   @Override
   MemoryBudget.Kind kind() {
-    return session.isIdle() ? MemoryBudget.Kind.AWAITING_REQUEST : MemoryBudget.Kind.EXCHANGE;
+    if (session.isIdle()) {
+      return MemoryBudget.Kind.AWAITING_REQUEST;
+    }
+    return session.isBlocked() ? MemoryBudget.Kind.BLOCKED : MemoryBudget.Kind.EXCHANGE;
+  }
+
+  @Override
+  boolean isPaused() {
+    return hasUndelivered() && !isIdleFor(http.pauseLimit(peer.address()));
   }
 
   @Override
   long idleNanos() {
-    return IDLE_NANOS;
+    return http.timeouts.keepAlive().toNanos();
   }
 
   @Override

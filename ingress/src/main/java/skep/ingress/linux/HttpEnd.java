@@ -2,6 +2,7 @@ package skep.ingress.linux;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
+import java.time.Duration;
 import skep.ingress.linux.EpollLoop.ReadyHandler;
 import skep.ingress.linux.Syscalls.Errno;
 
@@ -30,6 +31,7 @@ abstract class HttpEnd implements ReadyHandler {
   private final MemoryBudget.Account account;
   private long ticket = -1;
   private boolean isWide;
+  private long activeNanos;
 
   private boolean isReadable;
   private boolean isWritable = true;
@@ -52,6 +54,7 @@ abstract class HttpEnd implements ReadyHandler {
     this.loop = http.loop();
     this.stream = stream;
     this.account = loop.memory().open(this::evict);
+    this.activeNanos = loop.nowNanos();
   }
 
   /// Takes the place of `before`, which ends without closing its connection.
@@ -135,8 +138,9 @@ abstract class HttpEnd implements ReadyHandler {
       isReadable = true;
       isEndNear |= (events & ending) != 0;
     }
-    if ((events & Libc.EPOLLOUT) != 0) {
+    if ((events & Libc.EPOLLOUT) != 0 && !isWritable) {
       isWritable = true;
+      restartIdleTime();
     }
     if ((events & (Libc.EPOLLERR | Libc.EPOLLHUP)) != 0) {
       broken(isEnded);
@@ -150,9 +154,26 @@ abstract class HttpEnd implements ReadyHandler {
     return isEnded;
   }
 
-  /// Whether the other side has closed its output, even if not all of its data was read yet.
+  /// Whether the other side has closed its output, even if not all of its data was read yet. The
+  /// end of a message on an HTTP/2 stream does not count.
   final boolean isEndNear() {
-    return isEndNear;
+    return isEndNear || (isEnded && stream.isSocket());
+  }
+
+  final void restartIdleTime() {
+    activeNanos = loop.nowNanos();
+  }
+
+  /// Whether no data was received or sent for longer than `limit`.
+  final boolean isIdleFor(Duration limit) {
+    return loop.nowNanos() - activeNanos > limit.toNanos();
+  }
+
+  private void moved(int bytes) {
+    if (bytes > 0) {
+      account.moved(bytes);
+      restartIdleTime();
+    }
   }
 
   final boolean isClosed() {
@@ -184,7 +205,7 @@ abstract class HttpEnd implements ReadyHandler {
       full();
     }
     if (bytes > 0) {
-      account.moved(bytes);
+      moved(bytes);
       if (stream.isEmptied(bytes, max)) {
         // Epoll reports new data; only an end was reported already.
         isReadable = isEndNear;
@@ -230,6 +251,12 @@ abstract class HttpEnd implements ReadyHandler {
   /// Whether everything was sent, so that more may be read for this end.
   final boolean isDrained() {
     return outFrom == outTo && !stream.hasUnsent();
+  }
+
+  /// Whether data waits for the other side to read, here or in the kernel. The kernel gives up on
+  /// the data of a closed socket within minutes.
+  final boolean hasUndelivered() {
+    return !isDrained() || (stream.isSocket() && loop.sys().unsentBytes(stream.fd()) > 0);
   }
 
   /// Sends bytes, and keeps what is not accepted now. False: broken.
@@ -317,7 +344,7 @@ abstract class HttpEnd implements ReadyHandler {
   /// @param result of a stream's `write`
   private int accepted(long result, int bytes) {
     int sent = (int) result;
-    account.moved(Math.max(sent, 0));
+    moved(sent);
     if (stream.hasUnsent()) {
       full();
     }

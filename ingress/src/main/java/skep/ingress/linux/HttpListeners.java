@@ -9,6 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.DataPath.PortProblem;
 import skep.ingress.DataPath.PortRefused;
+import skep.ingress.HttpTimeouts;
 import skep.ingress.ServedRoutes;
 import skep.ingress.linux.EpollDataPath.EpollTcpListener;
 import skep.ingress.linux.EpollDataPath.Newcomers;
@@ -32,6 +33,7 @@ final class HttpListeners {
   private final Loops loops;
   private final Sockets sockets;
   private final HostCertificates certificates;
+  private final HttpTimeouts timeouts;
   private final ServedRoutes routes;
   private final ClientLimit limit;
   private final IdentityHashMap<EpollLoop, HttpLoop> byLoop = new IdentityHashMap<>();
@@ -41,6 +43,7 @@ final class HttpListeners {
     this.loops = loops;
     this.sockets = sockets;
     this.certificates = settings.certificates();
+    this.timeouts = settings.httpTimeouts();
     this.routes = new ServedRoutes(settings);
     int max = settings.connectionsPerClient();
     this.limit = new ClientLimit(max == 0 ? budget.quarter() : max);
@@ -52,7 +55,8 @@ final class HttpListeners {
     if (!table.httpRoutes().isEmpty() && byLoop.isEmpty()) {
       loops
           .all()
-          .forEach(loop -> byLoop.put(loop, new HttpLoop(loop, routes, certificates, limit)));
+          .forEach(
+              loop -> byLoop.put(loop, new HttpLoop(loop, routes, certificates, limit, timeouts)));
     }
     var problems = new ArrayList<PortProblem>();
     var ports = table.httpPorts();

@@ -1,11 +1,13 @@
 package skep.ingress.linux;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import skep.ingress.HttpTimeouts;
 import skep.ingress.ServedRoutes;
 import skep.ingress.Target;
 import skep.ingress.http.HeadWriter;
@@ -25,7 +27,7 @@ final class HttpLoop {
   /// The same for a request that cannot be sent twice.
   private static final long FRESH_NANOS = 1_000_000_000;
 
-  private static final long CHECK_INTERVAL_NANOS = 500_000_000;
+  private static final int CHECKS_PER_TIMEOUT = 10;
 
   private final EpollLoop loop;
   private final ServedRoutes routes;
@@ -40,6 +42,7 @@ final class HttpLoop {
   private @Nullable HeadEncoder heads;
   private byte[] exchanged = HttpEnd.NOTHING;
 
+  final HttpTimeouts timeouts;
   final RequestHead request = new RequestHead();
   final ResponseHead response = new ResponseHead();
   final HeadWriter writer = new HeadWriter();
@@ -47,7 +50,13 @@ final class HttpLoop {
   /// For bytes that must be read, not only passed on.
   final byte[] scratch = new byte[EpollLoop.BUFFER_BYTES];
 
-  HttpLoop(EpollLoop loop, ServedRoutes routes, HostCertificates certificates, ClientLimit limit) {
+  HttpLoop(
+      EpollLoop loop,
+      ServedRoutes routes,
+      HostCertificates certificates,
+      ClientLimit limit,
+      HttpTimeouts timeouts) {
+    this.timeouts = timeouts;
     this.limit = limit;
     this.loop = loop;
     this.routes = routes;
@@ -70,6 +79,12 @@ final class HttpLoop {
 
   ClientLimit limit() {
     return limit;
+  }
+
+  /// How long a client may pause a response. Paused downloads must not lock out the other visitors
+  /// behind an address that has all its connections.
+  Duration pauseLimit(String address) {
+    return limit.isReachedBy(address) ? timeouts.silentSender() : timeouts.pausedReader();
   }
 
   ServedRoutes routes() {
@@ -184,7 +199,9 @@ final class HttpLoop {
   private void scheduleCheck() {
     if (!isCheckScheduled) {
       isCheckScheduled = true;
-      loop.schedule(CHECK_INTERVAL_NANOS, this::checkTimeouts);
+      long shortest =
+          Math.min(timeouts.silentSender().toNanos(), timeouts.halfClosedStream().toNanos());
+      loop.schedule(shortest / CHECKS_PER_TIMEOUT, this::checkTimeouts);
     }
   }
 

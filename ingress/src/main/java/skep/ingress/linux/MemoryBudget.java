@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// One loop's share of the memory for connections of all protocols. Each connection has an {@link
 /// Account} with the bytes that it holds. When the sum is over the limit, the loop closes the
 /// slowest connection of the {@link Kind} that holds the most, so a flood of one kind displaces
-/// only its own kind. The reasons are in docs/design/proxy-memory.md. Loop thread only.
+/// only its own kind, and long pauses. The reasons are in docs/design/proxy-memory.md. Loop thread
+/// only.
 final class MemoryBudget {
   /// The objects of one connection, without buffers.
   static final int CONNECTION_BYTES = 1024;
@@ -19,6 +20,9 @@ final class MemoryBudget {
   private static final int TIGHT_READ_BYTES = 8 * 1024;
 
   private static final long STALLED_NANOS = 1_000_000_000;
+
+  /// A connection that is blocked for longer is kept only while nothing is short.
+  private static final long PAUSED_NANOS = 60_000_000_000L;
 
   /// What a connection waits for.
   enum Kind {
@@ -91,8 +95,18 @@ final class MemoryBudget {
     return isTight() ? TIGHT_READ_BYTES : EpollLoop.BUFFER_BYTES;
   }
 
-  /// Closes the slowest connection of the kind that holds the most.
+  /// Closes the connection with the longest pause, if that is over a minute.
+  ///
+  /// @return whether there was one
+  boolean evictPaused() {
+    return evictStalled(Kind.BLOCKED, PAUSED_NANOS);
+  }
+
+  /// Closes a paused connection, or else the slowest one of the kind that holds the most.
   void evictSlowest() {
+    if (evictPaused()) {
+      return;
+    }
     var largest = queue(Kind.AWAITING_REQUEST);
     for (var queue : queues.values()) {
       largest = queue.bytes > largest.bytes ? queue : largest;
@@ -104,14 +118,14 @@ final class MemoryBudget {
 
   /// Frees a file descriptor, if a connection has kept this node waiting for a second or more.
   void evictStalled() {
-    if (!evictStalled(Kind.AWAITING_REQUEST)) {
-      evictStalled(Kind.BLOCKED);
+    if (!evictPaused() && !evictStalled(Kind.AWAITING_REQUEST, STALLED_NANOS)) {
+      evictStalled(Kind.BLOCKED, STALLED_NANOS);
     }
   }
 
-  private boolean evictStalled(Kind kind) {
+  private boolean evictStalled(Kind kind, long nanos) {
     var slowest = queue(kind).first;
-    if (slowest == null || clock.getAsLong() - slowest.sinceNanos < STALLED_NANOS) {
+    if (slowest == null || clock.getAsLong() - slowest.sinceNanos < nanos) {
       return false;
     }
     slowest.evict();

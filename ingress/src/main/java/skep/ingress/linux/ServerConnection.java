@@ -1,5 +1,6 @@
 package skep.ingress.linux;
 
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.RequestLog.OpenRequest;
 import skep.ingress.ServedRoute;
@@ -18,8 +19,6 @@ import skep.ingress.http2.Http2Session;
 /// only.
 final class ServerConnection extends HttpEnd {
   private static final long HEAD_NANOS = 10_000_000_000L;
-  private static final long SILENT_NANOS = 60_000_000_000L;
-  private static final long KEEP_ALIVE_NANOS = 75_000_000_000L;
 
   /// For a client that is still sending when its response is complete. Closing at once would reset
   /// the connection and take the response from it.
@@ -27,6 +26,9 @@ final class ServerConnection extends HttpEnd {
 
   /// Bytes moved before other connections get their turn.
   private static final int TURN_BYTES = 1024 * 1024;
+
+  /// Pipelined bytes that are read during an exchange, to find a `close_notify` behind them.
+  private static final int READ_AHEAD_BYTES = 4 * 1024;
 
   private enum State {
     /// The peer is a load balancer, which may first send a PROXY protocol header.
@@ -37,7 +39,7 @@ final class ServerConnection extends HttpEnd {
     EXCHANGE,
     /// The last response is being sent.
     LAST,
-    /// The response was sent, and the client may still be sending.
+    /// The response was sent, and the client may still be sending or reading.
     LINGERING
   }
 
@@ -112,14 +114,47 @@ final class ServerConnection extends HttpEnd {
 
   @Override
   void checkTimeouts(long now) {
-    if (deadlineNanos != 0 && now - deadlineNanos > 0) {
-      if (state == State.HEAD && unused() > 0) {
-        isLast = true;
-        respond(OwnResponse.refusal(408, "the request did not arrive in time"));
-        resume();
-      } else {
-        end(state == State.EXCHANGE);
+    boolean isDue = deadlineNanos != 0 && now - deadlineNanos > 0;
+    if (exchange != null) {
+      var limit = idleLimit(exchange);
+      if (isDue || (limit != null && isIdleFor(limit))) {
+        abort();
+      } else if (limit == null) {
+        restartIdleTime();
       }
+    } else if (isDue) {
+      timeOut(now);
+    }
+  }
+
+  /// How long an exchange may move no data; null while only the task is waited for. The end of the
+  /// client's input may be a half-close, so it starts a limit and does not end the exchange.
+  private @Nullable Duration idleLimit(Exchange running) {
+    if (!isDrained() || running.isPaused()) {
+      return http.pauseLimit(peer.address());
+    }
+    if (!isEndNear()) {
+      return null;
+    }
+    return running.isResponding() && !running.isTunnel()
+        ? http.timeouts.halfClosedStream()
+        : http.timeouts.halfClosedWait();
+  }
+
+  /// The deadline has passed outside an exchange. The client may have paused near the end of its
+  /// last response.
+  private void timeOut(long now) {
+    if (hasUndelivered()) {
+      deadlineNanos = now + http.timeouts.keepAlive().toNanos();
+      if (isIdleFor(http.pauseLimit(peer.address()))) {
+        abort();
+      }
+    } else if (state == State.HEAD && unused() > 0) {
+      isLast = true;
+      respond(OwnResponse.refusal(408, "the request did not arrive in time"));
+      resume();
+    } else {
+      end(false);
     }
   }
 
@@ -198,7 +233,7 @@ final class ServerConnection extends HttpEnd {
             switch (state) {
               case PROXY_HEADER -> readProxyHeader();
               case HEAD -> readHead();
-              case EXCHANGE -> exchange == null ? 0 : exchange.step();
+              case EXCHANGE -> exchange == null ? 0 : step(exchange);
               case LAST -> finish();
               case LINGERING -> discard();
             };
@@ -214,6 +249,28 @@ final class ServerConnection extends HttpEnd {
       respond(OwnResponse.refusal(bad.status(), String.valueOf(bad.getMessage())));
       resume();
     }
+  }
+
+  private int step(Exchange running) throws BadMessage {
+    int moved = running.step();
+    return moved > 0 || running.isClosed() ? moved : readAhead();
+  }
+
+  /// Epoll reports a FIN or a reset, but a TLS client may end its input with only a `close_notify`,
+  /// which has to be read. Bytes before it are kept for the next request.
+  private int readAhead() {
+    boolean isTls = stream.isSocket() && !stream.isPlain();
+    if (!isTls || !requestBody.isComplete() || !isDrained() || unused() >= READ_AHEAD_BYTES) {
+      return 0;
+    }
+    int bytes = receive(READ_AHEAD_BYTES);
+    if (bytes < 0) {
+      abort();
+      return 0;
+    }
+    loop.bytes().get(0, http.scratch, 0, bytes);
+    keep(http.scratch, 0, bytes);
+    return bytes;
   }
 
   /// Continues after the other ready connections.
@@ -233,10 +290,10 @@ final class ServerConnection extends HttpEnd {
     return isLast;
   }
 
-  /// Ends the connection unless the client sends or accepts data soon.
+  /// Ends the connection unless the client sends data soon.
   void startSilenceTimeout() {
     if (deadlineNanos == 0) {
-      deadlineNanos = loop.nowNanos() + SILENT_NANOS;
+      deadlineNanos = loop.nowNanos() + http.timeouts.silentSender().toNanos();
     }
   }
 
@@ -247,6 +304,12 @@ final class ServerConnection extends HttpEnd {
   /// Responds without a task, in place of the exchange if there is one.
   void respond(OwnResponse response) {
     respond(response, true);
+  }
+
+  /// Responds to a client that has probably left. The log shows its request as cut off.
+  void respondToDeparted(OwnResponse response) {
+    logged.end(true);
+    respond(response, false);
   }
 
   private void respond(OwnResponse response, boolean isLogged) {
@@ -267,7 +330,7 @@ final class ServerConnection extends HttpEnd {
     logged.end(false);
     dropExchange();
     state = isLast ? State.LAST : State.HEAD;
-    deadlineNanos = loop.nowNanos() + (isLast ? SILENT_NANOS : KEEP_ALIVE_NANOS);
+    deadlineNanos = loop.nowNanos() + http.timeouts.keepAlive().toNanos();
   }
 
   void sendOrAbort(HeadWriter writer) {
@@ -397,7 +460,8 @@ final class ServerConnection extends HttpEnd {
       stream.shutdownOutput();
     }
     boolean isMorePossible = stream.isSocket() && mayHaveMore();
-    if (isEnded() || (requestBody.isComplete() && unused() == 0 && !isMorePossible)) {
+    boolean isAllRead = requestBody.isComplete() && unused() == 0 && !isMorePossible;
+    if (isEnded() || (isAllRead && !hasUndelivered())) {
       end(false);
       return 0;
     }

@@ -11,7 +11,10 @@ import skep.libc.NativeCalls;
 /// System calls of one thread. Each returns the call's result or, like the kernel itself, a
 /// negative error number. Addresses are those of native memory.
 final class Syscalls implements AutoCloseable {
-  private static final int SCRATCH_BYTES = 128;
+  private static final int SCRATCH_BYTES = 256;
+
+  /// Offset of `tcpi_notsent_bytes` in `struct tcp_info`.
+  private static final int TCP_INFO_UNSENT = 144;
 
   private final NativeCalls libc = new NativeCalls();
   private final MemorySegment scratch = allocate(SCRATCH_BYTES);
@@ -81,20 +84,31 @@ final class Syscalls implements AutoCloseable {
   /// acknowledgement.
   int unacknowledged(int fd) {
     // The first four bytes of `struct tcp_info`: state, ca_state, retransmits, probes.
-    scratch.set(JAVA_INT, 4, 4);
-    int failure =
-        libc.call(
-            Libc.GETSOCKOPT,
-            fd,
-            Libc.IPPROTO_TCP,
-            Libc.TCP_INFO,
-            scratchAddress,
-            scratchAddress + 4);
+    int failure = readTcpInfo(fd, 4);
     return failure < 0
         ? failure
         : Math.max(
             Byte.toUnsignedInt(scratch.get(JAVA_BYTE, 2)),
             Byte.toUnsignedInt(scratch.get(JAVA_BYTE, 3)));
+  }
+
+  /// Bytes that a TCP socket has accepted and not sent yet.
+  int unsentBytes(int fd) {
+    scratch.set(JAVA_INT, TCP_INFO_UNSENT, 0);
+    int failure = readTcpInfo(fd, TCP_INFO_UNSENT + 4);
+    return failure < 0 ? failure : scratch.get(JAVA_INT, TCP_INFO_UNSENT);
+  }
+
+  /// Reads the first `bytes` of `struct tcp_info` into the scratch memory.
+  private int readTcpInfo(int fd, int bytes) {
+    scratch.set(JAVA_INT, bytes, bytes);
+    return libc.call(
+        Libc.GETSOCKOPT,
+        fd,
+        Libc.IPPROTO_TCP,
+        Libc.TCP_INFO,
+        scratchAddress,
+        scratchAddress + bytes);
   }
 
   /// Resets a TCP connection and leaves `fd` open, with the error ECONNRESET.

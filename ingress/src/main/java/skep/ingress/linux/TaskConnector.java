@@ -99,7 +99,11 @@ final class TaskConnector implements Attempt.Dialing, HeldClients.HeldClient {
 
   @Override
   public void giveUp() {
-    exchange.fail(503, "no task became ready for this request");
+    if (client.isEndNear()) {
+      exchange.abandon();
+    } else {
+      exchange.fail(503, "no task became ready for this request");
+    }
     client.resumeLater();
   }
 
@@ -131,6 +135,10 @@ final class TaskConnector implements Attempt.Dialing, HeldClients.HeldClient {
       if (kept.isPresent()) {
         exchange.sendRequest(kept.get());
         return;
+      }
+      if (loop.budget().isShort()) {
+        // A request on an open connection needs a file too. No eviction runs within a step.
+        loop.again(loop.memory()::evictPaused);
       }
       if (!loop.budget().take(1)) {
         exchange.fail(503, "this node has too many connections");

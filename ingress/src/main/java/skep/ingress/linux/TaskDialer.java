@@ -84,6 +84,10 @@ final class TaskDialer {
 
   /// @param fd a connecting socket, or an error number
   private Begun await(Target target, int fd, Attempt.Dialing dialing) {
+    if (fd == Errno.EADDRNOTAVAIL || fd == Errno.EADDRINUSE) {
+      // Paused downloads may hold all source ports.
+      loop.again(loop.memory()::evictPaused);
+    }
     if (fd < 0) {
       return isLocal(fd) ? Begun.FAILED_HERE : Begun.UNREACHABLE;
     }

@@ -34,6 +34,9 @@ final class TlsStream implements ClientStream {
   /// The last read took all that the socket had.
   private boolean isEmptied;
 
+  /// The socket's output is shut down as soon as the `close_notify` has left.
+  private boolean isEnding;
+
   private byte[] unread = NOTHING;
   private byte[] unsent = NOTHING;
 
@@ -234,7 +237,12 @@ final class TlsStream implements ClientStream {
     }
     var connection = tls;
     try {
-      return connection == null ? 0 : sendDebt(connection);
+      long sent = connection == null ? 0 : sendDebt(connection);
+      if (sent == 0 && isEnding) {
+        isEnding = false;
+        buffers.sys().shutdownOutput(fd);
+      }
+      return sent;
     } catch (TlsException broken) {
       LOG.log(Level.DEBUG, () -> "a TLS connection ends: " + broken.getMessage());
       return Errno.ECONNABORTED;
@@ -304,7 +312,10 @@ final class TlsStream implements ClientStream {
         LOG.log(Level.TRACE, "no end", broken);
       }
     }
-    buffers.sys().shutdownOutput(fd);
+    isEnding = hasUnsent();
+    if (!isEnding) {
+      buffers.sys().shutdownOutput(fd);
+    }
   }
 
   @Override

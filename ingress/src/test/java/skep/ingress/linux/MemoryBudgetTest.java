@@ -65,6 +65,22 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void long_pauses_go_before_any_other_kind_and_the_longest_first() {
+    open("head", Kind.AWAITING_REQUEST, 1);
+    open("long poll", Kind.EXCHANGE, 60);
+    for (var name : List.of("first", "second", "third")) {
+      open(name, Kind.BLOCKED, 10);
+      nowNanos += 61_000_000_000L;
+    }
+    open("slow download", Kind.BLOCKED, 1);
+
+    open("visitor", Kind.EXCHANGE, 10);
+    budget.evictStalled();
+
+    assertThat(evicted).containsExactly("first", "second");
+  }
+
+  @Test
   void the_sum_is_always_that_of_the_open_accounts() {
     var random = new Random(Long.getLong("skep.seed", 1));
     var held = new HashMap<Integer, Long>();

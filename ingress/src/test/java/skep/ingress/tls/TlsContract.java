@@ -97,6 +97,23 @@ abstract class TlsContract {
     }
   }
 
+  /// A write that neither takes data nor fails would look like a paused download.
+  @ParameterizedTest
+  @ValueSource(strings = {"TLSv1.3", "TLSv1.2"})
+  void a_write_after_the_end_of_the_clients_data_does_not_stall(String version) throws Exception {
+    try (var link = new Link(version, Integer.MAX_VALUE)) {
+      link.client.engine.closeOutbound();
+      link.client.flush();
+      assertThat(link.read()).isEqualTo(TlsConnection.END);
+
+      try {
+        assertThat(link.server.write(PLAIN.address(), 1, link.toSend.clear())).isOne();
+      } catch (TlsException _) {
+        assertThat(version).as("a version without half-close").isEqualTo("TLSv1.2");
+      }
+    }
+  }
+
   @Test
   void a_client_that_speaks_no_tls_is_refused_with_an_alert() throws Exception {
     try (var server = accept()) {
