@@ -352,7 +352,7 @@ make_archive() {
   fi
   if $scope nice -n 19 "$java" -XX:AOTCacheOutput="$archive.tmp/aot" $any_cpu $options \
     --enable-native-access=ALL-UNNAMED -cp "$jar" skep.Main __train $rehearsal &&
-    [ -s "$archive.tmp/aot" ] && sync "$archive.tmp/aot"; then
+    [ -s "$archive.tmp/aot" ] && sync -d "$archive.tmp/aot"; then
     mv "$archive.tmp/aot" "$archive"
     rm -rf "$archive.tmp"
   fi

@@ -172,9 +172,9 @@ final class HostScripts {
     cat >%1$s.new <<'SKEP_END_OF_FILE'
     %3$sSKEP_END_OF_FILE
     chmod %2$s %1$s.new
-    sync %1$s.new
+    sync -d %1$s.new
     mv -f %1$s.new %1$s
-    sync "$(dirname %1$s)"
+    sync -d "$(dirname %1$s)"
     """
         .formatted(path, mode, text.endsWith("\n") ? text : text + "\n");
   }
@@ -229,7 +229,7 @@ final class HostScripts {
   static String activate(String directory) {
     return """
         ln -sfn versions/%1$s /opt/skep/current.new && sync -f /opt/skep &&
-          mv -Tf /opt/skep/current.new /opt/skep/current && sync /opt/skep || exit 1
+          mv -Tf /opt/skep/current.new /opt/skep/current && sync -d /opt/skep || exit 1
         """
         .formatted(directory);
   }

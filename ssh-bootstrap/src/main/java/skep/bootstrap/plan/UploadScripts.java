@@ -78,7 +78,7 @@ final class UploadScripts {
         %2$srm -f "$file"
         sync -f "$new"
         %3$s >"$new/.complete"
-        sync "$new/.complete" "$new"
+        sync -d "$new/.complete" "$new"
         rm -rf %1$s
         mv -T "$new" %1$s
         sync -f %1$s

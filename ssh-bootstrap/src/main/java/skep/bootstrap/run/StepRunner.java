@@ -91,7 +91,7 @@ final class StepRunner {
         + Script.quoted(context.journal().line(step.host(), step.id(), state))
         + " >>"
         + JOURNAL
-        + "; sync %s /var/lib/skep".formatted(JOURNAL);
+        + "; sync -d %s /var/lib/skep".formatted(JOURNAL);
   }
 
   private void note(RemoteHost host, BootstrapStep step, String state) throws HostException {

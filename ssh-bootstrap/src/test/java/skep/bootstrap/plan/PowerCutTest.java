@@ -45,9 +45,10 @@ class PowerCutTest {
     stub("bin/systemctl", "exit 0");
     stub("bin/sudo", "exit 1");
     stub("bin/seq", "echo 1");
+    // Without one of these options, uutils' sync flushes every file system.
     stub(
         "bin/sync",
-        "cd %s/opt/skep && echo $(find . -name .complete -o -name 'current*' -o -name 'file*' -o -name skep.jar | sort) >>../../syncs"
+        "[ $1 = -d ] || [ $1 = -f ] && cd %s/opt/skep && echo $(find . -name .complete -o -name 'current*' -o -name 'file*' -o -name skep.jar | sort) >>../../syncs"
             .formatted(root));
   }
 
