@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import skep.base.SshOutput;
 import skep.data.copier.CopierProgram;
 import skep.data.copier.CopierProgram.ProgramExit;
 import skep.data.copier.CopierProgram.Tool;
@@ -45,8 +46,7 @@ final class Programs {
   /// The first lines name the cause; restic's retries, the location and stack traces follow it.
   static String reason(ProgramExit exit) {
     var lines =
-        exit.stderr()
-            .lines()
+        SshOutput.ofRestic(exit.stderr())
             .takeWhile(line -> !line.matches("Is there a repository.*|(s3|sftp):\\S+"))
             .filter(line -> !line.matches(".*(received, cleaning up|context canceled)\\s*"))
             .map(line -> line.strip().replaceFirst("^(Fatal|.* retrying after \\S+): ", ""))

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import skep.base.ProcessResult;
+import skep.base.SshOutput;
 import skep.base.Subprocess;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.model.VolumeBackup;
@@ -125,9 +126,11 @@ final class LocalRestic {
   private static String run(Subprocess restic) {
     var result = restic.run();
     if (!result.isOk()) {
+      var why =
+          SshOutput.ofRestic(result.stderr()).findFirst().orElse("exit code " + result.code());
       throw new UserError(
           Exit.FAILED,
-          "restic cannot read the repository: " + SafeText.line(result.why()),
+          "restic cannot read the repository: " + SafeText.line(why),
           result.ending() == ProcessResult.Ending.NOT_RUN ? "install restic on this machine" : "");
     }
     return result.stdout();

@@ -10,10 +10,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.backup.BackupFile;
+import skep.base.AtomicFile;
 import skep.base.Subprocess;
 import skep.client.SwarmRequests.Recovered;
 import skep.model.Backup;
@@ -214,5 +216,25 @@ class BackupCommandsTest {
     assertThat(run.exits(9).err())
         .contains("may lack data", "the last good one with --snapshot " + good);
     assertThat(api.calls).isEmpty();
+  }
+
+  @Test
+  void an_sftp_error_keeps_its_cause_behind_the_warning_of_ssh() throws IOException {
+    assumeTrue(Subprocess.of("restic", "version").run().isOk(), "no restic program on the PATH");
+    var password = Files.writeString(directory.resolve("password"), "pw");
+    var ssh =
+        """
+        #!/bin/sh
+        echo '** WARNING: connection is not using a post-quantum key exchange algorithm.' >&2
+        echo 'u@box.invalid: Permission denied (publickey).' >&2
+        /bin/sleep 0.5 # restic may exit before it has copied these lines
+        exit 255
+        """;
+    AtomicFile.at(directory.resolve("ssh")).permissions("rwx------").write(ssh);
+    var restore = "swarm restore --repo sftp:u@box.invalid:/b --passphrase-file " + password;
+
+    var run = Run.in(Map.of("PATH", directory.toString()), api(), restore);
+
+    assertThat(run.exits(1).err()).contains("Permission denied").doesNotContain("WARNING");
   }
 }
