@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// Recognizes the setups that need the system's `ssh`. It decides before connecting, because
 /// servers ban addresses whose logins keep failing.
@@ -40,6 +41,26 @@ final class ClientChoice {
         || KnownHosts.lines(target).stream().anyMatch(line -> isSpecialHostKey(line, target))
         || keyTypes(target).stream()
             .anyMatch(type -> type.startsWith("sk-") || type.contains("-cert-"));
+  }
+
+  /// The options with which ssh may log in after JSch was refused; empty if ssh would only fail
+  /// again. It is never given a password, which has already failed.
+  ///
+  /// @param refusal JSch's message, which lists the server's methods
+  static Optional<List<String>> secondTry(SshTarget target, Identities tried, String refusal) {
+    var options =
+        new ArrayList<>(List.of("PasswordAuthentication=no", "KbdInteractiveAuthentication=no"));
+    // OpenSSH before 8.5 has the second name.
+    var algorithms =
+        target.client().value("pubkeyacceptedalgorithms")
+            + target.client().value("pubkeyacceptedkeytypes");
+    if (tried.mayWorkWithOpenSsh(List.of(algorithms.split(",")))) {
+      return Optional.of(options);
+    }
+    options.add("PubkeyAuthentication=no");
+    return target.client().isSet("gssapiauthentication") && refusal.contains("gssapi")
+        ? Optional.of(options)
+        : Optional.empty();
   }
 
   static boolean hasSecurityKey(SshTarget target) {

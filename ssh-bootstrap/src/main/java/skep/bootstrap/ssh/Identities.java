@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -21,18 +22,29 @@ import java.util.Vector;
 /// Keys to try for a host, in order: the agent's, those that the configuration names first, then
 /// files.
 final class Identities implements IdentityRepository {
-  private final List<Identity> all;
+  /// JSch gives up after this many signatures, as does sshd by default.
+  private static final int ATTEMPTS_MAX = 6;
 
-  private Identities(List<Identity> all) {
+  /// Key types whose name is also that of a SHA-1 signature, which JSch does not offer.
+  private static final List<String> SHA1_TYPES = List.of("ssh-rsa", "ssh-dss");
+
+  private final List<Identity> all;
+  private final boolean hasUnusableFile;
+
+  private Identities(List<Identity> all, boolean hasUnusableFile) {
+    this.hasUnusableFile = hasUnusableFile;
     this.all = List.copyOf(all);
   }
 
   /// Missing and unreadable files are skipped, as in ssh.
   static Identities of(SshTarget target, Secrets secrets) {
     var files = new ArrayList<Identity>();
+    boolean hasUnusableFile = false;
     for (var path : new LinkedHashSet<>(target.identities())) {
       if (Files.isReadable(path)) {
-        file(path, secrets).ifPresent(files::add);
+        var file = file(path, secrets);
+        file.ifPresent(files::add);
+        hasUnusableFile |= file.map(Identity::getPublicKeyBlob).isEmpty();
       }
     }
     var agent = new ArrayList<Identity>();
@@ -55,7 +67,19 @@ final class Identities implements IdentityRepository {
                     identity ->
                         Arrays.equals(identity.getPublicKeyBlob(), file.getPublicKeyBlob())));
     agent.addAll(files);
-    return new Identities(agent);
+    return new Identities(agent, hasUnusableFile);
+  }
+
+  /// Whether JSch has left a key untried in a refused login: it could not read or unlock the key,
+  /// lacks the signature algorithm, or ran out of attempts, of which an RSA key takes two.
+  ///
+  /// @param algorithms the signatures that ssh offers
+  boolean mayWorkWithOpenSsh(List<String> algorithms) {
+    var types = all.stream().map(Identity::getAlgName).toList();
+    return hasUnusableFile
+        || all.stream().anyMatch(key -> key instanceof Locked locked && locked.hasStayedLocked())
+        || types.stream().filter(SHA1_TYPES::contains).anyMatch(algorithms::contains)
+        || types.size() + Collections.frequency(types, "ssh-rsa") > ATTEMPTS_MAX;
   }
 
   /// Whether a key is encrypted, and not in the agent.
@@ -125,6 +149,7 @@ final class Identities implements IdentityRepository {
     private final KeyPair key;
     private final Secrets secrets;
     private boolean isOpen;
+    private boolean isAccepted;
 
     Locked(Identity identity, Path path, KeyPair key, Secrets secrets) {
       this.identity = identity;
@@ -133,7 +158,13 @@ final class Identities implements IdentityRepository {
       this.secrets = secrets;
     }
 
+    /// macOS's ssh may have the passphrase in its keychain.
+    synchronized boolean hasStayedLocked() {
+      return isAccepted && !isOpen;
+    }
+
     private synchronized void open() {
+      isAccepted = true;
       if (isOpen) {
         return;
       }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import skep.base.Failures;
+import skep.base.SshOutput;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
@@ -230,25 +231,21 @@ final class OpenSshLogin {
           "no login was accepted for " + target.display() + ": " + why,
           hint);
     }
+    if (SshOutput.isOnlyClosed(log)) {
+      return ConnectErrors.closed(target);
+    }
     return unreachable(log);
   }
 
   private HostException unreachable(String log) {
-    return new HostException(
-        Reason.UNREACHABLE,
-        "cannot connect to " + target.word() + ": " + tail(log),
-        "try: " + target.testCommand());
+    var text = "cannot connect to " + target.word() + ": " + tail(log);
+    return log.contains("Connection refused")
+        ? ConnectErrors.refused(target, text)
+        : new HostException(Reason.UNREACHABLE, text, "try: " + target.testCommand());
   }
 
-  /// The cause, such as the error of a ProxyCommand, is often not in the very last line.
   private static String tail(String log) {
-    var lines =
-        log.lines()
-            .map(String::strip)
-            .filter(line -> !line.isEmpty() && !line.startsWith("Warning: Permanently added"))
-            .toList();
-    return lines.isEmpty()
-        ? "ssh gave no reason"
-        : String.join("; ", lines.subList(Math.max(0, lines.size() - 3), lines.size()));
+    var causes = SshOutput.causes(log);
+    return causes.isEmpty() ? "ssh gave no reason" : String.join("; ", causes);
   }
 }

@@ -39,6 +39,11 @@ public final class SshConnector implements AutoCloseable {
   private static final Duration ALIVE_INTERVAL = Duration.ofSeconds(5);
   private static final int ALIVE_COUNT = 3;
   private static final String NO_ALGORITHM = "no common algorithm";
+  private static final String REFUSED = "connection refused";
+
+  /// JSch's text for a server that closes before its greeting, and the JDK's for a reset.
+  private static final String CLOSED =
+      "connection is closed by foreign host|Connection reset.*|Broken pipe.*";
 
   /// Types of host keys, tried in order for a host with a pinned key.
   static final List<String> KINDS =
@@ -129,7 +134,7 @@ public final class SshConnector implements AutoCloseable {
   }
 
   /// ssh may have an algorithm or a credential (Kerberos, a keychain) that JSch lacks. It is not
-  /// tried after JSch has refused a host key, and is not given a password that has already failed.
+  /// tried after JSch has refused a host key.
   private Transport jschOrFallback(SshTarget target, List<SshTarget> hops)
       throws HostException, IOException {
     try {
@@ -140,15 +145,27 @@ public final class SshConnector implements AutoCloseable {
       if (config.hasClient() && e.text().endsWith(NO_ALGORITHM)) {
         return openSsh(target, List.of());
       }
-      if (!config.hasClient() || e.reason() != Reason.AUTHENTICATION) {
-        throw e;
-      }
+      throw e;
+    } catch (RefusedLogin refused) {
       try {
-        return openSsh(
-            target, List.of("PasswordAuthentication=no", "KbdInteractiveAuthentication=no"));
+        return openSsh(target, refused.options);
       } catch (HostException | IOException _) {
-        throw e;
+        throw refused.failure;
       }
+    }
+  }
+
+  /// A login of JSch was refused, and ssh may do better with `options`.
+  private static final class RefusedLogin extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    private final HostException failure;
+    private final transient List<String> options;
+
+    RefusedLogin(HostException failure, List<String> options) {
+      super(failure.text());
+      this.failure = failure;
+      this.options = options;
     }
   }
 
@@ -183,7 +200,7 @@ public final class SshConnector implements AutoCloseable {
       try {
         return open(target, through, kind);
       } catch (HostException e) {
-        if (e.reason() != Reason.KEY_CHANGED && e.reason() != Reason.UNREACHABLE) {
+        if (e.reason() != Reason.KEY_CHANGED && !e.text().endsWith(NO_ALGORITHM)) {
           throw e;
         }
         failure = Optional.of(failure.filter(f -> f.reason() == Reason.KEY_CHANGED).orElse(e));
@@ -196,6 +213,7 @@ public final class SshConnector implements AutoCloseable {
       throws IOException, HostException {
     var keys = new KnownHosts(target);
     var dialogue = new LoginDialogue(target, keys, secrets, confirmations);
+    var identities = Identities.of(target, secrets);
     var jsch = new JSch();
     try {
       var session = jsch.getSession(target.user(), target.address(), target.port());
@@ -203,7 +221,7 @@ public final class SshConnector implements AutoCloseable {
       if (target.client().isSet("hostkeyalias")) {
         session.setHostKeyAlias(target.keyName());
       }
-      session.setIdentityRepository(Identities.of(target, secrets));
+      session.setIdentityRepository(identities);
       session.setUserInfo(dialogue);
       session.setConfig("StrictHostKeyChecking", "yes");
       session.setConfig("PreferredAuthentications", "publickey,keyboard-interactive,password");
@@ -224,7 +242,14 @@ public final class SshConnector implements AutoCloseable {
       }
       return new Opened(session, target, keys);
     } catch (JSchException e) {
-      throw failure(e, target, keys, dialogue);
+      var failure = failure(e, target, keys, dialogue);
+      if (config.hasClient() && failure.reason() == Reason.AUTHENTICATION) {
+        var options = ClientChoice.secondTry(target, identities, Failures.message(e));
+        if (options.isPresent()) {
+          throw new RefusedLogin(failure, options.get());
+        }
+      }
+      throw failure;
     } finally {
       newKey(keys).ifPresent(confirmations::show);
     }
@@ -251,9 +276,17 @@ public final class SshConnector implements AutoCloseable {
           "no login was accepted for " + target.display(),
           "try: " + target.testCommand());
     }
+    var why = why(e, target);
+    if (sight.isEmpty() && why.matches(CLOSED)) {
+      return ConnectErrors.closed(target);
+    }
+    var text = ConnectErrors.cannotConnect(target) + why;
+    if (why.equals(REFUSED)) {
+      return ConnectErrors.refused(target, text);
+    }
     return new HostException(
         Reason.UNREACHABLE,
-        "cannot connect to " + target.address() + ":" + target.port() + ": " + why(e, target),
+        text,
         "is it up, and does sshd listen there? try: " + target.testCommand());
   }
 
@@ -277,7 +310,7 @@ public final class SshConnector implements AutoCloseable {
     return switch (cause) {
       case JSchAlgoNegoFailException _ -> NO_ALGORITHM;
       case UnknownHostException _ -> "no such host";
-      case ConnectException _ -> "connection refused";
+      case ConnectException _ -> REFUSED;
       case NoRouteToHostException _ -> "no route to it";
       case SocketTimeoutException _ ->
           "no answer within " + target.client().connectTimeout().toSeconds() + " s";

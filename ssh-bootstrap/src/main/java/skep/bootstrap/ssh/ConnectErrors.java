@@ -1,0 +1,33 @@
+package skep.bootstrap.ssh;
+
+import skep.bootstrap.host.HostException;
+import skep.bootstrap.host.HostException.Reason;
+
+/// Errors of both clients for a server that may be up, and turns this address away.
+final class ConnectErrors {
+  private ConnectErrors() {}
+
+  /// The advice is in the text, because a list of unreachable managers shows no hints.
+  static HostException closed(SshTarget target) {
+    return new HostException(
+        Reason.UNREACHABLE,
+        cannotConnect(target)
+            + "the server closed the connection before the login. sshd does that after failed"
+            + " logins from one address (PerSourcePenalties), or too many at once (MaxStartups);"
+            + " wait 30 s",
+        "if it lasts, see sshd's log on the host, and try: " + target.testCommand());
+  }
+
+  static HostException refused(SshTarget target, String why) {
+    return new HostException(
+        Reason.UNREACHABLE,
+        why,
+        "is it up, and does sshd listen there? After many logins, ufw's limit refuses an address"
+            + " for 30 s, and fail2ban for longer. try: "
+            + target.testCommand());
+  }
+
+  static String cannotConnect(SshTarget target) {
+    return "cannot connect to " + target.address() + ":" + target.port() + ": ";
+  }
+}
