@@ -15,7 +15,7 @@ import java.util.SortedMap;
 /// @param revision of the state whose finished updates the receiver knows of
 /// @param troubles that the receiver knows of, by subject: `service/ID` -> `failing`
 /// @param waiting notices, oldest first
-/// @param problem why the last delivery failed; empty: it did not
+/// @param problem why notices do not arrive; empty while they do, and during the first retries
 @Json
 @RecordBuilder
 public record Webhook(

@@ -8,10 +8,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import skep.base.Failures;
 import skep.manager.jobs.Notifier.Delivery;
@@ -21,8 +18,8 @@ import skep.model.Webhook.Notice;
 import skep.outgoing.OutgoingHttp;
 import skep.outgoing.RetryAfter;
 
-/// Sends each notice as JSON in a POST request. Any status from 200 to 299 means that it has
-/// arrived. Problems never contain the address, which is a secret.
+/// Sends a notice as JSON in a POST request. Any status from 200 to 299 means that it has arrived.
+/// Problems never contain the address, which is a secret.
 public final class WebhookSender implements NoticeSender {
   private final Duration timeout;
 
@@ -32,44 +29,38 @@ public final class WebhookSender implements NoticeSender {
   }
 
   @Override
-  public CompletableFuture<Delivery> send(String url, List<Notice> notices) {
+  public CompletableFuture<Delivery> send(String url, Notice notice) {
     var result = new CompletableFuture<Delivery>();
     Thread.ofVirtual()
         .name("skep-webhook")
         .start(
             () -> {
               try {
-                result.complete(sendAll(URI.create(url), notices));
+                result.complete(post(URI.create(url), notice));
               } finally {
-                result.complete(new Delivery(List.of(), "the sender has failed"));
+                result.complete(new Delivery("the sender has failed"));
               }
             });
     return result;
   }
 
-  /// Stops at the first problem, so that notices arrive in order.
-  private Delivery sendAll(URI url, List<Notice> notices) {
-    var received = new ArrayList<String>();
+  /// Each notice gets a new connection, because a receiver may close one that is kept alive.
+  private Delivery post(URI url, Notice notice) {
     try (var http = new OutgoingHttp(System.getenv(), timeout)) {
-      for (var notice : notices) {
-        var response = http.send(request(url, notice), BodyHandlers.discarding());
-        int status = response.statusCode();
-        if (status < 200 || status > 299) {
-          boolean isRejected = status / 100 == 4 && status != 408 && status != 429;
-          return new Delivery(
-              received,
-              "it answers with status " + status,
-              isRejected ? Optional.of(notice.id()) : Optional.empty(),
-              RetryAfter.of(response.headers()).orElse(Duration.ZERO));
-        }
-        received.add(notice.id());
+      var response = http.send(request(url, notice), BodyHandlers.discarding());
+      int status = response.statusCode();
+      if (status / 100 == 2) {
+        return new Delivery("");
       }
-      return new Delivery(received, "");
+      return new Delivery(
+          "it answers with status " + status,
+          status / 100 == 4 && status != 408 && status != 429,
+          RetryAfter.of(response.headers()).orElse(Duration.ZERO));
     } catch (IOException e) {
-      return new Delivery(received, Failures.message(e));
+      return new Delivery(Failures.message(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return new Delivery(received, "interrupted");
+      return new Delivery("interrupted");
     }
   }
 

@@ -25,8 +25,6 @@ import skep.manager.jobs.Notifier.Delivery;
 import skep.model.Webhook.Notice;
 
 class WebhookSenderTest {
-  private static final List<Notice> TWO = List.of(notice("1"), notice("2"));
-
   private final List<String> got = new CopyOnWriteArrayList<>();
   private HttpServer server;
   private int responsesBeforeFailure = Integer.MAX_VALUE;
@@ -57,7 +55,9 @@ class WebhookSenderTest {
   }
 
   private static Delivery send(String url, Duration timeout) throws Exception {
-    return new WebhookSender(timeout).send(url, TWO).get(Await.LIMIT_SECONDS, TimeUnit.SECONDS);
+    return new WebhookSender(timeout)
+        .send(url, notice("1"))
+        .get(Await.LIMIT_SECONDS, TimeUnit.SECONDS);
   }
 
   private String url() {
@@ -65,17 +65,34 @@ class WebhookSenderTest {
   }
 
   @Test
-  void notices_arrive_in_order_as_json_with_a_text() throws Exception {
-    assertThat(send(url() + "/hook?token=x", Await.LIMIT))
-        .isEqualTo(new Delivery(List.of("1", "2"), ""));
+  void a_notice_arrives_as_json_with_a_text() throws Exception {
+    assertThat(send(url() + "/hook?token=x", Await.LIMIT)).isEqualTo(new Delivery(""));
 
-    assertThat(got).hasSize(2);
+    assertThat(got).hasSize(1);
     assertThat(got.getFirst())
         .isEqualTo(
             """
             /hook?token=x {"text":"service web fails","id":"1","time":"1970-01-01T00:00:00Z",\
             "swarm":"c1","event":"failing","kind":"service","object":"s1","name":"web"}\
             """);
+  }
+
+  @Test
+  void a_receiver_that_serves_one_request_a_connection_gets_every_notice() throws Exception {
+    var sender = new WebhookSender(Await.LIMIT);
+    try (var receiver = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      receiver.setSoTimeout((int) Await.LIMIT.toMillis());
+      for (var id : List.of("1", "2")) {
+        var delivery = sender.send("http://127.0.0.1:" + receiver.getLocalPort(), notice(id));
+        try (var client = receiver.accept()) {
+          while (client.getInputStream().read() != '}') {
+            // The body ends the request.
+          }
+          client.getOutputStream().write("HTTP/1.1 204 OK\r\n\r\n".getBytes(UTF_8));
+          assertThat(delivery.get().problem()).isEmpty();
+        }
+      }
+    }
   }
 
   @Test
@@ -87,17 +104,16 @@ class WebhookSenderTest {
 
   @Test
   void what_a_receiver_refuses_has_not_arrived() throws Exception {
-    responsesBeforeFailure = 1;
+    responsesBeforeFailure = 0;
 
-    assertThat(send(url(), Await.LIMIT))
-        .isEqualTo(new Delivery(List.of("1"), "it answers with status 500"));
+    assertThat(send(url(), Await.LIMIT)).isEqualTo(new Delivery("it answers with status 500"));
   }
 
   @Test
   void a_receiver_that_never_answers_is_given_up() throws Exception {
     try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       assertThat(send("http://127.0.0.1:" + silent.getLocalPort(), Duration.ofSeconds(1)))
-          .isEqualTo(new Delivery(List.of(), "no answer within 1 s"));
+          .isEqualTo(new Delivery("no answer within 1 s"));
     }
   }
 
@@ -115,7 +131,7 @@ class WebhookSenderTest {
   void a_rejection_is_distinguished_from_a_request_to_wait(
       int status, String retryAfter, boolean isRejected, int seconds) throws Exception {
     var delivery = sendTo(status, retryAfter);
-    assertThat(delivery.rejected().isPresent()).isEqualTo(isRejected);
+    assertThat(delivery.isRejected()).isEqualTo(isRejected);
     assertThat(delivery.retryAfter()).hasSeconds(seconds);
   }
 

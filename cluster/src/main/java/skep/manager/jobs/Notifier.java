@@ -3,7 +3,6 @@ package skep.manager.jobs;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -31,13 +30,12 @@ import skep.watch.SwarmReports;
 /// waits for a receiver.
 public final class Notifier implements Store.Listener {
   private static final System.Logger LOG = System.getLogger(Notifier.class.getName());
+
+  /// At most one notice is sent in each period, which is Slack's limit.
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
   /// Reports of nodes change without a change of the state, so they are polled.
   private static final int TICKS_PER_REPORT = 5;
-
-  /// More would have to be sent again after a change of the leader.
-  private static final int SENT_AT_ONCE = 10;
 
   private final EventLoop loop;
   private final Store store;
@@ -47,7 +45,10 @@ public final class Notifier implements Store.Listener {
   private final Supplier<CompletableFuture<SwarmReports>> reporter;
   private final TreeSet<String> received = new TreeSet<>();
   private SortedMap<String, TroubleChange> changes = new TreeMap<>();
+
+  /// Why the webhook is failing; empty while it is not, also during the first retries.
   private String problem = "";
+
   private String url = "";
 
   /// Id of the notice that the last setting of the webhook has added.
@@ -60,25 +61,19 @@ public final class Notifier implements Store.Listener {
   private boolean isWriting;
   private boolean isSending;
 
-  /// Sends notices, in order.
+  /// Sends one notice.
   @FunctionalInterface
   public interface NoticeSender {
     /// Never blocks; any thread may complete it, normally.
-    CompletableFuture<Delivery> send(String url, List<Notice> notices);
+    CompletableFuture<Delivery> send(String url, Notice notice);
   }
 
-  /// @param received ids of the notices that have arrived
-  /// @param problem why others have not; empty: all have
-  /// @param rejected id of the notice that got a client error, which a retry is unlikely to fix
+  /// @param problem why the notice has not arrived; empty: it has
+  /// @param isRejected whether it got a client error, which a retry is unlikely to fix
   /// @param retryAfter delay that the receiver asks for
-  public record Delivery(
-      List<String> received, String problem, Optional<String> rejected, Duration retryAfter) {
-    public Delivery {
-      received = List.copyOf(received);
-    }
-
-    public Delivery(List<String> received, String problem) {
-      this(received, problem, Optional.empty(), Duration.ZERO);
+  public record Delivery(String problem, boolean isRejected, Duration retryAfter) {
+    public Delivery(String problem) {
+      this(problem, false, Duration.ZERO);
     }
   }
 
@@ -150,10 +145,13 @@ public final class Notifier implements Store.Listener {
       problem = webhook.problem();
       retries = new NoticeRetries();
     }
+    received.retainAll(webhook.waiting().stream().map(Notice::id).toList());
+    if (!isSending && retries.isDue(loop.now())) {
+      webhook.without(received).waiting().stream().findFirst().ifPresent(this::send);
+    }
     if (isWriting) {
       return;
     }
-    received.retainAll(webhook.waiting().stream().map(Notice::id).toList());
     var next = webhook.without(received).withProblem(problem);
     // Some problems end with time alone.
     if (isDirty || !changes.isEmpty() || !webhook.troubles().isEmpty()) {
@@ -165,8 +163,6 @@ public final class Notifier implements Store.Listener {
     }
     if (!next.equals(webhook)) {
       write(next.withUpdatedAt(loop.now()));
-    } else if (!isSending && !webhook.waiting().isEmpty() && retries.isDue(loop.now())) {
-      send(webhook);
     }
   }
 
@@ -185,35 +181,39 @@ public final class Notifier implements Store.Listener {
                         }));
   }
 
-  private void send(Webhook webhook) {
+  private void send(Notice notice) {
     isSending = true;
-    var notices = webhook.waiting();
+    var to = url;
     var first = firstNotice;
     var _ =
         sender
-            .send(webhook.url(), notices.subList(0, Math.min(SENT_AT_ONCE, notices.size())))
+            .send(to, notice)
             .thenAccept(
                 delivery ->
                     loop.execute(
                         () -> {
                           isSending = false;
-                          if (webhook.url().equals(url) && first.equals(firstNotice)) {
-                            arrived(delivery);
+                          if (to.equals(url) && first.equals(firstNotice)) {
+                            record(notice, delivery);
                           }
                         }));
   }
 
-  private void arrived(Delivery delivery) {
-    received.addAll(delivery.received());
-    if (!delivery.problem().isEmpty() && !delivery.problem().equals(problem)) {
+  private void record(Notice notice, Delivery delivery) {
+    boolean isDropped = retries.record(notice, delivery, loop.now());
+    if (isDropped || delivery.problem().isEmpty()) {
+      received.add(notice.id());
+      problem = isDropped ? delivery.problem() + "; a notice was dropped" : "";
+      return;
+    }
+    // The first notice tests a new address, and the operator waits for the result.
+    boolean isFailing =
+        !problem.isEmpty() || notice.event().equals(Webhook.SET_EVENT) || retries.isOverdue();
+    if (!delivery.problem().equals(problem)) {
       LOG.log(
-          Level.WARNING, () -> "webhook %s: %s".formatted(Webhook.shown(url), delivery.problem()));
+          isFailing ? Level.WARNING : Level.INFO,
+          () -> "webhook %s: %s".formatted(Webhook.shown(url), delivery.problem()));
     }
-    problem = delivery.problem();
-    var dropped = retries.record(delivery, loop.now());
-    if (dropped.isPresent()) {
-      received.add(dropped.get());
-      problem += "; a notice was dropped";
-    }
+    problem = isFailing ? delivery.problem() : "";
   }
 }

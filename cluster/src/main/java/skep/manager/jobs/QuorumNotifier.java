@@ -2,7 +2,6 @@ package skep.manager.jobs;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import skep.loop.EventLoop;
 import skep.manager.Store;
@@ -94,15 +93,16 @@ public final class QuorumNotifier {
     }
     isSending = true;
     nextTry = loop.now().plus(PAUSE);
+    var notice = notice(state, event, text);
     var _ =
         sender
-            .send(webhook.get().url(), List.of(notice(state, event, text)))
+            .send(webhook.get().url(), notice)
             .thenAccept(
                 delivery ->
                     loop.execute(
                         () -> {
                           isSending = false;
-                          boolean isDropped = retries.record(delivery, loop.now()).isPresent();
+                          boolean isDropped = retries.record(notice, delivery, loop.now());
                           if (isDropped || delivery.problem().isEmpty()) {
                             isNotified = !isNotified;
                             nextTry = Instant.EPOCH;

@@ -3,11 +3,12 @@ package skep.manager.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import skep.api.SampleSwarm;
 import skep.manager.LeaderLoop;
@@ -32,6 +33,8 @@ final class NotifierTest {
   private final SimScheduler world = new SimScheduler(1);
   private final AtomicInteger ids = new AtomicInteger();
   private final List<Notice> got = new ArrayList<>();
+
+  private final List<Instant> times = new ArrayList<>();
 
   /// How often the receiver was asked.
   private int requests;
@@ -68,20 +71,15 @@ final class NotifierTest {
     return own;
   }
 
-  private CompletableFuture<Delivery> send(String url, List<Notice> notices) {
+  private CompletableFuture<Delivery> send(String url, Notice notice) {
     requests++;
+    times.add(world.now());
     if (isSilent) {
       return new CompletableFuture<>();
     }
-    got.addAll(notices);
+    got.add(notice);
     return CompletableFuture.completedFuture(
-        problem.isEmpty()
-            ? new Delivery(notices.stream().map(Notice::id).toList(), "")
-            : new Delivery(
-                List.of(),
-                problem,
-                Optional.of(notices.getFirst().id()).filter(_ -> isRejecting),
-                retryAfter));
+        problem.isEmpty() ? new Delivery("") : new Delivery(problem, isRejecting, retryAfter));
   }
 
   private void lose(String node) {
@@ -220,5 +218,48 @@ final class NotifierTest {
     assertThat(requests).isEqualTo(1);
     world.runFor(MOMENT);
     assertThat(requests).isEqualTo(2);
+  }
+
+  @Test
+  void a_burst_is_sent_in_order_with_one_notice_a_second() {
+    store.write(
+        draft ->
+            draft.put(webhook().withMore(Stream.of("a", "b", "c").map(this::notice).toList())));
+    world.runFor(MOMENT);
+
+    assertThat(texts()).containsExactly("a", "b", "c");
+    for (int i = 1; i < times.size(); i++) {
+      assertThat(Duration.between(times.get(i - 1), times.get(i)).toMillis())
+          .isBetween(1000L, 1500L);
+    }
+  }
+
+  private Notice notice(String event) {
+    return new Notice(event, event, SampleSwarm.T, "", event, "swarm", "", "");
+  }
+
+  @Test
+  void the_webhook_fails_only_when_retries_have_failed_for_a_while() {
+    problem = "it answers with status 502";
+    store.write(draft -> draft.put(webhook().withMore(List.of(notice("a")))));
+    world.runFor(Duration.ofSeconds(50));
+    assertThat(requests).isGreaterThan(3);
+    assertThat(webhook().problem()).isEmpty();
+
+    world.runFor(MOMENT);
+    assertThat(webhook().problem()).isEqualTo(problem);
+
+    store = leader(store.state());
+    world.runFor(MOMENT);
+    assertThat(webhook().problem()).as("a new leader's first retries").isEqualTo(problem);
+  }
+
+  @Test
+  void a_new_webhook_fails_with_its_first_attempt() {
+    problem = "no address is known for its host";
+    store.write(draft -> draft.put(webhook().withMore(List.of(notice(Webhook.SET_EVENT)))));
+    world.runFor(Duration.ofSeconds(3));
+
+    assertThat(webhook().problem()).isEqualTo(problem);
   }
 }

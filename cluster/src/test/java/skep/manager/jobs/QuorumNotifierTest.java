@@ -50,9 +50,9 @@ final class QuorumNotifierTest {
         seen.sinceWrite());
   }
 
-  private CompletableFuture<Delivery> send(String url, List<Notice> notices) {
-    notices.forEach(notice -> got.add(notice.event()));
-    return CompletableFuture.completedFuture(new Delivery(List.of(), problem));
+  private CompletableFuture<Delivery> send(String url, Notice notice) {
+    got.add(notice.event());
+    return CompletableFuture.completedFuture(new Delivery(problem));
   }
 
   @Test

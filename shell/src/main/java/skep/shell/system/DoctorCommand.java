@@ -307,6 +307,8 @@ final class DoctorCommand {
       findings.removeIf(DoctorCommand::isWebhookFailure);
     } else if (findings.stream().anyMatch(DoctorCommand::isWebhookFailure)) {
       found.removeIf(finding -> finding.check() == DoctorCheck.WEBHOOK);
+    } else {
+      checkedStatus.flatMap(OutgoingFindings::waitingNotices).ifPresent(found::add);
     }
     return found;
   }

@@ -5,7 +5,9 @@ import static java.util.stream.Collectors.joining;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import skep.client.OutgoingCheck;
+import skep.client.SwarmStatus;
 
 /// Findings about the managers' connections to the CA and the webhook.
 final class OutgoingFindings {
@@ -20,6 +22,15 @@ final class OutgoingFindings {
                 ofTarget(checks.stream().filter(check -> check.target().equals(target)).toList())
                     .stream())
         .toList();
+  }
+
+  /// Notices that wait for their turn or for a retry.
+  static Optional<Finding> waitingNotices(SwarmStatus status) {
+    return status
+        .health()
+        .flatMap(SwarmStatus.ReportedHealth::waitingNotices)
+        .filter(count -> count > 0)
+        .map(count -> Finding.note(DoctorCheck.WEBHOOK, "notices on their way: " + count, ""));
   }
 
   /// At most one failure, however many managers have it.

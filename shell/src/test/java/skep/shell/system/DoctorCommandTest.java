@@ -58,6 +58,16 @@ class DoctorCommandTest {
   }
 
   @Test
+  void a_notice_that_waits_for_a_retry_is_a_note() {
+    var status =
+        "{\"Health\":{\"Problems\":[],\"WaitingNotices\":1},"
+            + ModelJson.write(Views.status(3)).substring(1);
+    var api = swarm(new FakeApi().on("GET /skep/status", status), 3, "[]");
+
+    assertThat(Run.of(api, "doctor").exits(0).out()).contains("notices on their way: 1");
+  }
+
+  @Test
   void a_context_is_called_a_context(@TempDir Path home) throws IOException {
     var contexts = Files.createDirectories(home.resolve(".config/skep/contexts"));
     Files.writeString(contexts.resolve("skep.json"), "{\"Name\":\"skep\",\"Managers\":[]}");
