@@ -85,6 +85,7 @@ public final class SampleShop {
                     1,
                     ended(time, DeploymentVerdict.SUCCEEDED))));
       }
+      case Fetched.Request.FileUsers wanted -> Fetched.of(wanted, List.of());
       case Fetched.Request.Rehearse _ -> Fetched.NOTHING;
       case Fetched.Request.Changes changes -> Fetched.of(changes, history());
       case Fetched.Request.Images _ ->

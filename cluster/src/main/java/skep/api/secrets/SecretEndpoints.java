@@ -1,6 +1,8 @@
 package skep.api.secrets;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -10,12 +12,16 @@ import skep.api.ClusterWrites;
 import skep.api.Route;
 import skep.client.ServiceCreated.FileCreated;
 import skep.manager.requests.ControlRequest;
+import skep.manager.requests.FileUser;
 import skep.manager.requests.Lookup;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.StoredFile;
 import skep.model.StoredFile.Config;
 import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.Secret;
+import skep.store.ClusterState;
+import skep.text.JsonText;
+import skep.text.Value;
 
 /// Docker's `/secrets` and `/configs`, besides the generic routes.
 public final class SecretEndpoints {
@@ -23,7 +29,24 @@ public final class SecretEndpoints {
   private SecretEndpoints() {}
 
   public static List<Route> routes() {
-    return Stream.concat(routes(Secret.KIND), routes(Config.KIND)).toList();
+    var users = Route.read("/skep/file-users", (reads, _) -> users(reads.state()));
+    return Stream.of(routes(Secret.KIND), routes(Config.KIND), Stream.of(users))
+        .flatMap(routes -> routes)
+        .toList();
+  }
+
+  private static ApiResponse users(ClusterState state) {
+    var rows = new ArrayList<Value>();
+    for (var file : FileUser.all(state).entrySet()) {
+      for (var user : file.getValue()) {
+        rows.add(
+            Value.noFields()
+                .with("ID", file.getKey())
+                .with("Kind", user.kind().name().toLowerCase(Locale.ROOT))
+                .with("Name", user.name()));
+      }
+    }
+    return ApiResponse.rawJson(200, JsonText.write(Value.list(rows, row -> row)));
   }
 
   private static Stream<Route> routes(ObjectKind<? extends StoredFile> kind) {

@@ -57,6 +57,7 @@ public final class RouteRoles {
         GET /skep/changes
         GET /skep/data-warnings
         GET /skep/events
+        GET /skep/file-users
         GET /skep/images
         GET /skep/ingress
         GET /skep/maintenance

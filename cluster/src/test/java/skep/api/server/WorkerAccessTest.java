@@ -149,6 +149,7 @@ class WorkerAccessTest {
           "GET /skep/volume-homes",
           "GET /skep/volume-sizes",
           "GET /skep/data-warnings",
+          "GET /skep/file-users",
           "GET /skep/services/web/data-warnings",
           "GET /skep/services/web/last-nodes",
           "GET /skep/engine-sockets",

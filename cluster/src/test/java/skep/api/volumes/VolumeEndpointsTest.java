@@ -22,6 +22,7 @@ import skep.api.server.SwarmApi;
 import skep.api.view.VolumeView;
 import skep.client.ApiClient;
 import skep.client.ImageVolumes;
+import skep.data.volumes.BackupLabels;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlRequest;
 import skep.model.ClusterObject.Version;
@@ -32,6 +33,8 @@ import skep.model.NodeVolumes;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.SlotNodes;
 import skep.model.SlotNodes.SlotNode;
+import skep.model.StoredFile.FileSpec;
+import skep.model.StoredFile.Secret;
 import skep.model.TaskSpec;
 import skep.model.Volume;
 import skep.model.Volume.Home;
@@ -39,9 +42,11 @@ import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
 import skep.model.Volume.SetAside;
 import skep.model.Volume.Storage;
+import skep.model.VolumeBackup;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.VolumeState;
+import skep.spec.BackupOptions;
 
 /// Volume `data` has its home on alpha (n1), a leftover copy on beta (n2) and one set aside on
 /// gamma (w1).
@@ -234,5 +239,20 @@ final class VolumeEndpointsTest {
     manager.write(draft -> draft.put(new SlotNodes("kv", Version.NONE, T, slots)));
 
     assertThat(send("GET", "/skep/services/kv/last-nodes").text()).contains("\"NodeID\":\"n2\"");
+  }
+
+  @Test
+  void the_secrets_of_a_scheduled_backup_are_listed_as_used() {
+    var options = Map.of("repo", "/backups", "password-secret", "pw", "schedule", "0 3 * * *");
+    var plan = BackupLabels.checked(BackupOptions.ofFlags(new TreeMap<>(options)));
+    var spec = new FileSpec("pw", new TreeMap<>(), "cHc=", Optional.empty(), Optional.empty());
+    manager.write(
+        draft -> {
+          draft.put(new Secret("f1", T, spec));
+          draft.put(VolumeBackup.of("data").withPlan(Optional.of(plan)));
+        });
+
+    assertThat(send("GET", "/skep/file-users").text().strip())
+        .isEqualTo("[{\"ID\":\"f1\",\"Kind\":\"backup\",\"Name\":\"data\"}]");
   }
 }

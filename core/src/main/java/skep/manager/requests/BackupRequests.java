@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import skep.data.volumes.BackupLabels;
 import skep.data.volumes.BackupRuns;
 import skep.data.volumes.BackupSources.BackupObstacle;
@@ -20,14 +19,12 @@ import skep.model.BackupVerification.VerifyPlan;
 import skep.model.ContainerSpec.Mount;
 import skep.model.Feature;
 import skep.model.Limits;
-import skep.model.StoredFile.Secret;
 import skep.model.Volume.Storage;
 import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupRun;
 import skep.spec.BackupOptions;
 import skep.spec.DataMounts;
 import skep.spec.ProjectBackup;
-import skep.store.ClusterState;
 import skep.store.Draft;
 
 /// Carries out users' requests about backups.
@@ -118,25 +115,6 @@ public final class BackupRequests {
       BackupLabels.check(volume, labels);
     } catch (IllegalArgumentException e) {
       throw new ControlException(Kind.INVALID, String.valueOf(e.getMessage()));
-    }
-  }
-
-  /// @throws ControlException if a scheduled or running backup needs the secret
-  static void requireUnused(ClusterState state, Secret secret) {
-    var labelled = BackupLabels.all(new VolumeFacts(state));
-    for (var backup : state.all(VolumeBackup.KIND).values()) {
-      // A stack's secrets are removed together with the labels that name them.
-      var now = labelled.get(backup.id());
-      boolean hasEnded =
-          backup.isFromLabels() && (now == null || !now.values().containsValue(secret.name()));
-      if (Stream.concat(
-              backup.plan().filter(plan -> plan.schedule().isPresent() && !hasEnded).stream(),
-              backup.run().map(BackupRun::plan).stream())
-          .anyMatch(plan -> plan.repository().secretNames().contains(secret.name()))) {
-        throw ControlException.invalid(
-            "secret '%s' is in use by the backups of volume %s"
-                .formatted(secret.name(), backup.id()));
-      }
     }
   }
 

@@ -21,7 +21,6 @@ import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
 import skep.model.Limits;
-import skep.model.Service;
 import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;
 import skep.model.StoredFile;
@@ -32,9 +31,9 @@ import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.FileVersion;
 import skep.model.StoredFile.Secret;
 import skep.model.StoredFile.SecretReference;
+import skep.model.VolumeBackup;
 import skep.orchestrator.FileVersionReaper;
 import skep.revisions.Revisions;
-import skep.routing.PageConfigs;
 import skep.store.ClusterState;
 import skep.store.StoreAction;
 import skep.template.TaskTemplate;
@@ -112,16 +111,14 @@ record FileRules(ClusterState state, ObjectKind<? extends StoredFile> kind) {
   /// The changes that remove a secret or config. Its data is kept while a service can be rolled
   /// back to it.
   ///
-  /// @throws ControlException when a service uses it
+  /// @throws ControlException when it has a [FileUser]
   List<StoreAction> removed(StoredFile file, Instant now) {
+    var all = FileUser.all(state).getOrDefault(file.id(), List.of());
     var users =
-        state.services().values().stream()
-            .filter(
-                service ->
-                    service.spec().taskTemplate().containerSpec().files().stream()
-                            .anyMatch(use -> use.id().equals(file.id()))
-                        || PageConfigs.ofService(state, service).contains(file))
-            .map(Service::name)
+        all.stream()
+            .filter(user -> user.kind() != FileUser.UserKind.BACKUP)
+            .map(FileUser::name)
+            .distinct()
             .toList();
     if (!users.isEmpty()) {
       throw invalid(
@@ -132,8 +129,13 @@ record FileRules(ClusterState state, ObjectKind<? extends StoredFile> kind) {
                   users.size() == 1 ? "" : "s",
                   String.join(", ", users)));
     }
-    if (file instanceof Secret secret) {
-      BackupRequests.requireUnused(state, secret);
+    if (!all.isEmpty()) {
+      var volume = all.getFirst().name();
+      throw ControlException.invalid(
+          "secret '%s' is in use by the backups of %s"
+              .formatted(
+                  file.name(),
+                  volume.equals(VolumeBackup.OF_SWARM) ? "the swarm" : "volume " + volume));
     }
     var actions = new ArrayList<StoreAction>();
     earlierData(file, now).ifPresent(actions::add);

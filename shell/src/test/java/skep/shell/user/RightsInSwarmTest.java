@@ -288,7 +288,7 @@ final class RightsInSwarmTest {
         /services /services/bank_web /services?status=true /tasks /configs /configs/bank_conf /secrets
         /networks /skep/networks /nodes /swarm /info /metrics /skep/status /skep/changes /skep/routes
         /skep/ingress /skep/images /skep/volumes /skep/volumes/bank_data /skep/volume-homes
-        /skep/data-warnings /skep/stack-origins /skep/events?from=0 /skep/services/bank_web/revisions
+        /skep/data-warnings /skep/file-users /skep/stack-origins /skep/events?from=0 /skep/services/bank_web/revisions
         /skep/stacks/bank/revisions /skep/stacks/bank/variables /skep/stacks/bank/sources
         /skep/volume-backups/bank_data /skep/middlewares /skep/rehearsal-state /skep/registries
         """;

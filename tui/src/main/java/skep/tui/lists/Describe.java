@@ -245,6 +245,7 @@ public final class Describe {
           "%s as %s%s"
               .formatted(use.service(), use.path(), use.isCurrent() ? "" : ", an earlier version"));
     }
+    StoredFileTable.otherUsers(sight, file).forEach(user -> add("Used by", user));
   }
 
   private void revision(RevisionInfo revision) {

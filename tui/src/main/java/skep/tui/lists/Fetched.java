@@ -18,13 +18,23 @@ public record Fetched(
     Optional<ChangeHistory> history,
     Optional<RehearsalReport> rehearsal,
     List<RevisionInfo> revisions,
+    List<FileUser> fileUsers,
     String error) {
   public static final Fetched NOTHING =
-      new Fetched(Optional.empty(), List.of(), Optional.empty(), Optional.empty(), List.of(), "");
+      new Fetched(
+          Optional.empty(),
+          List.of(),
+          Optional.empty(),
+          Optional.empty(),
+          List.of(),
+          List.of(),
+          "");
 
   /// What a view needs.
   public sealed interface Request {
     record Images() implements Request {}
+
+    record FileUsers() implements Request {}
 
     /// @param subject id of a service; empty: the whole swarm
     record Changes(String subject) implements Request {}
@@ -34,6 +44,11 @@ public record Fetched(
     /// @param isDrain whether the nodes are drained, or fail
     record Rehearse(List<String> nodeIds, boolean isDrain) implements Request {}
   }
+
+  /// Something that keeps a secret or config from being removed, as the managers report it.
+  ///
+  /// @param kind `service`, `page`, `backup`, or a word of a later version
+  public record FileUser(String fileId, String kind, String name) {}
 
   public Fetched {
     images = List.copyOf(images);
@@ -46,33 +61,63 @@ public record Fetched(
         Optional.empty(),
         Optional.empty(),
         List.of(),
+        List.of(),
         "");
   }
 
   public static Fetched of(Request.Changes request, ChangeHistory history) {
     return new Fetched(
-        Optional.of(request), List.of(), Optional.of(history), Optional.empty(), List.of(), "");
+        Optional.of(request),
+        List.of(),
+        Optional.of(history),
+        Optional.empty(),
+        List.of(),
+        List.of(),
+        "");
   }
 
   public static Fetched of(Request.Rehearse request, RehearsalReport report) {
     return new Fetched(
-        Optional.of(request), List.of(), Optional.empty(), Optional.of(report), List.of(), "");
+        Optional.of(request),
+        List.of(),
+        Optional.empty(),
+        Optional.of(report),
+        List.of(),
+        List.of(),
+        "");
   }
 
   public static Fetched of(Request.Revisions request, List<RevisionInfo> revisions) {
     return new Fetched(
-        Optional.of(request), List.of(), Optional.empty(), Optional.empty(), revisions, "");
+        Optional.of(request),
+        List.of(),
+        Optional.empty(),
+        Optional.empty(),
+        revisions,
+        List.of(),
+        "");
+  }
+
+  public static Fetched of(Request.FileUsers request, List<FileUser> users) {
+    return new Fetched(
+        Optional.of(request), List.of(), Optional.empty(), Optional.empty(), List.of(), users, "");
   }
 
   public static Fetched failed(Request request, String error) {
     return new Fetched(
-        Optional.of(request), List.of(), Optional.empty(), Optional.empty(), List.of(), error);
+        Optional.of(request),
+        List.of(),
+        Optional.empty(),
+        Optional.empty(),
+        List.of(),
+        List.of(),
+        error);
   }
 
   /// What to show after `next`. A failure keeps the rows of the same request, but no rehearsal.
   public Fetched then(Fetched next) {
     return !next.error.isEmpty() && next.request.equals(request)
-        ? new Fetched(request, images, history, Optional.empty(), revisions, next.error)
+        ? new Fetched(request, images, history, Optional.empty(), revisions, fileUsers, next.error)
         : next;
   }
 

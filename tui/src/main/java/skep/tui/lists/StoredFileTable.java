@@ -5,14 +5,15 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import skep.model.StoredFile;
+import skep.model.VolumeBackup;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.view.NaturalOrder;
 import skep.view.ServiceHealth;
 
-/// Secrets and configs, with the services that use them. Never their data.
+/// Secrets and configs, with their users. Never their data.
 public final class StoredFileTable {
   /// A service's use of a secret or config.
   ///
@@ -47,9 +48,36 @@ public final class StoredFileTable {
     return files;
   }
 
-  /// Names of the services that use the file.
+  /// The services, error pages and backups that use the file.
   public static List<String> users(DashRows rows, StoredFile file) {
-    return uses(rows, file).stream().map(FileUse::service).distinct().toList();
+    var services =
+        uses(rows, file).stream()
+            .map(use -> use.service() + (use.isCurrent() ? "" : " (earlier version)"));
+    return Stream.concat(services, otherUsers(rows, file)).distinct().toList();
+  }
+
+  /// Whether the managers have reported the users that are not services.
+  public static boolean knowsAllUsers(DashRows rows) {
+    return fetched(rows).gap().isEmpty();
+  }
+
+  /// Without the services' containers, which [#uses] knows sooner and in more detail.
+  static Stream<String> otherUsers(DashRows rows, StoredFile file) {
+    return fetched(rows).fileUsers().stream()
+        .filter(user -> user.fileId().equals(file.id()) && !user.kind().equals("service"))
+        .map(
+            user ->
+                switch (user.kind()) {
+                  case "page" -> "an error page of " + user.name();
+                  case "backup" ->
+                      "the backups of "
+                          + (user.name().equals(VolumeBackup.OF_SWARM) ? "the swarm" : user.name());
+                  default -> user.kind() + " " + user.name();
+                });
+  }
+
+  private static Fetched fetched(DashRows rows) {
+    return rows.fetched().to(new Fetched.Request.FileUsers());
   }
 
   static List<FileUse> uses(DashRows rows, StoredFile file) {
@@ -74,19 +102,17 @@ public final class StoredFileTable {
             Column.text(
                     "CHANGED", 7, 1, (StoredFile file) -> Cell.dim(rows.since(file.updatedAt())))
                 .sortedBy(Comparator.comparing(StoredFile::updatedAt).reversed()),
-            Column.wide("USED BY", 12, 0, file -> usedBy(uses(rows, file))));
+            Column.wide("USED BY", 12, 0, file -> usedBy(rows, file)));
     var sorted = new ArrayList<StoredFile>(files);
     sorted.sort(Comparator.comparing(StoredFile::name, NaturalOrder.ORDER));
     return Table.of(columns, sorted, file -> new Ref(kind, file.id())).labelled(StoredFile::labels);
   }
 
-  private static Cell usedBy(List<FileUse> uses) {
-    return uses.isEmpty()
-        ? Cell.dim("unused")
-        : Cell.of(
-            uses.stream()
-                .map(use -> use.service() + (use.isCurrent() ? "" : " (earlier version)"))
-                .distinct()
-                .collect(Collectors.joining(", ")));
+  private static Cell usedBy(DashRows rows, StoredFile file) {
+    var users = users(rows, file);
+    if (users.isEmpty()) {
+      return Cell.dim(knowsAllUsers(rows) ? "unused" : "no service");
+    }
+    return Cell.of(String.join(", ", users));
   }
 }

@@ -16,6 +16,7 @@ import skep.client.RevisionInfo;
 import skep.client.UnreachableException;
 import skep.model.ModelJson;
 import skep.model.RehearsalReport;
+import skep.text.JsonText;
 import skep.tui.lists.Fetched;
 import skep.tui.model.CommandRuns;
 import skep.tui.model.DashEvent;
@@ -100,6 +101,17 @@ final class DetailPoller implements AutoCloseable {
           yield Fetched.of(
               wanted, ModelJson.readList(RevisionInfo.class, client.get(path.toString()).bytes()));
         }
+        case Fetched.Request.FileUsers wanted ->
+            Fetched.of(
+                wanted,
+                JsonText.read(client.get("/skep/file-users").body()).items().stream()
+                    .map(
+                        row ->
+                            new Fetched.FileUser(
+                                row.get("ID").text(),
+                                row.get("Kind").text(),
+                                row.get("Name").text()))
+                    .toList());
         case Fetched.Request.Rehearse rehearse -> rehearse(rehearse);
         case Fetched.Request.Changes changes -> {
           int limit = changes.subject().isEmpty() ? ENTRIES : ENTRIES_OF_SERVICE;

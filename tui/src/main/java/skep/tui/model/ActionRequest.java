@@ -9,6 +9,7 @@ import skep.text.ShellWords;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Fetched.Request.Rehearse;
 import skep.tui.lists.Ref;
+import skep.tui.lists.StoredFileTable;
 import skep.tui.model.ProposedActions.ProposedAction;
 import skep.view.DifferenceText;
 import skep.view.ManagerAdvice;
@@ -218,7 +219,11 @@ final class ActionRequest {
 
   private ProposedAction removeFile(String noun) {
     return removal(
-        List.of("no service uses it now; its data is deleted for good"),
+        List.of(
+            StoredFileTable.knowsAllUsers(sight)
+                ? "nothing uses it now"
+                : "no service has it now; the swarm refuses if a backup or an error page needs it",
+            "its data is deleted, unless a service can be rolled back to it"),
         List.of(noun + " rm " + list));
   }
 

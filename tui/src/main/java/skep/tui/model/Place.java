@@ -58,6 +58,11 @@ public record Place(
 
   /// What has to be requested while this is shown.
   Optional<Fetched.Request> request() {
+    if (about
+        .filter(ref -> ref.kind() == Ref.Kind.SECRET || ref.kind() == Ref.Kind.CONFIG)
+        .isPresent()) {
+      return Optional.of(new Fetched.Request.FileUsers());
+    }
     return view.panes().stream().flatMap(pane -> pane.request(this).stream()).findFirst();
   }
 

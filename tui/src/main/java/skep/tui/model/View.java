@@ -45,8 +45,14 @@ public enum View {
           .inThePast((rows, _) -> AppTable.of(rows, AppRow::isProject))),
   ROUTES("routes", "route routes", Pane.of("HTTP routes", RouteTables::routes)),
   VOLUMES("volumes", "vol volume volumes", Pane.of("Volumes", VolumeTable::of)),
-  SECRETS("secrets", "sec secret secrets", Pane.of("Secrets", StoredFileTable::secrets)),
-  CONFIGS("configs", "cfg config configs", Pane.of("Configs", StoredFileTable::configs)),
+  SECRETS(
+      "secrets",
+      "sec secret secrets",
+      Pane.of("Secrets", StoredFileTable::secrets).fetching(_ -> new Request.FileUsers())),
+  CONFIGS(
+      "configs",
+      "cfg config configs",
+      Pane.of("Configs", StoredFileTable::configs).fetching(_ -> new Request.FileUsers())),
   /// Earlier releases open the operations with `:jobs`, so they are here too.
   JOBS(
       "jobs", "job jobs", Pane.of("Jobs", JobTable::of), Pane.of("Operations", OperationTable::of)),

@@ -162,6 +162,34 @@ final class ListScreensTest {
         .containsExactly(new DashCall.Run("secret rm old"));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "backup, pgdata, the backups of pgdata",
+    "backup, _swarm, the backups of the swarm",
+    "page, web, an error page of web"
+  })
+  void a_file_is_in_use_for_every_reason_that_the_managers_report(
+      String kind, String name, String shown) {
+    var users = List.of(new Fetched.FileUser("old", kind, name));
+    var polled = new DashEvent.Polled(Fetched.of(new Fetched.Request.FileUsers(), users));
+    var list = SampleSwarm.after(SampleShop.after(SMALL, ": s e c Enter j"), polled);
+
+    assertThat(screen(list)).contains(shown).doesNotContain("unused");
+    assertThat(screen(pressed(list, "d").model())).contains(shown);
+    assertThat(pressed(pressed(list, "a").model(), "r").model().echo().text())
+        .isEqualTo("not possible: in use by " + shown);
+  }
+
+  @Test
+  void no_file_is_called_unused_without_the_managers_report() {
+    var failed = new DashEvent.Polled(Fetched.failed(new Fetched.Request.FileUsers(), "too old"));
+    var list = SampleSwarm.after(SampleShop.after(SMALL, ": s e c Enter j"), failed);
+
+    assertThat(screen(list)).contains("no service").doesNotContain("unused");
+    assertThat(screen(pressed(pressed(list, "a").model(), "r").model()))
+        .contains("the swarm refuses");
+  }
+
   @Test
   void the_header_is_not_green_before_the_services_are_known() {
     var full = SampleSwarm.dashboard(SMALL);
