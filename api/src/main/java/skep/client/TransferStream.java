@@ -221,7 +221,7 @@ public final class TransferStream implements AutoCloseable {
 
   private String lost(IOException cause) {
     var lost = "lost the connection to " + peer;
-    return cause.getMessage() == null ? lost : lost + ": " + cause.getMessage();
+    return cause.getMessage() == null ? lost : lost + ": " + Failures.message(cause);
   }
 
   private void disconnect(String why) {

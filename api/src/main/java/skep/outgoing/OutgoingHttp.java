@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import skep.base.Failures;
 
 /// Blocking HTTP/1.1 client for servers outside the swarm. It trusts the host's CA bundle and the
 /// runtime's roots, and honours the proxy variables. Open one for each job, so that a changed
@@ -126,7 +127,7 @@ public final class OutgoingHttp implements AutoCloseable {
   }
 
   private String reason(Exception failure) {
-    var reason = failure.toString();
+    var reason = Failures.message(failure);
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       var message = cause.getMessage();
       reason =
@@ -142,7 +143,7 @@ public final class OutgoingHttp implements AutoCloseable {
                     + " bundle";
             case CertificateExpiredException _, CertificateNotYetValidException _ ->
                 "its TLS certificate is not valid at this host's time (%s)".formatted(message);
-            default -> message == null ? reason : message;
+            default -> message == null ? reason : Failures.message(cause);
           };
     }
     return reason;

@@ -7,6 +7,11 @@ import java.net.SocketTimeoutException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.UnresolvedAddressException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.util.Locale;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
@@ -21,16 +26,24 @@ public final class Failures {
     return failure instanceof CompletionException && cause != null ? unwrap(cause) : failure;
   }
 
-  /// Its message, and never "null": many exceptions of the JDK and of libraries have none. Then its
-  /// cause or its class stands in.
+  /// Its message, without names of classes and never "null". Many exceptions of the JDK and of
+  /// libraries have none; then the cause or the kind of the exception stands in.
   public static String message(Throwable failure) {
     var message = failure.getMessage();
-    var cause = failure.getCause();
-    // A wrapper such as ExecutionException repeats the class of a cause without a message.
-    if (cause != null && (message == null || message.equals(cause.getClass().getName()))) {
-      return message(cause);
+    var direct = failure.getCause();
+    if (message == null || message.isBlank()) {
+      return direct == null ? meaning(failure) : message(direct);
     }
-    return message == null ? meaning(failure) : message;
+    if (failure instanceof FileSystemException file && file.getReason() == null) {
+      return message + ": " + meaning(failure);
+    }
+    // Wrappers such as ExecutionException, and some libraries, quote a cause with its class.
+    for (var cause = direct; cause != null; cause = cause.getCause()) {
+      if (message.contains(cause.toString())) {
+        return message.replace(cause.toString(), message(cause));
+      }
+    }
+    return message;
   }
 
   private static String meaning(Throwable failure) {
@@ -43,7 +56,18 @@ public final class Failures {
       case UnresolvedAddressException _ -> "unknown host";
       case ClosedChannelException _ -> "the connection or file was closed";
       case EOFException _ -> "unexpected end of data";
-      default -> failure.toString();
+      case NoSuchFileException _ -> "no such file or directory";
+      case AccessDeniedException _ -> "permission denied";
+      case FileAlreadyExistsException _ -> "it exists already";
+      // "IllegalStateException" becomes "illegal state".
+      default ->
+          failure
+              .getClass()
+              .getSimpleName()
+              .replaceAll("(?<=.)Exception$", "")
+              .replaceAll("(?<=.)(?=[A-Z][a-z])", " ")
+              .toLowerCase(Locale.ROOT)
+              .replaceFirst("^(io)?$", "I/O error");
     };
   }
 

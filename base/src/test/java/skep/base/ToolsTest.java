@@ -6,10 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.nio.channels.AsynchronousCloseException;
 import java.nio.channels.UnresolvedAddressException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
@@ -23,7 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ToolsTest {
   @Test
-  void an_exception_without_a_message_is_described_by_its_cause_or_kind() {
+  void an_exception_is_described_without_the_name_of_a_class() {
+    var reset = new IOException("reset");
     assertThat(
             Stream.of(
                     new IOException("disk full", new TimeoutException()),
@@ -33,7 +38,14 @@ class ToolsTest {
                     new ConnectException(),
                     new AsynchronousCloseException(),
                     new EOFException(),
-                    new IllegalStateException())
+                    new IllegalStateException(),
+                    new CompletionException(new ExecutionException(new IOException("disk full"))),
+                    new UncheckedIOException(new EOFException()),
+                    new IOException("connect: " + reset, new RuntimeException(reset)),
+                    new NoSuchFileException("/a"),
+                    new AccessDeniedException("/a"),
+                    new FileSystemException("/a", null, "Read-only file system"),
+                    new IOException(""))
                 .map(Failures::message))
         .containsExactly(
             "disk full",
@@ -43,7 +55,14 @@ class ToolsTest {
             "cannot connect",
             "the connection or file was closed",
             "unexpected end of data",
-            "java.lang.IllegalStateException");
+            "illegal state",
+            "disk full",
+            "unexpected end of data",
+            "connect: reset",
+            "/a: no such file or directory",
+            "/a: permission denied",
+            "/a: Read-only file system",
+            "I/O error");
   }
 
   @Test

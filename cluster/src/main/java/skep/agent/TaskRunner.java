@@ -698,7 +698,7 @@ final class TaskRunner {
       var cause = Failures.unwrap(error);
       return cause instanceof EngineException known
           ? known
-          : EngineException.refused(cause.toString());
+          : EngineException.refused(Failures.message(cause));
     }
   }
 }

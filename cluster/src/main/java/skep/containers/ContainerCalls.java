@@ -15,6 +15,7 @@ import skep.api.ApiResponse;
 import skep.api.ApiResponse.LineSource;
 import skep.api.LogSelector;
 import skep.api.logs.SavedLogEndpoints;
+import skep.base.Failures;
 import skep.client.LogPattern;
 import skep.containers.SavedLogCalls.EarlierLogs;
 import skep.containers.UsageSampler.HostLoad;
@@ -155,7 +156,7 @@ public final class ContainerCalls implements AutoCloseable {
     } catch (ExecutionException e) {
       throw e.getCause() instanceof EngineException known
           ? known
-          : EngineException.refused(String.valueOf(e.getCause()));
+          : EngineException.refused(Failures.message(e));
     } catch (TimeoutException e) {
       throw EngineException.unreachable(
           "the engine did not answer within " + ENGINE_SECONDS + " s");

@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import skep.api.ApiResponse;
 import skep.api.LogSelector;
+import skep.base.Failures;
 import skep.client.LogLine;
 import skep.client.SavedLogs;
 import skep.containers.saved.LogSaver;
@@ -63,7 +64,12 @@ public record SavedLogCalls(
       return new EarlierLogs(kept, saved, notes);
     } catch (IOException e) {
       var note =
-          LogLine.note(Instant.EPOCH, LogLine.NOTE, "", "", "saved logs cannot be read: " + e);
+          LogLine.note(
+              Instant.EPOCH,
+              LogLine.NOTE,
+              "",
+              "",
+              "saved logs cannot be read: " + Failures.message(e));
       return new EarlierLogs(kept, List.of(), List.of(note));
     }
   }
@@ -86,7 +92,7 @@ public record SavedLogCalls(
         store.purge(services.keySet());
       }
     } catch (IOException e) {
-      return ApiResponse.error(500, e.toString());
+      return ApiResponse.error(500, Failures.message(e));
     }
     var rows = new ArrayList<SavedLogs>();
     services.forEach(

@@ -199,7 +199,7 @@ class AgentTest implements AgentListener {
         arguments(new TimeoutException(), "timed out"),
         arguments(new EOFException("HttpConnectionOverHTTP@51e3fa75"), "the connection was closed"),
         arguments(new ClosedChannelException(), "the connection was closed"),
-        arguments(new IOException(), "java.io.IOException"));
+        arguments(new IOException(), "I/O error"));
   }
 
   @ParameterizedTest

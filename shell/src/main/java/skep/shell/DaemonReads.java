@@ -13,6 +13,7 @@ import skep.api.ApiResponse;
 import skep.api.ApiResponse.Body;
 import skep.api.ApiResponse.LineSource;
 import skep.api.ReadAccess;
+import skep.base.Failures;
 import skep.client.ApiClient.ApiAnswer;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -81,7 +82,7 @@ final class DaemonReads implements Api, AutoCloseable {
       Thread.currentThread().interrupt();
       throw output.givenUp("nobody waits for the response");
     } catch (ExecutionException | TimeoutException e) {
-      throw output.givenUp("no answer: " + e);
+      throw output.givenUp("no answer: " + Failures.message(e));
     }
   }
 

@@ -10,8 +10,10 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +24,16 @@ final class SharedToolsTest {
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .withImportOption(location -> !location.contains("-tests.jar"))
           .importPackages("skep");
+
+  /// Finds the name of an exception: a typed variable, a cause, or a future's failure.
+  private static final Pattern THROWABLE =
+      Pattern.compile(
+          "(?:(?:Throwable|Exception|Error) |var (?=\\w+ =[^;\"]*(?:getCause|unwrap)\\([^;\"]*;)"
+              + "|\\.(?:whenComplete|handle)\\(\\s*\\(\\w+, |\\.exceptionally\\(\\s*)(?!bug\\b)([a-z]\\w*)");
+
+  private static final String AS_TEXT =
+      "\\+ NAME(?![\\w.(])|(?<![\\w.])NAME( \\+|\\.toString\\(|\\.getClass\\(\\)\\.get)"
+          + "|(valueOf|formatted|append)\\(([^;()]*,)?\\s*NAME[,)]|\\? NAME : Failures";
 
   @Test
   void programs_are_started_by_subprocess() {
@@ -54,7 +66,7 @@ final class SharedToolsTest {
         .that()
         .haveNameNotMatching(
             ".*\\.(Failures|ForwardClient|Joining|LeaderLoop|LinuxOverlay|ManagerReports|OutgoingHttp"
-                + "|ThreadedCopyWorker|TransferStream)(\\$.*)?")
+                + "|TransferStream)(\\$.*)?")
         .should()
         .accessTargetWhere(
             describe(
@@ -66,6 +78,41 @@ final class SharedToolsTest {
                         && !access.getTargetOwner().getName().startsWith("skep.")))
         .because("Failures.message never gives null")
         .check(CLASSES);
+  }
+
+  /// An exception's `toString` begins with its class. Only logs and reports of a bug may show that;
+  /// the exception in such a report is named `bug`, or the text says "internal error".
+  @Test
+  void exceptions_become_text_by_failures() throws IOException {
+    var found = new TreeSet<String>();
+    for (var file : ShellLayersTest.sources()) {
+      var code =
+          Files.readString(file)
+              .replaceAll("\"[^\"\n]*(internal error|a bug in skep)[^\"\n]*\"", "LOG.log(")
+              .replaceAll("\"([^\"\\\\\n]++|\\\\.)*+\"|//.*", "\"\"")
+              .replaceAll("LOG\\s*\\.log\\([^;]*", "");
+      for (var declared : THROWABLE.matcher(code).results().toList()) {
+        var name = declared.group(1);
+        var method = code.substring(declared.end()).split("\n  }\n|String " + name + "\\b", 2)[0];
+        Pattern.compile(AS_TEXT.replace("NAME", name + "(\\.getCause\\(\\))?"))
+            .matcher(method)
+            .results()
+            .forEach(use -> found.add(file.getFileName() + ": " + use.group()));
+      }
+    }
+    // AuthClient prepares the text for its log.
+    assertThat(found).containsExactly("AuthClient.java: failure.getClass().get");
+  }
+
+  /// With a file but without `-d` or `-f`, uutils' `sync` flushes every file system.
+  @Test
+  void scripts_sync_only_what_they_name() throws IOException {
+    var plain = "(?m)(^ *|&& |; |\\|\\| )sync [\"%$/]";
+    assertThat(sourcesWith(plain)).isEmpty();
+    try (var scripts = Files.list(Path.of("../ssh-bootstrap/src/main/resources/skep/bootstrap"))) {
+      assertThat(scripts.filter(Files::isRegularFile))
+          .allSatisfy(script -> assertThat(script).content().doesNotContainPattern(plain));
+    }
   }
 
   @Test

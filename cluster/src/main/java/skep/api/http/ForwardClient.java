@@ -83,8 +83,7 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
   }
 
   private static String reason(Throwable cause) {
-    var text = cause.getMessage();
-    return text == null ? "connection refused" : text;
+    return cause.getMessage() == null ? "connection refused" : Failures.message(cause);
   }
 
   private static ControlException lost(String address, Throwable failure) {

@@ -20,6 +20,7 @@ import javax.net.ssl.SSLContext;
 import skep.api.ApiResponse;
 import skep.api.ApiResponse.Body;
 import skep.api.ApiResponse.LineSource;
+import skep.base.Failures;
 
 /// Sends this node's responses to the manager that asked, over mutual TLS. Thread-safe.
 public final class ReverseCallClient implements AutoCloseable {
@@ -62,7 +63,8 @@ public final class ReverseCallClient implements AutoCloseable {
     var _ =
         client
             .sendAsync(request, BodyHandlers.discarding())
-            .whenComplete((_, failure) -> log(address, failure == null ? "" : failure.toString()));
+            .whenComplete(
+                (_, failure) -> log(address, failure == null ? "" : Failures.message(failure)));
   }
 
   private void stream(String address, String id, LineSource lines) {
@@ -78,7 +80,7 @@ public final class ReverseCallClient implements AutoCloseable {
                 (_, failure) -> {
                   open.remove(lines);
                   lines.close();
-                  log(address, failure == null ? "" : failure.toString());
+                  log(address, failure == null ? "" : Failures.message(failure));
                 });
   }
 

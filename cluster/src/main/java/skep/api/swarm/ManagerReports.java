@@ -17,6 +17,7 @@ import skep.api.ApiResponse;
 import skep.api.ForwardLimit;
 import skep.api.PeerCalls;
 import skep.api.RequestLimits;
+import skep.base.Failures;
 import skep.client.ApiException.ErrorBody;
 import skep.client.ManagerReport;
 import skep.model.ModelJson;
@@ -89,6 +90,6 @@ public final class ManagerReports {
     var text = inner.orElse(failure).getMessage();
     return failure instanceof TimeoutException || text == null
         ? address + ": no answer within " + limit.toMillis() + " ms"
-        : text;
+        : Failures.message(inner.orElse(failure));
   }
 }

@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import skep.base.Failures;
 import skep.engine.Engine.EngineException;
 import skep.engine.TaskContainer;
 import skep.engine.TaskStreams;
@@ -158,7 +159,7 @@ public final class LogSaver implements AutoCloseable {
     } catch (ExecutionException e) {
       throw e.getCause() instanceof EngineException known
           ? known
-          : EngineException.unreachable(String.valueOf(e.getCause()));
+          : EngineException.unreachable(Failures.message(e));
     }
   }
 

@@ -4,7 +4,6 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -92,8 +91,6 @@ public final class CopierServer {
       try {
         responder.respond(stream);
         stream.out().close();
-      } catch (FileSystemException e) {
-        stream.fail(e.getReason() == null ? e.toString() : Failures.message(e));
       } catch (IOException e) {
         stream.fail(Failures.message(e));
       } catch (RuntimeException e) {

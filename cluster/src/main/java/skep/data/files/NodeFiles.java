@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -254,9 +253,7 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
         }
       } catch (IOException e) {
         return Optional.of(
-            "waiting for the files of %s: %s"
-                .formatted(
-                    mount.target(), e instanceof FileSystemException ? e : Failures.message(e)));
+            "waiting for the files of %s: %s".formatted(mount.target(), Failures.message(e)));
       }
     }
     return Optional.empty();

@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
+import skep.base.Failures;
 import skep.engine.Engine.EngineException;
 import skep.engine.EngineData;
 import skep.model.Fields;
@@ -137,7 +138,7 @@ record DockerData(DockerClient client, DockerVolumes volumes, FrozenHealth healt
       health.note(container.id(), start, length);
     } catch (IOException e) {
       throw EngineException.refused(
-          "cannot record the freeze of container " + container.name() + ": " + e);
+          "cannot record the freeze of container " + container.name() + ": " + Failures.message(e));
     }
   }
 

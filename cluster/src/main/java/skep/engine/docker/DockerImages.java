@@ -191,7 +191,7 @@ final class DockerImages {
     } catch (ExecutionException e) {
       throw e.getCause() instanceof EngineException known
           ? known
-          : EngineException.refused(String.valueOf(e.getCause()));
+          : EngineException.refused(Failures.message(e));
     }
   }
 

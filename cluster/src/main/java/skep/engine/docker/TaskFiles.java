@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import skep.base.AtomicFile;
 import skep.base.Directories;
+import skep.base.Failures;
 import skep.engine.Engine.EngineException;
 import skep.engine.TaskContainer;
 import skep.model.ContainerSpec.Mount;
@@ -55,7 +56,8 @@ final class TaskFiles {
     try {
       return create.apply(mounted(task, data, firstUserId));
     } catch (IOException e) {
-      throw EngineException.refused("secrets and configs cannot be written: " + e);
+      throw EngineException.refused(
+          "secrets and configs cannot be written: " + Failures.message(e));
     } finally {
       lock.readLock().unlock();
     }

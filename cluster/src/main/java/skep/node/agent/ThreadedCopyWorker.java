@@ -3,7 +3,6 @@ package skep.node.agent;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import skep.agent.CopyWorker;
@@ -37,14 +36,13 @@ record ThreadedCopyWorker(VolumeCopier copier, MountCalls images) implements Cop
                   try {
                     outcome.complete(run(job));
                   } catch (IOException | RuntimeException e) {
-                    var message = Objects.requireNonNullElse(e.getMessage(), "");
+                    var message = Failures.message(e);
                     LOG.log(
                         Level.WARNING,
                         "%s of copy %s: %s"
                             .formatted(job.action().wire(), job.copy().id(), message),
                         e instanceof IOException ? null : e);
-                    outcome.complete(
-                        CopyOutcome.failed(job, message.isBlank() ? e.toString() : message));
+                    outcome.complete(CopyOutcome.failed(job, message));
                   }
                 });
     return new CopyAttempt(outcome, thread::interrupt);

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import skep.api.ManagerAccess;
+import skep.base.Failures;
 import skep.ca.JoinToken;
 import skep.ca.NodeIdentity;
 import skep.ca.NodeKey;
@@ -183,7 +184,7 @@ public record Founding(
         boolean isTooEarly =
             e.getCause() instanceof ControlException refusal && refusal.kind() == Kind.NO_LEADER;
         if (!isTooEarly || System.nanoTime() - deadline > 0) {
-          throw new IOException("the swarm could not be formed: " + e.getCause(), e);
+          throw new IOException("the swarm could not be formed: " + Failures.message(e), e);
         }
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
       } catch (TimeoutException e) {

@@ -9,6 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import skep.base.AtomicFile;
+import skep.base.Failures;
 
 /// The nodes that were shut out of the swarm, as last reported to this node; checked in each
 /// handshake, so it answers from memory. On disk too: a manager that was removed must not be
@@ -30,7 +31,7 @@ public final class RemovedNodes implements Predicate<String> {
     } catch (IOException e) {
       throw new IOException(
           "%s cannot be read (%s): delete it, and a manager sends the list of removed nodes again"
-              .formatted(file, e),
+              .formatted(file, Failures.message(e)),
           e);
     }
   }

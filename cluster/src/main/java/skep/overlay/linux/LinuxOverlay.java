@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import skep.base.AtomicFile;
+import skep.base.Failures;
 import skep.base.ProcessResult;
 import skep.base.Subprocess;
 import skep.engine.Engine;
@@ -716,7 +717,9 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     } catch (CompletionException e) {
       var cause = e.getCause() == null ? e : e.getCause();
       throw new CannotException(
-          cause.getMessage() == null ? "the container engine does not answer" : cause.getMessage());
+          cause.getMessage() == null
+              ? "the container engine does not answer"
+              : Failures.message(cause));
     }
   }
 

@@ -39,6 +39,7 @@ import org.jline.utils.InfoCmp.Capability;
 import skep.base.Failures;
 import skep.bootstrap.run.Journal.Entry;
 import skep.project.kit.Exit;
+import skep.project.kit.UserError.FileTrouble;
 import skep.shell.kit.CommandTable;
 import skep.shell.kit.Console;
 import skep.shell.line.Builtins.Builtin;
@@ -419,7 +420,7 @@ public final class Repl implements AutoCloseable {
             "warning: no history is kept: cannot use "
                 + file
                 + ": "
-                + e.getClass().getSimpleName());
+                + (e instanceof IOException io ? FileTrouble.reason(io) : Failures.message(e)));
       }
     }
 

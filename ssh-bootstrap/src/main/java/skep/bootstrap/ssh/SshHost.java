@@ -254,7 +254,7 @@ public final class SshHost implements RemoteHost {
         progress.accept(sent);
       }
     } catch (IOException e) {
-      failure = Optional.of(e.toString());
+      failure = Optional.of(Failures.message(e));
     }
     var outcome = outcome(command);
     return outcome.isOk() ? failure : Optional.of(outcome.complaint());
