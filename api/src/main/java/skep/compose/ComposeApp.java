@@ -132,7 +132,12 @@ public record ComposeApp(
     var files = new UpFiles(project);
     project.rewrite(files::withStorable);
     FixedAddresses.check(project);
-    var mounts = new ComposeMounts(files.uses(), rules.volumesFrom(), rules.openPorts());
+    var mounts =
+        new ComposeMounts(
+            files.uses(),
+            rules.volumesFrom(),
+            rules.openPorts(),
+            UpRules.guardedPaths(project.complete()));
     project.rewrite(PlacementRules::complete);
     project.rewrite(new BackupRules(project)::complete);
     project.rewrite(new PageFiles(project, name)::complete);

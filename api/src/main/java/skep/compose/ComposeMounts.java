@@ -10,14 +10,26 @@ import java.util.SortedMap;
 ///
 /// @param openPorts by service, the label of a route's port that the file leaves to the image. The
 ///   specs have 80 there
+/// @param guardedPaths the sources of the bind mounts with `create_host_path: false`, also of
+///   services that this run leaves out; absolute, or relative to the project
 public record ComposeMounts(
-    List<FileUse> files, List<VolumesFrom> volumesFrom, SortedMap<String, String> openPorts) {
+    List<FileUse> files,
+    List<VolumesFrom> volumesFrom,
+    SortedMap<String, String> openPorts,
+    List<String> guardedPaths) {
   public static final ComposeMounts NONE =
       new ComposeMounts(List.of(), List.of(), Collections.emptySortedMap());
 
   public ComposeMounts {
     files = List.copyOf(files);
     volumesFrom = List.copyOf(volumesFrom);
+    guardedPaths = List.copyOf(guardedPaths);
+  }
+
+  /// For a project without guarded paths.
+  public ComposeMounts(
+      List<FileUse> files, List<VolumesFrom> volumesFrom, SortedMap<String, String> openPorts) {
+    this(files, volumesFrom, openPorts, List.of());
   }
 
   /// A service's use of a secret or config that has `file:`.

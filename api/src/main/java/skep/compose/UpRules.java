@@ -83,6 +83,16 @@ final class UpRules {
     return openPorts;
   }
 
+  /// See [ComposeMounts#guardedPaths].
+  static List<String> guardedPaths(Mapping file) {
+    return file.fields("services").values().stream()
+        .flatMap(service -> service.items("volumes").stream())
+        .filter(mount -> mount.text("type").equals("bind"))
+        .filter(mount -> mount.toValue().at("bind.create_host_path").text().equals("false"))
+        .map(mount -> mount.text("source"))
+        .toList();
+  }
+
   /// The file without `build`, and without the secrets and configs that no service mounts: those of
   /// a build stay on the caller's machine.
   static Mapping withoutBuilds(Mapping file) {

@@ -104,6 +104,9 @@ public record ContainerSpec(
 
   /// What managers and nodes must know for this container.
   Feature feature() {
+    if (mounts.stream().anyMatch(mount -> ProjectMount.requiredPath(mount).isPresent())) {
+      return Feature.GUARDED_BINDS;
+    }
     if (SharedNetwork.owner(this).isPresent()) {
       return Feature.SHARED_NETWORKS;
     }

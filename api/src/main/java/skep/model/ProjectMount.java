@@ -24,6 +24,10 @@ public record ProjectMount(String path, String subpath, Optional<Content> conten
 
   public static final String PATH_LABEL = "skep.files.path";
 
+  /// A host path that must exist when a container is created or started, and that no node creates.
+  /// It is the mounted directory, or one above it.
+  public static final String REQUIRED_LABEL = "skep.files.required";
+
   private static final String SUBPATH = "skep.files.subpath";
   private static final String VERSION = "skep.files.version";
   private static final String TREE = "skep.files.tree";
@@ -61,6 +65,12 @@ public record ProjectMount(String path, String subpath, Optional<Content> conten
             version.matches("\\d{1,18}") && isTreeId(tree) && isTreeId(seed)
                 ? Optional.of(new Content(Long.parseLong(version), tree, seed))
                 : Optional.empty()));
+  }
+
+  /// The value of {@link #REQUIRED_LABEL}.
+  public static Optional<String> requiredPath(Mount mount) {
+    var path = mount.volumeOptions().get("Labels").get(REQUIRED_LABEL).text();
+    return isOne(mount) && !path.isEmpty() ? Optional.of(path) : Optional.empty();
   }
 
   /// The id of the tree that a bind mount names.

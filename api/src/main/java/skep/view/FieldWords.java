@@ -196,6 +196,7 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       compose.replaces-image  record of a replaced image  NOTE
       files.path  directory
       files.subpath  subdirectory
+      files.required  directory that must exist
       files.tree  project files  OPAQUE
       files.seed  initial files  NOTE
       files.version  version of its files  NOTE

@@ -39,6 +39,16 @@ public interface EngineMounts {
 
   HostPath inspect(String hostPath);
 
+  /// Fails with {@link #missing} unless the engine's host has the path. It creates nothing.
+  void requirePath(String hostPath);
+
+  /// The error begins with Docker's words, by which the leader knows the cause.
+  static Engine.EngineException missing(String hostPath, String node) {
+    return Engine.EngineException.refused(
+        "bind source path does not exist: %s on node %s; mount its disk, or create it there"
+            .formatted(hostPath, node));
+  }
+
   /// The paths that an image declares as `VOLUME`; empty if the image is absent.
   Optional<List<String>> declaredVolumes(String image);
 

@@ -85,6 +85,7 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
           new KnownLabel("skep.leaving", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.allow-route-overlap", RESERVED, SetBy.USERS),
           new KnownLabel("skep.compose.in-place", RESERVED, SetBy.SKEP),
+          new KnownLabel("skep.files.required", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.claimed-by", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.inventory-name", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.swarm.id", RESERVED, SetBy.SKEP),

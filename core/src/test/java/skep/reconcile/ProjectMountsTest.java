@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import skep.data.volumes.UsedTrees;
+import skep.model.ClusterObject.Version;
 import skep.model.ContainerSpec.Mount;
+import skep.model.NodeVolumes;
 import skep.model.ProjectMount;
 import skep.model.ProjectMount.Content;
 import skep.model.ServiceMode;
@@ -81,6 +84,25 @@ final class ProjectMountsTest {
 
     createContainers();
     assertThat(UsedTrees.of(world.state())).containsExactly(tree(1));
+  }
+
+  @Test
+  void a_guarded_directory_gets_no_node_that_would_create_it() {
+    var labels = new TreeMap<>(new ProjectMount("/srv", "", Optional.empty()).labels().fields());
+    labels.put(ProjectMount.REQUIRED_LABEL, Value.of("/srv"));
+    var none = Value.nothing();
+    var options = Value.noFields().with("Labels", new Value.Fields(labels));
+    var mount = new Mount("volume", "host--srv", "/data", false, options, none, none, none);
+    for (var node : List.copyOf(world.state().nodes().values())) {
+      world.put(node.withDescription(node.description().withLevel(44)));
+      world.put(new NodeVolumes(node.id(), Version.NONE, world.now(), new TreeMap<>(), false));
+    }
+
+    world.service(mounting(World.spec("web", ServiceMode.replicated(1)), mount)).run();
+
+    assertThat(tasks().getFirst().nodeId()).isEmpty();
+    assertThat(tasks().getFirst().status().err())
+        .contains("`create_host_path: false` needs a newer");
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -189,6 +190,49 @@ final class ProjectFilesTest {
     project("skep down; skep volume rm --yes host--opt--app");
     assertThat(skep.shell(3, "cat /opt/app/db /opt/app/disk/x && umount /opt/app/disk").ok())
         .isEqualTo("real\nmounted");
+  }
+
+  /// Under `/home`, only the Engine can tell whether a path exists.
+  @Test
+  void a_guarded_directory_is_never_created() {
+    skep = Skep.onFreshHosts(1);
+    skep.form();
+    createProject(
+        """
+        x-base: &base
+          image: IMAGE
+          command: [sh, -c, "trap exit TERM; sleep 9999 & wait"]
+          restart: always
+        services:
+          app:
+            <<: *base
+            volumes: [{type: bind, source: /home/app/db, target: /data, bind: {create_host_path: false}}]
+          reader:
+            <<: *base
+            volumes: ["/home/app/db:/data:ro"]
+        """
+            .replace("IMAGE", skep.image("nginx")));
+    assertThat(up("").stderr()).contains("/home/app/db was not found on any node");
+    skep.shell(1, "mkdir -p /home/app/db; echo real >/home/app/db/rows").ok();
+
+    for (var flags : List.of("", "--in-place")) {
+      up(flags).ok();
+      skep.shell(1, "mv /home/app/db /home/app/away; docker kill $(docker ps -q)").ok();
+      for (var service : List.of("shop_app", "shop_reader")) {
+        Project.eventually(
+            () ->
+                assertThat(skep.shell(1, "skep service ps --no-trunc " + service).ok())
+                    .contains("Rejected", "/home/app/db on node docker-node01; mount its disk"));
+      }
+      skep.shell(1, "test ! -e /home/app/db && mv /home/app/away /home/app/db").ok();
+      Project.eventually(
+          () -> {
+            for (var service : List.of("shop_app", "shop_reader")) {
+              assertThat(skep.shell(1, "skep exec " + service + " cat /data/rows").stdout())
+                  .contains("real");
+            }
+          });
+    }
   }
 
   private void createProject(String compose) {

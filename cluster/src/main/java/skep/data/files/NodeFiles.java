@@ -40,6 +40,7 @@ import skep.model.ProjectMount;
 import skep.model.ProjectMount.Content;
 import skep.model.Task;
 import skep.seal.DataKeys;
+import skep.spec.DataMounts;
 import skep.spec.SelinuxRelabel;
 import skep.store.ClusterState;
 import skep.transfer.Transfers;
@@ -200,7 +201,7 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
 
   @Override
   public CompletableFuture<Optional<String>> prepare(Task task, boolean isStarting) {
-    if (engine.isEmpty() || !hasProjectFiles(task)) {
+    if (engine.isEmpty() || (!hasProjectFiles(task) && requiredPaths(task).isEmpty())) {
       return completedFuture(Optional.empty());
     }
     var key = task.id() + " " + isStarting;
@@ -218,6 +219,15 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
         .completeOnTimeout(Optional.of(work.progress()), PREPARE_SECONDS, TimeUnit.SECONDS);
   }
 
+  /// Templates, sockets and system paths are left to the engine, which may replace them.
+  private static List<String> requiredPaths(Task task) {
+    return TypedMount.of(task.spec().containerSpec()).stream()
+        .flatMap(mount -> mount.requiredPath().stream())
+        .filter(path -> !path.contains("{{") && !DataMounts.isSystemPath(path))
+        .distinct()
+        .toList();
+  }
+
   /// Work for one task that goes on between two calls of {@link #prepare}.
   private record Preparation(CompletableFuture<Optional<String>> result, long startNanos) {
     /// Changes twice a minute: the leader fails an update whose obstacle stays the same for one.
@@ -229,6 +239,8 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
   }
 
   private Optional<String> problem(EngineMounts mounts, Task task, boolean isStarting) {
+    // This comes first, because creating a volume may create its directory.
+    requiredPaths(task).forEach(mounts::requirePath);
     for (var typed : TypedMount.of(task.spec().containerSpec())) {
       var mount = typed.mount();
       try {

@@ -128,7 +128,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
             clusterId,
             RUNTIME.resolve("secret-trees"),
             () -> firstUserId,
-            () -> node.engine().engineVersion(),
+            () -> node,
             store.localTags()::of);
     this.streams = new DockerStreams(client, config, clusterId, threads);
     this.outputs = new HeldOutputs(config);

@@ -30,6 +30,7 @@ import skep.data.volumes.TypedMount.ProjectVolumeMount;
 import skep.engine.EngineMounts;
 import skep.model.ContainerSpec.Mount;
 import skep.model.Fields;
+import skep.model.NodeDescription;
 import skep.model.ProjectMount;
 import skep.model.Task;
 import skep.spec.DataMounts;
@@ -39,7 +40,7 @@ import skep.text.Value;
 
 /// The mounts of project files on a Docker Engine.
 ///
-/// @param engineVersion as last seen
+/// @param node as last seen
 /// @param localName the Engine's name for the image of a spec
 record DockerMounts(
     DockerClient client,
@@ -47,7 +48,7 @@ record DockerMounts(
     String clusterId,
     Path memoryDirectory,
     IntSupplier userIdOffset,
-    Supplier<String> engineVersion,
+    Supplier<NodeDescription> node,
     UnaryOperator<String> localName)
     implements EngineMounts {
   /// Where a container holds a volume of which it mounts the only file.
@@ -77,6 +78,7 @@ record DockerMounts(
   private Path create(Task task, Mount mount) {
     ProjectMount.of(mount)
         .filter(ProjectMount::isHostDirectory)
+        .filter(host -> mayCreate(mount, host.path()))
         .ifPresent(host -> createHostDirectory(task, host.path()));
     var spec = DataMounts.spec(mount);
     var labels = new TreeMap<>(spec.labels());
@@ -90,6 +92,10 @@ record DockerMounts(
             .withDriverOpts(spec.options())
             .exec()
             .getMountpoint());
+  }
+
+  private static boolean mayCreate(Mount mount, String path) {
+    return !ProjectMount.requiredPath(mount).equals(Optional.of(path));
   }
 
   /// The daemon's unit cannot write in `/home` or `/etc`. The Engine creates the source of a bind
@@ -117,7 +123,7 @@ record DockerMounts(
 
   @Override
   public boolean bindsSubpaths() {
-    return SubpathBinds.areUsedBy(engineVersion.get());
+    return SubpathBinds.areUsedBy(node.get().engine().engineVersion());
   }
 
   @Override
@@ -143,6 +149,13 @@ record DockerMounts(
   @Override
   public HostPath inspect(String hostPath) {
     return typed(() -> new HostPaths(client).inspect(hostPath));
+  }
+
+  @Override
+  public void requirePath(String hostPath) {
+    if (typed(() -> new HostPaths(client).isMissing(hostPath))) {
+      throw EngineMounts.missing(hostPath, node.get().hostname());
+    }
   }
 
   @Override
@@ -242,8 +255,8 @@ record DockerMounts(
       var subpath = project.subpath();
       if (project.isHostDirectory()
           && (!subpath.isEmpty() || InPlaceVolumes.isOne(mount.source()))) {
-        var creates = Value.noFields().with("CreateMountpoint", true);
         var path = subpath.isEmpty() ? project.path() : project.path() + "/" + subpath;
+        var creates = Value.noFields().with("CreateMountpoint", mayCreate(mount, path));
         mounts.add(bind(mount, path, creates));
       } else if (subpath.isEmpty() || !bindsSubpaths()) {
         mounts.add(volume(mount, mount.target(), mount.readOnly(), subpath));

@@ -34,7 +34,7 @@ record HostPaths(DockerClient client) {
         var refusal = refusal(text + "/.");
         return new HostPath(
             text,
-            refusal.filter(words -> words.contains("does not exist")).isEmpty(),
+            refusal.filter(HostPaths::saysMissing).isEmpty(),
             refusal.isEmpty(),
             false,
             isShared(path));
@@ -50,6 +50,15 @@ record HostPaths(DockerClient client) {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /// Asks the Engine, because the daemon's unit may hide the path.
+  boolean isMissing(String path) {
+    return refusal(path).filter(HostPaths::saysMissing).isPresent();
+  }
+
+  private static boolean saysMissing(String refusal) {
+    return refusal.contains("does not exist");
   }
 
   /// Why the Engine would not mount `source`. It checks that before it looks for the image, so

@@ -15,6 +15,14 @@ public sealed interface TypedMount {
   /// The mount without the source and the options that its type does not have.
   Mount mount();
 
+  /// The host path without which no container may be created or started.
+  default Optional<String> requiredPath() {
+    return this instanceof HostBind(var bind)
+            && !bind.bindOptions().get("CreateMountpoint").isTrue()
+        ? Optional.of(bind.source())
+        : ProjectMount.requiredPath(mount());
+  }
+
   /// A path of the host.
   record HostBind(Mount mount) implements TypedMount {}
 

@@ -62,10 +62,12 @@ public final class HostMounts {
 
   private final SwarmFacts facts;
   private final FilePlan plan;
+  private final GuardedPaths guarded;
   private final List<BindMount> binds;
 
   /// @param binds with absolute sources
-  HostMounts(SwarmFacts facts, FilePlan plan, List<BindMount> binds) {
+  HostMounts(SwarmFacts facts, FilePlan plan, GuardedPaths guarded, List<BindMount> binds) {
+    this.guarded = guarded;
     this.facts = facts;
     this.plan = plan;
     this.binds = binds.stream().filter(bind -> !bind.isTemplate()).toList();
@@ -105,6 +107,13 @@ public final class HostMounts {
             .toList();
     var layout = new MountLayout(writable, existing);
     var parts = candidates.stream().flatMap(b -> layout.parts(b, source(b)).stream()).toList();
+    for (var part : parts) {
+      var absent =
+          guarded.covering(part.source()).map(this::census).filter(HostPathCensus::isLackedByAll);
+      if (absent.isPresent() && !existing.contains(part.root())) {
+        throw GuardedPaths.missing(absent.get().path(), "any node");
+      }
+    }
     var homes = new ArrayList<VolumeCreation>();
     for (var root : parts.stream().map(VolumePart::root).distinct().toList()) {
       if (!existing.contains(root)) {
@@ -112,7 +121,8 @@ public final class HostMounts {
         firstHome(root, allowedFor(users)).ifPresent(homes::add);
       }
     }
-    parts.forEach(part -> part.bind().service().put(mount(part)));
+    parts.forEach(
+        part -> part.bind().service().put(guarded.guard(mount(part), part.source(), facts)));
     binds.stream()
         .filter(bind -> !candidates.contains(bind) || layout.rootOf(source(bind)).isEmpty())
         .forEach(this::keep);
@@ -183,7 +193,8 @@ public final class HostMounts {
               + " watches only the node that it happens to run on; for every node, set"
               + " deploy.mode: global");
     }
-    if (bind.createsSource()) {
+    boolean isGuarded = guarded.covering(source(bind)).isPresent();
+    if (bind.createsSource() && !isGuarded) {
       return;
     }
     var census = census(source(bind));
@@ -192,12 +203,13 @@ public final class HostMounts {
             .filter(mount -> mount.source().equals(bind.source()))
             .anyMatch(mount -> mount.bindOptions().get("CreateMountpoint").isTrue());
     boolean isNew = census.isLackedByAll() && !isSystemPath(source(bind));
-    if (wasCreated || isNew) {
+    if ((wasCreated || isNew) && !isGuarded) {
       bind.service().put(bind.mount().creatingSource());
       if (!wasCreated) {
         plan.row(census.path(), "bind mount", "on no node yet; created empty for each task");
       }
     } else {
+      service.put(bind.mount().withoutCreation());
       BindWarnings.of(bind, census).ifPresent(plan.warnings::add);
     }
   }

@@ -30,9 +30,14 @@ import skep.tree.Utf8Paths;
 
 /// Binds the paths of a project that runs in place, as Compose does. Writable directories get one
 /// of the [InPlaceVolumes].
-record InPlaceMounts(InPlaceSite site, LocalFiles local, SwarmFacts facts, FilePlan plan) {
+record InPlaceMounts(
+    InPlaceSite site, LocalFiles local, SwarmFacts facts, FilePlan plan, GuardedPaths guarded) {
   private static final int NAME_CHARS_MAX = 255;
   private static final String EXCLUDE = ProjectBackup.LABEL_PREFIX + ProjectBackup.EXCLUDE;
+
+  InPlaceMounts {
+    guarded = guarded.map(InPlaceMounts::real);
+  }
 
   /// The specs with the label and the constraint.
   static StackSpecs placed(StackSpecs specs, InPlaceSite site) {
@@ -85,6 +90,7 @@ record InPlaceMounts(InPlaceSite site, LocalFiles local, SwarmFacts facts, FileP
           if (bind.source().startsWith("/") && HostMounts.isSystemPath(source)) {
             return;
           }
+          guarded.requireHere(real(source));
           if (!isJob && holdsData(bind, source)) {
             directories.put(bind, real(source));
           } else {
@@ -100,11 +106,10 @@ record InPlaceMounts(InPlaceSite site, LocalFiles local, SwarmFacts facts, FileP
           var name = InPlaceVolumes.name(path);
           var project =
               new ProjectMount(path, Utf8Paths.text(root.relativize(source)), Optional.empty());
-          put(
-              service,
-              source,
+          var mount =
               ServiceMounts.volume(name, project, bind.target(), true, "")
-                  .withLocalDriver(HostMounts.options(path)));
+                  .withLocalDriver(HostMounts.options(path));
+          put(service, source, guarded.guard(mount, source, facts));
         });
   }
 
@@ -126,6 +131,10 @@ record InPlaceMounts(InPlaceSite site, LocalFiles local, SwarmFacts facts, FileP
   /// Links stay in the path, so that a restart follows one that was changed.
   private void bindPlainly(BindMount bind, Path source) {
     var mount = bind.mount().withSource(Utf8Paths.text(source));
+    if (guarded.covering(real(source)).isPresent()) {
+      put(bind.service(), source, mount.withoutCreation());
+      return;
+    }
     // The syntax in which an Engine creates a source has no other options.
     boolean mayCreate = Set.of("CreateMountpoint", "Propagation").containsAll(options(bind));
     put(bind.service(), source, mayCreate ? mount.creatingSource() : mount);

@@ -64,6 +64,7 @@ public final class ProjectFiles {
   private final SwarmFacts facts;
   private final SizeQuestion size;
   private final ComposeMounts mounts;
+  private final GuardedPaths guarded;
   private final FileHandling handling;
   private final ContainerUsers users;
   private final UntrackedFiles untracked;
@@ -96,6 +97,7 @@ public final class ProjectFiles {
     this.given = handling.site().map(site -> InPlaceMounts.placed(specs, site)).orElse(specs);
     this.directory = Path.of(data.app().directory());
     this.mounts = mounts;
+    this.guarded = GuardedPaths.of(data.app());
     this.local = new LocalFiles(directory, handling.isMove());
     this.services = ServiceMounts.of(given.services());
     boolean allowsLarge = options.allowsLarge() || handling.isMove();
@@ -235,6 +237,7 @@ public final class ProjectFiles {
       var path = Utf8Paths.text(absolute(bind));
       if (!bind.isTemplate() && (bind.source().startsWith("/") || bound.contains(path))) {
         paths.add(path);
+        guarded.covering(absolute(bind)).map(Utf8Paths::text).ifPresent(paths::add);
       }
     }
     var images =
@@ -257,7 +260,7 @@ public final class ProjectFiles {
 
   private void rewrite(boolean isDry) {
     if (handling.site().isPresent()) {
-      bindInPlace(new InPlaceMounts(handling.site().get(), local, facts, plan), isDry);
+      bindInPlace(new InPlaceMounts(handling.site().get(), local, facts, plan, guarded), isDry);
     } else {
       copy(isDry);
     }
@@ -301,7 +304,7 @@ public final class ProjectFiles {
         ofHost.add(new BindMount(bind.service(), mount));
       }
     }
-    homes.addAll(new HostMounts(facts, plan, ofHost).rewrite());
+    homes.addAll(new HostMounts(facts, plan, guarded, ofHost).rewrite());
     var secrets = new SecretFiles(local, facts, plan, users);
     for (var service : services) {
       usesOf(service).forEach(use -> secrets.add(service, use));
@@ -414,6 +417,19 @@ public final class ProjectFiles {
         });
     untracked.requireWithin(writable);
     var layout = new MountLayout(writable, existing.keySet());
+    sources.forEach(
+        (bind, source) -> {
+          // Data that is in a volume already needs no directory on this machine.
+          boolean isMounted =
+              facts.mountsOf(bind.service().name()).stream()
+                  .anyMatch(old -> old.target().equals(Utf8Paths.text(bind.target())));
+          if (layout
+              .rootOf(source)
+              .filter(root -> existing.containsKey(root) && (root.equals(source) || isMounted))
+              .isEmpty()) {
+            guarded.requireHere(absolute(bind));
+          }
+        });
     var parts = new TreeMap<Path, List<VolumePart>>();
     sources.forEach(
         (bind, source) ->

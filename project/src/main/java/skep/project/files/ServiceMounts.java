@@ -61,7 +61,7 @@ final class ServiceMounts {
     }
 
     boolean createsSource() {
-      return mount.parsed().bindOptions().get("CreateMountpoint").isTrue();
+      return mount.createsSource();
     }
 
     /// Whether each task may have another source.

@@ -28,6 +28,7 @@ import skep.data.volumes.InPlaceVolumes;
 import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.model.ProjectMount;
 import skep.model.ProjectSecrets;
 import skep.model.Service;
 import skep.model.StoredFile.FileSpec;
@@ -41,6 +42,7 @@ import skep.project.data.VolumeAliases;
 import skep.project.data.VolumeCensus;
 import skep.project.env.SwarmVariables;
 import skep.project.files.FileHandling;
+import skep.project.files.GuardedPaths;
 import skep.project.files.ProjectFiles;
 import skep.project.kit.Exit;
 import skep.project.kit.ProjectContext;
@@ -190,6 +192,7 @@ public final class ProjectRestore {
         point.plan(
             snapshots, usable -> RestorePlan.of(data.uses(), wanted, homes, usable, aliases));
     requireNoObstacle(plan);
+    plan.steps().forEach(this::requireGuardedPaths);
     Predicate<String> lacksVariable = name -> takesVariables && !variables.isStored(stack, name);
     var stored =
         history.at(
@@ -224,6 +227,15 @@ public final class ProjectRestore {
         .filter(it -> lacksVariable.test(it.getKey()))
         .forEach(it -> values.put("variable " + it.getKey(), it.getValue()));
     return values;
+  }
+
+  /// A restore creates the host directories that it fills, with their parents.
+  private void requireGuardedPaths(RestoreStep step) {
+    data.uses().stream()
+        .filter(use -> step.names().containsKey(use.volume()))
+        .flatMap(use -> ProjectMount.requiredPath(use.mount()).stream())
+        .distinct()
+        .forEach(path -> GuardedPaths.requireOn(context, step.node(), path));
   }
 
   private void restore(RestoreStep step) {

@@ -18,6 +18,7 @@ import skep.model.ContainerSpec;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ModelJson;
 import skep.model.NodeDescription.Platform;
+import skep.model.ProjectMount;
 import skep.model.ServiceSpec;
 import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileTarget;
@@ -82,6 +83,21 @@ public final class SpecJson {
 
     public MountJson creatingSource() {
       return of(json.with("BindOptions.CreateMountpoint", true));
+    }
+
+    public MountJson withoutCreation() {
+      return createsSource() ? of(json.with("BindOptions.CreateMountpoint", false)) : this;
+    }
+
+    public boolean createsSource() {
+      return parsed.bindOptions().get("CreateMountpoint").isTrue();
+    }
+
+    /// For the volume of a host directory; see [ProjectMount#REQUIRED_LABEL].
+    public MountJson requiring(Path path) {
+      var labels = new TreeMap<>(json.at(VOLUME_LABELS).fields());
+      labels.put(ProjectMount.REQUIRED_LABEL, Value.of(Utf8Paths.text(path)));
+      return withLabels(labels);
     }
 
     public MountJson withoutCopy() {

@@ -12,6 +12,7 @@ import skep.client.MountSources.HostPath;
 import skep.client.MountSources.NodeSources;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.model.ProjectMount;
 import skep.project.kit.UserError;
 import skep.project.stack.SpecJson;
 import skep.project.stack.SpecJson.MountJson;
@@ -43,6 +44,7 @@ final class HostMountsTest {
     return new SwarmFacts("shop", nodes, List.of(), List.of(), List.of(), sources);
   }
 
+  /// A `kind` that ends with `!` has `create_host_path: false`.
   private static String outcome(String path, String kind, String states) {
     var spec =
         switch (kind) {
@@ -55,12 +57,15 @@ final class HostMountsTest {
           default -> Value.noFields();
         };
     var service = new ServiceMounts("web", SpecJson.withImage(spec, "x"));
-    service.put(MountJson.of("bind", path, Path.of("/data"), !kind.equals("ro")));
+    service.put(MountJson.of("bind", path, Path.of("/data"), !kind.startsWith("ro")));
+    var guarded = new GuardedPaths(kind.endsWith("!") ? List.of(Path.of(path)) : List.of());
     var plan = new FilePlan();
     try {
-      var homes = new HostMounts(facts(path, states), plan, service.binds()).rewrite();
+      var homes = new HostMounts(facts(path, states), plan, guarded, service.binds()).rewrite();
       if (service.binds().isEmpty()) {
-        return homes.isEmpty() ? "new volume" : "home on " + homes.getFirst().node();
+        var mount = service.mountAt(Path.of("/data")).orElseThrow().parsed();
+        return (homes.isEmpty() ? "new volume" : "home on " + homes.getFirst().node())
+            + ProjectMount.requiredPath(mount).map(", which requires "::concat).orElse("");
       }
       return service.binds().getFirst().createsSource()
           ? "created bind"
@@ -94,6 +99,9 @@ final class HostMountsTest {
           /srv/a    | ro     | lacks down  | bind with a warning
           /srv/a    | global | data data   | bind
           /srv/a    | global | lacks lacks | created bind
+          /srv/a    | ro!    | lacks lacks | bind with a warning
+          /srv/a    | rw!    | lacks lacks | /srv/a was not found on any node, and has `create_host_path: false`
+          /srv/a    | rw!    | lacks data  | home on n2, which requires /srv/a
           /var/log  | rw     | data data   | bind
           /usr/src  | rw     | data data   | bind
           /etc/ssl  | rw     | data data   | bind

@@ -33,6 +33,7 @@ import skep.model.Volume.Storage;
 /// Volumes with real files in a directory. Containers are never frozen, hosts have no paths that
 /// could be bound until [#shareFiles], and images declare nothing. Thread-safe.
 final class DirectoryVolumes implements EngineData, EngineMounts, MemoryVolumes.Host {
+  private final String node;
   private final Path root;
   private final Predicate<String> isInUse;
   private final SortedMap<String, VolumeCopy> copies = new TreeMap<>();
@@ -41,7 +42,8 @@ final class DirectoryVolumes implements EngineData, EngineMounts, MemoryVolumes.
   private volatile boolean sharesFiles;
 
   /// @param isInUse whether a running container mounts a volume
-  DirectoryVolumes(Path root, Predicate<String> isInUse) {
+  DirectoryVolumes(String node, Path root, Predicate<String> isInUse) {
+    this.node = node;
     this.root = root;
     this.isInUse = isInUse;
   }
@@ -175,6 +177,13 @@ final class DirectoryVolumes implements EngineData, EngineMounts, MemoryVolumes.
     var path = Path.of(hostPath);
     boolean exists = sharesFiles && Files.exists(path);
     return new HostPath(hostPath, exists, exists && Files.isDirectory(path), false, false);
+  }
+
+  @Override
+  public void requirePath(String hostPath) {
+    if (sharesFiles && !inspect(hostPath).exists()) {
+      throw EngineMounts.missing(hostPath, node);
+    }
   }
 
   @Override

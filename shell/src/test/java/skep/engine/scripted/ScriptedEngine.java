@@ -44,7 +44,7 @@ public final class ScriptedEngine implements Engine {
 
   public ScriptedEngine(String node, Path dataRoot) {
     this.embedded = new EmbeddedEngine(node, "test");
-    this.volumes = new DirectoryVolumes(dataRoot, this::isMounted);
+    this.volumes = new DirectoryVolumes(node, dataRoot, this::isMounted);
   }
 
   public List<ScriptedContainer> running() {

@@ -1,6 +1,7 @@
 package skep.shell.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static skep.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.Directories;
 import skep.client.ApiClient;
 import skep.data.copier.InProcessCopier;
@@ -120,6 +123,74 @@ final class InPlaceTest {
 
     assertThat(swarm.container("kept_db")).isSameAs(db);
     assertThat(in(kept, "up").exits(0).out()).contains("up to date");
+  }
+
+  /// The service `other` mounts the same path without the key, and must not create it either.
+  private ComposeDirectory guarded(String name, String source, boolean isReadOnly)
+      throws IOException {
+    return project(name)
+        .compose(
+            """
+            x-quick: &quick {<<: *deploy, restart_policy: {delay: 100ms}}
+            services:
+              db:
+                <<: *base
+                deploy: *quick
+                volumes:
+                  - {type: bind, source: %1$s, target: /data, read_only: %2$s,
+                     bind: {create_host_path: "${CREATE:-false}"}}
+              other: {<<: *base, deploy: *quick, volumes: ["%1$s:/data:ro"]}
+            """
+                .formatted(source, isReadOnly));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "up --in-place, ./db, false",
+    "up --in-place, ./db, true",
+    "up --in-place other, ./db, false",
+    "compose run --in-place db true, ./db, false",
+    "up --no-in-place, ./db, false",
+    "up --no-in-place, ./db, true",
+    "up --no-in-place, /nowhere/db, false",
+    "compose run db true, ./db, false"
+  })
+  void a_guarded_path_that_is_missing_is_not_deployed(
+      String line, String source, boolean isReadOnly) throws IOException {
+    var lacking = guarded("lacking", source, isReadOnly);
+
+    // `compose run` has Compose's exit codes.
+    int exit = line.startsWith("compose") ? 1 : 4;
+    assertThat(in(lacking, line, "n").exits(exit).err()).contains("/db ", "create_host_path: false");
+
+    assertThat(lacking.path().resolve("db")).doesNotExist();
+    assertThat(swarm.skep("service ls").out()).doesNotContain("lacking");
+  }
+
+  @Test
+  void a_task_starts_only_while_its_guarded_path_exists() throws IOException {
+    var disk = guarded("disk", "./db", false).write("db/rows", "5000");
+    var db = disk.path().resolve("db");
+    in(disk, "up --in-place").exits(0);
+    var first = swarm.container("disk_db");
+
+    var unmounted = Files.move(db, directory.resolve("unmounted"));
+    first.run("exit 1");
+    swarm.container("disk_other").run("exit 1");
+    for (var service : List.of("disk_db", "disk_other")) {
+      await(
+          "a rejected task of " + service,
+          () ->
+              swarm
+                  .skep("service ps --no-trunc " + service)
+                  .out()
+                  .contains(db + " on node node2; mount its disk"));
+    }
+    assertThat(db).doesNotExist();
+
+    Files.move(unmounted, db);
+    assertThat(swarm.awaitContainer("disk_db", List.of(first)).file("/data/rows"))
+        .hasContent("5000");
   }
 
   @Test
