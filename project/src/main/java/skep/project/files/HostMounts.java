@@ -13,8 +13,12 @@ import java.util.stream.Stream;
 import skep.client.VolumeChanges.VolumeCreation;
 import skep.model.Node;
 import skep.model.ProjectMount;
+import skep.model.VolumeInfo.CopyRole;
+import skep.project.files.DirectoryHomes.Home;
 import skep.project.files.MountLayout.VolumePart;
 import skep.project.files.ServiceMounts.BindMount;
+import skep.project.kit.Exit;
+import skep.project.kit.UserError;
 import skep.project.stack.SpecJson.MountJson;
 import skep.spec.DataMounts;
 import skep.spec.ProjectVolume;
@@ -108,6 +112,7 @@ public final class HostMounts {
     var layout = new MountLayout(writable, existing);
     var parts = candidates.stream().flatMap(b -> layout.parts(b, source(b)).stream()).toList();
     for (var part : parts) {
+      requireCurrent(part);
       var absent =
           guarded.covering(part.source()).map(this::census).filter(HostPathCensus::isLackedByAll);
       if (absent.isPresent() && !existing.contains(part.root())) {
@@ -127,6 +132,31 @@ public final class HostMounts {
         .filter(bind -> !candidates.contains(bind) || layout.rootOf(source(bind)).isEmpty())
         .forEach(this::keep);
     return homes;
+  }
+
+  /// A directory that was last used in place on one node is newer than its volume on another.
+  private void requireCurrent(VolumePart part) {
+    var name = new ProjectVolume(Utf8Paths.text(part.root()), false).name("");
+    if (facts.isMounted(part.bind().service().name(), name)) {
+      return;
+    }
+    var own =
+        facts.volume(name).stream().flatMap(it -> it.copies(CopyRole.HOME).stream()).findAny();
+    for (var other :
+        own.isEmpty() ? List.<Home>of() : new DirectoryHomes(facts).of(part.source())) {
+      if (other.isInPlace()
+          && !other.isOn(own.get().node())
+          && other.volume().services().stream()
+              .allMatch(it -> it.startsWith(facts.stack() + "_"))) {
+        throw new UserError(
+            Exit.CONFLICT,
+            "the data of %s is on %s, where it was used in place, but volume %s has its home on %s"
+                .formatted(
+                    Utf8Paths.text(other.shared()), other.copy().node(), name, own.get().node()),
+            "forget the outdated one with `skep volume rm %s` or `skep volume rm %s`, which leave the files; nothing was changed"
+                .formatted(name, other.volume().name()));
+      }
+    }
   }
 
   private boolean mayHaveHome(BindMount bind, List<Path> existing) {

@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import skep.base.Directories;
 import skep.compose.ComposeMounts.FileUse;
 import skep.compose.StackSpecs;
 import skep.data.volumes.InPlaceVolumes;
@@ -25,6 +27,7 @@ import skep.project.stack.SpecJson;
 import skep.project.stack.SpecJson.MountJson;
 import skep.spec.DataMounts;
 import skep.spec.ProjectBackup;
+import skep.text.ShellWords;
 import skep.text.Value;
 import skep.tree.Utf8Paths;
 
@@ -124,6 +127,56 @@ record InPlaceMounts(
         && InPlaceVolumes.name(Utf8Paths.text(real(source))).length() <= NAME_CHARS_MAX;
   }
 
+  /// The paths by which a volume may know the data of a mount: as written, and without links.
+  static List<Path> dataPaths(BindMount bind, Path source) {
+    return holdsData(bind, source)
+        ? Stream.of(source, real(source)).distinct().toList()
+        : List.of();
+  }
+
+  /// @throws UserError if another node has data of the mount's directory
+  void requireDataHere(BindMount bind, Path source, FileHandling handling) {
+    var homes =
+        dataPaths(bind, source).stream()
+            .flatMap(path -> new DirectoryHomes(facts).of(path).stream())
+            .toList();
+    boolean isSettled =
+        homes.stream()
+            .anyMatch(
+                it -> it.isInPlace() && it.isOn(site.node()) && real(source).startsWith(it.root()));
+    if (isSettled && !handling.isNewSite()) {
+      return;
+    }
+    for (var home : homes) {
+      // The mount's own volume has to get a new home, which `requireFit` demands.
+      boolean isOwn = home.isInPlace() && home.root().equals(real(source));
+      boolean isBrought = handling.usesDirectory() && hasFiles(home.shared());
+      if (!home.isOn(site.node()) && !isOwn && !isBrought) {
+        var path = Utf8Paths.text(home.shared());
+        throw new UserError(
+            Exit.CONFLICT,
+            "the data of %s is on %s, as volume %s, and the project runs in place on %s"
+                .formatted(path, home.copy().node(), home.volume().name(), site.node()),
+            "stop its services, bring it here with %s, and run `skep up --use-directory`; nothing was changed"
+                .formatted(copyCommand(home.copy().node(), path)));
+      }
+    }
+  }
+
+  /// skep does not copy host directories between nodes.
+  private static String copyCommand(String node, String path) {
+    return "`rsync -a %1$s:%2$s %2$s`".formatted(node, ShellWords.quoted(path + "/"));
+  }
+
+  private static boolean hasFiles(Path directory) {
+    try {
+      return Files.isDirectory(directory)
+          && Directories.list(directory).stream().anyMatch(entry -> !entry.endsWith("lost+found"));
+    } catch (IOException _) {
+      return true; // Only a service's user may read it, so it has been used.
+    }
+  }
+
   private static Set<String> options(BindMount bind) {
     return bind.mount().parsed().bindOptions().fields().keySet();
   }
@@ -183,12 +236,19 @@ record InPlaceMounts(
       // By name, because a host that has joined again finds its volumes under a new id.
       if (!homes.isEmpty() && !homes.contains(site.node())) {
         var command = InPlaceVolumes.isOne(name) ? "home --empty" : "mv";
+        var copy =
+            InPlaceVolumes.directory(name)
+                .map(
+                    path ->
+                        "bring its files here with %s, and "
+                            .formatted(copyCommand(homes.getFirst(), path)))
+                .orElse("");
         throw new UserError(
             Exit.CONFLICT,
             "volume %s is on %s, and the project runs in place on %s"
                 .formatted(name, homes.getFirst(), site.node()),
-            "run `skep volume %s %s %s` first; nothing was changed"
-                .formatted(command, name, site.node()));
+            "%srun `skep volume %s %s %s` first; nothing was changed"
+                .formatted(copy, command, name, site.node()));
       }
     }
   }

@@ -240,6 +240,9 @@ public final class ProjectFiles {
         guarded.covering(absolute(bind)).map(Utf8Paths::text).ifPresent(paths::add);
       }
     }
+    for (var bind : handling.site().isPresent() ? binds : List.<BindMount>of()) {
+      InPlaceMounts.dataPaths(bind, absolute(bind)).forEach(it -> paths.add(Utf8Paths.text(it)));
+    }
     var images =
         new TreeSet<>(
             services.stream().map(service -> SwarmFacts.imageOf(service, deployed)).toList());
@@ -270,6 +273,7 @@ public final class ProjectFiles {
     for (var service : services) {
       var sources = new LinkedHashMap<BindMount, Path>();
       service.binds().forEach(bind -> sources.put(bind, absolute(bind)));
+      sources.forEach((bind, source) -> inPlace.requireDataHere(bind, source, handling));
       inPlace.bind(service, sources, handling.job().equals(Optional.of(service.name())));
       usesOf(service).forEach(use -> inPlace.bind(service, use));
     }

@@ -106,7 +106,12 @@ final class UpAttempt {
   private FileHandling handling() {
     var job =
         options.overrides().oneOff().map(run -> StackSpecs.serviceName(app.name(), run.key()));
-    return new FileHandling(site.after(), job, site.isMove());
+    return new FileHandling(
+        site.after(),
+        job,
+        site.isMove(),
+        site.isChange(),
+        options.site() == UpOptions.SiteWish.THIS_DIRECTORY);
   }
 
   /// Removes the services of a stack that changes its site, unless the deployment is known to fail.

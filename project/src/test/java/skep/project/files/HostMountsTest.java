@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.MountSources.HostPath;
@@ -13,6 +14,7 @@ import skep.client.MountSources.NodeSources;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.ProjectMount;
+import skep.model.VolumeInfo;
 import skep.project.kit.UserError;
 import skep.project.stack.SpecJson;
 import skep.project.stack.SpecJson.MountJson;
@@ -115,5 +117,35 @@ final class HostMountsTest {
   void a_host_path_gets_a_home_only_where_its_data_is(
       String path, String kind, String states, String expected) {
     assertThat(outcome(path, kind, states)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          host--srv--a        | lacks | /srv/a
+          in-place--srv--a    | lacks | /srv/a
+          host--srv--a--b     | data  | /srv/a/b
+          in-place--srv--a--b | data  | /srv/a/b
+          host--srv           | data  | /srv/a
+          in-place--srv       | down  | /srv/a
+          host--srv           | lacks |
+          host--srv           | empty |
+          host--srv--ab       | data  |
+          shop_srv--a         | data  |
+          """)
+  void the_data_of_a_directory_is_found_under_any_volume_name(
+      String volume, String state, @Nullable String shared) {
+    var json =
+        "{'Name':'%s','Type':'local','State':'ok','Copies':[{'NodeID':'n1','Node':'n1','NodeState':'ready','Role':'home','Exists':true}]}";
+    var info = ModelJson.read(VolumeInfo.class, json.formatted(volume).replace('\'', '"'));
+    var nodes = facts("/srv/a", state);
+    var facts =
+        new SwarmFacts("shop", nodes.nodes(), List.of(), List.of(), List.of(info), nodes.sources());
+
+    assertThat(new DirectoryHomes(facts).of(Path.of("/srv/a")))
+        .extracting(home -> home.shared().toString())
+        .isEqualTo(shared == null ? List.of() : List.of(shared));
   }
 }

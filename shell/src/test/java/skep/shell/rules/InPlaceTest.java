@@ -20,6 +20,7 @@ import skep.data.copier.InProcessCopier;
 import skep.data.volumes.InPlaceVolumes;
 import skep.node.ScriptedSwarm;
 import skep.shell.Run;
+import skep.spec.ProjectVolume;
 
 /// Projects that run in their directory, and copies that do not pretend to. The commands run on the
 /// worker `node2`, whose host is this machine.
@@ -161,7 +162,8 @@ final class InPlaceTest {
 
     // `compose run` has Compose's exit codes.
     int exit = line.startsWith("compose") ? 1 : 4;
-    assertThat(in(lacking, line, "n").exits(exit).err()).contains("/db ", "create_host_path: false");
+    assertThat(in(lacking, line, "n").exits(exit).err())
+        .contains("/db ", "create_host_path: false");
 
     assertThat(lacking.path().resolve("db")).doesNotExist();
     assertThat(swarm.skep("service ls").out()).doesNotContain("lacking");
@@ -191,6 +193,41 @@ final class InPlaceTest {
     Files.move(unmounted, db);
     assertThat(swarm.awaitContainer("disk_db", List.of(first)).file("/data/rows"))
         .hasContent("5000");
+  }
+
+  private ComposeDirectory mounting(String name, Path source) throws IOException {
+    return project(name)
+        .compose("services: {db: {<<: *base, volumes: ['%s:/data']}}".formatted(source));
+  }
+
+  @Test
+  void a_host_directory_is_not_left_behind_on_another_node() throws IOException {
+    var files = directory.toRealPath().resolve("files");
+    var volume = new ProjectVolume(files.toString(), false).name("");
+    swarm.skep("volume create --node node1 " + volume).exits(0);
+    var far = mounting("far", files);
+    in(far, "up --no-in-place").exits(0);
+    var db = swarm.container("far_db");
+
+    Files.createDirectory(files);
+    for (var line : List.of("up --in-place", "up --use-directory")) {
+      assertThat(in(far, line).exits(4).err()).contains(files + " is on node1", "rsync");
+    }
+    assertThat(swarm.container("far_db")).isSameAs(db);
+
+    Files.writeString(files.resolve("rows"), "5000");
+    in(far, "up --in-place").exits(4);
+    in(far, "up --use-directory").exits(0);
+    assertThat(in(far, "up").exits(0).out()).contains("up to date");
+
+    // The volume on node1 is outdated now.
+    db = swarm.container("far_db");
+    assertThat(in(far, "up --movable").exits(4).err())
+        .contains(files + " is on node2", "skep volume rm " + volume);
+    assertThat(swarm.container("far_db")).isSameAs(db);
+    swarm.skep("volume rm --yes " + volume).exits(0);
+    in(far, "up --movable").exits(0);
+    assertThat(swarm.engine(2).running()).contains(swarm.container("far_db"));
   }
 
   @Test

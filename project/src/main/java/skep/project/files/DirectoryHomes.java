@@ -1,0 +1,69 @@
+package skep.project.files;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import skep.data.volumes.InPlaceVolumes;
+import skep.model.VolumeInfo;
+import skep.model.VolumeInfo.CopyInfo;
+import skep.model.VolumeInfo.CopyRole;
+import skep.spec.ProjectVolume;
+import skep.tree.Utf8Paths;
+
+/// Finds the nodes that have the data of a host directory by its path, because its volume has one
+/// name in place and another in a copied project. Pure.
+record DirectoryHomes(SwarmFacts facts) {
+
+  /// Data of a directory on one node.
+  ///
+  /// @param root the directory that the volume stands for
+  /// @param shared the inner one of `root` and the directory that was asked for
+  record Home(VolumeInfo volume, CopyInfo copy, Path root, Path shared) {
+    boolean isInPlace() {
+      return InPlaceVolumes.isOne(volume.name());
+    }
+
+    /// By name, because a host that has joined again finds its volumes under a new id.
+    boolean isOn(String node) {
+      return copy.node().equals(node);
+    }
+  }
+
+  /// The homes of the volumes that stand for the directory, or for one above or below it.
+  List<Home> of(Path directory) {
+    return facts.volumes().stream()
+        .flatMap(
+            volume ->
+                root(volume.name())
+                    .filter(root -> root.startsWith(directory) || directory.startsWith(root))
+                    .stream()
+                    .flatMap(root -> homes(volume, root, directory).stream()))
+        .toList();
+  }
+
+  private List<Home> homes(VolumeInfo volume, Path root, Path directory) {
+    var shared = root.startsWith(directory) ? root : directory;
+    return volume.copies(CopyRole.HOME).stream()
+        .filter(copy -> copy.exists() && (shared.equals(root) || mayHave(copy, shared)))
+        .map(copy -> new Home(volume, copy, root, shared))
+        .toList();
+  }
+
+  /// A node that has not responded may have files there.
+  private boolean mayHave(CopyInfo copy, Path path) {
+    return Optional.ofNullable(facts.sources().get(copy.nodeId()))
+        .flatMap(sources -> sources.at(Utf8Paths.text(path)))
+        .map(found -> found.exists() && !found.isEmpty())
+        .orElse(true);
+  }
+
+  private Optional<Path> root(String volume) {
+    return InPlaceVolumes.directory(volume)
+        .or(
+            () ->
+                ProjectVolume.parse(facts.stack(), volume)
+                    .filter(ProjectVolume::isOnHost)
+                    .map(ProjectVolume::path))
+        .map(Utf8Paths::of);
+  }
+}
