@@ -70,8 +70,8 @@ record BackupRules(ComposeProject project) {
           if (StackSpecs.isExternal(volume)
               || volume
                   .mapping("labels")
-                  .map(it -> it.text(Volume.SCRATCH_LABEL))
-                  .equals(Optional.of("true"))
+                  .filter(it -> it.text(Volume.SCRATCH_LABEL).equalsIgnoreCase("true"))
+                  .isPresent()
               || excluded.contains(scoped(file, "volumes", name))) {
             return volume;
           }

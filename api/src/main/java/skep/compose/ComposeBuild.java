@@ -165,7 +165,7 @@ public record ComposeBuild(
   }
 
   private static String id(ComposeNode use) {
-    return use.text(use.has("target") ? "target" : "source");
+    return use.text(use.isSet("target") ? "target" : "source");
   }
 
   private static SortedMap<String, String> texts(ComposeNode build, String key) {

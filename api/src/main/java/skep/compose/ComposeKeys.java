@@ -146,7 +146,7 @@ final class ComposeKeys {
                   key("mode", MODE))
               .or(TEXT)
               .longForm(node -> LongForms.named(node, "source")))
-          .identity(node -> node.text(node.has("target") ? "target" : "source"));
+          .identity(node -> node.text(node.isSet("target") ? "target" : "source"));
 
   private static final Shape NETWORKS =
       map(struct(

@@ -113,6 +113,11 @@ sealed interface ComposeNode {
     return get(name).isPresent();
   }
 
+  /// Whether the field has a value other than false, 0, or an empty text, list or mapping.
+  default boolean isSet(String name) {
+    return get(name).filter(field -> field.toValue().isTrue()).isPresent();
+  }
+
   /// The mapping under `name`; empty where there is none.
   default Optional<Mapping> mapping(String name) {
     return get(name).filter(Mapping.class::isInstance).map(Mapping.class::cast);

@@ -42,13 +42,14 @@ final class MountConverter {
     var type = volume.has("type") ? volume.text("type") : "volume";
     var source = volume.text("source");
     boolean isNamed = type.equals("volume") && !source.isEmpty();
-    var bind = volume.fields("bind");
-    var label = bind.get("selinux");
 
     for (var options : List.of("bind", "volume", "tmpfs", "image")) {
       // The z of `data:/x:z` stands under bind, also for a volume.
-      boolean isOnlyLabel = options.equals("bind") && label != null && bind.size() == 1;
-      if (volume.has(options) && !options.equals(type) && !isOnlyLabel) {
+      boolean isGiven =
+          volume.fields(options).entrySet().stream()
+              .anyMatch(
+                  each -> !each.getKey().equals("selinux") && each.getValue().toValue().isTrue());
+      if (isGiven && !options.equals(type)) {
         fault(volume, "%s options do not fit a mount of type %s".formatted(options, type));
       }
     }
@@ -132,7 +133,7 @@ final class MountConverter {
           ServiceParts.file(
               field,
               scoped(stack, file, kind, source),
-              use.has("target") ? use.text("target") : source,
+              use.isSet("target") ? use.text("target") : source,
               use.text("uid"),
               use.text("gid"),
               texts(use, "mode")));

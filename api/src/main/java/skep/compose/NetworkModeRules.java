@@ -57,7 +57,7 @@ final class NetworkModeRules {
     problem(name, service, owner.get()).ifPresent(text -> fault(name, service, KEY, text));
     var changed = withoutRoutes(name, service, owner.get());
     for (var key : OF_OWNER) {
-      if (service.get(key).filter(value -> value.toValue().isTrue()).isPresent()) {
+      if (service.isSet(key)) {
         fault(
             name,
             service,

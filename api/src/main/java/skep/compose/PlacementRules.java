@@ -71,7 +71,7 @@ final class PlacementRules {
     var labels = new LinkedHashMap<>(service.fields("labels"));
     if (service
         .get("labels")
-        .filter(all -> all.text("traefik.enable").equals("false"))
+        .filter(all -> StackSpecs.isOff(all.text("traefik.enable")))
         .isPresent()) {
       labels.keySet().removeIf(label -> label.startsWith("traefik."));
     }

@@ -91,7 +91,7 @@ final class ServiceConverter {
     } else if (mode.equals("none") && networks.hostMode().isEmpty()) {
       reader.fault(
           "network_mode", "none cannot be combined with networks: or ports:; remove one of them");
-    } else if (service.has("network_mode") && networks.hostMode().isEmpty()) {
+    } else if (!mode.isEmpty() && networks.hostMode().isEmpty()) {
       reader.ignored("network_mode", "the service is in the networks of the stack");
     }
     var serviceLabels = new TreeMap<>(labels(stack, deploy, "labels").fields());
@@ -268,7 +268,7 @@ final class ServiceConverter {
                       .with("Path", each.text("path"))
                       .with("Rate", ServiceParts.size(each.text("rate"))));
       case REQUESTS ->
-          given.items().isEmpty()
+          given instanceof ComposeNode.Scalar
               ? new Value.Items(List.of(deviceRequest(given)))
               : Value.list(given.items(), ServiceConverter::deviceRequest);
     };

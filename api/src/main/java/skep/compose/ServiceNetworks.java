@@ -44,7 +44,7 @@ final class ServiceNetworks {
   /// `host` or `none`, when the service is in a network of its node only.
   String hostMode() {
     var mode = service.text("network_mode");
-    boolean isOnlyMode = !service.has("networks") && !service.has("ports");
+    boolean isOnlyMode = !service.isSet("networks") && !service.isSet("ports");
     return isOnlyMode && (mode.equals("host") || mode.equals("none")) ? mode : "";
   }
 

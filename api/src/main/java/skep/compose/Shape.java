@@ -326,23 +326,21 @@ record Shape(
         .forEach(
             (name, field) -> {
               var at = path.isEmpty() ? name : path + "." + name;
-              var key = Optional.ofNullable(keys.get(name));
-              if (key.isPresent()) {
-                use(key.get(), field, at, faults);
-              }
               var shape = of(name);
               if (shape.isPresent()) {
                 shape.get().check(field, at, faults).ifPresent(good -> checked.put(name, good));
               } else if (!name.startsWith("x-")) {
                 faults.fault(field.place(), at, "unknown key" + meant(name));
               }
+              Optional.ofNullable(keys.get(name))
+                  .ifPresent(key -> use(key, checked.getOrDefault(name, field), at, faults));
             });
     return new Mapping(checked, mapping.replaced(), mapping.place());
   }
 
   private static void use(KnownKey key, ComposeNode field, String path, ComposeFaults faults) {
     // What is off or empty asks for nothing.
-    boolean asks = !field.isNull() && !field.toValue().text().equals("false");
+    boolean asks = field.toValue().isTrue() && !field.toValue().text().equals("false");
     if (asks && key.use() == Use.REFUSED) {
       faults.fault(field.place(), path, key.note());
     } else if (asks && key.use() == Use.IGNORED) {

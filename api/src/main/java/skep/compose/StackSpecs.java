@@ -16,6 +16,7 @@ import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeFaults.Fault;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
+import skep.model.Network;
 import skep.text.Value;
 
 /// The documents of Docker's API that a stack is made of, as `docker stack deploy` sends them. A
@@ -189,7 +190,7 @@ public record StackSpecs(
           .with("Name", name)
           .always(
               "Driver",
-              Value.of(network.has("driver") && !isBridge ? network.text("driver") : "overlay"))
+              Value.of(network.isSet("driver") && !isBridge ? network.text("driver") : "overlay"))
           .always("Scope", Value.of(""))
           .always("IPAM", ipam.map(Converter::ipam).orElse(Value.nothing()))
           .always("Internal", Value.of(network.text("internal").equals("true")))
@@ -197,11 +198,29 @@ public record StackSpecs(
           .always("Ingress", Value.of(false))
           .always("ConfigOnly", Value.of(false))
           .always("ConfigFrom", Value.nothing())
-          .always("Options", isBridge ? Value.nothing() : texts(network, "driver_opts"))
+          .always("Options", isBridge ? Value.nothing() : driverOptions(key, network))
           .with("EnableIPv4", network.get("enable_ipv4"))
           .with("EnableIPv6", ipv6)
           .always("Labels", new Value.Fields(labels))
           .value();
+    }
+
+    /// The leader takes a switch among these options for on if it is present.
+    private Value driverOptions(String key, ComposeNode network) {
+      var given = network.mapping("driver_opts");
+      if (given.isEmpty()) {
+        return Value.nothing();
+      }
+      var options = given.get();
+      if (isOff(options.text(Network.ENCRYPTED))) {
+        faults.warn(
+            options.place(),
+            "networks." + key + ".driver_opts.encrypted",
+            "as in Docker, the network is encrypted whatever the value; for no encryption, leave the key out");
+      }
+      return isOff(options.text(Network.ALLOW_ROUTE_OVERLAP))
+          ? options.without(Network.ALLOW_ROUTE_OVERLAP).toValue()
+          : options.toValue();
     }
 
     private static Value ipam(ComposeNode ipam) {
@@ -238,7 +257,7 @@ public record StackSpecs(
     private Value stored(String name, String path, ComposeNode object, int max) {
       var spec =
           new Document().with("Name", name).always("Labels", labels(stack, object, "labels"));
-      if (object.has("driver")) {
+      if (object.isSet("driver")) {
         spec.with(
             "Driver",
             new Document()
@@ -301,13 +320,20 @@ public record StackSpecs(
     return object.text("external").equals("true");
   }
 
+  /// Whether the text of a label or a driver option says no.
+  static boolean isOff(String text) {
+    return text.matches("(?i)false|f|no|off|0");
+  }
+
   /// The name of a top-level object in the swarm.
   static String scoped(String stack, ComposeNode file, String kind, String key) {
     var object = file.fields(kind).get(key);
     if (object == null) {
       return stack + "_" + key;
     }
-    return object.has("name") ? object.text("name") : isExternal(object) ? key : stack + "_" + key;
+    return object.isSet("name")
+        ? object.text("name")
+        : isExternal(object) ? key : stack + "_" + key;
   }
 
   /// Labels of a key, and the one that says to which stack an object belongs.

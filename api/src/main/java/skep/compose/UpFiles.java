@@ -60,7 +60,8 @@ final class UpFiles {
   private static boolean isFile(ComposeNode object) {
     return object.has("file")
         && !StackSpecs.isExternal(object)
-        && List.of("content", "environment", "driver").stream().noneMatch(object::has);
+        && !object.isSet("driver")
+        && List.of("content", "environment").stream().noneMatch(object::has);
   }
 
   private boolean isEmptyText(ComposeNode object) {

@@ -301,7 +301,9 @@ final class UpRules {
 
   private Mapping withoutHostPorts(String name, Mapping service) {
     var ports = service.get("ports");
-    if (!service.text("network_mode").equals("host") || ports.isEmpty()) {
+    if (!service.text("network_mode").equals("host")
+        || ports.isEmpty()
+        || !service.isSet("ports")) {
       return service;
     }
     faults.warn(

@@ -291,7 +291,8 @@ public final class DockerEngine implements Engine, AutoCloseable {
   private TaskContainer create(Task task, TaskNetworks given, boolean isPublished) {
     var socket = SwarmSocketMount.of(task, RUNTIME);
     var mounted = socket.map(mount -> mount.in(task)).orElse(task);
-    var logged = mounted.spec().withLogDriver(task.spec().logDriver().or(() -> logRotation));
+    var logged =
+        mounted.spec().withLogDriver(task.spec().canonical().logDriver().or(() -> logRotation));
     var request = new ContainerRequest(mounted.withSpec(logged), clusterId, node, hasSelinux);
     var image = task.spec().containerSpec().image();
     var command = request.fill(client.createContainerCmd(store.localTags().of(image)));

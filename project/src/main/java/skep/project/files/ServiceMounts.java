@@ -229,7 +229,8 @@ final class ServiceMounts {
   }
 
   static boolean isScratch(MountJson mount) {
-    return DataMounts.spec(mount.parsed()).labels().containsKey(Volume.SCRATCH_LABEL);
+    return "true"
+        .equalsIgnoreCase(DataMounts.spec(mount.parsed()).labels().get(Volume.SCRATCH_LABEL));
   }
 
   /// @param stack empty for a volume that belongs to none

@@ -84,7 +84,10 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
       return "unhealthy";
     }
     boolean isChecked =
-        container()
+        task.map(Task::spec)
+            .orElse(service.spec().taskTemplate())
+            .canonical()
+            .containerSpec()
             .healthcheck()
             .filter(check -> !check.test().equals(List.of("NONE")))
             .isPresent();
