@@ -41,11 +41,22 @@ public record NodeDisks(
   /// The file system that holds a directory, in bytes.
   ///
   /// @param free without what is reserved for root
+  /// @param inodes their number; 0 if it is not fixed, and from earlier versions
   @Json
   public record DiskSpace(
       @Json.Property("Directory") String directory,
       @Json.Property("Size") long size,
-      @Json.Property("Free") long free) {
+      @Json.Property("Free") long free,
+      @Json.Property("Inodes") long inodes,
+      @Json.Property("FreeInodes") long freeInodes) {
+    @Json.Creator
+    public DiskSpace {}
+
+    /// Without inodes.
+    public DiskSpace(String directory, long size, long free) {
+      this(directory, size, free, 0, 0);
+    }
+
     /// Less than 10 % and less than 10 GiB are free. A disk that was nearly full needs half as much
     /// again, so that one near the threshold is not reported over and over.
     public boolean isNearlyFull(boolean wasNearlyFull) {

@@ -15,11 +15,13 @@ import java.util.TreeMap;
 ///   subnet (skep's field); empty when unknown
 /// @param dataPath how other nodes' overlay networks reach it (skep's field)
 /// @param heapBytes heap limit of its daemon (skep's field); absent from earlier versions
-/// @param fullDisk a directory of Docker or skep whose disk is nearly full (skep's field)
+/// @param fullDisk a directory of Docker or skep whose disk has little space or few inodes left (skep's field)
 /// @param devices paths below `/dev` (skep's field); empty when unknown. Earlier versions drop it,
 ///   so it does not raise the log's level
 /// @param skepVersion with the commit, for people; absent from earlier versions, and while a
 ///   manager runs one
+/// @param shortages the resources that its host is short of, with their use when that began (skep's
+///   field); empty from earlier versions, and while a manager runs one
 @Json
 @RecordBuilder
 public record NodeDescription(
@@ -34,7 +36,8 @@ public record NodeDescription(
     @Json.Property("SkepHeapBytes") Optional<Long> heapBytes,
     @Json.Property("SkepFullDisk") Optional<String> fullDisk,
     @Json.Property("SkepDevices") List<String> devices,
-    @Json.Property("SkepVersion") Optional<String> skepVersion)
+    @Json.Property("SkepVersion") Optional<String> skepVersion,
+    @Json.Property("SkepShortages") List<ResourceUse> shortages)
     implements NodeDescriptionBuilder.With {
 
   @Json.Creator
@@ -50,6 +53,17 @@ public record NodeDescription(
     fullDisk = Fields.option(fullDisk);
     devices = Fields.list(devices);
     skepVersion = Fields.option(skepVersion);
+    shortages = Fields.list(shortages);
+  }
+
+  /// Without shortages.
+  public NodeDescription(
+      String hostname, Platform platform, Resources resources, EngineDescription engine,
+      Optional<TlsInfo> tlsInfo, int level, List<String> addresses, Optional<DataPath> dataPath,
+      Optional<Long> heapBytes, Optional<String> fullDisk, List<String> devices,
+      Optional<String> skepVersion) {
+    this(hostname, platform, resources, engine, tlsInfo, level, addresses, dataPath, heapBytes,
+        fullDisk, devices, skepVersion, List.of());
   }
 
   /// Without its version of skep.

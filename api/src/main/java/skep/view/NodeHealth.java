@@ -1,5 +1,7 @@
 package skep.view;
 
+import java.util.stream.Stream;
+import java.util.List;
 import java.util.Comparator;
 import java.util.Optional;
 import skep.model.Node;
@@ -46,6 +48,12 @@ public record NodeHealth(Node node, String role, int running, int others) {
   public static final String FREE_DISK =
       "`skep node df` shows what fills it, `skep image prune` removes unused images";
 
+  /// What helps on a host whose disk at `directory` has few inodes left.
+  public static String freeInodes(String directory) {
+    return "`sudo du --inodes -xd4 $(stat -c %%m %s) | sort -n | tail` shows where the files are"
+        .formatted(directory);
+  }
+
   /// The problem of a node whose description names a full disk, to follow the node's name.
   public static String diskProblem(String directory) {
     return "has a nearly full disk at " + directory;
@@ -53,7 +61,14 @@ public record NodeHealth(Node node, String role, int running, int others) {
 
   /// Empty if the node's disks have room.
   public Optional<String> diskProblem() {
-    return node.description().fullDisk().map(NodeHealth::diskProblem);
+    return ResourceProblems.disk(node).map(Problem::cause);
+  }
+
+  /// The problems of a node's disks and of its host's other resources.
+  public static List<Problem> resourceProblems(Node node) {
+    return Stream.of(ResourceProblems.disk(node), ResourceProblems.others(node))
+        .flatMap(Optional::stream)
+        .toList();
   }
 
   /// @param leader raft id of the leader; empty: taken from the node's own status
@@ -102,17 +117,17 @@ public record NodeHealth(Node node, String role, int running, int others) {
   public Tone tone() {
     return node.status().state() == NodeState.DOWN
         ? Tone.BAD
-        : isReady() && diskProblem().isEmpty() ? Tone.GOOD : Tone.WARNING;
+        : isReady() && resourceProblems(node).isEmpty() ? Tone.GOOD : Tone.WARNING;
   }
 
-  /// Why the node is not ready, why a manager has no vote, or which disk is full; empty without a
+  /// Why the node is not ready, why a manager has no vote, or what its host is short of; empty without a
   /// reason.
   public String reason() {
     return isReady() || node.status().message().isEmpty()
         ? node.managerStatus()
             .map(ManagerStatus::message)
             .filter(text -> !text.isEmpty())
-            .or(this::diskProblem)
+            .or(() -> resourceProblems(node).stream().map(Problem::cause).findFirst())
             .orElse("")
         : cause(node.status().message());
   }

@@ -50,7 +50,9 @@ public record Problem(
     /// A pushed image; the id is its pinned reference.
     IMAGE,
     /// A part of skep itself, such as the webhook; the id is the name.
-    SWARM;
+    SWARM,
+    /// The limited resources of a node's host; the id is the node's.
+    RESOURCE;
 
     public String word() {
       return name().toLowerCase(Locale.ROOT);

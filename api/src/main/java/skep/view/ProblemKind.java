@@ -19,7 +19,10 @@ public enum ProblemKind {
   NODE_SILENT(Subject.NODE),
   /// A promotion or demotion cannot finish.
   ROLE_CHANGE_STUCK(Subject.NODE),
+  /// A disk has little space or few inodes left.
   DISK_FULL(Subject.DISK),
+  /// A host is short of something else that the node needs, such as process ids.
+  RESOURCE_SHORT(Subject.RESOURCE),
   MANAGER_UNREACHABLE(Subject.MANAGER),
   MANAGER_CERTIFICATE(Subject.MANAGER),
   /// It takes part in the group, but cannot run commands. Only a checked status finds this.

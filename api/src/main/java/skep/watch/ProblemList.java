@@ -94,7 +94,7 @@ public final class ProblemList {
     var list = new ProblemList(services, nodes, reports, now);
 
     services.stream().filter(row -> row.state() == ServiceState.FAILING).forEach(list::service);
-    nodes.forEach(list::disk);
+    nodes.forEach(list::resources);
     list.managers();
     new IngressProblems(services, list.absent, certificates, reports, now)
         .all()
@@ -248,24 +248,10 @@ public final class ProblemList {
     return volume.copies(CopyRole.HOME).stream().anyMatch(home -> home.nodeId().equals(node.id()));
   }
 
-  private void disk(Node node) {
-    node.description()
-        .fullDisk()
-        .filter(_ -> !isAbsent(node.id()))
-        .map(NodeHealth::diskProblem)
-        .ifPresent(
-            cause ->
-                problems.add(
-                    new Problem(
-                        ProblemKind.DISK_FULL,
-                        node.id(),
-                        node.name(),
-                        Tone.BAD,
-                        cause + ": see `skep node df`",
-                        node.name() + " " + cause,
-                        NodeHealth.FREE_DISK,
-                        List.of(),
-                        List.of(StepKind.PRUNE.of(node.id())))));
+  private void resources(Node node) {
+    if (!isAbsent(node.id())) {
+      problems.addAll(NodeHealth.resourceProblems(node));
+    }
   }
 
   private static boolean isUnwell(ServiceHealth health) {

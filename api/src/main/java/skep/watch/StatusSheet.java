@@ -84,7 +84,7 @@ final class StatusSheet {
     if (problem.kind() == ProblemKind.NETWORK_FAILING && !usesBrokenNetwork(problem.id())) {
       return false;
     }
-    if (problem.subject() == Subject.DISK || problem.subject() == Subject.NETWORK) {
+    if (List.of(Subject.DISK, Subject.RESOURCE, Subject.NETWORK).contains(problem.subject())) {
       return project.services().stream().anyMatch(row -> row.nodes().contains(problem.name()));
     }
     return problem.services().stream().anyMatch(services::contains);
@@ -112,7 +112,7 @@ final class StatusSheet {
       case PORT, PROXY -> Optional.of(StatusTopic.URL);
       case CERTIFICATE -> Optional.of(StatusTopic.CERTIFICATE);
       case DATA -> Optional.of(StatusTopic.DATA);
-      case SERVICE, NODE, MANAGER, DISK, NETWORK, IMAGE, SWARM -> Optional.of(StatusTopic.HEALTH);
+      case SERVICE, NODE, MANAGER, DISK, RESOURCE, NETWORK, IMAGE, SWARM -> Optional.of(StatusTopic.HEALTH);
     };
   }
 

@@ -1,5 +1,6 @@
 package skep.base;
 
+import java.nio.file.FileSystemException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
@@ -89,6 +90,11 @@ public final class AtomicFile {
       }
       sync(temporary);
       return rename(temporary, file);
+    } catch (FileSystemException e) {
+      var directory = ProcessDirectory.absolute(file).resolveSibling("");
+      var message = Failures.message(e);
+      var explained = Inodes.of(directory).explain(message, directory);
+      throw explained.equals(message) ? e : new IOException(explained, e);
     } finally {
       Files.deleteIfExists(temporary);
     }

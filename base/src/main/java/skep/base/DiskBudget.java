@@ -1,5 +1,6 @@
 package skep.base;
 
+import java.io.IOException;
 import java.nio.file.Path;
 
 /// Decides how much of a disk each kind of skep's data may take. Each leaves a reserve for the
@@ -7,8 +8,16 @@ import java.nio.file.Path;
 ///
 /// @param freeBytes for any user, with the reserves
 /// @param rootBytes further free bytes that the file system keeps for root
-public record DiskBudget(long totalBytes, long freeBytes, long rootBytes) {
+public record DiskBudget(long totalBytes, long freeBytes, long rootBytes, Inodes inodes) {
   private static final long FLOOR_BYTES_MAX = 64L << 20;
+
+  /// ext4's default ratio, which converts between the reserves of space and of inodes.
+  private static final long BYTES_PER_INODE = 16L << 10;
+
+  /// A disk without a fixed number of inodes.
+  public DiskBudget(long totalBytes, long freeBytes, long rootBytes) {
+    this(totalBytes, freeBytes, rootBytes, Inodes.UNLIMITED);
+  }
 
   /// The kinds of data, in the order in which they give way on a disk that fills.
   public enum DiskUse {
@@ -41,7 +50,8 @@ public record DiskBudget(long totalBytes, long freeBytes, long rootBytes) {
     // Unlike a FileStore, this does not read the table of mounts, so it can precede each write.
     var disk = directory.toFile();
     long free = disk.getUsableSpace();
-    return new DiskBudget(disk.getTotalSpace(), free, Math.max(0, disk.getFreeSpace() - free));
+    long root = Math.max(0, disk.getFreeSpace() - free);
+    return new DiskBudget(disk.getTotalSpace(), free, root, Inodes.of(directory));
   }
 
   /// What this use leaves free.
@@ -50,9 +60,30 @@ public record DiskBudget(long totalBytes, long freeBytes, long rootBytes) {
   }
 
   /// How many more bytes may be written; negative if so many should be freed. Evidence may use
-  /// root's blocks, because services fail just when the others are used up.
+  /// root's blocks, because services fail just when the others are used up. It is also negative
+  /// if the reserve of inodes is in use.
   public long spareBytes(DiskUse use) {
-    return freeBytes + (use == DiskUse.EVIDENCE ? rootBytes : 0) - reserveBytes(use);
+    long bytes = freeBytes + (use == DiskUse.EVIDENCE ? rootBytes : 0) - reserveBytes(use);
+    long spareInodes = inodes.free() - reserveInodes(use);
+    return spareInodes < 0 ? Math.min(bytes, spareInodes * BYTES_PER_INODE) : bytes;
+  }
+
+  private long reserveInodes(DiskUse use) {
+    return Math.min(
+        use.reserveBytesMax / BYTES_PER_INODE, inodes.total() / 1000 * use.reservePerMille);
+  }
+
+  /// Call it before a check of [#spareBytes], whose error would blame the space.
+  ///
+  /// @throws IOException if so many new `files` would enter the reserve of inodes
+  public DiskBudget requireInodes(DiskUse use, Path directory, long files) throws IOException {
+    if (inodes.total() > 0 && inodes.free() - reserveInodes(use) < Math.max(0, files)) {
+      throw new IOException(
+          "not enough inodes: %s has %d free, and needs %sa reserve of %d; remove files, or enlarge the disk"
+              .formatted(
+                  directory, inodes.free(), files > 0 ? files + " and " : "", reserveInodes(use)));
+    }
+    return this;
   }
 
   /// How much evidence each store keeps, however full the disk is.

@@ -1,5 +1,13 @@
 package skep.base;
 
+import static org.assertj.core.api.Assertions.withinPercentage;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import java.nio.file.Path;
+import java.io.IOException;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.Stream;
@@ -34,5 +42,45 @@ class DiskBudgetTest {
   void a_backup_may_take_half_of_the_last_space() {
     assertThat(new DiskBudget(1_000_000, 500_000, 0).backupReserveBytes()).isEqualTo(50_000);
     assertThat(new DiskBudget(1_000_000, 20_000, 0).backupReserveBytes()).isEqualTo(10_000);
+  }
+
+  @Test
+  void data_gives_way_to_inodes_in_the_same_order() {
+    assertThat(givingWay(1_000_000)).isEmpty();
+    assertThat(givingWay(200_000)).contains(DiskUse.CACHE).doesNotContain(DiskUse.DRAFT);
+    assertThat(givingWay(70_000)).contains(DiskUse.DRAFT).doesNotContain(DiskUse.COPY);
+    assertThat(givingWay(30_000)).contains(DiskUse.UPLOAD).doesNotContain(DiskUse.HISTORY);
+    assertThat(givingWay(20_000)).contains(DiskUse.HISTORY).doesNotContain(DiskUse.EVIDENCE);
+    assertThat(givingWay(0)).containsExactly(DiskUse.values());
+  }
+
+  private static List<DiskUse> givingWay(long freeInodes) {
+    var disk = new DiskBudget(1L << 40, 1L << 40, 0, new Inodes(freeInodes, 1_000_000));
+    return Stream.of(DiskUse.values()).filter(use -> disk.spareBytes(use) < 0).toList();
+  }
+
+  @Test
+  void errors_name_inodes_only_if_they_are_the_cause() throws IOException {
+    var data = Path.of("/data");
+    var error = "mkdir /data/x: No space left on device";
+    var none = new Inodes(0, 10_000);
+
+    assertThat(none.explain(error, data)).contains(error, "/data has 0 of 10000 inodes free");
+    assertThat(none.explain("no such image", data)).isEqualTo("no such image");
+    assertThat(new Inodes(5_000, 10_000).explain(error, data)).isEqualTo(error);
+    assertThat(Inodes.UNLIMITED.explain(error, data)).isEqualTo(error);
+    new DiskBudget(1, 1, 0).requireInodes(DiskUse.UPLOAD, data, 1_000_000);
+    assertThatThrownBy(() -> new DiskBudget(1, 1, 0, none).requireInodes(DiskUse.UPLOAD, data, 0))
+        .hasMessageStartingWith("not enough inodes: /data has 0 free, and needs a reserve of 500");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void inodes_are_counted_as_stat_counts_them(@TempDir Path directory) {
+    var total = Subprocess.of("stat", "-f", "-c", "%c", directory.toString()).run().stdout();
+
+    // The total of XFS and ZFS follows the free space.
+    assertThat(Inodes.of(directory).total()).isCloseTo(Long.parseLong(total.strip()), withinPercentage(10));
+    assertThat(Inodes.of(directory.resolve("missing"))).isEqualTo(Inodes.UNLIMITED);
   }
 }

@@ -240,7 +240,8 @@ public record TaskPipes(
       var buffer = new byte[BUFFER_BYTES];
       for (int n = stream.in().read(buffer); n >= 0; n = stream.in().read(buffer)) {
         // The container's copy is usually on the same disk.
-        if (DiskBudget.of(spool).spareBytes(DiskUse.UPLOAD) < file.position()) {
+        var disk = DiskBudget.of(spool).requireInodes(DiskUse.UPLOAD, spool, 0);
+        if (disk.spareBytes(DiskUse.UPLOAD) < file.position()) {
           throw new IOException("the node needs free disk space for twice the size of the copy");
         }
         out.write(buffer, 0, n);

@@ -119,7 +119,7 @@ final class LayerCache {
       unchecked += length;
       if (unchecked >= CHECK_EVERY_BYTES) {
         unchecked = 0;
-        var disk = DiskBudget.of(directory);
+        var disk = DiskBudget.of(directory).requireInodes(DiskUse.UPLOAD, directory, 0);
         if (disk.spareBytes(DiskUse.UPLOAD) < 0) {
           throw new IOException(
               "less than %s is free in %s; free disk space on that node"

@@ -82,6 +82,7 @@ final class Observations {
   }
 
   private static final int ADDRESSES_MAX = 100;
+  private static final int SHORTAGE_BYTES_MAX = 2_000;
 
   /// A node whose description is too long is stored without its engine's labels and plugins.
   private static NodeDescription bounded(NodeDescription reported) {
@@ -102,7 +103,8 @@ final class Observations {
             reported.heapBytes(),
             reported.fullDisk().map(Limits::shortened),
             List.of(),
-            reported.skepVersion().map(Limits::shortened));
+            reported.skepVersion().map(Limits::shortened),
+            ModelJson.bytes(reported.shortages()).length <= SHORTAGE_BYTES_MAX ? reported.shortages() : List.of());
   }
 
   /// Limits texts to a readable length, and times to a range that arithmetic cannot overflow.
@@ -214,6 +216,7 @@ final class Observations {
   private NodeDescription storable(NodeDescription reported) {
     return reported
         .withFullDisk(isKnown(Feature.FULL_DISKS) ? reported.fullDisk() : Optional.empty())
+        .withShortages(isKnown(Feature.NODE_RESOURCES) ? reported.shortages() : List.of())
         .withDevices(isKnown(Feature.NODE_DEVICES) ? reported.devices() : List.of())
         .withSkepVersion(
             isKnown(Feature.NODE_VERSIONS) ? reported.skepVersion() : Optional.empty());

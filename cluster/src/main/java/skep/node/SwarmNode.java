@@ -1,5 +1,6 @@
 package skep.node;
 
+import skep.base.Inodes;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -299,7 +300,7 @@ final class SwarmNode implements NodeControl, AutoCloseable {
   @Override
   public CompletableFuture<NodeInfo> info() {
     var local = member.condition().local();
-    var error = member.condition().error();
+    var error = Inodes.of(settings.state()).explain(member.condition().error(), settings.state());
     return CompletableFuture.completedFuture(
         member
             .parts()

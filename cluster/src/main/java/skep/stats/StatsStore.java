@@ -79,7 +79,8 @@ public final class StatsStore implements AutoCloseable {
         throw new IOException("the manager has stopped");
       }
       prune();
-      if (disk.get().spareBytes(DiskUse.EVIDENCE) < 0) {
+      var space = disk.get().requireInodes(DiskUse.EVIDENCE, directory, 0);
+      if (space.spareBytes(DiskUse.EVIDENCE) < 0) {
         throw new IOException("its disk is nearly full");
       }
       long first = firstWantedHour();

@@ -1,5 +1,7 @@
 package skep.manager;
 
+import skep.model.ResourceUse.ResourceKind;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
@@ -75,6 +77,22 @@ class ObservationsTest {
 
     observations.description("n1", reported);
     assertThat(draft.state().node("n1").orElseThrow().description().skepVersion()).isEmpty();
+
+    observations.description("m1", NodeDescription.ofLevel(Feature.LEVEL));
+    observations.description("n1", reported);
+    assertThat(draft.state().node("n1").orElseThrow().description()).isEqualTo(reported);
+  }
+
+  @Test
+  void while_a_manager_is_older_a_disk_without_inodes_is_stored_only_as_full() {
+    var full = NodeDescription.ofLevel(Feature.LEVEL).withFullDisk(Optional.of("/data"));
+    var reported = full.withShortages(List.of(ResourceKind.INODES.use("/data", 9, 9)));
+    draft.put(StoredObjects.node("n1", NodeRole.WORKER));
+    draft.put(StoredObjects.node("m1", NodeRole.MANAGER));
+    observations.description("m1", NodeDescription.ofLevel(44));
+
+    observations.description("n1", reported);
+    assertThat(draft.state().node("n1").orElseThrow().description()).isEqualTo(full);
 
     observations.description("m1", NodeDescription.ofLevel(Feature.LEVEL));
     observations.description("n1", reported);

@@ -186,11 +186,11 @@ public final class NoticeReconciler {
         switch (problem.subject()) {
           case SERVICE, NODE, MANAGER, PORT, ROUTE, CERTIFICATE, NETWORK, IMAGE ->
               about.kind() + " ";
-          case DISK, PROXY -> "node ";
+          case DISK, RESOURCE, PROXY -> "node ";
           case VOLUME, BACKUP, DATA, SWARM -> "";
         };
     boolean hasFix =
-        problem.kind() == ProblemKind.DISK_FULL || problem.kind() == ProblemKind.IMAGE_LOST;
+        List.of(ProblemKind.DISK_FULL, ProblemKind.RESOURCE_SHORT, ProblemKind.IMAGE_LOST).contains(problem.kind());
     var text = noun + problem.text() + (hasFix ? ": " + problem.fix() : "");
     event.ifPresentOrElse(word -> compare(about, word, text), () -> keep(about));
     if (DOWN.equals(troubles.get(about.key()))

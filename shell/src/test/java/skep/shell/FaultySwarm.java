@@ -1,5 +1,6 @@
 package skep.shell;
 
+import skep.model.ResourceUse.ResourceKind;
 import static skep.shell.Views.NOW;
 
 import java.time.Duration;
@@ -206,6 +207,13 @@ final class FaultySwarm {
         List.of(
             nodes.getFirst(),
             node.withDescription(node.description().withFullDisk(Optional.of("/data"))));
+    return this;
+  }
+
+  FaultySwarm shortOf(ResourceKind kind, String directory) {
+    var node = nodes.getLast();
+    var description = node.description().withShortages(List.of(kind.use(directory, 990, 1000)));
+    nodes = List.of(nodes.getFirst(), node.withDescription(description));
     return this;
   }
 

@@ -29,7 +29,12 @@ as_root() { case $sudo in root) "$@" ;; passwordless) sudo -n "$@" ;; *) false ;
 
 say cpus "$(getconf _NPROCESSORS_ONLN 2>/dev/null || nproc 2>/dev/null || echo 0)"
 say memory_kb "$(sed -n 's/^MemTotal: *\([0-9]*\).*/\1/p' /proc/meminfo)"
-free_kb() { d=$1; while [ ! -d "$d" ]; do d=${d%/*}; d=${d:-/}; done; df -Pk "$d" | awk 'NR == 2 { print $4 }'; }
+disk_of() { d=$1; while [ ! -d "$d" ]; do d=${d%/*}; d=${d:-/}; done; df "$2" "$d" 2>/dev/null; }
+free_kb() { disk_of "$1" -Pk | awk 'NR == 2 { print $4 }'; }
+# A file system with 0 inodes in all has no limit.
+for place in /opt/skep /var/lib/skep /var/lib/docker /tmp; do
+  say "inodes.$place" "$(disk_of $place -Pi | awk 'NR == 2 && $2 + 0 > 0 { print $4 }')"
+done
 say disk.programs_kb "$(free_kb /opt/skep)"
 say disk.state_kb "$(free_kb /var/lib/skep)"
 say disk.temporary_kb "$(free_kb /tmp)"

@@ -139,7 +139,7 @@ public final class PastEndpoints {
   static PastProblem shown(Caller caller, RecordedProblem recorded) {
     var problem = recorded.problem();
     boolean isOfHost =
-        List.of(Subject.NODE, Subject.MANAGER, Subject.DISK, Subject.SWARM)
+        List.of(Subject.NODE, Subject.MANAGER, Subject.DISK, Subject.RESOURCE, Subject.SWARM)
             .contains(problem.toProblem().subject());
     return isOfHost || caller.has(UserRole.VIEW, recorded.stack())
         ? problem

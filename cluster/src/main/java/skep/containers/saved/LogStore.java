@@ -141,7 +141,7 @@ public final class LogStore {
 
   synchronized LogWriter create(LogOwner owner, Instant ended) throws IOException {
     boolean isFirstFailure = LogRetention.isFirstFailure(owner, ended, logs.values());
-    var space = disk.get();
+    var space = disk.get().requireInodes(DiskUse.EVIDENCE, root, 0);
     if (space.spareBytes(DiskUse.EVIDENCE) <= 0 || (!isFirstFailure && budget(space) <= 0)) {
       throw new IOException("the disk is nearly full");
     }

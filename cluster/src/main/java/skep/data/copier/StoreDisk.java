@@ -15,13 +15,6 @@ import skep.text.ByteSize;
 
 /// The durable steps of the store, and its free space. Tests make them fail.
 class StoreDisk {
-
-  /// Fewer new files are not worth a check.
-  private static final long CHECKED_FILES_MIN = 1_000;
-
-  /// @param total 0 if the file system has no fixed number
-  record Inodes(long free, long total) {}
-
   /// Atomic and durable.
   void rename(Path from, Path to) throws IOException {
     AtomicFile.rename(from, to);
@@ -42,7 +35,7 @@ class StoreDisk {
   }
 
   final void requireRoom(Path path, long bytes) throws IOException {
-    var budget = budget(path);
+    var budget = budget(path).requireInodes(DiskUse.COPY, path, 0);
     if (budget.spareBytes(DiskUse.COPY) < Math.max(0, bytes)) {
       var reserve = ByteSize.format(budget.reserveBytes(DiskUse.COPY));
       throw new IOException(
@@ -56,31 +49,8 @@ class StoreDisk {
     }
   }
 
-  /// Java cannot read them.
-  Inodes inodes(Path path) throws IOException {
-    var command = List.of("stat", "-f", "-c", "%d %c", ".");
-    try (var stat = new ChildProcess(command, path, Map.of(), Guard.NONE)) {
-      var output = new String(stat.stdout().readAllBytes(), US_ASCII).strip();
-      if (!output.matches("\\d{1,18} \\d{1,18}")) {
-        return new Inodes(0, 0);
-      }
-      var fields = output.split(" ", -1);
-      return new Inodes(Long.parseLong(fields[0]), Long.parseLong(fields[1]));
-    }
-  }
-
-  /// Small files use up the inodes before the space. Copies leave 5 % of them free.
   final void requireInodes(Path path, long files) throws IOException {
-    if (files < CHECKED_FILES_MIN) {
-      return;
-    }
-    var inodes = inodes(path);
-    long reserve = inodes.total() / 20;
-    if (inodes.total() > 0 && inodes.free() - reserve < files) {
-      throw new IOException(
-          "not enough inodes for the copy: %s has %d free, and needs %d and a reserve of %d; remove files, or enlarge the disk"
-              .formatted(path, inodes.free(), files, reserve));
-    }
+    budget(path).requireInodes(DiskUse.COPY, path, files);
   }
 
   /// Atomic and durable.

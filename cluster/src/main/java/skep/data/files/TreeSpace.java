@@ -40,7 +40,7 @@ final class TreeSpace {
       var stored = Directories.list(directory).stream().map(file -> file.toFile().length());
       claimed = OptionalLong.of(counted(stored.toList()));
     }
-    var space = disk.get();
+    var space = disk.get().requireInodes(DiskUse.UPLOAD, root, sizes.size());
     long bytes = sizes.stream().mapToLong(size -> Math.min(size, FILE_BYTES_MAX)).sum();
     // A node that runs the task also unpacks the files.
     if (2 * bytes > space.spareBytes(DiskUse.UPLOAD)) {
@@ -77,7 +77,7 @@ final class TreeSpace {
 
   /// @throws IOException if `bytes` more would enter the reserve
   void require(long bytes) throws IOException {
-    var space = disk.get();
+    var space = disk.get().requireInodes(DiskUse.UPLOAD, root, 0);
     if (bytes > space.spareBytes(DiskUse.UPLOAD)) {
       throw new IOException(
           "the disk of %s is full except for its reserve of %s; free disk space on that node"

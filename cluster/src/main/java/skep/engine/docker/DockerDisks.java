@@ -1,5 +1,10 @@
 package skep.engine.docker;
 
+import skep.engine.Engine.EngineException;
+import skep.model.ResourceUse.ResourceKind;
+import skep.model.ResourceUse;
+import skep.model.NodeDescription;
+import skep.base.Inodes;
 import com.github.dockerjava.api.model.Info;
 import com.github.dockerjava.core.DockerClientConfig;
 import io.avaje.jsonb.Json;
@@ -34,6 +39,8 @@ final class DockerDisks implements EngineDisks {
   private final Executor threads;
   private volatile Optional<Path> root = Optional.empty();
   private volatile Optional<Path> state = Optional.empty();
+  private final HostResources resources = new HostResources(Path.of("/"), Inodes::of);
+  private volatile List<Path> directories = List.of();
   private volatile List<String> full = List.of();
   private volatile long expiresNanos = System.nanoTime();
   private Optional<CompletableFuture<EngineUsage>> measurement = Optional.empty();
@@ -48,28 +55,45 @@ final class DockerDisks implements EngineDisks {
     state = Optional.of(directory);
   }
 
-  /// The first directory whose disk is nearly full.
-  Optional<String> check(Info info) {
+  /// Adds the first directory whose disk is nearly full, and the resources that are short.
+  NodeDescription check(Info info, NodeDescription node) {
     root = Optional.ofNullable(info.getDockerRootDir()).map(Path::of);
     // The containerd image store, which this driver's name implies, has a directory of its own.
     var images =
         Optional.of(Path.of("/var/lib/containerd"))
             .filter(_ -> "overlayfs".equals(info.getDriver()));
+    directories = Stream.of(root, images, state).flatMap(Optional::stream).toList();
     var before = full;
     var found =
-        Stream.of(root, images, state)
-            .flatMap(directory -> directory.flatMap(DockerDisks::space).stream())
+        directories.stream()
+            .flatMap(directory -> space(directory).stream())
             .filter(disk -> disk.isNearlyFull(before.contains(disk.directory())))
             .map(DiskSpace::directory)
             .toList();
     full = found;
-    return found.stream().findFirst();
+    var shortages = resources.check(directories);
+    var withoutInodes =
+        shortages.stream().filter(use -> use.kind() == ResourceKind.INODES).map(ResourceUse::directory);
+    return node.withFullDisk(Stream.concat(found.stream(), withoutInodes).findFirst())
+        .withShortages(shortages);
+  }
+
+  /// Names inodes in an error of the Engine that blames the space.
+  EngineException explain(EngineException error) {
+    var message = Failures.message(error);
+    return directories.stream()
+        .map(directory -> Inodes.of(directory).explain(message, directory))
+        .filter(explained -> !explained.equals(message))
+        .findFirst()
+        .map(explained -> new EngineException(error.kind(), explained))
+        .orElse(error);
   }
 
   private static Optional<DiskSpace> space(Path directory) {
     var file = directory.toFile();
+    var inodes = Inodes.of(directory);
     return Optional.of(
-            new DiskSpace(directory.toString(), file.getTotalSpace(), file.getUsableSpace()))
+            new DiskSpace(directory.toString(), file.getTotalSpace(), file.getUsableSpace(), inodes.total(), inodes.free()))
         .filter(disk -> disk.size() > 0);
   }
 

@@ -174,7 +174,15 @@ public final class DockerEngine implements Engine, AutoCloseable {
   }
 
   private <T> CompletableFuture<T> async(Supplier<T> call) {
-    return CompletableFuture.supplyAsync(DockerErrors.typed(client, call), threads);
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return DockerErrors.typed(client, call).get();
+          } catch (EngineException error) {
+            throw disks.explain(error);
+          }
+        },
+        threads);
   }
 
   private CompletableFuture<Void> asyncRun(Runnable call) {
@@ -191,8 +199,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
         () -> {
           var info = client.infoCmd().exec();
           node =
-              DockerResponses.description(info)
-                  .withFullDisk(disks.check(info))
+              disks.check(info, DockerResponses.description(info))
                   .withDevices(isShared ? List.of() : HostDevices.list(Path.of("/dev")));
           logRotation = LogRotation.of(Path.of("/"), Fields.text(info.getLoggingDriver()));
           firstUserId = DockerResponses.firstUserId(info);

@@ -1,5 +1,7 @@
 package skep.data.copier;
 
+import skep.base.Inodes;
+import skep.base.DiskBudget;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -240,8 +242,8 @@ class ListedPassTest extends CopierFixture {
     target.restart(
         new TestCopier.UnsyncedDisk() {
           @Override
-          Inodes inodes(Path path) {
-            return new Inodes(2_000, 20_000);
+          DiskBudget budget(Path path) {
+            return new DiskBudget(1L << 40, 1L << 40, 0, new Inodes(2_000, 20_000));
           }
         });
 

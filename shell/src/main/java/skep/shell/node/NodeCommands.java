@@ -1,5 +1,6 @@
 package skep.shell.node;
 
+import skep.model.ModelJson;
 import static skep.shell.kit.Command.Option.flag;
 import static skep.shell.kit.Command.Option.many;
 import static skep.shell.kit.Command.Option.value;
@@ -103,21 +104,14 @@ public final class NodeCommands {
     OutputFlags.list(context, arguments, NodeRows.listing(nodes, info.get("Swarm")));
     if (needsInfo) {
       nodes.forEach(node -> warnOfNetworks(context, node));
-      nodes.forEach(node -> warnOfDisk(context, node));
+      nodes.forEach(node -> warnOfResources(context, node));
     }
     return Exit.OK;
   }
 
-  private static void warnOfDisk(CommandContext context, Value node) {
-    var directory = node.at("Description.SkepFullDisk").text();
-    if (!directory.isEmpty()) {
-      context.warn(
-          "%s %s: %s"
-              .formatted(
-                  NodeRows.hostname(node),
-                  NodeHealth.diskProblem(directory),
-                  NodeHealth.FREE_DISK));
-    }
+  private static void warnOfResources(CommandContext context, Value node) {
+    NodeHealth.resourceProblems(ModelJson.read(Node.class, JsonText.write(node)))
+        .forEach(problem -> context.warn(problem.text() + ": " + problem.fix()));
   }
 
   /// Read without the model, which this command does not load otherwise.

@@ -1,5 +1,6 @@
 package skep.shell.node;
 
+import java.util.stream.Stream;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +51,7 @@ final class NodeDf {
             .column("Containers", node -> size(node.usage().map(EngineUsage::containers)))
             .column("Logs", node -> size(node.usage().flatMap(EngineUsage::logs)))
             .column("StateFree", "STATE FREE", node -> size(node.state().map(DiskSpace::free)))
+            .column("InodesUsed", "INODES USED", NodeDf::inodesUsed)
             .wide("StateSize", node -> size(node.state().map(DiskSpace::size)))
             .wide("BuildCache", node -> size(node.usage().map(EngineUsage::buildCache)))
             .wide("DockerDirectory", node -> node.docker().map(DiskSpace::directory).orElse("-"))
@@ -81,5 +83,16 @@ final class NodeDf {
 
   private static String size(Optional<Long> bytes) {
     return bytes.map(ByteSize::format).orElse("-");
+  }
+
+  /// Of the disk that has used the larger share.
+  private static String inodesUsed(NodeDisks node) {
+    return Stream.of(node.docker(), node.state())
+        .flatMap(Optional::stream)
+        .filter(disk -> disk.inodes() > 0)
+        .map(disk -> Math.round(100.0 * (disk.inodes() - disk.freeInodes()) / disk.inodes()))
+        .max(Comparator.naturalOrder())
+        .map(percent -> percent + "%")
+        .orElse("-");
   }
 }

@@ -43,6 +43,7 @@ public enum DoctorCheck {
       ProblemKind.NODE_SILENT,
       ProblemKind.ROLE_CHANGE_STUCK),
   DISKS("disks", CheckScope.LISTED, ProblemKind.DISK_FULL),
+  RESOURCES("resources", CheckScope.LISTED, ProblemKind.RESOURCE_SHORT),
   NETWORKS("networks", CheckScope.LISTED, ProblemKind.NETWORK_FAILING, ProblemKind.DATA_PATH_LOST),
   TUNNELS("tunnels", CheckScope.LISTED, ProblemKind.TUNNEL_MISSING),
   SERVICES(

@@ -1,5 +1,6 @@
 package skep.shell.system;
 
+import skep.base.Inodes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -175,7 +176,9 @@ final class DoctorCommand {
             ? List.of(Finding.ok(DoctorCheck.ENGINE, "simulated, inside the daemon"))
             : HostFindings.engine(host.engine()));
     try {
-      findings.add(HostFindings.disk(host.state().toString(), host.free()));
+      var disk = host.stateDisk();
+      long free = Files.getFileStore(disk).getUsableSpace();
+      findings.add(HostFindings.disk(host.state().toString(), free, Inodes.of(disk)));
     } catch (IOException e) {
       findings.add(Finding.unknown(DoctorCheck.DISK, host.state() + ": " + Failures.message(e)));
     }
@@ -526,15 +529,13 @@ final class DoctorCommand {
       return Path.of(environment.getOrDefault("SKEP_STATE", "/var/lib/skep"));
     }
 
-    /// Bytes that may still be written there.
-    ///
-    /// @throws IOException when that cannot be determined
-    long free() throws IOException {
+    /// That directory, or its nearest parent that exists.
+    Path stateDisk() {
       var place = ProcessDirectory.absolute(state());
       while (!Files.exists(place) && place.getParent() != null) {
         place = place.getParent();
       }
-      return Files.getFileStore(place).getUsableSpace();
+      return place;
     }
 
     /// Whether the ports that a manager listens on could be had.

@@ -1,5 +1,8 @@
 package skep.shell.system;
 
+import skep.view.NodeHealth;
+import skep.model.ResourceUse.ResourceKind;
+import skep.base.Inodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -47,7 +50,14 @@ public final class HostFindings {
   }
 
   /// @param free bytes that root may still write
-  public static Finding disk(String directory, long free) {
+  public static Finding disk(String directory, long free, Inodes inodes) {
+    var use = ResourceKind.INODES.use(directory, inodes.total() - inodes.free(), inodes.total());
+    if (use.isShort(false)) {
+      return Finding.fail(
+          DoctorCheck.DISK,
+          "%d of %d inodes free for %s".formatted(inodes.free(), inodes.total(), directory),
+          NodeHealth.freeInodes(directory));
+    }
     var found = "%d MiB free for %s".formatted(free / MIB, directory);
     var fix = "docker system df; du -xh -d1 " + directory;
     if (free < LEAST_FREE) {

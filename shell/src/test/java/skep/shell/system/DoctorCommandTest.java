@@ -1,5 +1,6 @@
 package skep.shell.system;
 
+import skep.base.Inodes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.groups.Tuple.tuple;
 
@@ -326,9 +327,12 @@ class DoctorCommandTest {
 
   @Test
   void disks_and_ports() {
-    assertThat(HostFindings.disk("/s", 99L << 20).grade()).isEqualTo(Grade.FAIL);
-    assertThat(HostFindings.disk("/s", 500L << 20).grade()).isEqualTo(Grade.NOTE);
-    assertThat(HostFindings.disk("/s", 5000L << 20).grade()).isEqualTo(Grade.OK);
+    assertThat(HostFindings.disk("/s", 5000L << 20, new Inodes(0, 9000)))
+        .extracting(Finding::grade, Finding::found)
+        .containsExactly(Grade.FAIL, "0 of 9000 inodes free for /s");
+    assertThat(HostFindings.disk("/s", 99L << 20, Inodes.UNLIMITED).grade()).isEqualTo(Grade.FAIL);
+    assertThat(HostFindings.disk("/s", 500L << 20, Inodes.UNLIMITED).grade()).isEqualTo(Grade.NOTE);
+    assertThat(HostFindings.disk("/s", 5000L << 20, Inodes.UNLIMITED).grade()).isEqualTo(Grade.OK);
     assertThat(HostFindings.ports(List.of(new LocalPort(2377, false), new LocalPort(7800, true))))
         .isEqualTo(
             Finding.fail(

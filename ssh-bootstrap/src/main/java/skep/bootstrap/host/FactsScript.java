@@ -92,6 +92,10 @@ public final class FactsScript {
       addresses.sort(Comparator.comparing(one -> !one.networkInterface().equals(text("uplink"))));
       var features = new TreeMap<String, String>();
       under("feature.").forEach((name, all) -> features.put(name, all.getLast()));
+      var inodes = new TreeMap<String, Long>();
+      under("inodes.").keySet().stream()
+          .filter(place -> !text("inodes." + place).isEmpty())
+          .forEach(place -> inodes.put(place, number("inodes." + place)));
       var files = new TreeMap<String, String>();
       under("skep.").forEach((name, all) -> files.put(name, String.join(" ", all)));
       return new HostFacts(
@@ -102,7 +106,7 @@ public final class FactsScript {
               bytes("memory_kb"),
               bytes("disk.programs_kb"),
               bytes("disk.state_kb"),
-              bytes("disk.temporary_kb")),
+              bytes("disk.temporary_kb"), inodes),
           offset(before, after),
           new HostFacts.Login(text("user"), sudo()),
           docker(),

@@ -27,6 +27,9 @@ public final class Preflight {
   private static final long MIN_STATE = 100 * MIB;
   private static final long MIN_PROGRAMS = 250 * MIB;
 
+  /// A Java runtime has some hundred files.
+  private static final long MIN_INODES = 1_000;
+
   /// Disk space for a runtime's archive and its contents, relative to the archive.
   private static final int UNPACK_FACTOR = 5;
 
@@ -285,6 +288,16 @@ public final class Preflight {
     long programs = isInstalled ? MIN_PROGRAMS / 2 : MIN_PROGRAMS;
     disk(name, "/opt/skep", resources.programs(), Math.max(programs, runtime * UNPACK_FACTOR));
     disk(name, "/tmp", resources.temporary(), release.jarBytes() + runtime);
+    resources.freeInodes().forEach((place, free) -> inodes(name, place, free));
+  }
+
+  private void inodes(String name, String place, long free) {
+    if (free < MIN_INODES) {
+      problem(
+          name,
+          "disk is full: %d inodes free for %s, %d are needed".formatted(free, place, MIN_INODES),
+          "fix on %s: remove files from that disk, see `df -i`".formatted(shown(name)));
+    }
   }
 
   private void disk(String name, String place, long free, long needed) {

@@ -60,7 +60,7 @@ public final class Upload {
       throw new HostException(
           Reason.FAILED,
           "it could not be installed: " + outcome.complaint(),
-          outcome.err().contains("No space") ? "see `df -h /opt`" : "");
+          outcome.err().contains("No space") ? "see `df -h /opt`, and `df -i /opt` for its inodes" : "");
     }
   }
 

@@ -31,7 +31,7 @@ final class Facts {
     return new HostFacts(
         true,
         platform,
-        new HostFacts.Resources(2, 4 * GIB, 20 * GIB, 20 * GIB, 20 * GIB),
+        new HostFacts.Resources(2, 4 * GIB, 20 * GIB, 20 * GIB, 20 * GIB, new TreeMap<>()),
         Duration.ZERO,
         new HostFacts.Login("root", Sudo.IS_ROOT),
         docker,

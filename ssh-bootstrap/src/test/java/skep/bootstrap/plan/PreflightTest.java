@@ -173,7 +173,7 @@ class PreflightTest {
 
   @Test
   void a_full_disk_and_little_memory_are_problems() {
-    var little = new HostFacts.Resources(1, Facts.GIB / 8, 1024, 1024, Facts.GIB);
+    var little = new HostFacts.Resources(1, Facts.GIB / 8, 1024, 1024, Facts.GIB, new TreeMap<>());
 
     assertThat(
             faults(
@@ -181,6 +181,18 @@ class PreflightTest {
         .hasSize(3)
         .anyMatch(fault -> fault.startsWith("X h2: disk is full: 0 MiB free for /var/lib/skep"))
         .anyMatch(fault -> fault.startsWith("X h2: has 128 MiB of memory"));
+  }
+
+  @Test
+  void a_disk_without_inodes_is_full_unless_it_has_no_limit() {
+    var disks = Reports.facts("inodes./var/lib/docker=0 inodes./tmp= inodes./opt/skep=1000");
+
+    assertThat(
+            faults(facts -> with(facts, facts.login(), disks.resources(), facts.clockOffset(), facts.docker())))
+        .filteredOn(fault -> fault.contains("inodes"))
+        .singleElement()
+        .asString()
+        .startsWith("X h2: disk is full: 0 inodes free for /var/lib/docker");
   }
 
   @Test

@@ -140,7 +140,7 @@ public final class TroubleTable {
   private static Ref ref(Problem problem) {
     return switch (problem.subject()) {
       case SERVICE, DATA -> Ref.service(problem.id());
-      case NODE, DISK, PROXY, NETWORK -> Ref.node(problem.id());
+      case NODE, DISK, RESOURCE, PROXY, NETWORK -> Ref.node(problem.id());
       // The swarm has no page of its own, and no manager has such an id.
       case MANAGER, SWARM -> new Ref(Ref.Kind.MANAGER, problem.id());
       case PORT -> new Ref(Ref.Kind.PORT, problem.id());

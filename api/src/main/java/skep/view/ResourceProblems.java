@@ -1,0 +1,97 @@
+package skep.view;
+
+import static java.util.stream.Collectors.joining;
+
+import java.util.List;
+import java.util.Optional;
+import skep.model.Node;
+import skep.model.ResourceUse;
+import skep.model.ResourceUse.ResourceKind;
+import skep.view.ProblemStep.StepKind;
+
+/// Words what a node's host is short of, and what helps.
+final class ResourceProblems {
+  private static final String FIND_THREADS =
+      "`ps -eo nlwp,pid,comm | sort -n | tail` shows who has them; stop that, or raise ";
+  private static final String EDIT_UNIT = " with `sudo systemctl edit skep`, and restart skep";
+
+  private ResourceProblems() {}
+
+  /// @param cause follows the node's name
+  /// @param fix to be done on the host
+  private record Wording(String cause, String fix) {}
+
+  /// A lack of inodes is named before a lack of space, because it is the harder one to find.
+  static Optional<Problem> disk(Node node) {
+    var prune = List.of(StepKind.PRUNE.of(node.id()));
+    return node.description().shortages().stream()
+        .filter(use -> use.kind() == ResourceKind.INODES)
+        .findFirst()
+        .map(use -> problem(ProblemKind.DISK_FULL, node, List.of(wording(use)), prune))
+        .or(
+            () ->
+                node.description()
+                    .fullDisk()
+                    .map(NodeHealth::diskProblem)
+                    .map(
+                        cause ->
+                            new Problem(
+                                ProblemKind.DISK_FULL,
+                                node.id(),
+                                node.name(),
+                                Tone.BAD,
+                                cause + ": see `skep node df`",
+                                node.name() + " " + cause,
+                                NodeHealth.FREE_DISK,
+                                List.of(),
+                                prune)));
+  }
+
+  /// One problem for all other shortages of the node.
+  static Optional<Problem> others(Node node) {
+    var all =
+        node.description().shortages().stream()
+            .filter(use -> use.kind() != ResourceKind.INODES)
+            .map(ResourceProblems::wording)
+            .toList();
+    return all.isEmpty()
+        ? Optional.empty()
+        : Optional.of(problem(ProblemKind.RESOURCE_SHORT, node, all, List.of()));
+  }
+
+  private static Problem problem(
+      ProblemKind kind, Node node, List<Wording> all, List<ProblemStep> steps) {
+    var name = node.name();
+    var cause = all.stream().map(Wording::cause).collect(joining(" and "));
+    var fix = "on %s: %s".formatted(name, all.stream().map(Wording::fix).collect(joining("; ")));
+    return new Problem(
+        kind, node.id(), name, Tone.BAD, cause, name + " " + cause, fix, List.of(), steps);
+  }
+
+  private static Wording wording(ResourceUse use) {
+    return switch (use.kind()) {
+      case INODES ->
+          shortOf(use, "inodes at " + use.directory(), NodeHealth.freeInodes(use.directory()));
+      case READ_ONLY_DISK ->
+          new Wording(
+              "has a read-only disk at " + use.directory(),
+              "`sudo dmesg` shows why; repair the file system, and reboot");
+      case PROCESS_IDS -> shortOf(use, "process ids", FIND_THREADS + "the sysctl kernel.pid_max");
+      case THREADS -> shortOf(use, "threads", FIND_THREADS + "the sysctl kernel.threads-max");
+      case DAEMON_THREADS -> shortOf(use, "threads for skep's daemon", "raise TasksMax" + EDIT_UNIT);
+      case OPEN_FILES -> shortOf(use, "open files", "raise the sysctl fs.file-max");
+      case DAEMON_FILES ->
+          shortOf(use, "open files for skep's daemon", "raise LimitNOFILE" + EDIT_UNIT);
+      case PROXY_FILES ->
+          shortOf(use, "open files for skep's proxy", "raise LimitNOFILE" + EDIT_UNIT);
+      case CONNTRACK ->
+          shortOf(use, "conntrack entries", "raise the sysctl net.netfilter.nf_conntrack_max");
+      case UNKNOWN -> shortOf(use, use.word(), "run skep doctor");
+    };
+  }
+
+  private static Wording shortOf(ResourceUse use, String what, String fix) {
+    return new Wording(
+        "is short of %s (%d of %d were in use)".formatted(what, use.used(), use.limit()), fix);
+  }
+}
