@@ -91,10 +91,8 @@ public final class AtomicFile {
       sync(temporary);
       return rename(temporary, file);
     } catch (FileSystemException e) {
-      var directory = ProcessDirectory.absolute(file).resolveSibling("");
-      var message = Failures.message(e);
-      var explained = Inodes.of(directory).explain(message, directory);
-      throw explained.equals(message) ? e : new IOException(explained, e);
+      var explained = Inodes.explain(e);
+      throw explained.equals(Failures.message(e)) ? e : new IOException(explained, e);
     } finally {
       Files.deleteIfExists(temporary);
     }

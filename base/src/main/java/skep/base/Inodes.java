@@ -1,5 +1,7 @@
 package skep.base;
 
+import java.nio.file.FileSystemException;
+import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -49,6 +51,16 @@ public record Inodes(long free, long total) {
     } catch (Throwable e) {
       throw new IllegalStateException("statvfs cannot be called", e);
     }
+  }
+
+  /// The message of `failure`, which names inodes if a file could not be created for lack of them.
+  public static String explain(IOException failure) {
+    var message = Failures.message(failure);
+    if (failure instanceof FileSystemException error && error.getFile() != null) {
+      var directory = ProcessDirectory.absolute(Path.of(error.getFile())).resolveSibling("");
+      return of(directory).explain(message, directory);
+    }
+    return message;
   }
 
   /// Adds the cause to an error of "no space left on device" if the disk of `directory` has hardly

@@ -1,5 +1,6 @@
 package skep.transfer;
 
+import skep.base.Inodes;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -172,7 +173,7 @@ public final class Transfers implements AutoCloseable {
         handler.serve(grant, stream);
         stream.out().close();
       } catch (IOException e) {
-        stream.fail(Failures.message(e));
+        stream.fail(Inodes.explain(e));
       } catch (RuntimeException e) {
         LOG.log(Level.ERROR, "bug in a transfer of kind " + grant.kind(), e);
         stream.fail("internal error on node %s: %s".formatted(grant.targetName(), e));
