@@ -41,6 +41,14 @@ public record Probe(
   /// A program that copies or backups of volumes need. A node reports a missing one unasked.
   public static final String PROGRAM = "program";
 
+  /// Whether the FORWARD policy of iptables drops what Docker's nftables backend has accepted. A
+  /// node reports it unasked, if it does.
+  public static final String FORWARD = "forward";
+
+  /// The leader's reading of the node's clock. If it is ok, the detail has the milliseconds by which
+  /// that clock is ahead of the leader's.
+  public static final String CLOCK = "clock";
+
   /// @param detail the error, for people; may be empty
   public Result result(String outcome, String detail) {
     return new Result(this, outcome, detail);
@@ -64,6 +72,9 @@ public record Probe(
 
     /// The host routes no packets.
     public static final String NO_FORWARDING = "no forwarding";
+
+    /// The host forwards only what the operator's own rules accept.
+    public static final String SOME_FORWARDING = "some forwarding";
 
     public Result {
       detail = Fields.text(detail);

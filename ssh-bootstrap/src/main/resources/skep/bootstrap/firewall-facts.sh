@@ -23,3 +23,10 @@ if [ -e /etc/skep/open-firewall ]; then
   echo skep.open-firewall=yes
   if grep -qsx ok /run/skep/firewall; then echo skep.firewall-opened=yes; fi
 fi
+# What Docker's nftables backend accepts must still pass the FORWARD chain of iptables.
+if as_root nft list table ip docker-bridges >/dev/null 2>&1; then
+  as_root iptables -S 2>/dev/null | awk '
+    /^-P FORWARD DROP/ { drops = 1 }
+    /^-A (FORWARD|ufw-user-forward) .*-j ACCEPT$/ { accepts = 1 }
+    END { if (drops) print "skep.forward-dropped=" (accepts ? "some" : "all") }'
+fi

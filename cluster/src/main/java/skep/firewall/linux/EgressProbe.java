@@ -1,5 +1,6 @@
 package skep.firewall.linux;
 
+import skep.firewall.rules.ForwardPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +41,17 @@ public final class EgressProbe {
     return iptables.isOk() || nft.isOk()
         ? probe.result(Result.FAILED, "")
         : probe.result(Result.NOT_RUN, iptables.why());
+  }
+
+  /// The result of {@link Probe#FORWARD}, unless the policy is harmless.
+  public Optional<Result> forwardPolicy() {
+    var probe = new Probe(Probe.FORWARD, "", "", "", 0, 0);
+    var filter = Subprocess.system("iptables", "-w", "-S").run();
+    return switch (ForwardPolicy.of(nft.stdout(), filter.stdout())) {
+      case HARMLESS -> Optional.empty();
+      case DROPS_ALL -> Optional.of(probe.result(Result.FAILED, ""));
+      case DROPS_SOME -> Optional.of(probe.result(Result.SOME_FORWARDING, ""));
+    };
   }
 
   private Optional<String> addressOf(String device) {

@@ -1,5 +1,8 @@
 package skep.shell.system;
 
+import static java.util.stream.Collectors.toMap;
+import java.time.Duration;
+import java.util.Map;
 import static java.util.stream.Collectors.joining;
 
 import java.util.ArrayList;
@@ -56,6 +59,7 @@ final class ProbeFindings {
       return findings;
     }
     findings.addAll(firewalls());
+    runs(Probe.FORWARD).forEach(run -> findings.add(forwardPolicy(run)));
     findings.addAll(
         check(DoctorCheck.MANAGER_PORTS, Probe.MANAGER, "nodes reach the managers", this::manager));
     findings.addAll(
@@ -111,6 +115,17 @@ final class ProbeFindings {
         .distinct()
         .sorted()
         .toList();
+  }
+
+  /// How far each clock that was measured is ahead of the leader's, by the id of its node.
+  Map<String, Duration> clockSkews() {
+    return runs(Probe.CLOCK).stream()
+        .filter(run -> run.result().outcome().equals(Result.OK))
+        .collect(
+            toMap(
+                run -> run.node().id(),
+                run -> Duration.ofMillis(Long.parseLong(run.result().detail())),
+                (first, _) -> first));
   }
 
   private List<Finding> untestedNodes() {
@@ -180,10 +195,60 @@ final class ProbeFindings {
                             run.node().name(),
                             run.result().outcome().equals(Result.NOT_RUN)
                                 ? notTested(check, run.result().detail())
-                                : failure.apply(run))));
+                                : withKnownCause(run, failure.apply(run)))));
     return problems.isEmpty() && !runs.isEmpty()
         ? List.of(Finding.ok(check, "%s (%d tested)".formatted(success, runs.size())))
         : problems;
+  }
+
+  private Finding forwardPolicy(Run run) {
+    var name = run.node().name();
+    var found = "the FORWARD policy of iptables drops %s that Docker's nftables backend accepts on %s";
+    return run.result().outcome().equals(Result.SOME_FORWARDING)
+        ? Finding.note(
+            DoctorCheck.FIREWALL,
+            found.formatted("packets that your own rules do not allow but", name),
+            allowForwarding(name))
+        : Finding.fail(
+            DoctorCheck.FIREWALL, found.formatted("the containers' packets", name), allowForwarding(name));
+  }
+
+  private String allowForwarding(String node) {
+    boolean isUfw =
+        tester(node)
+            .flatMap(tester -> tester.report().firewall())
+            .filter(firewall -> firewall.name().equals("ufw"))
+            .isPresent();
+    return "on %s: %s"
+        .formatted(
+            node,
+            isUfw
+                ? "sudo ufw default allow routed"
+                : "sudo iptables -P FORWARD ACCEPT, also in its saved rules");
+  }
+
+  /// Replaces the guessed fix for packets that are lost where a FORWARD policy drops them.
+  private Finding withKnownCause(Run run, Finding failure) {
+    var peer = run.probe().peer();
+    List<String> forwarders =
+        switch (run.probe().kind()) {
+          case Probe.PATH ->
+              run.result().outcome().equals(Result.SMALL_ONLY)
+                  ? List.of()
+                  : List.of(peer, run.node().name());
+          case Probe.PORT, Probe.TASK ->
+              run.result().detail().contains("refused") ? List.of() : List.of(peer);
+          default -> List.of();
+        };
+    var fix =
+        runs(Probe.FORWARD).stream()
+            .map(policy -> policy.node().name())
+            .filter(forwarders::contains)
+            .map(this::allowForwarding)
+            .collect(joining("; "));
+    return fix.isEmpty()
+        ? failure
+        : Finding.fail(failure.check(), failure.found(), "first change the FORWARD policy, " + fix);
   }
 
   private static List<Finding> merged(Stream<Partial> partials) {

@@ -72,6 +72,23 @@ class ProbeFindingsTest {
         .containsExactly("on m2: sudo ufw allow from " + M1.dataPathAddress());
   }
 
+  @ParameterizedTest
+  @CsvSource({"path, no tcp", "path, failed", "task, failed", "port, failed"})
+  void a_forward_policy_is_blamed_in_place_of_cards_and_ports(String kind, String outcome) {
+    var result = new Probe(kind, "m2", "app", "10.0.1.3", 4789, 1450).result(outcome, "timed out");
+    var policy = new Probe("forward", "", "", "", 0, 0).result(Result.FAILED, "");
+    var reports =
+        List.of(
+            new ProbeReport(M1.id(), "", Optional.empty(), List.of(result)),
+            new ProbeReport(M2.id(), "", Optional.of(UFW), List.of(policy)));
+
+    assertThat(new ProbeFindings(List.of(M1, M2), reports).all(List.of()))
+        .filteredOn(finding -> finding.grade() == Grade.FAIL)
+        .hasSize(2)
+        .allMatch(finding -> finding.fix().contains("sudo ufw default allow routed"))
+        .anyMatch(finding -> finding.found().matches(".*FORWARD policy.*nftables.* on m2"));
+  }
+
   @Test
   void nodes_without_a_report_are_named() {
     assertThat(

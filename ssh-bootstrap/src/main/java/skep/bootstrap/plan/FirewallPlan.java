@@ -99,6 +99,9 @@ public record FirewallPlan(
     }
     for (var host : changed()) {
       rejectingRule(host).ifPresent(rule -> notes.add(iptablesNote(host, rule)));
+      if (!fact(host, "forward-dropped").isEmpty()) {
+        notes.add(forwardProblem(host));
+      }
     }
     var limited =
         changed().stream().filter(FirewallPlan::limitsSsh).map(HostReport::shownName).toList();
@@ -113,6 +116,22 @@ public record FirewallPlan(
                   + " refused, wait 30 s"));
     }
     return notes;
+  }
+
+  /// It is only a note if the operator's own rules accept some forwarded packets.
+  private static HostProblem forwardProblem(HostReport host) {
+    boolean isAll = fact(host, "forward-dropped").equals("all");
+    return new HostProblem(
+        host.name(),
+        isAll ? HostProblem.Grade.PROBLEM : HostProblem.Grade.NOTE,
+        "has the iptables FORWARD policy DROP, which overrides Docker's nftables backend: "
+            + (isAll ? "containers are cut off" : "containers get only what your rules accept"),
+        "fix on %s: %s"
+            .formatted(
+                host.shownName(),
+                isUfw(host)
+                    ? "sudo ufw default allow routed"
+                    : "sudo iptables -P FORWARD ACCEPT, also in its saved rules"));
   }
 
   private static HostProblem iptablesNote(HostReport host, String rule) {

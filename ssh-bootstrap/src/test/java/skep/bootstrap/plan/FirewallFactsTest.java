@@ -38,7 +38,7 @@ class FirewallFactsTest {
       throws IOException, InterruptedException, HostException {
     var rules = Files.writeString(root.resolve("input"), inputChain);
     var script =
-        "ufw() { :; }; iptables() { cat '%s'; }; as_root() { \"$@\"; }\n".formatted(rules)
+        "ufw() { :; }; nft() { grep -q \"^$2 $3 $4$\" '%1$s'; }; iptables() { cat '%1$s'; }; as_root() { \"$@\"; }\n".formatted(rules)
             + FactsScript.resource("firewall-facts.sh").replaceAll("/(etc|proc)/", root + "/");
     var output = Subprocess.of("/bin/sh", "-s").input(script).run().requireExit().stdout();
     var facts = FactsScript.read(output + otherFacts + "\nend=yes\n", Instant.EPOCH, Instant.EPOCH);
@@ -75,6 +75,28 @@ class FirewallFactsTest {
   })
   void only_the_first_rule_for_all_packets_counts(String chain, int count) throws Exception {
     assertThat(notes(plan(chain.replace(';', '\n') + "\n", ""))).hasSize(count);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "table ip docker-bridges;-P FORWARD DROP, PROBLEM",
+    "table ip docker-bridges;-P FORWARD DROP;-A ufw-before-forward -p icmp -j ACCEPT, PROBLEM",
+    "table ip docker-bridges;-P FORWARD DROP;-A ufw-user-forward -i docker0 -j ACCEPT, NOTE",
+    "table ip docker-bridges;-P FORWARD DROP;-A DOCKER-USER -i sk-+ -j ACCEPT, PROBLEM",
+    "table ip docker-bridges;-P FORWARD ACCEPT, ''",
+    "-P FORWARD DROP, ''"
+  })
+  void a_forward_policy_that_overrides_the_nftables_backend_is_named(String rules, String grade)
+      throws Exception {
+    Files.writeString(Files.createDirectory(root.resolve("ufw")).resolve("ufw.conf"), "ENABLED=yes");
+
+    assertThat(
+            plan(rules.replace(';', '\n') + "\n", "").notes().stream()
+                .filter(note -> note.fix().contains("sudo ufw default allow routed"))
+                .map(note -> note.grade().name())
+                .findAny()
+                .orElse(""))
+        .isEqualTo(grade);
   }
 
   @ParameterizedTest
