@@ -233,10 +233,9 @@ final class Membership {
     }
     var saved = SavedNode.load(directory.path());
     if (identity.expiry().isBefore(InstantSource.system().instant())) {
-      setCondition(LocalState.ERROR, SwarmTexts.EXPIRED);
-      LOG.log(
-          Level.ERROR,
-          () -> SwarmTexts.EXPIRED + " The certificate expired at " + identity.expiry());
+      var reason = ExpiredCertificate.reason(saved.managersForAgent(), InstantSource.system());
+      setCondition(LocalState.ERROR, reason);
+      LOG.log(Level.ERROR, () -> reason + " (certificate valid until " + identity.expiry() + ")");
       return;
     }
     epochs = EpochFile.open(directory.path());

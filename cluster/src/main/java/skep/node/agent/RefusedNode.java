@@ -1,5 +1,6 @@
 package skep.node.agent;
 
+import java.lang.System.Logger.Level;
 import java.io.EOFException;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
@@ -29,6 +30,7 @@ import skep.session.SessionLink.SessionHandler;
 /// Only a manager with a valid certificate is believed when it says that this node was removed.
 /// From other peers only the clock is used, for a message.
 final class RefusedNode implements SessionConnector {
+  private static final System.Logger LOG = System.getLogger(RefusedNode.class.getName());
   private static final Duration BETWEEN_QUESTIONS = Duration.ofSeconds(5);
   private static final int RESPONSE_SECONDS = 4;
 
@@ -97,10 +99,14 @@ final class RefusedNode implements SessionConnector {
             .or(() -> standing(SwarmTls.fetchingRoot(), address))
             .map(standing -> ClockDifference.of(clock.instant(), standing.time()))
             .filter(ClockDifference::isNoteworthy);
+    boolean wasUnknown = reason.isEmpty();
     if (difference.isPresent()) {
       reason = difference.get().text(address);
     } else if (identity.expiry().isBefore(clock.instant())) {
       reason = SwarmTexts.EXPIRED;
+    }
+    if (wasUnknown && !reason.isEmpty()) {
+      LOG.log(Level.WARNING, "no session: " + reason);
     }
   }
 
