@@ -1,5 +1,6 @@
 package skep.api.nodes;
 
+import java.time.InstantSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,7 @@ public final class NodeEndpoints {
 
   private NodeEndpoints() {}
 
-  public static List<Route> routes() {
+  public static List<Route> routes(InstantSource clock) {
     return List.of(
         Route.read("/nodes", NodeEndpoints::list),
         Route.read(
@@ -36,7 +37,7 @@ public final class NodeEndpoints {
         Route.write("POST", "/nodes/{id}/update", NodeEndpoints::updateNode),
         Route.write("DELETE", "/nodes/{id}", NodeEndpoints::removeNode),
         Route.write("POST", "/skep/nodes/{id}/await", NodeEndpoints::awaitNode).freeForOwnNode(),
-        Route.leader("/skep/probes", (manager, _) -> ProbeStream.get(manager)));
+        Route.leader("/skep/probes", (manager, _) -> ProbeStream.get(manager, clock)));
   }
 
   private static ApiResponse list(ClusterReads reads, Call call) {

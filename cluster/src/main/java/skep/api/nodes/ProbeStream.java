@@ -1,5 +1,8 @@
 package skep.api.nodes;
 
+import skep.client.Probe.Result;
+import java.util.stream.Stream;
+import java.time.InstantSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,28 +35,35 @@ public final class ProbeStream implements LineSource {
     remaining = new AtomicInteger(nodes);
   }
 
-  static CompletableFuture<ApiResponse> get(ManagerAccess manager) {
+  static CompletableFuture<ApiResponse> get(ManagerAccess manager, InstantSource clock) {
     // Not on the dispatcher's loop, which completes the facts.
     return manager
         .ingress()
         .thenApplyAsync(
-            facts -> start(manager, new ProbePlan(manager.state(), facts)),
+            facts -> start(manager, new ProbePlan(manager.state(), facts), clock),
             Thread::startVirtualThread);
   }
 
-  private static ApiResponse start(ManagerAccess manager, ProbePlan plan) {
+  private static ApiResponse start(ManagerAccess manager, ProbePlan plan, InstantSource clock) {
     var stream = new ProbeStream(plan.nodes().size());
     for (var node : plan.nodes()) {
       var request = NodeRequests.post(PATH, new TreeMap<>(), ModelJson.write(plan.of(node)));
+      var skew = ClockProbe.run(manager, node, clock);
       var _ =
           manager
               .nodeCalls()
               .call(node.id(), request, TIMEOUT)
               .thenApply(response -> report(node.id(), response))
               .exceptionally(e -> ProbeReport.notRun(node.id(), NodeRequests.reason(e)))
+              .thenCombine(skew, ProbeStream::with)
               .thenAccept(stream.reports::add);
     }
     return ApiResponse.lines(stream);
+  }
+
+  private static ProbeReport with(ProbeReport report, Result result) {
+    var results = Stream.concat(report.results().stream(), Stream.of(result)).toList();
+    return new ProbeReport(report.nodeId(), report.error(), report.firewall(), results);
   }
 
   private static ProbeReport report(String nodeId, ApiResponse response) {

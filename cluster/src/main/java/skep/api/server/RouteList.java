@@ -71,7 +71,7 @@ final class RouteList {
     routes.addAll(new LogEndpoints(clock).routes());
     routes.addAll(new MembershipEndpoints(node, version).routes());
     routes.addAll(NetworkEndpoints.routes(node));
-    routes.addAll(NodeEndpoints.routes());
+    routes.addAll(NodeEndpoints.routes(clock));
     routes.addAll(HostEndpoints.routes());
     routes.add(new OutgoingEndpoint(peers, executor).route());
     routes.addAll(PushedImageEndpoints.routes());

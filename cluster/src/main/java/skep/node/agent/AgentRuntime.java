@@ -1,5 +1,6 @@
 package skep.node.agent;
 
+import skep.api.nodes.ClockProbe;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -296,6 +297,7 @@ public final class AgentRuntime implements AutoCloseable {
   private ApiResponse response(AgentMessage.Call call) {
     return switch (call.path()) {
       case ProbeStream.PATH -> NodeProbes.run(call.body(), means);
+      case ClockProbe.PATH -> ClockProbe.response(InstantSource.system().instant());
       case TransferGrant.ANNOUNCE_PATH -> NodeTransfers.announced(transfers, call);
       case MountCalls.PATH -> new MountCalls(means.engine()).respond(call.body());
       case NodeDisks.LOCAL_PATH ->

@@ -77,6 +77,7 @@ public enum DoctorCheck {
   FIREWALL("firewall", CheckScope.PROBE, ProblemKind.PORT_FAILING, ProblemKind.PROXY_FAILING),
   MANAGER_PORTS("ports", CheckScope.PROBE, ProblemKind.NODE_DOWN, ProblemKind.MANAGER_UNREACHABLE),
   BACKENDS("backends", CheckScope.PROBE, ProblemKind.ROUTE_FAILING),
+  WORKER_CLOCKS("clocks", CheckScope.PROBE),
   PATHS("paths", CheckScope.PROBE),
   NAMES("names", CheckScope.PROBE),
   PUBLISHED("published", CheckScope.PROBE),

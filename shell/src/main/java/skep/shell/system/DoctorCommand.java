@@ -1,5 +1,6 @@
 package skep.shell.system;
 
+import java.time.Instant;
 import skep.base.Inodes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -92,6 +93,10 @@ final class DoctorCommand {
   private boolean isSimulated;
   private boolean isManager;
   private Optional<SwarmStatus> checkedStatus = Optional.empty();
+  private Instant statusTime = Instant.EPOCH;
+  private List<Node> listedNodes = List.of();
+  private Map<String, Duration> clockSkews = Map.of();
+  private int clocksRow;
 
   /// Of the daemon's node.
   private String name = "";
@@ -118,6 +123,7 @@ final class DoctorCommand {
     }
     if (isMember) {
       swarm();
+      clocks();
     }
     show(arguments);
     boolean isSick = findings.stream().anyMatch(finding -> finding.grade() == Grade.FAIL);
@@ -204,16 +210,21 @@ final class DoctorCommand {
           var status =
               context.get(SwarmStatus.class, ApiPath.of("skep", "status").with("check", "1"));
           checkedStatus = Optional.of(status);
-          var now = context.pacer().now();
+          statusTime = context.pacer().now();
           if (status.state().equals("NO QUORUM")) {
             exit = Exit.NO_LEADER;
           }
           var all = new ArrayList<>(SwarmFindings.quorum(status));
-          all.addAll(SwarmFindings.clocks(status, now));
+          clocksRow = findings.size() + all.size();
           all.addAll(SwarmFindings.certificates(status));
           return all;
         });
-    asked(DoctorCheck.NODES, () -> SwarmFindings.nodes(list(Node.class, ApiPath.of("nodes"))));
+    asked(
+        DoctorCheck.NODES,
+        () -> {
+          listedNodes = list(Node.class, ApiPath.of("nodes"));
+          return SwarmFindings.nodes(listedNodes);
+        });
     asked(
         DoctorCheck.TUNNELS,
         () ->
@@ -242,6 +253,13 @@ final class DoctorCommand {
       // Without a leader, and on a worker without access, this host can still test its own way.
       asked(DoctorCheck.OWN_PORTS, () -> HostFindings.dialled(LocalHost.dial(status(), name)));
     }
+  }
+
+  /// It runs after the probes, which read the workers' clocks.
+  private void clocks() {
+    checkedStatus
+        .map(status -> SwarmFindings.clocks(status, statusTime, listedNodes, clockSkews))
+        .ifPresent(rows -> findings.addAll(clocksRow, rows));
   }
 
   private <T> List<T> list(Class<T> type, ApiPath path) {
@@ -396,6 +414,7 @@ final class DoctorCommand {
   /// Has every node test its network.
   private List<Finding> probes() {
     var probes = new ProbeFindings(list(Node.class, ApiPath.of("nodes")), reports());
+    clockSkews = probes.clockSkews();
     var published =
         list(IngressPort.class, INGRESS).stream()
             .filter(port -> !port.onLoopbackOnly())

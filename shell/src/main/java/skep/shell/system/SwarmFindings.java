@@ -1,5 +1,7 @@
 package skep.shell.system;
 
+import java.util.Optional;
+import java.util.Map;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -90,32 +92,57 @@ public final class SwarmFindings {
   }
 
   /// @param here this machine's clock when `status` came
-  public static List<Finding> clocks(SwarmStatus status, Instant here) {
+  /// @param nodes empty if they could not be listed
+  /// @param probed how far the clocks of nodes are ahead of the leader's, by their ids
+  public static List<Finding> clocks(
+      SwarmStatus status, Instant here, List<Node> nodes, Map<String, Duration> probed) {
     var findings = new ArrayList<Finding>();
+    var unmeasured = new ArrayList<String>();
     for (var manager : status.managers()) {
       manager
           .clockSkewMs()
           .map(Duration::ofMillis)
-          .filter(skew -> skew.abs().compareTo(WORTH_KNOWING) > 0)
-          .ifPresent(skew -> findings.add(clock(DoctorCheck.CLOCKS, manager.name(), skew)));
+          .ifPresentOrElse(
+              skew -> clock(DoctorCheck.CLOCKS, manager.name(), skew).ifPresent(findings::add),
+              () -> unmeasured.add(manager.name()));
     }
-    var own = Duration.between(status.now(), here);
-    if (own.abs().compareTo(WORTH_KNOWING) > 0) {
-      findings.add(clock(DoctorCheck.OWN_CLOCK, "this machine", own));
+    for (var node : nodes.stream().filter(node -> !isAmongManagers(node, status)).toList()) {
+      Optional.ofNullable(probed.get(node.id()))
+          .ifPresentOrElse(
+              skew -> clock(DoctorCheck.WORKER_CLOCKS, node.name(), skew).ifPresent(findings::add),
+              () -> unmeasured.add(node.name()));
     }
-    return findings.isEmpty()
-        ? List.of(Finding.ok(DoctorCheck.CLOCKS, "within a second of each other"))
-        : findings;
+    if (nodes.isEmpty()) {
+      unmeasured.add("the workers");
+    }
+    clock(DoctorCheck.OWN_CLOCK, "this machine", Duration.between(status.now(), here))
+        .ifPresent(findings::add);
+    var agree = "within a second of each other";
+    if (!unmeasured.isEmpty()) {
+      var others = findings.isEmpty() ? "; the others are " + agree : "";
+      findings.add(
+          Finding.unknown(
+              DoctorCheck.CLOCKS, "not measured on " + String.join(", ", unmeasured) + others));
+    }
+    return findings.isEmpty() ? List.of(Finding.ok(DoctorCheck.CLOCKS, agree)) : findings;
   }
 
-  private static Finding clock(DoctorCheck check, String name, Duration skew) {
+  private static boolean isAmongManagers(Node node, SwarmStatus status) {
+    return node.isManagerOrToBe()
+        && status.managers().stream().anyMatch(manager -> manager.name().equals(node.name()));
+  }
+
+  private static Optional<Finding> clock(DoctorCheck check, String name, Duration skew) {
+    if (skew.abs().compareTo(WORTH_KNOWING) <= 0) {
+      return Optional.empty();
+    }
     var found =
         "%s is %s %s"
             .formatted(name, QuorumText.age(skew.abs()), skew.isNegative() ? "behind" : "ahead");
     var fix = "on " + name + ": timedatectl set-ntp true";
-    return skew.abs().compareTo(MOST_SKEW) > 0
+    return Optional.of(skew.abs().compareTo(MOST_SKEW) > 0
         ? Finding.fail(check, found, fix)
-        : Finding.note(check, found, fix);
+        : Finding.note(check, found, fix));
   }
 
   /// The row for one entry of the list of problems.

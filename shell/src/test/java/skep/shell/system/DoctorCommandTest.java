@@ -1,5 +1,11 @@
 package skep.shell.system;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import skep.client.ProbeReport;
+import skep.client.Probe;
+import java.util.stream.IntStream;
+import java.util.Optional;
 import skep.base.Inodes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.groups.Tuple.tuple;
@@ -189,7 +195,7 @@ class DoctorCommandTest {
             swarm          ok        m1 is a part of it
             host           unknown   engine, disk and boot: run skep doctor on the host
             quorum         note      DEGRADED  2/3 managers, can lose 0
-            clocks         ok        within a second of each other
+            clocks         unknown   not measured on m3, n4; the others are within a second of each other
             certificates   unknown   no manager has told when its expires
             ingress        unknown   an election is under way
             nodes          FAIL      n4 is down: heartbeat failure
@@ -199,7 +205,7 @@ class DoctorCommandTest {
             sockets        note      proxy has the Docker Engine's socket on m1, n2: it controls the host and sees no swarm
             probes         unknown   the managers' skep is too old for this check
 
-            3 problems, 4 notes, 4 not checked
+            3 problems, 4 notes, 5 not checked
              X nodes: n4 is down: heartbeat failure
                  check that n4 is on and reachable, then run skep doctor there
              X manager: m3 does not take part
@@ -347,14 +353,43 @@ class DoctorCommandTest {
                 "on m2: let this host in to 7800/tcp" + HostFindings.READDRESS));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ok      | 2592000000 | clocks +FAIL +n4 is 30d ahead
+          ok      | -2000      | clocks +note +n4 is 2s behind
+          ok      | 3          | clocks +ok +within a second of each other
+          not run | too old    | clocks +unknown +not measured on n4; the others are within
+          """)
+  void a_worker_s_clock_is_ok_only_if_it_was_measured(String outcome, String detail, String row) {
+    var worker = Views.node("n4", "ready");
+    var clock = new Probe("clock", "", "", "", 0, 0).result(outcome, detail);
+    var api =
+        new FakeApi()
+            .on("GET /skep/probes", ModelJson.write(new ProbeReport(worker.id(), "", Optional.empty(), List.of(clock))));
+    IntStream.range(0, 20).forEach(_ -> api.on("GET /nodes", ModelJson.write(List.of(worker))));
+
+    assertThat(Run.of(swarm(api, 3, "[]"), "doctor").out().lines())
+        .filteredOn(line -> line.startsWith("clocks"))
+        .singleElement()
+        .asString()
+        .containsPattern(row);
+  }
+
   @Test
   void clocks_and_certificates_are_measured_against_the_managers() {
     var status = Views.status(3);
+    var nodes = List.of(Views.node("m1", "ready"));
 
-    assertThat(SwarmFindings.clocks(status, status.now().plus(Duration.ofSeconds(2))))
+    assertThat(SwarmFindings.clocks(status, status.now(), List.of(), Map.of()))
+        .extracting(Finding::grade)
+        .containsExactly(Grade.UNKNOWN);
+    assertThat(SwarmFindings.clocks(status, status.now().plus(Duration.ofSeconds(2)), nodes, Map.of()))
         .extracting(Finding::grade, Finding::found)
         .containsExactly(tuple(Grade.NOTE, "this machine is 2s ahead"));
-    assertThat(SwarmFindings.clocks(status, status.now().minus(Duration.ofSeconds(41))))
+    assertThat(SwarmFindings.clocks(status, status.now().minus(Duration.ofSeconds(41)), nodes, Map.of()))
         .extracting(Finding::grade, Finding::fix)
         .containsExactly(tuple(Grade.FAIL, "on this machine: timedatectl set-ntp true"));
     var expired = ModelJson.write(Views.expiring(status, Duration.ofDays(-1)));
