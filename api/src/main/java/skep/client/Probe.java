@@ -45,8 +45,8 @@ public record Probe(
   /// node reports it unasked, if it does.
   public static final String FORWARD = "forward";
 
-  /// The leader's reading of the node's clock. If it is ok, the detail has the milliseconds by which
-  /// that clock is ahead of the leader's.
+  /// The leader's reading of the node's clock. If it is ok, the detail has the milliseconds by
+  /// which that clock is ahead of the leader's.
   public static final String CLOCK = "clock";
 
   /// @param detail the error, for people; may be empty

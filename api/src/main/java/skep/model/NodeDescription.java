@@ -15,7 +15,8 @@ import java.util.TreeMap;
 ///   subnet (skep's field); empty when unknown
 /// @param dataPath how other nodes' overlay networks reach it (skep's field)
 /// @param heapBytes heap limit of its daemon (skep's field); absent from earlier versions
-/// @param fullDisk a directory of Docker or skep whose disk has little space or few inodes left (skep's field)
+/// @param fullDisk a directory of Docker or skep whose disk has little space or few inodes left
+///   (skep's field)
 /// @param devices paths below `/dev` (skep's field); empty when unknown. Earlier versions drop it,
 ///   so it does not raise the log's level
 /// @param skepVersion with the commit, for people; absent from earlier versions, and while a
@@ -58,12 +59,32 @@ public record NodeDescription(
 
   /// Without shortages.
   public NodeDescription(
-      String hostname, Platform platform, Resources resources, EngineDescription engine,
-      Optional<TlsInfo> tlsInfo, int level, List<String> addresses, Optional<DataPath> dataPath,
-      Optional<Long> heapBytes, Optional<String> fullDisk, List<String> devices,
+      String hostname,
+      Platform platform,
+      Resources resources,
+      EngineDescription engine,
+      Optional<TlsInfo> tlsInfo,
+      int level,
+      List<String> addresses,
+      Optional<DataPath> dataPath,
+      Optional<Long> heapBytes,
+      Optional<String> fullDisk,
+      List<String> devices,
       Optional<String> skepVersion) {
-    this(hostname, platform, resources, engine, tlsInfo, level, addresses, dataPath, heapBytes,
-        fullDisk, devices, skepVersion, List.of());
+    this(
+        hostname,
+        platform,
+        resources,
+        engine,
+        tlsInfo,
+        level,
+        addresses,
+        dataPath,
+        heapBytes,
+        fullDisk,
+        devices,
+        skepVersion,
+        List.of());
   }
 
   /// Without its version of skep.

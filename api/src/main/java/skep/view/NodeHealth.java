@@ -1,9 +1,9 @@
 package skep.view;
 
-import java.util.stream.Stream;
-import java.util.List;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.ManagerStatus;
@@ -120,8 +120,8 @@ public record NodeHealth(Node node, String role, int running, int others) {
         : isReady() && resourceProblems(node).isEmpty() ? Tone.GOOD : Tone.WARNING;
   }
 
-  /// Why the node is not ready, why a manager has no vote, or what its host is short of; empty without a
-  /// reason.
+  /// Why the node is not ready, why a manager has no vote, or what its host is short of; empty
+  /// without a reason.
   public String reason() {
     return isReady() || node.status().message().isEmpty()
         ? node.managerStatus()

@@ -78,7 +78,8 @@ final class ResourceProblems {
               "`sudo dmesg` shows why; repair the file system, and reboot");
       case PROCESS_IDS -> shortOf(use, "process ids", FIND_THREADS + "the sysctl kernel.pid_max");
       case THREADS -> shortOf(use, "threads", FIND_THREADS + "the sysctl kernel.threads-max");
-      case DAEMON_THREADS -> shortOf(use, "threads for skep's daemon", "raise TasksMax" + EDIT_UNIT);
+      case DAEMON_THREADS ->
+          shortOf(use, "threads for skep's daemon", "raise TasksMax" + EDIT_UNIT);
       case OPEN_FILES -> shortOf(use, "open files", "raise the sysctl fs.file-max");
       case DAEMON_FILES ->
           shortOf(use, "open files for skep's daemon", "raise LimitNOFILE" + EDIT_UNIT);

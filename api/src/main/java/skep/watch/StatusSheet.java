@@ -112,7 +112,8 @@ final class StatusSheet {
       case PORT, PROXY -> Optional.of(StatusTopic.URL);
       case CERTIFICATE -> Optional.of(StatusTopic.CERTIFICATE);
       case DATA -> Optional.of(StatusTopic.DATA);
-      case SERVICE, NODE, MANAGER, DISK, RESOURCE, NETWORK, IMAGE, SWARM -> Optional.of(StatusTopic.HEALTH);
+      case SERVICE, NODE, MANAGER, DISK, RESOURCE, NETWORK, IMAGE, SWARM ->
+          Optional.of(StatusTopic.HEALTH);
     };
   }
 

@@ -60,8 +60,8 @@ public record DiskBudget(long totalBytes, long freeBytes, long rootBytes, Inodes
   }
 
   /// How many more bytes may be written; negative if so many should be freed. Evidence may use
-  /// root's blocks, because services fail just when the others are used up. It is also negative
-  /// if the reserve of inodes is in use.
+  /// root's blocks, because services fail just when the others are used up. It is also negative if
+  /// the reserve of inodes is in use.
   public long spareBytes(DiskUse use) {
     long bytes = freeBytes + (use == DiskUse.EVIDENCE ? rootBytes : 0) - reserveBytes(use);
     long spareInodes = inodes.free() - reserveInodes(use);

@@ -1,17 +1,17 @@
 package skep.base;
 
-import static org.assertj.core.api.Assertions.withinPercentage;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 import skep.base.DiskBudget.DiskUse;
 
 class DiskBudgetTest {
@@ -80,7 +80,8 @@ class DiskBudgetTest {
     var total = Subprocess.of("stat", "-f", "-c", "%c", directory.toString()).run().stdout();
 
     // The total of XFS and ZFS follows the free space.
-    assertThat(Inodes.of(directory).total()).isCloseTo(Long.parseLong(total.strip()), withinPercentage(10));
+    assertThat(Inodes.of(directory).total())
+        .isCloseTo(Long.parseLong(total.strip()), withinPercentage(10));
     assertThat(Inodes.of(directory.resolve("missing"))).isEqualTo(Inodes.UNLIMITED);
   }
 }

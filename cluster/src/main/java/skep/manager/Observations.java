@@ -104,7 +104,9 @@ final class Observations {
             reported.fullDisk().map(Limits::shortened),
             List.of(),
             reported.skepVersion().map(Limits::shortened),
-            ModelJson.bytes(reported.shortages()).length <= SHORTAGE_BYTES_MAX ? reported.shortages() : List.of());
+            ModelJson.bytes(reported.shortages()).length <= SHORTAGE_BYTES_MAX
+                ? reported.shortages()
+                : List.of());
   }
 
   /// Limits texts to a readable length, and times to a range that arithmetic cannot overflow.

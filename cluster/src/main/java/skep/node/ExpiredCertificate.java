@@ -1,8 +1,8 @@
 package skep.node;
 
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -18,10 +18,11 @@ final class ExpiredCertificate {
 
   private ExpiredCertificate() {}
 
-  /// Asks all managers at once for the time, and blocks until they respond or time out. They are not
-  /// authenticated, since their certificates seem expired too, so the result is only a message.
+  /// Asks all managers at once for the time, and blocks until they respond or time out. They are
+  /// not authenticated, since their certificates seem expired too, so the result is only a message.
   static String reason(List<String> managers, InstantSource clock) {
-    try (var client = new JoinClient(SwarmTls.fetchingRoot(), Duration.ofSeconds(RESPONSE_SECONDS))) {
+    try (var client =
+        new JoinClient(SwarmTls.fetchingRoot(), Duration.ofSeconds(RESPONSE_SECONDS))) {
       var responses =
           managers.stream()
               .map(
@@ -42,7 +43,8 @@ final class ExpiredCertificate {
           .orElseGet(
               () ->
                   "%s If this host's clock (%s) is wrong, set it and restart skep instead."
-                      .formatted(SwarmTexts.EXPIRED, clock.instant().truncatedTo(ChronoUnit.SECONDS)));
+                      .formatted(
+                          SwarmTexts.EXPIRED, clock.instant().truncatedTo(ChronoUnit.SECONDS)));
     }
   }
 }

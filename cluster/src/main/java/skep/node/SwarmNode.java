@@ -1,6 +1,5 @@
 package skep.node;
 
-import skep.base.Inodes;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -23,6 +22,7 @@ import skep.api.NodeControl.RecoveryControl;
 import skep.api.SwarmTexts;
 import skep.api.server.SwarmApi;
 import skep.base.Failures;
+import skep.base.Inodes;
 import skep.ca.SwarmTls;
 import skep.client.DaemonInfo.Peer;
 import skep.client.DryRun;

@@ -1,6 +1,5 @@
 package skep.transfer;
 
-import skep.base.Inodes;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -14,6 +13,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import skep.base.Closeables;
 import skep.base.Failures;
+import skep.base.Inodes;
 import skep.client.ApiException;
 import skep.client.DaemonDialer;
 import skep.client.StreamConnection;

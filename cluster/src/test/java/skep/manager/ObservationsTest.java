@@ -1,10 +1,9 @@
 package skep.manager;
 
-import skep.model.ResourceUse.ResourceKind;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +12,7 @@ import skep.model.Feature;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
+import skep.model.ResourceUse.ResourceKind;
 import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;

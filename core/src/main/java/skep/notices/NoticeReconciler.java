@@ -190,7 +190,8 @@ public final class NoticeReconciler {
           case VOLUME, BACKUP, DATA, SWARM -> "";
         };
     boolean hasFix =
-        List.of(ProblemKind.DISK_FULL, ProblemKind.RESOURCE_SHORT, ProblemKind.IMAGE_LOST).contains(problem.kind());
+        List.of(ProblemKind.DISK_FULL, ProblemKind.RESOURCE_SHORT, ProblemKind.IMAGE_LOST)
+            .contains(problem.kind());
     var text = noun + problem.text() + (hasFix ? ": " + problem.fix() : "");
     event.ifPresentOrElse(word -> compare(about, word, text), () -> keep(about));
     if (DOWN.equals(troubles.get(about.key()))

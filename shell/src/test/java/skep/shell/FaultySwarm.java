@@ -1,6 +1,5 @@
 package skep.shell;
 
-import skep.model.ResourceUse.ResourceKind;
 import static skep.shell.Views.NOW;
 
 import java.time.Duration;
@@ -27,6 +26,7 @@ import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.NodeDescription;
 import skep.model.OomKills;
+import skep.model.ResourceUse.ResourceKind;
 import skep.model.ScheduleStatus;
 import skep.model.ScheduleStatus.RunState;
 import skep.model.Service;

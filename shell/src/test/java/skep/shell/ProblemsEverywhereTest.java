@@ -1,6 +1,5 @@
 package skep.shell;
 
-import skep.model.ResourceUse.ResourceKind;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static skep.shell.Views.NOW;
@@ -18,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import skep.client.DataWarning;
 import skep.client.NetworkProblem;
 import skep.client.RouteInfo;
+import skep.model.ResourceUse.ResourceKind;
 import skep.model.ScheduleStatus.RunState;
 import skep.model.Service.UpdateStatus;
 import skep.model.Task.TaskState;
@@ -124,9 +124,30 @@ final class ProblemsEverywhereTest {
             "skep node df",
             "disk-full",
             false),
-        new Fault("disk has no inodes", s -> s.fullDisk().shortOf(ResourceKind.INODES, "/data"), Tone.BAD, "short of inodes at /data", "du --inodes", "disk-full", false),
-        new Fault("disk is read-only", s -> s.shortOf(ResourceKind.READ_ONLY_DISK, "/data"), Tone.BAD, "read-only disk at /data", "dmesg", "failing", false),
-        new Fault("conntrack table is full", s -> s.shortOf(ResourceKind.CONNTRACK, ""), Tone.BAD, "short of conntrack entries", "nf_conntrack_max", "failing", false),
+        new Fault(
+            "disk has no inodes",
+            s -> s.fullDisk().shortOf(ResourceKind.INODES, "/data"),
+            Tone.BAD,
+            "short of inodes at /data",
+            "du --inodes",
+            "disk-full",
+            false),
+        new Fault(
+            "disk is read-only",
+            s -> s.shortOf(ResourceKind.READ_ONLY_DISK, "/data"),
+            Tone.BAD,
+            "read-only disk at /data",
+            "dmesg",
+            "failing",
+            false),
+        new Fault(
+            "conntrack table is full",
+            s -> s.shortOf(ResourceKind.CONNTRACK, ""),
+            Tone.BAD,
+            "short of conntrack entries",
+            "nf_conntrack_max",
+            "failing",
+            false),
         error(
             "task crashes", s -> s.task(TaskState.FAILED, EXIT_1), "exits with 1", LOGS, "failing"),
         error(

@@ -55,7 +55,11 @@ public final class Views {
           """
           {"ID":"r%1$d","Hostname":"m%1$d","Addr":"","Role":"voter","Voter":true,"Reachable":%2$s,"Leader":%3$s%4$s}\
           """
-              .formatted(number, number <= reachable, number == 1, number <= reachable ? ",\"ClockSkewMs\":0" : ""));
+              .formatted(
+                  number,
+                  number <= reachable,
+                  number == 1,
+                  number <= reachable ? ",\"ClockSkewMs\":0" : ""));
     }
     var state = reachable == 3 ? "HEALTHY" : reachable == 2 ? "DEGRADED" : "NO QUORUM";
     return ModelJson.read(

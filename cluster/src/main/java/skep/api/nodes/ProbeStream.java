@@ -1,9 +1,7 @@
 package skep.api.nodes;
 
-import skep.client.Probe.Result;
-import java.util.stream.Stream;
-import java.time.InstantSource;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -12,11 +10,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import skep.api.ApiResponse;
 import skep.api.ApiResponse.LineSource;
 import skep.api.ManagerAccess;
 import skep.api.NodeRequests;
 import skep.client.ApiException.ErrorBody;
+import skep.client.Probe.Result;
 import skep.client.ProbeReport;
 import skep.model.ModelJson;
 

@@ -1,12 +1,8 @@
 package skep.data.copier;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import skep.base.AtomicFile;
 import skep.base.DiskBudget;
 import skep.base.DiskBudget.DiskUse;

@@ -1,10 +1,5 @@
 package skep.engine.docker;
 
-import skep.engine.Engine.EngineException;
-import skep.model.ResourceUse.ResourceKind;
-import skep.model.ResourceUse;
-import skep.model.NodeDescription;
-import skep.base.Inodes;
 import com.github.dockerjava.api.model.Info;
 import com.github.dockerjava.core.DockerClientConfig;
 import io.avaje.jsonb.Json;
@@ -20,12 +15,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import skep.base.Failures;
+import skep.base.Inodes;
 import skep.client.NodeDisks;
 import skep.client.NodeDisks.DiskSpace;
 import skep.client.NodeDisks.EngineUsage;
+import skep.engine.Engine.EngineException;
 import skep.engine.EngineDisks;
 import skep.model.Fields;
 import skep.model.Limits;
+import skep.model.NodeDescription;
+import skep.model.ResourceUse;
+import skep.model.ResourceUse.ResourceKind;
 
 /// The disks of a Docker Engine on this host.
 final class DockerDisks implements EngineDisks {
@@ -73,7 +73,9 @@ final class DockerDisks implements EngineDisks {
     full = found;
     var shortages = resources.check(directories);
     var withoutInodes =
-        shortages.stream().filter(use -> use.kind() == ResourceKind.INODES).map(ResourceUse::directory);
+        shortages.stream()
+            .filter(use -> use.kind() == ResourceKind.INODES)
+            .map(ResourceUse::directory);
     return node.withFullDisk(Stream.concat(found.stream(), withoutInodes).findFirst())
         .withShortages(shortages);
   }
@@ -93,7 +95,12 @@ final class DockerDisks implements EngineDisks {
     var file = directory.toFile();
     var inodes = Inodes.of(directory);
     return Optional.of(
-            new DiskSpace(directory.toString(), file.getTotalSpace(), file.getUsableSpace(), inodes.total(), inodes.free()))
+            new DiskSpace(
+                directory.toString(),
+                file.getTotalSpace(),
+                file.getUsableSpace(),
+                inodes.total(),
+                inodes.free()))
         .filter(disk -> disk.size() > 0);
   }
 

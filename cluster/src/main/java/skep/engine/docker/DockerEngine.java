@@ -199,7 +199,8 @@ public final class DockerEngine implements Engine, AutoCloseable {
         () -> {
           var info = client.infoCmd().exec();
           node =
-              disks.check(info, DockerResponses.description(info))
+              disks
+                  .check(info, DockerResponses.description(info))
                   .withDevices(isShared ? List.of() : HostDevices.list(Path.of("/dev")));
           logRotation = LogRotation.of(Path.of("/"), Fields.text(info.getLoggingDriver()));
           firstUserId = DockerResponses.firstUserId(info);

@@ -1,8 +1,8 @@
 package skep.engine.docker;
 
-import java.io.BufferedInputStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -149,7 +149,8 @@ final class HostResources {
   private static boolean isProxy(Path process) {
     try {
       return Character.isDigit(process.getFileName().toString().charAt(0))
-          && find(text(process.resolve("status")), "(?s)^Name:\tjava$.*^NSpid:\t(\\d+)$").isPresent()
+          && find(text(process.resolve("status")), "(?s)^Name:\tjava$.*^NSpid:\t(\\d+)$")
+              .isPresent()
           && text(process.resolve("cmdline")).contains("\0skep.Main\0__proxy\0");
     } catch (IOException _) {
       return false;

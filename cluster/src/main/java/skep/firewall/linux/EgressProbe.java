@@ -1,6 +1,5 @@
 package skep.firewall.linux;
 
-import skep.firewall.rules.ForwardPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +9,7 @@ import skep.base.ProcessResult;
 import skep.base.Subprocess;
 import skep.client.Probe;
 import skep.client.Probe.Result;
+import skep.firewall.rules.ForwardPolicy;
 import skep.firewall.rules.Masquerading;
 
 /// Checks that containers have a way out, from the kernel's rules at the time of its creation: skep

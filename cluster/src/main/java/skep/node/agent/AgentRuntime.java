@@ -1,6 +1,5 @@
 package skep.node.agent;
 
-import skep.api.nodes.ClockProbe;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -23,6 +22,7 @@ import skep.agent.AgentListener;
 import skep.agent.Ingress;
 import skep.api.ApiResponse;
 import skep.api.http.ReverseCallClient;
+import skep.api.nodes.ClockProbe;
 import skep.api.nodes.ProbeStream;
 import skep.api.server.SwarmApi;
 import skep.ca.SwarmTls;

@@ -36,7 +36,8 @@ final class NodeProbes {
     var missing =
         NodeCopier.missingPrograms().stream()
             .map(name -> new Probe(Probe.PROGRAM, "", name, "", 0, 0).result(Result.FAILED, ""));
-    List<Result> results = Stream.concat(Stream.concat(asked, missing), egress.forwardPolicy().stream()).toList();
+    List<Result> results =
+        Stream.concat(Stream.concat(asked, missing), egress.forwardPolicy().stream()).toList();
     var report = new ProbeReport("", "", firewall(means.ingress().firewall()), results);
     return ApiResponse.rawJson(200, ModelJson.write(report));
   }

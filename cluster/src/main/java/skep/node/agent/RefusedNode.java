@@ -1,7 +1,7 @@
 package skep.node.agent;
 
-import java.lang.System.Logger.Level;
 import java.io.EOFException;
+import java.lang.System.Logger.Level;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.time.InstantSource;

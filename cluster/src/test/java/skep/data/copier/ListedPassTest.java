@@ -1,7 +1,5 @@
 package skep.data.copier;
 
-import skep.base.Inodes;
-import skep.base.DiskBudget;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,6 +24,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import skep.base.DiskBudget;
+import skep.base.Inodes;
 import skep.data.copier.ChildProcess.Guard;
 import skep.data.copier.CopierCalls.LocalVolume;
 import skep.data.copier.WatchedVolumes.WatchSettings;

@@ -17,7 +17,8 @@ class ForwardPolicyTest {
   })
   void only_the_nftables_backend_is_overridden(
       String table, String policy, String rule, ForwardPolicy expected) {
-    assertThat(ForwardPolicy.of("table ip " + table + " {\n}", "-P FORWARD " + policy + "\n" + rule))
+    assertThat(
+            ForwardPolicy.of("table ip " + table + " {\n}", "-P FORWARD " + policy + "\n" + rule))
         .isEqualTo(expected);
   }
 }

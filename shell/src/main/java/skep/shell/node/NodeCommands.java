@@ -1,6 +1,5 @@
 package skep.shell.node;
 
-import skep.model.ModelJson;
 import static skep.shell.kit.Command.Option.flag;
 import static skep.shell.kit.Command.Option.many;
 import static skep.shell.kit.Command.Option.value;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import skep.client.ApiPath;
+import skep.model.ModelJson;
 import skep.model.Node;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;

@@ -1,9 +1,9 @@
 package skep.shell.node;
 
-import java.util.stream.Stream;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import skep.client.ApiPath;
 import skep.client.NodeDisks;
 import skep.client.NodeDisks.DiskSpace;

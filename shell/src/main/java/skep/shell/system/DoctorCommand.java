@@ -1,13 +1,12 @@
 package skep.shell.system;
 
-import java.time.Instant;
-import skep.base.Inodes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import skep.base.Failures;
+import skep.base.Inodes;
 import skep.base.ProcessDirectory;
 import skep.client.ApiClient;
 import skep.client.ApiException;

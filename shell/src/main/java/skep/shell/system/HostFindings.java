@@ -1,11 +1,11 @@
 package skep.shell.system;
 
-import skep.view.NodeHealth;
-import skep.model.ResourceUse.ResourceKind;
-import skep.base.Inodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import skep.base.Inodes;
+import skep.model.ResourceUse.ResourceKind;
+import skep.view.NodeHealth;
 
 /// Problems of the machine that a daemon runs on. Pure.
 public final class HostFindings {

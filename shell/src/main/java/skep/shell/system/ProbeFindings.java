@@ -1,14 +1,14 @@
 package skep.shell.system;
 
-import static java.util.stream.Collectors.toMap;
-import java.time.Duration;
-import java.util.Map;
 import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toMap;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -203,14 +203,17 @@ final class ProbeFindings {
 
   private Finding forwardPolicy(Run run) {
     var name = run.node().name();
-    var found = "the FORWARD policy of iptables drops %s that Docker's nftables backend accepts on %s";
+    var found =
+        "the FORWARD policy of iptables drops %s that Docker's nftables backend accepts on %s";
     return run.result().outcome().equals(Result.SOME_FORWARDING)
         ? Finding.note(
             DoctorCheck.FIREWALL,
             found.formatted("packets that your own rules do not allow but", name),
             allowForwarding(name))
         : Finding.fail(
-            DoctorCheck.FIREWALL, found.formatted("the containers' packets", name), allowForwarding(name));
+            DoctorCheck.FIREWALL,
+            found.formatted("the containers' packets", name),
+            allowForwarding(name));
   }
 
   private String allowForwarding(String node) {

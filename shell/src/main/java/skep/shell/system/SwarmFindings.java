@@ -1,11 +1,11 @@
 package skep.shell.system;
 
-import java.util.Optional;
-import java.util.Map;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.client.DaemonInfo;
@@ -140,9 +140,10 @@ public final class SwarmFindings {
         "%s is %s %s"
             .formatted(name, QuorumText.age(skew.abs()), skew.isNegative() ? "behind" : "ahead");
     var fix = "on " + name + ": timedatectl set-ntp true";
-    return Optional.of(skew.abs().compareTo(MOST_SKEW) > 0
-        ? Finding.fail(check, found, fix)
-        : Finding.note(check, found, fix));
+    return Optional.of(
+        skew.abs().compareTo(MOST_SKEW) > 0
+            ? Finding.fail(check, found, fix)
+            : Finding.note(check, found, fix));
   }
 
   /// The row for one entry of the list of problems.

@@ -1,12 +1,5 @@
 package skep.shell.system;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import skep.client.ProbeReport;
-import skep.client.Probe;
-import java.util.stream.IntStream;
-import java.util.Optional;
-import skep.base.Inodes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.groups.Tuple.tuple;
 
@@ -16,11 +9,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import skep.base.Inodes;
 import skep.client.ApiClient;
 import skep.client.ApiPath;
 import skep.client.IngressPort;
+import skep.client.Probe;
+import skep.client.ProbeReport;
 import skep.model.ModelJson;
 import skep.shell.FakeApi;
 import skep.shell.Run;
@@ -368,7 +368,10 @@ class DoctorCommandTest {
     var clock = new Probe("clock", "", "", "", 0, 0).result(outcome, detail);
     var api =
         new FakeApi()
-            .on("GET /skep/probes", ModelJson.write(new ProbeReport(worker.id(), "", Optional.empty(), List.of(clock))));
+            .on(
+                "GET /skep/probes",
+                ModelJson.write(
+                    new ProbeReport(worker.id(), "", Optional.empty(), List.of(clock))));
     IntStream.range(0, 20).forEach(_ -> api.on("GET /nodes", ModelJson.write(List.of(worker))));
 
     assertThat(Run.of(swarm(api, 3, "[]"), "doctor").out().lines())
@@ -386,10 +389,13 @@ class DoctorCommandTest {
     assertThat(SwarmFindings.clocks(status, status.now(), List.of(), Map.of()))
         .extracting(Finding::grade)
         .containsExactly(Grade.UNKNOWN);
-    assertThat(SwarmFindings.clocks(status, status.now().plus(Duration.ofSeconds(2)), nodes, Map.of()))
+    assertThat(
+            SwarmFindings.clocks(status, status.now().plus(Duration.ofSeconds(2)), nodes, Map.of()))
         .extracting(Finding::grade, Finding::found)
         .containsExactly(tuple(Grade.NOTE, "this machine is 2s ahead"));
-    assertThat(SwarmFindings.clocks(status, status.now().minus(Duration.ofSeconds(41)), nodes, Map.of()))
+    assertThat(
+            SwarmFindings.clocks(
+                status, status.now().minus(Duration.ofSeconds(41)), nodes, Map.of()))
         .extracting(Finding::grade, Finding::fix)
         .containsExactly(tuple(Grade.FAIL, "on this machine: timedatectl set-ntp true"));
     var expired = ModelJson.write(Views.expiring(status, Duration.ofDays(-1)));

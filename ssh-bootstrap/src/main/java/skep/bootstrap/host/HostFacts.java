@@ -70,7 +70,13 @@ public record HostFacts(
   /// @param state free below /var/lib/skep
   /// @param temporary free below /tmp
   /// @param freeInodes by directory; absent if its disk has no fixed number
-  public record Resources(int cpus, long memory, long programs, long state, long temporary, SortedMap<String, Long> freeInodes) {}
+  public record Resources(
+      int cpus,
+      long memory,
+      long programs,
+      long state,
+      long temporary,
+      SortedMap<String, Long> freeInodes) {}
 
   /// @param sudo how the user becomes root
   public record Login(String user, Sudo sudo) {}

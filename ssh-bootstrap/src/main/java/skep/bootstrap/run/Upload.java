@@ -60,7 +60,9 @@ public final class Upload {
       throw new HostException(
           Reason.FAILED,
           "it could not be installed: " + outcome.complaint(),
-          outcome.err().contains("No space") ? "see `df -h /opt`, and `df -i /opt` for its inodes" : "");
+          outcome.err().contains("No space")
+              ? "see `df -h /opt`, and `df -i /opt` for its inodes"
+              : "");
     }
   }
 

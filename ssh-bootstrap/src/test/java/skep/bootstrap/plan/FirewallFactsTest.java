@@ -38,7 +38,8 @@ class FirewallFactsTest {
       throws IOException, InterruptedException, HostException {
     var rules = Files.writeString(root.resolve("input"), inputChain);
     var script =
-        "ufw() { :; }; nft() { grep -q \"^$2 $3 $4$\" '%1$s'; }; iptables() { cat '%1$s'; }; as_root() { \"$@\"; }\n".formatted(rules)
+        "ufw() { :; }; nft() { grep -q \"^$2 $3 $4$\" '%1$s'; }; iptables() { cat '%1$s'; }; as_root() { \"$@\"; }\n"
+                .formatted(rules)
             + FactsScript.resource("firewall-facts.sh").replaceAll("/(etc|proc)/", root + "/");
     var output = Subprocess.of("/bin/sh", "-s").input(script).run().requireExit().stdout();
     var facts = FactsScript.read(output + otherFacts + "\nend=yes\n", Instant.EPOCH, Instant.EPOCH);
@@ -88,7 +89,8 @@ class FirewallFactsTest {
   })
   void a_forward_policy_that_overrides_the_nftables_backend_is_named(String rules, String grade)
       throws Exception {
-    Files.writeString(Files.createDirectory(root.resolve("ufw")).resolve("ufw.conf"), "ENABLED=yes");
+    Files.writeString(
+        Files.createDirectory(root.resolve("ufw")).resolve("ufw.conf"), "ENABLED=yes");
 
     assertThat(
             plan(rules.replace(';', '\n') + "\n", "").notes().stream()

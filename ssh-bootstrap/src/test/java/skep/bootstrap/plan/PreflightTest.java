@@ -188,7 +188,14 @@ class PreflightTest {
     var disks = Reports.facts("inodes./var/lib/docker=0 inodes./tmp= inodes./opt/skep=1000");
 
     assertThat(
-            faults(facts -> with(facts, facts.login(), disks.resources(), facts.clockOffset(), facts.docker())))
+            faults(
+                facts ->
+                    with(
+                        facts,
+                        facts.login(),
+                        disks.resources(),
+                        facts.clockOffset(),
+                        facts.docker())))
         .filteredOn(fault -> fault.contains("inodes"))
         .singleElement()
         .asString()

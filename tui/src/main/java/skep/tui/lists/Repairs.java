@@ -81,7 +81,9 @@ public final class Repairs {
       case NODE_SILENT -> "wait until it reports or counts as down";
       case ROLE_CHANGE_STUCK -> "see `skep swarm status`";
       case DISK_FULL ->
-          problem.fix().equals(NodeHealth.FREE_DISK) ? "`skep node df` shows what else fills the disk" : problem.fix();
+          problem.fix().equals(NodeHealth.FREE_DISK)
+              ? "`skep node df` shows what else fills the disk"
+              : problem.fix();
       case MANAGER_UNREACHABLE, MANAGER_CERTIFICATE -> "run `skep doctor` on " + name;
       case PROXY_FAILING, NETWORK_FAILING ->
           "fix this on %s; its daemon keeps trying".formatted(name);
