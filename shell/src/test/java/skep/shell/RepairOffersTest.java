@@ -83,6 +83,10 @@ final class RepairOffersTest {
         "data path address is gone",
         new ByHand("only the user knows the right address", "skep swarm readdress"));
     keys("disk is full", "i1y", "image prune", "remove unused images");
+    keys("disk has no inodes", "i1y", "image prune", "remove unused images");
+    REMEDIES.put("disk is read-only", new ByHand("it needs root on the host", "sudo dmesg"));
+    REMEDIES.put(
+        "conntrack table is full", new ByHand("it needs root on the host", "raise the sysctl"));
     keys("task crashes", "i1y", AGAIN, "does not try again by itself");
     keys("image is missing", "i1web:2\n", "service update --detach web --image web:2", "--image");
     keys("update crashes", "by", ROLLBACK, "nginx:1.27 -> nginx:1.26");

@@ -49,6 +49,7 @@ final class DoctorCheckTest {
             "firewall",
             "ports",
             "backends",
+            "clocks",
             "paths",
             "names",
             "published",
