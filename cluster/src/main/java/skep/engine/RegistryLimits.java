@@ -18,7 +18,9 @@ public final class RegistryLimits {
   public static final List<Duration> RETRY_DELAYS =
       List.of(Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(4));
 
-  private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(3);
+  /// For a registry that has just timed out, and for the restart of a failed task.
+  public static final Duration SHORT_TIMEOUT = Duration.ofSeconds(3);
+
   private static final Duration OUTAGE = Duration.ofMinutes(1);
 
   /// The Engine itself gives up on a silent host after 15 s.

@@ -270,7 +270,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
     if (supply.isPresent()) {
       return supply.get().provide(image, progress);
     }
-    return asyncRun(() -> images.pull(task.spec().containerSpec(), progress));
+    return asyncRun(() -> images.pull(task.spec().containerSpec(), task.attempt() > 0, progress));
   }
 
   @Override

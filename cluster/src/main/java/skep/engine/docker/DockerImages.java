@@ -37,9 +37,9 @@ import skep.model.Fields;
 import skep.model.TaskImage;
 import skep.text.ImageName;
 
-/// The images of tasks. One that is named by a digest is pulled only if it is absent. A tag may
-/// have moved, so it is pulled for each task; if that fails, the cached image is used and the
-/// container's labels say why. Calls block; any thread may make them.
+/// The images of tasks. One that is named by a digest is pulled only if it is absent, whatever the
+/// pull policy. A tag may have moved, so it is pulled for each task; if that fails, the cached
+/// image is used and the container's labels say why. Calls block; any thread may make them.
 final class DockerImages {
   private static final Duration CHECK_PERIOD = Duration.ofMillis(250);
 
@@ -76,17 +76,20 @@ final class DockerImages {
   }
 
   /// See {@link skep.engine.Engine#pull}.
-  void pull(ContainerSpec container, Consumer<String> progress) {
-    pullOnce(container, progress);
+  ///
+  /// @param isRestart whether the task replaces one that has failed, so that its service is waiting
+  void pull(ContainerSpec container, boolean isRestart, Consumer<String> progress) {
+    pullOnce(container, isRestart, progress);
     if (supply.get().filter(node -> node.discardIfDamaged(container.image())).isPresent()) {
-      pullOnce(container, progress);
+      pullOnce(container, isRestart, progress);
     }
   }
 
-  private void pullOnce(ContainerSpec container, Consumer<String> progress) {
+  private void pullOnce(ContainerSpec container, boolean isRestart, Consumer<String> progress) {
     var image = container.image();
     var policy = container.options().get(ContainerOption.PULL_POLICY).text();
-    var cached = policy.equals("always") ? Optional.<InspectImageResponse>empty() : inspect(image);
+    var cached = inspect(image);
+    boolean refreshes = policy.isEmpty() || policy.equals("always");
     if (cached.isEmpty() && policy.equals("never")) {
       throw EngineException.refused(
           "image %s is not on this node, and the pull policy is never".formatted(image));
@@ -95,8 +98,9 @@ final class DockerImages {
     try {
       if (cached.isEmpty()) {
         await(pulling(container, progress).done());
-      } else if (policy.isEmpty() && mayHaveMoved(image, cached.get())) {
-        error = refresh(image, pulling(container, progress));
+      } else if (refreshes && mayHaveMoved(image, cached.get())) {
+        var timeout = isRestart ? RegistryLimits.SHORT_TIMEOUT : limits.timeout(image);
+        error = refresh(image, pulling(container, progress), timeout);
         if (error.filter(why -> isLocalBuild(image, why)).isPresent()) {
           builtHere.add(Fields.text(cached.get().getId()));
           error = Optional.empty();
@@ -163,8 +167,8 @@ final class DockerImages {
   /// Waits for the pull of a cached tag, but only for a limited time until the registry responds.
   ///
   /// @return why the cached image must do; empty if the tag is current now
-  private Optional<String> refresh(String image, DockerPull pull) throws InterruptedException {
-    var timeout = limits.timeout(image);
+  private Optional<String> refresh(String image, DockerPull pull, Duration timeout)
+      throws InterruptedException {
     long start = System.nanoTime();
     String error;
     try {

@@ -3,9 +3,11 @@ package skep.engine.docker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.github.dockerjava.core.DockerClientImpl;
 import com.sun.net.httpserver.HttpExchange;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -14,11 +16,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import skep.engine.RegistryLimits;
+import skep.model.ContainerOption;
 import skep.model.ContainerSpec;
 import skep.model.ModelJson;
+import skep.text.Value;
 
 /// Pulls from an Engine whose responses the test writes, with a clock that the test moves.
 class DockerImagesTest {
@@ -32,9 +40,7 @@ class DockerImagesTest {
     var requests = new LinkedBlockingQueue<HttpExchange>();
     try (var engine = MockEngine.of(Map.of())) {
       engine.server().createContext("/images/create", requests::add);
-      var config = new EngineConfig(engine.config());
-      var client = DockerClientImpl.getInstance(config, new EngineHttp(config, Optional.empty()));
-      var images = new DockerImages(client, config, THREADS, Optional::empty, clock::get);
+      var images = images(engine);
       var ofLarge = new LinkedBlockingQueue<String>();
       var ofQueued = new LinkedBlockingQueue<String>();
       var large = pull(images, "r.test/large:1", ofLarge::add);
@@ -70,10 +76,74 @@ class DockerImagesTest {
     }
   }
 
+  /// Each pull fails, as with a registry that is down or a login that has expired.
+  @ParameterizedTest
+  @CsvSource({
+    "r.test/app:1@sha256:01, always, true, 0, runs",
+    "r.test/app:1@sha256:01, '', true, 0, runs",
+    "r.test/app:1, always, true, 1, runs",
+    "r.test/app:1, '', true, 1, runs",
+    "r.test/app:1, missing, true, 0, runs",
+    "r.test/app:1@sha256:01, always, false, 1, rejected",
+    "r.test/app:1, never, false, 0, rejected"
+  })
+  void a_task_whose_image_is_on_the_node_needs_no_registry(
+      String image, String policy, boolean isCached, int pulls, String outcome) throws Exception {
+    var requests = new AtomicInteger();
+    try (var engine = MockEngine.of(Map.of("/_ping", "OK"))) {
+      engine.server().createContext("/images/r.test", it -> respond(it, isCached ? 200 : 404));
+      engine
+          .server()
+          .createContext(
+              "/images/create",
+              exchange -> {
+                requests.incrementAndGet();
+                respond(exchange, 500);
+              });
+      var spec =
+          ContainerSpec.ofImage(image)
+              .withOptions(
+                  policy.isEmpty()
+                      ? Value.nothing()
+                      : Value.nothing().with(ContainerOption.PULL_POLICY, policy));
+
+      var failure = catchThrowable(() -> images(engine).pull(spec, false, _ -> {}));
+
+      assertThat(failure == null ? "runs" : "rejected").isEqualTo(outcome);
+      assertThat(requests).hasValue(pulls);
+    }
+  }
+
+  @Test
+  void the_replacement_of_a_failed_task_waits_only_briefly_for_a_silent_registry()
+      throws Exception {
+    try (var engine = MockEngine.of(Map.of())) {
+      engine.server().createContext("/images/r.test", exchange -> respond(exchange, 200));
+      engine.server().createContext("/images/create", _ -> {});
+      var images = images(engine);
+      var spec = ContainerSpec.ofImage("r.test/app:1");
+
+      assertThat(CompletableFuture.runAsync(() -> images.pull(spec, true, _ -> {}), THREADS))
+          .succeedsWithin(RegistryLimits.TIMEOUT.minusSeconds(5));
+    }
+  }
+
+  private static void respond(HttpExchange exchange, int status) throws IOException {
+    exchange.sendResponseHeaders(status, 0);
+    exchange.getResponseBody().write("{\"Id\": \"sha256:02\"}".getBytes(UTF_8));
+    exchange.close();
+  }
+
+  private DockerImages images(MockEngine engine) {
+    var config = new EngineConfig(engine.config());
+    var client = DockerClientImpl.getInstance(config, new EngineHttp(config, Optional.empty()));
+    return new DockerImages(client, config, THREADS, Optional::empty, clock::get);
+  }
+
   private static CompletableFuture<Void> pull(
       DockerImages images, String image, Consumer<String> progress) {
     var spec = ModelJson.read(ContainerSpec.class, "{\"Image\": \"%s\"}".formatted(image));
-    return CompletableFuture.runAsync(() -> images.pull(spec, progress), THREADS);
+    return CompletableFuture.runAsync(() -> images.pull(spec, false, progress), THREADS);
   }
 
   private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {

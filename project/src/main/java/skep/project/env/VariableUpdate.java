@@ -1,18 +1,22 @@
 package skep.project.env;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.StackSpecs;
+import skep.model.Service;
 import skep.project.image.ImagePins;
 import skep.project.image.ImagePins.Resolve;
 import skep.project.image.RegistryImages;
+import skep.project.image.RunningDigests;
 import skep.project.kit.Exit;
 import skep.project.kit.ProjectContext;
 import skep.project.kit.UserError;
 import skep.project.kit.VersionConflicts;
 import skep.project.stack.StackWrite;
+import skep.project.stack.Stacks;
 
 /// Changes a project's variables together with the services that use them.
 ///
@@ -71,6 +75,7 @@ public record VariableUpdate(
                 Resolve.CHANGED,
                 true)
             .services());
-    return specs.withServices(all);
+    var deployed = context.list(Service.class, Stacks.servicesOf(specs.stack()));
+    return RunningDigests.applied(context, specs.withServices(all), deployed, Optional.empty());
   }
 }

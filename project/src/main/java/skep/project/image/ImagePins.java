@@ -21,6 +21,8 @@ public record ImagePins(ProjectContext context, boolean sendsLogins, String unre
   /// For which images registries are asked for a digest.
   public enum Resolve {
     ALWAYS,
+    /// All, and a failed lookup ends the command, as a failed pull does in Compose.
+    PULL,
     /// Those that the stack does not run yet.
     CHANGED,
     NEVER
@@ -43,9 +45,12 @@ public record ImagePins(ProjectContext context, boolean sendsLogins, String unre
     if (resolve == Resolve.CHANGED) {
       currentImages(specs.stack()).forEach(image -> images.remove(ImageName.withoutDigest(image)));
     }
-    var resolver =
-        new ImageResolver(
-            context, images, logins, () -> currentImages(specs.stack()), unresolvedFlag);
+    var resolver = new ImageResolver(context, images, logins, unresolvedFlag);
+    if (resolve == Resolve.PULL) {
+      resolver.refuseFailed();
+    } else {
+      resolver.warnOfFailed(context, () -> currentImages(specs.stack()));
+    }
     services.replaceAll((_, service) -> resolver.pinned(service));
     return specs.withServices(services);
   }

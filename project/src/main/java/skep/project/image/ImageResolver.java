@@ -25,7 +25,7 @@ import skep.text.Value;
 
 /// Resolves the tags of images to digests, so that all tasks of a service run the same image. The
 /// node that is asked has its Docker Engine ask the registries. When a registry gives no response,
-/// a service keeps the digest that it has for the tag, or else the tag is used.
+/// the caller refuses or warns; a service then keeps its digest for the tag, or uses the tag.
 public final class ImageResolver {
   private static final int NOT_FOUND = 404;
 
@@ -34,14 +34,12 @@ public final class ImageResolver {
   /// Asks for all of `images` at once.
   ///
   /// @param logins of `--with-registry-auth`, by registry
-  /// @param current the images of the services before the change; called only if a registry fails
   /// @param unresolvedFlag the command's flag that asks no registry, for a hint
   /// @throws UserError when a registry says that there is no such image
   public ImageResolver(
       ProjectContext context,
       Collection<String> images,
       Map<String, String> logins,
-      Supplier<List<String>> current,
       String unresolvedFlag) {
     var questions = new ArrayList<TaggedImage>();
     for (var image : new TreeSet<>(images)) {
@@ -56,7 +54,6 @@ public final class ImageResolver {
     }
     refuseInvalid();
     refuseMissing(unresolvedFlag);
-    warn(context, current);
   }
 
   /// The spec of a service with the digest of its image.
@@ -79,9 +76,9 @@ public final class ImageResolver {
     var login = SpecJson.login(spec);
     Map<String, String> logins =
         login.isEmpty() ? Map.of() : Map.of(RegistryAuth.registry(image), login);
-    return new ImageResolver(
-            context, List.of(image), logins, () -> List.of(current), "--no-resolve-image")
-        .pinned(spec);
+    var resolver = new ImageResolver(context, List.of(image), logins, "--no-resolve-image");
+    resolver.warnOfFailed(context, () -> List.of(current));
+    return resolver.pinned(spec);
   }
 
   /// The spec for `service update --image`. Naming the service's tag again asks for what it means
@@ -164,10 +161,26 @@ public final class ImageResolver {
     }
   }
 
-  /// One line for all images with the same reason.
-  private void warn(ProjectContext context, Supplier<List<String>> current) {
-    var failed =
-        resolved.values().stream().filter(response -> !response.error().isEmpty()).toList();
+  private List<ResolvedImage> failed() {
+    return resolved.values().stream().filter(response -> !response.error().isEmpty()).toList();
+  }
+
+  /// @throws UserError if a registry could not be asked
+  void refuseFailed() {
+    var failed = failed();
+    if (!failed.isEmpty()) {
+      throw new UserError(
+          Exit.FAILED,
+          "cannot pull %s: %s".formatted(failed.getFirst().image(), failed.getFirst().error()),
+          "nothing was changed. `skep up --pull missing` deploys the images that the project has");
+    }
+  }
+
+  /// Prints one line for all images with the same reason.
+  ///
+  /// @param current the images of the services before the change; called only if a registry fails
+  void warnOfFailed(ProjectContext context, Supplier<List<String>> current) {
+    var failed = failed();
     var known = new TreeSet<>(failed.isEmpty() ? List.<String>of() : current.get());
     var reasons = new TreeMap<String, List<String>>();
     for (var response : failed) {

@@ -22,7 +22,7 @@ import skep.text.ImageName;
 import skep.text.Value;
 
 /// Pins the images that `up` does not build. `--pull always` and `pull_policy: always` ask the
-/// registry, even if a pushed image has the name.
+/// registry, even if a pushed image has the name. For other names it must respond.
 public record RegistryImages(
     ProjectContext context, List<PushedImage> pushed, List<Service> deployed) {
 
@@ -33,12 +33,12 @@ public record RegistryImages(
     var always = new TreeMap<>(specs.services());
     always
         .values()
-        .removeIf(service -> resolve != Resolve.ALWAYS && !(isByPolicy && asksAlways(service)));
+        .removeIf(service -> resolve != Resolve.PULL && !(isByPolicy && asksAlways(service)));
     var rest = new TreeMap<>(specs.services());
     rest.keySet().removeAll(always.keySet());
     var unmoved = EarlierImages.applied(context, specs.withServices(rest));
-    var services = new TreeMap<>(pins.pinned(unmoved, resolve).services());
-    services.putAll(pins.pinned(specs.withServices(always), Resolve.ALWAYS).services());
+    var services = new TreeMap<>(pins.pinned(specs.withServices(always), Resolve.PULL).services());
+    services.putAll(pins.pinned(unmoved, resolve).services());
     var pushed = services.isEmpty() ? List.<PushedImage>of() : pushedImages(context);
     if (!pushed.isEmpty()) {
       var images =

@@ -15,6 +15,7 @@ import skep.project.image.ImagesFrom;
 import skep.project.image.PendingPulls;
 import skep.project.image.ProjectImages;
 import skep.project.image.RegistryImages;
+import skep.project.image.RunningDigests;
 import skep.project.kit.ProjectContext;
 import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
@@ -62,7 +63,12 @@ final class UpImages {
     if (images.source().isPresent()) {
       return ImagesFrom.pinned(pins, images.source().get(), app, deployed, options.isDry());
     }
-    UnaryOperator<StackSpecs> others = specs -> PendingPulls.applied(resolved(specs), deployed);
+    var oneOff =
+        options.overrides().oneOff().map(run -> StackSpecs.serviceName(app.name(), run.key()));
+    UnaryOperator<StackSpecs> others =
+        specs ->
+            RunningDigests.applied(
+                context, PendingPulls.applied(resolved(specs), deployed), deployed, oneOff);
     if (!images.builds()) {
       return ProjectImages.withoutBuilding(context, app, deployed, options.isDry(), others);
     }
@@ -82,7 +88,10 @@ final class UpImages {
   private StackSpecs resolved(StackSpecs specs) {
     if (images.pull() != PullMode.ALWAYS) {
       var resolve = images.pull() == PullMode.NEVER ? Resolve.NEVER : Resolve.CHANGED;
-      return RegistryImages.pinned(pins, specs, resolve, images.pull() == PullMode.BY_POLICY);
+      // A one-off command deploys no version, so it runs the image that the project has.
+      boolean isByPolicy =
+          images.pull() == PullMode.BY_POLICY && options.overrides().oneOff().isEmpty();
+      return RegistryImages.pinned(pins, specs, resolve, isByPolicy);
     }
     var pulled = new TreeMap<>(specs.services());
     pulled
@@ -95,7 +104,7 @@ final class UpImages {
     kept.keySet().removeAll(pulled.keySet());
     var all =
         new TreeMap<>(
-            RegistryImages.pinned(pins, specs.withServices(pulled), Resolve.ALWAYS, false)
+            RegistryImages.pinned(pins, specs.withServices(pulled), Resolve.PULL, false)
                 .services());
     all.putAll(
         RegistryImages.pinned(pins, specs.withServices(kept), Resolve.CHANGED, false).services());

@@ -9,6 +9,7 @@ import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import skep.client.DaemonDialer.Connection;
 import skep.engine.EngineDialer;
@@ -21,6 +22,17 @@ public final class ScriptedRegistry implements EngineDialer {
   private static final String FIRST_DIGEST = "sha256:" + "1".repeat(64);
 
   private final Map<String, String> digests = new ConcurrentHashMap<>();
+  private final AtomicInteger requests = new AtomicInteger();
+  private volatile boolean isDown;
+
+  public void setDown(boolean isDown) {
+    this.isDown = isDown;
+  }
+
+  /// How often it was asked for a digest.
+  public int requests() {
+    return requests.get();
+  }
 
   public void moveTag(String image, String digest) {
     digests.put(image, digest);
@@ -43,9 +55,15 @@ public final class ScriptedRegistry implements EngineDialer {
               ? "{\"Descriptor\": {\"digest\": \"%s\"}}"
                   .formatted(digests.getOrDefault(request.group(1), FIRST_DIGEST))
               : "{\"message\": \"page not found\"}";
+      var status = isKnown ? "200 OK" : "404 Not Found";
+      requests.addAndGet(isKnown ? 1 : 0);
+      if (isKnown && isDown) {
+        status = "500 Internal Server Error";
+        body = "{\"message\": \"connection refused\"}";
+      }
       var response =
           "HTTP/1.1 %s\r\nContent-Length: %d\r\nConnection: close\r\n\r\n%s"
-              .formatted(isKnown ? "200 OK" : "404 Not Found", body.length(), body);
+              .formatted(status, body.length(), body);
       daemon.out().write(response.getBytes(UTF_8));
       var _ = lines.skip(Long.MAX_VALUE);
     } catch (IOException _) {
