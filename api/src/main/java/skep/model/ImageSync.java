@@ -22,17 +22,28 @@ public final class ImageSync {
   /// @param remove ids of its pushed images that it need not keep
   /// @param unknown those of `remove` that the swarm does not know, or not yet
   /// @param unnamed its pulled names that nothing names
+  /// @param retained its pulled names that only older revisions and ended tasks name, so that it
+  ///   may remove them for space. Leaders below level 45 send none
   @Json
   public record ImageOrders(
       @Json.Property("Fetch") List<String> fetch,
       @Json.Property("Remove") List<String> remove,
       @Json.Property("Unknown") List<String> unknown,
-      @Json.Property("Unnamed") List<String> unnamed) {
+      @Json.Property("Unnamed") List<String> unnamed,
+      @Json.Property("Retained") List<String> retained) {
+    @Json.Creator
     public ImageOrders {
       fetch = Fields.list(fetch);
       remove = Fields.list(remove);
       unknown = Fields.list(unknown);
       unnamed = Fields.list(unnamed);
+      retained = Fields.list(retained);
+    }
+
+    /// Without retained images.
+    public ImageOrders(
+        List<String> fetch, List<String> remove, List<String> unknown, List<String> unnamed) {
+      this(fetch, remove, unknown, unnamed, List.of());
     }
   }
 }

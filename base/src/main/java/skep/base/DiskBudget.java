@@ -21,6 +21,9 @@ public record DiskBudget(long totalBytes, long freeBytes, long rootBytes, Inodes
 
   /// The kinds of data, in the order in which they give way on a disk that fills.
   public enum DiskUse {
+    /// Pulled images that only earlier revisions name. The reserve is the free space at which a
+    /// full disk stops being a problem, so they go before it becomes one.
+    SPARE_IMAGES(150, 15L << 30),
     /// Layers that are kept to be passed on. They are deleted only now and then, so a small disk
     /// keeps none.
     CACHE(1000, 4L << 30),

@@ -25,9 +25,9 @@ class DiskBudgetTest {
 
   @Test
   void each_use_leaves_room_for_those_that_matter_more() {
-    assertThat(limits(1_000)).isEqualTo("[1000, 100, 50, 50, 25, 10] 10");
-    assertThat(limits(20_000)).isEqualTo("[4294, 2000, 1000, 1000, 500, 200] 67");
-    assertThat(limits(1_000_000)).isEqualTo("[4294, 4294, 2147, 1073, 536, 268] 67");
+    assertThat(limits(1_000)).isEqualTo("[150, 1000, 100, 50, 50, 25, 10] 10");
+    assertThat(limits(20_000)).isEqualTo("[3000, 4294, 2000, 1000, 1000, 500, 200] 67");
+    assertThat(limits(1_000_000)).isEqualTo("[16106, 4294, 4294, 2147, 1073, 536, 268] 67");
   }
 
   @Test

@@ -191,6 +191,11 @@ public final class Agent {
     return CompletableFuture.supplyAsync(runner::containers, loop);
   }
 
+  /// Those of [#containers] that have stopped, and whose tasks have ended.
+  public CompletableFuture<List<TaskContainer>> endedContainers() {
+    return CompletableFuture.supplyAsync(runner::endedContainers, loop);
+  }
+
   /// What the node itself adds to the engine's description has changed.
   private void describeAgain() {
     var before = description;

@@ -309,6 +309,14 @@ final class TaskRunner {
     return tasks.values().stream().flatMap(task -> task.container().stream()).toList();
   }
 
+  /// The stopped containers of tasks that have ended, which stay only for their logs.
+  List<TaskContainer> endedContainers() {
+    return tasks.values().stream()
+        .filter(task -> task.seen().status().state().isTerminal() && !task.mayBeRunning())
+        .flatMap(task -> task.container().stream())
+        .toList();
+  }
+
   /// Whether the engine is starting a container now.
   boolean isStarting() {
     return starts > 0;

@@ -22,6 +22,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import skep.base.Directories;
+import skep.base.DiskBudget;
+import skep.base.DiskBudget.DiskUse;
 import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.PushedImages;
@@ -49,7 +51,8 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(NodeImages.class.getName());
   private static final Duration PERIOD = Duration.ofSeconds(30);
 
-  /// A node that has only pulled images reports once in this many periods.
+  /// A node that has only pulled images reports once in this many periods, unless its disk is short
+  /// of space.
   private static final int PERIODS_FOR_PULLED = 20;
 
   private static final int READERS_MAX = 3;
@@ -95,6 +98,7 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
       EngineImages engine,
       Path directory,
       ImageLeader leader,
+      EndedContainers ended,
       Transfers transfers,
       InstantSource clock) {
     this.directory = directory;
@@ -112,7 +116,7 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
             directory.resolve("loading"),
             repair);
     this.fetcher = new ImageFetcher(leader, transfers, store);
-    this.sweeper = new ImageSweeper(engine, clock);
+    this.sweeper = new ImageSweeper(engine, ended, clock);
     transfers.register(PushedImages.RECEIVE, this::receive);
     transfers.register(PushedImages.SEND, this::send);
     transfers.register(PushedImages.CHECK, this::check);
@@ -250,7 +254,7 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
 
   @Override
   public void pulled(String reference, Optional<String> before) {
-    logged("recording a pulled image", () -> pulled.add(reference, before.isEmpty()));
+    logged("recording a pulled image", () -> pulled.add(reference, before));
     logged(
         "writing a pulled image to disk",
         () -> {
@@ -286,13 +290,28 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
         boolean isRequested = reportRequests.tryAcquire(PERIOD.toSeconds(), TimeUnit.SECONDS);
         reportRequests.drainPermits();
         boolean hadPushed = Files.isDirectory(directory.resolve("cache"));
-        if (isRequested || hadPushed || (period % PERIODS_FOR_PULLED == 0 && !pulled.isEmpty())) {
-          logged("reporting images", () -> sweep(false, false));
-        }
+        boolean isTurn = period % PERIODS_FOR_PULLED == 0;
+        logged(
+            "reporting images",
+            () -> {
+              if (isRequested
+                  || hadPushed
+                  || (!pulled.isEmpty() && (isTurn || missingBytes() > 0))) {
+                var _ = sweep(false, false);
+              }
+            });
       }
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /// How much the fullest disk of images lacks for the reserve of spare images.
+  private long missingBytes() throws IOException {
+    return engine.directories().stream()
+        .mapToLong(disk -> -DiskBudget.of(disk).spareBytes(DiskUse.SPARE_IMAGES))
+        .max()
+        .orElse(0);
   }
 
   private void prune(TransferGrant grant, TransferStream stream) throws IOException {
@@ -327,7 +346,7 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
     // Never waits: a waiting writer would hold up new transfers behind a slow one.
     boolean isIdle = use.writeLock().tryLock();
     try {
-      var names = sweeper.unneeded(images, orders, isPrune);
+      var names = sweeper.unneeded(images, orders, isPrune, missingBytes());
       if (isDryRun) {
         return new PrunedImages(names, List.of());
       }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.base.AtomicFile;
@@ -37,12 +38,15 @@ final class PulledImages {
     return !Files.exists(file);
   }
 
-  /// @param isNew whether the engine had no image of that name before
-  synchronized void add(String reference, boolean isNew) throws IOException {
+  /// Records a pull, unless it has brought nothing or has moved somebody else's tag.
+  ///
+  /// @param before the id that the name had; empty if the engine had no such image
+  synchronized void add(String reference, Optional<String> before) throws IOException {
     var pulls = read();
-    var image = engine.find(reference);
+    var image = engine.find(reference).filter(found -> !before.equals(Optional.of(found.id())));
     if (image.isPresent()
-        && (isNew || pulls.stream().anyMatch(pull -> pull.reference().equals(reference)))) {
+        && (before.isEmpty()
+            || pulls.stream().anyMatch(pull -> pull.reference().equals(reference)))) {
       var pull = new Pull(reference, image.get().id(), image.get().tags());
       if (!pulls.contains(pull)) {
         pulls.add(pull);
@@ -51,7 +55,7 @@ final class PulledImages {
     }
   }
 
-  /// Those that are still skep's; forgets the others.
+  /// Those that are still skep's, in the order of their pulls; forgets the others.
   synchronized List<PulledImage> current() throws IOException {
     var pulls = read();
     var current = new ArrayList<PulledImage>();

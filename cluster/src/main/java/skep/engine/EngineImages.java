@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -19,6 +21,10 @@ public interface EngineImages {
   /// @param id differs between the image stores
   /// @param digests `name@sha256:...`
   record EngineImage(String id, List<String> tags, List<String> digests) {}
+
+  /// @param bytes with the layers that it shares
+  /// @param containerIds of all containers that were created from it, whoever owns them
+  record ImageUsage(long bytes, List<String> containerIds) {}
 
   /// The node's part in {@link Engine#pull}.
   interface ImageSupply {
@@ -88,6 +94,12 @@ public interface EngineImages {
   boolean isContainerdStore() throws IOException;
 
   List<EngineImage> list() throws IOException;
+
+  /// By image id.
+  Map<String, ImageUsage> usage() throws IOException;
+
+  /// Where the engine keeps its images; none if it runs on another host.
+  List<Path> directories() throws IOException;
 
   /// By id, tag or digest reference.
   Optional<EngineImage> find(String name) throws IOException;

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Test;
@@ -125,6 +126,16 @@ class InterruptedLoadTest {
     @Override
     public List<EngineImage> list() {
       return tags.stream().map(tag -> new EngineImage("id", List.of(tag), List.of())).toList();
+    }
+
+    @Override
+    public Map<String, ImageUsage> usage() {
+      return Map.of();
+    }
+
+    @Override
+    public List<Path> directories() {
+      return List.of();
     }
 
     @Override

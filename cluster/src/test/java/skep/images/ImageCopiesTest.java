@@ -2,6 +2,7 @@ package skep.images;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,8 @@ import skep.model.Node.NodeState;
 import skep.model.NodeDescription.Platform;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
+import skep.model.Task.TaskState;
+import skep.model.Task.TaskStatus;
 import skep.model.TaskSpec;
 import skep.store.ClusterState;
 import skep.store.Draft;
@@ -98,6 +101,18 @@ class ImageCopiesTest {
     var pulled = List.of("nginx:1.27", "redis" + digest, "alpine:latest", "nginx:1.26", "redis:7");
 
     assertThat(orders("a", List.of(), pulled).unnamed()).containsExactly("nginx:1.26", "redis:7");
+  }
+
+  @Test
+  void the_image_of_an_ended_task_is_merely_retained() {
+    draft.put(SampleSwarm.service("s", "web", 1));
+    for (var state : List.of(TaskState.READY, TaskState.RUNNING, TaskState.FAILED)) {
+      var task = SampleSwarm.task(state.wire(), "s", 1, "c").withSpec(running(state.wire()));
+      draft.put(task.withStatus(TaskStatus.of(Instant.EPOCH, state, "")));
+    }
+    var pulled = List.of("nginx:1.27", "ready", "running", "failed", "other");
+
+    assertThat(orders("a", List.of(), pulled).retained()).containsExactly("failed");
   }
 
   /// Each node acts on the orders of a different moment, at which other nodes were Down.

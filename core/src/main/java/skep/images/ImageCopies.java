@@ -118,11 +118,14 @@ public final class ImageCopies {
                         .filter(image -> !image.tags().isEmpty() && !isSpare(state, image, node))
                         .isEmpty())
             .toList();
+    var pulled = report.pulled().stream().filter(named::contains).toList();
+    var required = pulled.isEmpty() ? named : NamedImages.required(state);
     return new ImageOrders(
         fetch,
         remove,
         remove.stream().filter(id -> !images.containsKey(id)).toList(),
-        report.pulled().stream().filter(name -> !named.contains(name)).toList());
+        report.pulled().stream().filter(name -> !named.contains(name)).toList(),
+        pulled.stream().filter(name -> !required.contains(name)).toList());
   }
 
   /// A copy is spare only if two nodes with lower ids have one. So nodes that decide at the same

@@ -86,8 +86,9 @@ public record RevisionHistory(
         .orElse(0L);
   }
 
-  /// A rollback leaves services that were created later, so these do not count.
-  private boolean isAlike(long earlier, long later) {
+  /// Whether a rollback from `later` to `earlier` changes nothing. It leaves services that were
+  /// created later, so these do not count.
+  public boolean isAlike(long earlier, long later) {
     return members.stream()
         .allMatch(
             member ->

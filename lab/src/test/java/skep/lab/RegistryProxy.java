@@ -82,6 +82,8 @@ final class RegistryProxy implements AutoCloseable {
       var in = new BufferedReader(new InputStreamReader(client.getInputStream(), ISO_8859_1));
       int first = in.read();
       if (first == TLS || first < 0) {
+        // The containerd store falls back to HTTP on such a response, but not on a closed socket.
+        client.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(ISO_8859_1));
         return;
       }
       var lines = in.lines().takeWhile(line -> !line.isEmpty()).toList();

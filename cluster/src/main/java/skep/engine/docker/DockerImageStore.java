@@ -4,6 +4,7 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.NotFoundException;
+import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.Info;
 import com.github.dockerjava.core.DockerClientConfig;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import skep.engine.Engine.EngineException;
@@ -34,6 +36,7 @@ final class DockerImageStore implements EngineImages {
   private final ImageDisks disks;
   private final String clusterId;
   private volatile Optional<ImageSupply> supply = Optional.empty();
+  private volatile List<Path> directories = List.of();
 
   DockerImageStore(DockerClient client, DockerClientConfig config, String clusterId) {
     this.client = client;
@@ -83,6 +86,30 @@ final class DockerImageStore implements EngineImages {
                 new EngineImage(
                     image.getId(), names(image.getRepoTags()), names(image.getRepoDigests())))
         .toList();
+  }
+
+  @Override
+  public Map<String, ImageUsage> usage() throws IOException {
+    var containers = call(() -> client.listContainersCmd().withShowAll(true).exec());
+    var usage = new TreeMap<String, ImageUsage>();
+    for (var image : call(() -> client.listImagesCmd().exec())) {
+      var users =
+          containers.stream().filter(container -> image.getId().equals(container.getImageId()));
+      usage.put(
+          image.getId(),
+          new ImageUsage(Fields.or(image.getSize(), 0L), users.map(Container::getId).toList()));
+    }
+    return usage;
+  }
+
+  @Override
+  public List<Path> directories() throws IOException {
+    if (directories.isEmpty() && disks.isLocal()) {
+      var info = call(() -> client.infoCmd().exec());
+      directories =
+          disks.directories(Fields.text(info.getDockerRootDir()), isContainerdStore(info));
+    }
+    return directories;
   }
 
   private static List<String> names(String @Nullable [] given) {

@@ -32,6 +32,16 @@ record ImageDisks(Path host, boolean isLocal) {
   /// Syncs all file systems only if this process cannot see the Engine's directories, as those
   /// under `/home` in the daemon's unit. Empty for an Engine on another host.
   List<String> command(String dataRoot, boolean isContainerdStore) {
+    var directories = directories(dataRoot, isContainerdStore);
+    if (!directories.stream().allMatch(Files::isReadable)) {
+      return isLocal ? List.of("sync") : List.of();
+    }
+    var command = new ArrayList<>(List.of("sync", "-f"));
+    directories.forEach(directory -> command.add(directory.toString()));
+    return command;
+  }
+
+  List<Path> directories(String dataRoot, boolean isContainerdStore) {
     var root = resolve(dataRoot);
     var directories = new ArrayList<>(List.of(root));
     if (isContainerdStore) {
@@ -41,12 +51,7 @@ record ImageDisks(Path host, boolean isLocal) {
     } else if (Files.isDirectory(root.resolve("overlay2"))) {
       directories.add(root.resolve("overlay2"));
     }
-    if (!directories.stream().allMatch(Files::isReadable)) {
-      return isLocal ? List.of("sync") : List.of();
-    }
-    var command = new ArrayList<>(List.of("sync", "-f"));
-    directories.forEach(directory -> command.add(directory.toString()));
-    return command;
+    return directories;
   }
 
   private Path containerdRoot() {

@@ -57,6 +57,16 @@ final class EmbeddedImages implements EngineImages {
   }
 
   @Override
+  public Map<String, ImageUsage> usage() {
+    return Map.of();
+  }
+
+  @Override
+  public List<Path> directories() {
+    return List.of();
+  }
+
+  @Override
   public Optional<EngineImage> find(String name) {
     return list().stream().filter(image -> image.id().equals(name)).findFirst();
   }

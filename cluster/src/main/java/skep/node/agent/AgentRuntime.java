@@ -46,6 +46,7 @@ import skep.data.copier.MemoryCopier;
 import skep.data.copier.NodeCopier;
 import skep.data.copier.VolumeCopier;
 import skep.data.files.NodeFiles;
+import skep.delivery.EndedContainers;
 import skep.delivery.NodeImages;
 import skep.engine.Engine;
 import skep.engine.EngineDisks;
@@ -178,6 +179,7 @@ public final class AgentRuntime implements AutoCloseable {
                         engine,
                         stateDirectory.resolve("images"),
                         new LeaderCalls(api),
+                        new EndedContainers(this::endedContainers, this::saveAndRemove),
                         transfers,
                         InstantSource.system()));
     this.backups =
@@ -282,6 +284,16 @@ public final class AgentRuntime implements AutoCloseable {
 
   private CompletableFuture<List<TaskContainer>> containers() {
     return agent.containers();
+  }
+
+  private CompletableFuture<List<TaskContainer>> endedContainers() {
+    return agent.endedContainers();
+  }
+
+  private CompletableFuture<Void> saveAndRemove(TaskContainer container) {
+    return logSaver
+        .save(container)
+        .thenCompose(_ -> means.engine().remove(container.containerId()));
   }
 
   private void answer(String address, AgentMessage.Call call) {

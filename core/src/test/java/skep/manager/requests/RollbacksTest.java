@@ -13,10 +13,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import skep.SampleGroup;
+import skep.deployments.Deployments;
 import skep.images.NamedImages;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
 import skep.model.ContainerSpec;
+import skep.model.Deployment;
+import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Feature;
 import skep.model.Node.NodeRole;
 import skep.model.NodeDescription;
@@ -171,6 +174,33 @@ class RollbacksTest {
 
     assertThat(numbers("web")).containsExactly(1L, 2L, 3L);
     assertThat(numbers("shop")).containsExactly(1L, 2L);
+  }
+
+  /// Gives the stack's current revision a verdict.
+  private void judge(DeploymentVerdict verdict) {
+    var draft = new Draft(state);
+    long revision = numbers("shop").getLast();
+    Deployments.of(state, "shop").stream()
+        .filter(Deployment::isRunning)
+        .forEach(it -> draft.put(it.withRevision(revision).withVerdict(verdict)));
+    state = StoredObjects.applied(state, draft.batch());
+  }
+
+  @Test
+  void only_the_images_of_what_runs_and_of_the_targets_of_rollbacks_are_required() {
+    for (int i = 1; i <= 4; i++) {
+      deploy("one", "web=app:" + i, "db=pg:1");
+      judge(DeploymentVerdict.SUCCEEDED);
+    }
+    assertThat(NamedImages.required(state).keys()).containsExactly("app:3", "app:4", "pg:1");
+
+    for (int i = 5; i <= 7; i++) {
+      deploy("one", "web=app:" + i, "db=pg:1");
+      judge(DeploymentVerdict.FAILED);
+    }
+    assertThat(NamedImages.required(state).keys())
+        .containsExactly("app:4", "app:6", "app:7", "pg:1");
+    assertThat(NamedImages.of(state).keys()).hasSize(8);
   }
 
   private void up(String commit, String... services) {
