@@ -46,6 +46,8 @@ services:
     EndpointSpec:
       Ports:
         - PublishedPort: 8080
+          SkepHostIPs:
+            - 0.0.0.0
           TargetPort: 80
     Labels:
       com.docker.stack.image: nginx

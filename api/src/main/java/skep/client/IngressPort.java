@@ -3,6 +3,7 @@ package skep.client;
 import io.avaje.jsonb.Json;
 import java.util.List;
 import skep.model.Fields;
+import skep.model.PortConfig;
 
 /// One published port with its tasks, and its state on each node (`GET /skep/ingress`).
 ///
@@ -32,7 +33,15 @@ public record IngressPort(
 
   /// Whether nodes open the port on their loopback only.
   public boolean onLoopbackOnly() {
-    return options.stream().anyMatch(option -> option.startsWith("host-ip="));
+    return PortConfig.areLoopback(hostIps());
+  }
+
+  /// The addresses on which nodes open the port, as in {@link PortConfig}.
+  public List<String> hostIps() {
+    return options.stream()
+        .filter(option -> option.startsWith("host-ip="))
+        .map(option -> option.substring("host-ip=".length()))
+        .toList();
   }
 
   /// One task that serves the port; counts are sums over all nodes.

@@ -8,6 +8,7 @@ import skep.compose.ComposeNode.Mapping;
 import skep.compose.ComposeNode.Scalar;
 import skep.compose.ComposeNode.Sequence;
 import skep.model.Limits;
+import skep.model.PortConfig;
 import skep.spec.PortSpec;
 import skep.text.ShellWords;
 import skep.text.Value;
@@ -206,9 +207,11 @@ final class LongForms {
     return new Sequence(ports, place);
   }
 
+  /// As in Compose, an entry without an address and one with `0.0.0.0` replace each other.
   static String portIdentity(ComposeNode port) {
+    var address = port.text("host_ip").isEmpty() ? PortConfig.ANY_IPV4 : port.text("host_ip");
     var protocol = port.has("protocol") ? port.text("protocol") : "tcp";
-    return PortSpec.hostIps(port.text("host_ip"), "host")
+    return PortSpec.hostIps(address, "host")
         + port.text("published")
         + ":"
         + port.text("target")

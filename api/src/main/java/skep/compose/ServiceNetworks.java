@@ -18,6 +18,7 @@ final class ServiceNetworks {
   /// Networks that each Engine has, and no swarm.
   static final List<String> ENGINES = List.of("host", "bridge", "none");
 
+  private final ServiceReader reader;
   private final String stack;
   private final String name;
   private final ComposeNode service;
@@ -25,6 +26,7 @@ final class ServiceNetworks {
   private final ComposeNode file;
 
   ServiceNetworks(ServiceReader reader) {
+    this.reader = reader;
     this.stack = reader.stack();
     this.name = reader.name();
     this.service = reader.service();
@@ -83,6 +85,9 @@ final class ServiceNetworks {
               port.text("mode"),
               Value.noFields(),
               PortSpec.hostIps(port.text("host_ip"), port.text("mode"))));
+    }
+    for (var warning : PortSpec.widened(given)) {
+      reader.faults().warn(reader.place("ports"), reader.path("ports"), warning);
     }
     var ports = new ArrayList<>(PortSpec.merged(given).stream().map(PortSpec::toValue).toList());
     // Docker's client 28 keeps the order of ports that are published alike.

@@ -13,7 +13,8 @@ import java.util.Optional;
 /// @param publishMode ingress (every node accepts connections) or host (only the task's own node
 ///   does)
 /// @param ingress options of skep's ingress (skep's field); absent without options
-/// @param hostIps the only addresses of a node on which the port is open (skep's field); empty: all
+/// @param hostIps the only addresses of a node on which the port is open (skep's field); empty:
+///   all. `0.0.0.0` stands for all addresses of IPv4, and `::` for those of IPv6.
 @Json
 @RecordBuilder
 public record PortConfig(
@@ -26,9 +27,12 @@ public record PortConfig(
     @Json.Property("SkepHostIPs") List<String> hostIps)
     implements PortConfigBuilder.With {
 
+  public static final String ANY_IPV4 = "0.0.0.0";
+  public static final String ANY_IPV6 = "::";
+
   @Json.Creator
   public PortConfig {
-    hostIps = Fields.list(hostIps).stream().distinct().sorted().toList();
+    hostIps = union(Fields.list(hostIps));
     name = Fields.text(name);
     protocol = Fields.or(protocol, "tcp");
     publishMode = Fields.or(publishMode, "ingress");
@@ -48,9 +52,51 @@ public record PortConfig(
 
   /// What managers and nodes must know for these ports.
   public static Feature feature(List<PortConfig> ports) {
-    return ports.stream().allMatch(port -> port.hostIps.isEmpty())
-        ? Feature.NONE
-        : Feature.HOST_IPS;
+    return ports.stream().map(port -> featureOf(port.hostIps)).reduce(Feature.NONE, Feature::and);
+  }
+
+  /// What managers and nodes must know for a port with these addresses.
+  public static Feature featureOf(List<String> hostIps) {
+    if (hostIps.stream().anyMatch(PortConfig::isWildcard)) {
+      return Feature.ADDRESS_FAMILIES;
+    }
+    return hostIps.isEmpty() ? Feature.NONE : Feature.HOST_IPS;
+  }
+
+  /// The stored form of a port's addresses: sorted, and without those that a wildcard includes.
+  /// Both wildcards together are all addresses, and give an empty list.
+  public static List<String> union(List<String> hostIps) {
+    var needed =
+        hostIps.stream()
+            .filter(
+                ip ->
+                    isWildcard(ip)
+                        || !hostIps.contains(wildcardOf(ip))
+                        || IpRange.parse(ip).isEmpty())
+            .distinct()
+            .sorted()
+            .toList();
+    return needed.equals(List.of(ANY_IPV4, ANY_IPV6)) ? List.of() : needed;
+  }
+
+  public static boolean isWildcard(String address) {
+    return address.equals(ANY_IPV4) || address.equals(ANY_IPV6);
+  }
+
+  /// Whether a port with `hostIps` is open on all addresses of the family of `host`. A host name
+  /// counts as IPv4, which every node has.
+  public static boolean coversFamily(List<String> hostIps, String host) {
+    return hostIps.isEmpty() || hostIps.contains(wildcardOf(host));
+  }
+
+  private static String wildcardOf(String host) {
+    return host.contains(":") ? ANY_IPV6 : ANY_IPV4;
+  }
+
+  /// Whether only programs of a node itself can connect to a port with these addresses.
+  public static boolean areLoopback(List<String> hostIps) {
+    return !hostIps.isEmpty()
+        && hostIps.stream().allMatch(ip -> ip.startsWith("127.") || ip.equals("::1"));
   }
 
   /// The addresses as they stand before a port number: `*`, or `127.0.0.1` and `[::1]`.
@@ -81,8 +127,12 @@ public record PortConfig(
 
   /// Whether only programs of a node itself can connect.
   public boolean isLoopback() {
-    return !hostIps.isEmpty()
-        && hostIps.stream().allMatch(ip -> ip.startsWith("127.") || ip.equals("::1"));
+    return areLoopback(hostIps);
+  }
+
+  /// Whether the port is open on all addresses of exactly one family.
+  public boolean hasWildcard() {
+    return hostIps.stream().anyMatch(PortConfig::isWildcard);
   }
 
   /// Address of a running task for the ingress of all nodes (skep's own).

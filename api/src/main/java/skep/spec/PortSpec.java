@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import skep.model.IpRange;
+import skep.model.PortConfig;
 import skep.text.KeyValue;
 import skep.text.Value;
 
@@ -19,7 +20,7 @@ import skep.text.Value;
 /// @param protocol tcp, udp or sctp; empty: tcp
 /// @param mode ingress or host; empty: ingress
 /// @param options skep's own, by the name they have in JSON
-/// @param hostIps the only addresses of a node on which it is open; empty: all
+/// @param hostIps the only addresses of a node on which it is open, as in {@link PortConfig}
 public record PortSpec(
     int target, int published, String protocol, String mode, Value options, List<String> hostIps) {
   /// The JSON field with the addresses.
@@ -27,7 +28,7 @@ public record PortSpec(
 
   private static final Pattern SHORT =
       Pattern.compile(
-          "(?:(?<ip>\\[[0-9a-fA-F:.]*]|::1(?=:\\d*(?:-\\d+)?:)|\\d+[.][\\d.]+|):)?(?:(?<published>\\d+(?:-\\d+)?)?:)?"
+          "(?:(?<ip>\\[[0-9a-fA-F:.]*]|::1?(?=:\\d*(?:-\\d+)?:)|\\d+[.][\\d.]+|):)?(?:(?<published>\\d+(?:-\\d+)?)?:)?"
               + "(?<target>\\d+(?:-\\d+)?)(?:/(?<protocol>[a-zA-Z]+))?");
   private static final List<String> PROTOCOLS = List.of("tcp", "udp", "sctp");
   private static final int PORT_MAX = 65_535;
@@ -68,16 +69,48 @@ public record PortSpec(
     return merged;
   }
 
+  /// A warning for each address that has no effect, because another of `ports` opens the same port
+  /// on more addresses.
+  public static List<String> widened(List<PortSpec> ports) {
+    var byKey = new TreeMap<String, List<PortSpec>>();
+    ports.forEach(port -> byKey.computeIfAbsent(port.key(), _ -> new ArrayList<>()).add(port));
+    var names = new TreeMap<String, List<String>>();
+    for (var port : ports) {
+      var same = byKey.getOrDefault(port.key(), List.of());
+      for (var ip : port.hostIps) {
+        if (same.stream().anyMatch(other -> other.isWiderThan(ip))) {
+          int number = port.published == 0 ? port.target : port.published;
+          names
+              .computeIfAbsent(ip, _ -> new ArrayList<>())
+              .add(number + "/" + port.protocolOrTcp());
+        }
+      }
+    }
+    return names.entrySet().stream()
+        .map(
+            each ->
+                "%s does not restrict port %s, which another entry opens on more addresses; remove that entry"
+                    .formatted(each.getKey(), String.join(", ", each.getValue())))
+        .toList();
+  }
+
+  private boolean isWiderThan(String ip) {
+    return !hostIps.contains(ip) && PortConfig.coversFamily(hostIps, ip);
+  }
+
+  private String protocolOrTcp() {
+    return protocol.isEmpty() ? "tcp" : protocol;
+  }
+
   private String key() {
-    return "%d:%d/%s %s"
-        .formatted(published, target, protocol.isEmpty() ? "tcp" : protocol, mode.equals("host"));
+    return "%d:%d/%s %s".formatted(published, target, protocolOrTcp(), mode.equals("host"));
   }
 
   private PortSpec alsoOn(List<String> others) {
     var all =
         hostIps.isEmpty() || others.isEmpty()
             ? List.<String>of()
-            : Stream.concat(hostIps.stream(), others.stream()).distinct().sorted().toList();
+            : PortConfig.union(Stream.concat(hostIps.stream(), others.stream()).toList());
     return new PortSpec(target, published, protocol, mode, options, all);
   }
 
@@ -186,8 +219,8 @@ public record PortSpec(
     var _ = hostIps(address, "ingress");
   }
 
-  /// `address` in its stored form; nothing for all addresses. The ingress opens a port on every
-  /// node, so only a loopback address fits it. A port of mode `host` may have any.
+  /// `address` in its stored form; nothing if it is empty. The ingress opens a port on every node,
+  /// so only a wildcard or a loopback address fits it. A port of mode `host` may have any.
   ///
   /// @throws IllegalArgumentException if it is not an IP address, or does not fit the mode
   public static List<String> hostIps(String address, String mode) {
@@ -199,11 +232,10 @@ public record PortSpec(
       throw new IllegalArgumentException(
           "'%s' is not an IP address such as 127.0.0.1".formatted(address));
     }
-    if (IpRange.overlap(ip, "0.0.0.0") || IpRange.overlap(ip, "::")) {
-      return List.of();
-    }
-    if (IpRange.overlap(ip, "::1")) {
-      return List.of("::1");
+    for (var known : List.of(PortConfig.ANY_IPV4, PortConfig.ANY_IPV6, "::1")) {
+      if (IpRange.overlap(ip, known)) {
+        return List.of(known);
+      }
     }
     if (!IpRange.overlap(ip, "127.0.0.0/8") && !mode.equals("host")) {
       throw new IllegalArgumentException(

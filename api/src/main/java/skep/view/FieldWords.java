@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.model.ContainerOption;
+import skep.model.PortConfig;
 import skep.text.ByteSize;
 import skep.text.GoDuration;
 import skep.view.FieldChange.ChangeVerb;
@@ -27,6 +28,8 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
     OCTAL,
     CRON,
     EVERY,
+    /// The addresses of a port, where none means all.
+    HOST_IPS,
     /// Something that is added or removed, with its value as a detail.
     ITEM,
     /// A counter, whose change is the event.
@@ -97,7 +100,7 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       SecretID  identity  NOTE
       ConfigID  identity  NOTE
       SkepVersionID  data  OPAQUE
-      SkepHostIPs  host addresses
+      SkepHostIPs  host addresses  HOST_IPS
       Interval  interval  NANOS
       Timeout  timeout  NANOS
       Delay  delay  NANOS
@@ -301,6 +304,9 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
     if (!change.hasValues() || form == ValueForm.OPAQUE || form == ValueForm.NOTE) {
       return plain;
     }
+    if (form == ValueForm.HOST_IPS && !change.before().isEmpty()) {
+      return words + " " + addresses(change.before()) + " -> " + addresses(change.after());
+    }
     if (change.verb() == ChangeVerb.REMOVED && form != ValueForm.PLAIN) {
       return plain;
     }
@@ -314,6 +320,16 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
     }
     var before = value(change.before());
     return before.equals(after) ? plain : head + before + " -> " + after;
+  }
+
+  private static String addresses(String list) {
+    var text = list.replaceAll("[\\[\\]\"]", "").replace(",", ", ");
+    return switch (text) {
+      case FieldChange.NONE -> "all";
+      case PortConfig.ANY_IPV4 -> "IPv4 only";
+      case PortConfig.ANY_IPV6 -> "IPv6 only";
+      default -> text;
+    };
   }
 
   String value(String text) {
@@ -344,7 +360,7 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       case NANOS -> GoDuration.format(Duration.ofNanos(number));
       case MILLIS -> GoDuration.format(Duration.ofMillis(number));
       case OCTAL -> "0" + Long.toOctalString(number);
-      case PLAIN, CRON, EVERY, ITEM, EVENT, OPAQUE, NOTE -> text;
+      case PLAIN, CRON, EVERY, HOST_IPS, ITEM, EVENT, OPAQUE, NOTE -> text;
     };
   }
 }

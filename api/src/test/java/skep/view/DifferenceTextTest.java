@@ -41,6 +41,9 @@ class DifferenceTextTest {
           EndpointSpec.Ports.8080->80/tcp added & Ports.0->53/udp removed | port 8080:80 added & port 53/udp removed
           EndpointSpec.Ports.81->80/tcp.PublishMode: ingress -> host | port 81:80: publish mode ingress -> host
           Labels.skep.route.app.example.com: none -> 80,tls | route app.example.com added: 80,tls
+          EndpointSpec.Ports.81->80/tcp.SkepHostIPs: none -> ["0.0.0.0"] | port 81:80: host addresses all -> IPv4 only
+          EndpointSpec.Ports.81->80/tcp.SkepHostIPs: ["::"] -> none | port 81:80: host addresses IPv6 only -> all
+          EndpointSpec.Ports.81->80/tcp.SkepHostIPs: ["127.0.0.1","::1"] -> none | port 81:80: host addresses 127.0.0.1, ::1 -> all
           Labels.skep.route.a.test: 80 -> none       | route a.test removed
           Labels.tier: a -> b & Labels.tier: a -> b  | label tier: a -> b
           Labels.json: none -> {"Name":1}            | label json: {"Name":1}

@@ -21,7 +21,6 @@ import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.RouteOutcomes;
 import skep.loop.EventLoop;
 import skep.model.Cluster;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.RouteSpec.Match;
 import skep.routing.IngressRouter;
@@ -227,17 +226,16 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
 
     void tell(List<? extends AgentMessage.FromManager> parts) {
       for (var part : parts) {
-        boolean isOld = level < Feature.HOST_IPS.level();
-        link.send(isOld && part instanceof IngressRoutes routes ? withoutHostIps(routes) : part);
+        link.send(part instanceof IngressRoutes routes ? withKnownPorts(routes) : part);
       }
     }
 
-    /// An earlier version would open such a port on all addresses, so it is told to close it.
-    static IngressRoutes withoutHostIps(IngressRoutes part) {
+    /// A node that would open a port on more addresses than were asked for is told to close it.
+    private IngressRoutes withKnownPorts(IngressRoutes part) {
       var known = new ArrayList<PortRoute>();
       var removed = new ArrayList<>(part.removed());
       for (var route : part.routes()) {
-        if (route.options().hostIps().isEmpty()) {
+        if (level >= route.options().feature().level()) {
           known.add(route);
         } else {
           removed.add(route.published());

@@ -186,6 +186,27 @@ class IngressPublisherTest {
   }
 
   @Test
+  void a_node_that_would_listen_on_both_families_is_told_to_close_the_port() {
+    var current = new FakeLink("n1", loop, dispatcher);
+    current.say(new Hello(described()));
+    var earlier = new FakeLink("n2", loop, dispatcher);
+    earlier.say(new Hello(described().withLevel(44)));
+    var loopback = PORT.withPublishedPort(9090).withHostIps(List.of("127.0.0.1"));
+    var ports = List.of(PORT.withHostIps(List.of("::")), loopback);
+    var endpoint = new EndpointSpec("vip", ports);
+
+    put(
+        web(2)
+            .withSpec(web(2).spec().withEndpointSpec(endpoint))
+            .withEndpoint(Optional.of(new Endpoint(endpoint, ports))));
+
+    assertThat(current.tables().getLast().routes()).hasSize(2);
+    var change = earlier.tables().getLast();
+    assertThat(change.routes()).hasSize(1);
+    assertThat(change.removed()).hasToString("[8080/tcp]");
+  }
+
+  @Test
   void a_node_that_would_ignore_a_guard_gets_the_route_closed() {
     var current = new FakeLink("n1", loop, dispatcher);
     current.say(new Hello(described()));

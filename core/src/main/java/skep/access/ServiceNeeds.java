@@ -81,7 +81,7 @@ record ServiceNeeds(Holdings held, ServiceSpec spec) {
     Optional.ofNullable(spec.labels().get(ComposeLabels.MARK + ".pulled"))
         .flatMap(this::image)
         .ifPresent(needs::add);
-    spec.endpointSpec().ports().forEach(port -> port(port).ifPresent(needs::add));
+    spec.endpointSpec().ports().forEach(port -> needs.addAll(port(port)));
     spec.taskTemplate()
         .logDriver()
         .filter(driver -> !List.of("json-file", "local", "none").contains(driver.name()))
@@ -166,15 +166,21 @@ record ServiceNeeds(Holdings held, ServiceSpec spec) {
         .filter(_ -> !held.user.grants().hasImage(image));
   }
 
-  /// A port without a number gets a free one.
-  private Optional<Need> port(PortConfig port) {
-    return port.publishedPort() == 0
-            || held.user.grants().hasPort(port.publishedPort(), port.protocol())
-        ? Optional.empty()
-        : Optional.of(
-            Need.inherited("port " + port.published())
-                .with(port.hostIps())
-                .grantedBy("--port", port.published().replace("/tcp", "")));
+  /// A port without a number gets a free one. Each address is a need of its own, so that an
+  /// inherited port may lose an address family but cannot gain one.
+  private List<Need> port(PortConfig port) {
+    if (port.publishedPort() == 0
+        || held.user.grants().hasPort(port.publishedPort(), port.protocol())) {
+      return List.of();
+    }
+    var need =
+        Need.inherited("port " + port.published())
+            .grantedBy("--port", port.published().replace("/tcp", ""));
+    var addresses =
+        port.hostIps().isEmpty()
+            ? List.of(PortConfig.ANY_IPV4, PortConfig.ANY_IPV6)
+            : port.hostIps();
+    return addresses.stream().map(need::with).toList();
   }
 
   private void labels(SortedMap<String, String> labels, List<Need> needs) {

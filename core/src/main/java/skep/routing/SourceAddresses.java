@@ -10,6 +10,7 @@ import skep.model.PortConfig;
 import skep.model.PortConfig.IngressOptions;
 import skep.model.RouteLabels;
 import skep.model.Service;
+import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task;
 import skep.store.ClusterState;
 
@@ -40,9 +41,19 @@ public final class SourceAddresses {
     if (live.isEmpty() || live.stream().anyMatch(task -> after.isOutdated(task, state::node))) {
       return since(state, after, after.specVersion());
     }
-    return after.taskEndpoint().equals(before.taskEndpoint())
+    return onBothFamilies(after).equals(onBothFamilies(before))
         ? after
         : since(state, after, ALL_TASKS);
+  }
+
+  /// The first `up` after an upgrade may narrow a port to one family, with unchanged files.
+  private static EndpointSpec onBothFamilies(Service service) {
+    var endpoint = service.taskEndpoint();
+    return new EndpointSpec(
+        endpoint.mode(),
+        endpoint.ports().stream()
+            .map(port -> port.hasWildcard() ? port.withHostIps(List.of()) : port)
+            .toList());
   }
 
   private static Service since(ClusterState state, Service service, Version version) {

@@ -94,6 +94,17 @@ class SourceAddressesTest {
   }
 
   @Test
+  void a_port_that_narrows_to_one_family_keeps_its_task_and_the_gateway() {
+    world.service(MAIL).run();
+    var old = task().id();
+
+    change(spec -> spec.withEndpointSpec(ports(SMTP.withHostIps(List.of("0.0.0.0")))));
+
+    assertThat(task().id()).isEqualTo(old);
+    assertThat(seen()).containsExactly(GATEWAY);
+  }
+
+  @Test
   void the_label_switches_either_way_at_once() {
     world.service(MAIL).run();
 

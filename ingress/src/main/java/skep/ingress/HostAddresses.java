@@ -1,5 +1,6 @@
 package skep.ingress;
 
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -62,6 +63,17 @@ public record HostAddresses(List<HostAddress> addresses) {
       found.clear();
     }
     return new HostAddresses(found);
+  }
+
+  /// Whether not even the loopback has an IPv6 address. Linux may still let a socket bind `::`.
+  static boolean lacksIpv6() {
+    try {
+      return NetworkInterface.networkInterfaces()
+          .flatMap(NetworkInterface::inetAddresses)
+          .noneMatch(Inet6Address.class::isInstance);
+    } catch (SocketException _) {
+      return false;
+    }
   }
 
   /// Whether `ip` is in a subnet of this host.

@@ -30,7 +30,7 @@ public final class OpenPorts<L> {
     /// Why this node cannot serve `route`; empty if it can.
     Optional<PortProblem> refusal(PortRoute route);
 
-    /// @param ip the only address to listen on; empty: all
+    /// @param ip the only address to listen on, or the wildcard of the only family; empty: all
     L open(ServedPort port, Optional<InetAddress> ip) throws PortRefused;
 
     /// Waits until the sockets of closed listeners are closed.
@@ -81,13 +81,22 @@ public final class OpenPorts<L> {
       current.port().update(route);
       return Optional.empty();
     }
+    // Only the listeners are replaced, so open and waiting connections keep their port.
+    var port = current == null ? new ServedPort(route, settings) : current.port();
     if (current != null) {
-      close(published);
+      open.remove(published);
+      current.listeners().forEach(opener::close);
       opener.awaitClosed();
+      port.update(route);
     }
-    var port = new ServedPort(route, settings);
     var listeners = new ArrayList<L>();
     try {
+      if (ips.stream().anyMatch(ip -> ip.contains(":")) && HostAddresses.lacksIpv6()) {
+        throw new PortRefused(
+            PortProblem.Kind.UNSUPPORTED,
+            "port %s needs IPv6, which is disabled on this node; enable it, or publish the port without an IPv6 address"
+                .formatted(published));
+      }
       if (ips.isEmpty()) {
         listeners.add(opener.open(port, Optional.empty()));
       }
@@ -97,6 +106,7 @@ public final class OpenPorts<L> {
       open.put(published, new Open<>(port, listeners));
       return Optional.empty();
     } catch (PortRefused refused) {
+      port.hold().close();
       listeners.forEach(opener::close);
       return Optional.of(new PortProblem(published, refused.kind(), refused.text()));
     }

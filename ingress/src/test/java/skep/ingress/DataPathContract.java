@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import skep.Await;
 import skep.ingress.DataPath.PortProblem;
+import skep.ingress.portable.PortableDataPath;
+import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
 
@@ -591,5 +593,39 @@ abstract class DataPathContract extends DataPathFixture {
 
     await("the port is on all addresses", () -> apply(route(task)).problems().isEmpty());
     assertThat(Client.ask("127.0.0.2", port, "ping")).isEqualTo("ping");
+  }
+
+  @Test
+  void a_port_that_narrows_to_ipv4_keeps_its_connections() throws IOException {
+    var task = started(TcpTask.echoing("a"));
+    serve(task);
+    try (var lasting = Client.connect(port)) {
+      await("it is served", () -> traffic().active() == 1);
+
+      assertThat(apply(onAddress("0.0.0.0", task)).problems()).isEmpty();
+
+      assertThat(traffic().active()).isOne();
+      lasting.getOutputStream().write(7);
+      assertThat(lasting.getInputStream().read()).isEqualTo(7);
+    }
+    assertThat(Client.ask("127.0.0.2", port, "ping")).isEqualTo("ping");
+    assertThatThrownBy(() -> Client.connect("::1", port)).isInstanceOf(ConnectException.class);
+  }
+
+  @Test
+  void a_port_on_ipv6_is_closed_for_ipv4() throws IOException {
+    var problems = apply(onAddress("::", started(TcpTask.echoing("a")))).problems();
+
+    assertThatThrownBy(() -> Client.connect(port)).isInstanceOf(ConnectException.class);
+    if (path instanceof PortableDataPath) {
+      assertThat(problems).singleElement().asString().contains("IPv6 only");
+    } else {
+      assertThat(Client.ask("::1", port, "ping")).isEqualTo("ping");
+    }
+  }
+
+  private PortRoute onAddress(String ip, TcpTask task) {
+    var options = new RouteOptions(false, false, false, List.of(ip));
+    return route(PublishedPort.tcp(port), options, List.of(task.backend()));
   }
 }

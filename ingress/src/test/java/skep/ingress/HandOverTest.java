@@ -2,6 +2,7 @@ package skep.ingress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static skep.Await.await;
 
 import java.io.IOException;
 import java.net.ConnectException;
@@ -86,6 +87,22 @@ final class HandOverTest extends DataPathFixture {
     successor(inherit(), route(PublishedPort.tcp(Client.freePort()), RouteOptions.NONE, List.of()));
     path.close();
 
+    assertThatThrownBy(() -> Client.connect(port)).isInstanceOf(ConnectException.class);
+  }
+
+  @Test
+  void a_socket_for_both_families_is_not_taken_for_a_port_on_ipv6() throws IOException {
+    var task = started(TcpTask.naming("a"));
+    serve(task);
+    var inherited = inherit();
+    path.close();
+    var options = new RouteOptions(false, false, false, List.of("::"));
+    var route = route(PublishedPort.tcp(port), options, List.of(task.backend()));
+    var next = started(new LinuxDataPath(DataPathSettings.of("here", _ -> {}), inherited));
+
+    await("it is open", () -> next.apply(new IngressTable(1, List.of(route))).problems().isEmpty());
+
+    assertThat(Client.ask("::1", port, "")).isEqualTo("a");
     assertThatThrownBy(() -> Client.connect(port)).isInstanceOf(ConnectException.class);
   }
 

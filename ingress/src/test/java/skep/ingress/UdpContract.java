@@ -14,7 +14,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.ingress.DataPath.PortProblem;
+import skep.ingress.portable.PortableDataPath;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
 
@@ -194,6 +197,25 @@ abstract class UdpContract extends DataPathFixture {
         var _ = new DatagramSocket(port, InetAddress.ofLiteral("127.0.0.2"))) {
       assertThat(asked(client, "127.0.0.1")).isEqualTo("a");
       assertThat(asked(client, "::1")).isEqualTo("a");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0.0.0.0, 127.0.0.1, ::1", "::, ::1, 127.0.0.1"})
+  void a_port_of_one_family_leaves_the_other_free(String ip, String open, String free)
+      throws IOException {
+    var options = new RouteOptions(false, false, false, List.of(ip));
+    var task = started(new UdpTask("a"));
+    var backend = TcpTask.backend(task.name, task.socket.getLocalPort());
+    var problems = apply(route(PublishedPort.udp(port), options, List.of(backend))).problems();
+
+    try (var client = client();
+        var _ = new DatagramSocket(port, InetAddress.ofLiteral(free))) {
+      if (path instanceof PortableDataPath && ip.equals("::")) {
+        assertThat(problems).singleElement().asString().contains("IPv6 only");
+      } else {
+        assertThat(asked(client, open)).isEqualTo("a");
+      }
     }
   }
 }

@@ -145,6 +145,60 @@ final class ClientAddressTest {
     softly.assertAll();
   }
 
+  @Test
+  void a_port_with_a_wildcard_address_is_open_for_that_family_only() {
+    prepareHosts();
+    var project =
+        """
+        x-any: &any
+          image: IMAGE
+          stop_grace_period: 1s
+          deploy: {placement: {constraints: [node.hostname==docker-node02]}}
+        services:
+          mesh: {<<: *any, ports: ['V4:2525:25', 'V6:3525:25', 'V4:5353:53/udp', 'V6:3353:53/udp']}
+          own:
+            <<: *any
+            ports:
+              - {target: 25, published: 2526, mode: host, host_ip: 0.0.0.0}
+              - {target: 25, published: 2527, mode: host, host_ip: '::'}
+        """
+            .replace("IMAGE", skep.image("nginx"));
+    skep.shell(1, "mkdir -p /tmp/shop").ok();
+    write(1, "/tmp/shop/compose.yaml", project.replaceAll("V[46]:", ""));
+    skep.typed(1, "up --no-wait -f /tmp/shop/compose.yaml").ok();
+    serve(2, "shop_mesh");
+    serve(2, "shop_own");
+    sees(3, "tcp fd77::2 2525", address(2));
+    var container = container(2, "shop_mesh");
+
+    write(1, "/tmp/shop/compose.yaml", project.replace("V4", "0.0.0.0").replace("V6", "[::]"));
+    var up = skep.typed(1, "up --no-wait -f /tmp/shop/compose.yaml");
+
+    softly.assertThat(up.toString()).contains("port 2525:25: host addresses all -> IPv4 only");
+    var refused = "[Errno 111] Connection refused";
+    for (var port : List.of("tcp %s 2525", "udp %s 5353", "tcp %s 2526")) {
+      sees(3, port.formatted("fd77::2"), refused);
+      sees(3, port.formatted(address(2)), address(3));
+    }
+    for (var port : List.of("tcp %s 3525", "udp %s 3353", "tcp %s 2527")) {
+      sees(3, port.formatted(address(2)), refused);
+      softly.assertThat(ask(3, port.formatted("fd77::2"))).as(port).matches("[\\d.]+");
+    }
+    softly.assertThat(container(2, "shop_mesh")).isEqualTo(container);
+    softly
+        .assertThat(skep.shell(2, "find /var/lib/skep -name 'ingress.json*' -printf %f").ok())
+        .as("a table that earlier releases do not read")
+        .isEqualTo("ingress.json.level-45");
+
+    skep.shell(1, "sysctl -qw net.ipv6.conf.all.disable_ipv6=1").ok();
+    skep.typed(1, "service update --publish-add [::]:4526:25 shop_mesh").ok();
+    Await.within(
+        Skep.SOON,
+        "the node without IPv6 names the cause",
+        () -> skep.ok(1, "ingress", "inspect", "4526").contains("needs IPv6, which is disabled"));
+    softly.assertAll();
+  }
+
   private void checkClients() {
     var client = address(3);
     sees(3, "tcp " + address(2) + " 2525", client);

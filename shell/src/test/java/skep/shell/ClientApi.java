@@ -2,6 +2,7 @@ package skep.shell;
 
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import skep.client.ApiClient;
 import skep.client.ApiPath;
 import skep.client.TransferRequest;
@@ -13,14 +14,19 @@ import skep.shell.context.DaemonApi;
 /// end.
 ///
 /// @param beforeWrite hears of each request that may change something: `POST /path?query`
-record ClientApi(ApiClient client, Consumer<String> beforeWrite) implements Api {
+record ClientApi(ApiClient client, Consumer<String> beforeWrite, UnaryOperator<String> afterRead)
+    implements Api {
+  ClientApi(ApiClient client, Consumer<String> beforeWrite) {
+    this(client, beforeWrite, response -> response);
+  }
+
   ClientApi(ApiClient client) {
     this(client, _ -> {});
   }
 
   @Override
   public String get(ApiPath path) {
-    return client.get(path.toString()).body();
+    return afterRead.apply(client.get(path.toString()).body());
   }
 
   @Override

@@ -95,6 +95,14 @@ public final class Run implements Pacer, NodeEntry {
     return of(new ClientApi(client, beforeWrite), line, false, FakeKeyboard.NOBODY, environment);
   }
 
+  /// The same, where all nodes seem to have the feature level `level`.
+  public static Run withNodesOfLevel(int level, ApiClient client, String line) {
+    var api =
+        new ClientApi(
+            client, _ -> {}, read -> read.replaceAll("(?<=\"SkepLevel)(\\W+)\\d+", "$1" + level));
+    return of(api, line, false, FakeKeyboard.NOBODY, Map.of("HOME", "/nowhere"));
+  }
+
   private static Run of(FakeApi api, String line, boolean isTerminal, FakeKeyboard keyboard) {
     return of(api, line, isTerminal, keyboard, Map.of("HOME", "/nowhere"));
   }

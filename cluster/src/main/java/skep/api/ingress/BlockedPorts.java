@@ -45,7 +45,7 @@ record BlockedPorts(ClusterState state, IngressFacts facts) {
   private static SortedSet<PublishedPort> ports(Service service, List<RouteSpec> routes) {
     var ports = new TreeSet<PublishedPort>();
     service.ports().stream()
-        .filter(port -> !port.isHostMode() && port.hostIps().isEmpty())
+        .filter(port -> !port.isHostMode() && !port.isLoopback())
         .forEach(port -> ports.add(new PublishedPort(port.publishedPort(), port.protocol())));
     routes.forEach(route -> ports.addAll(HttpPorts.DEFAULT.of(route)));
     return ports;

@@ -14,7 +14,6 @@ import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Task;
 import skep.routing.IngressRouter;
@@ -84,12 +83,12 @@ public record IngressView(ClusterState state, IngressFacts facts) {
             .flatMap(report -> report.faults().stream())
             .filter(found -> found.port().equals(port))
             .findFirst();
-    if (!route.options().hostIps().isEmpty()
-        && node.description().level() < Feature.HOST_IPS.level()) {
+    var feature = route.options().feature();
+    if (node.description().level() < feature.level()) {
       fault =
           Optional.of(
               new PortFault(
-                  port, "UNSUPPORTED", Feature.HOST_IPS.name() + " needs a newer version of skep"));
+                  port, "UNSUPPORTED", feature.name() + " needs a newer version of skep"));
     }
     var counters = reported.flatMap(report -> counters(report, port));
     return new IngressPort.OnNode(

@@ -17,6 +17,7 @@ import skep.model.Network;
 import skep.model.NetworkMtu;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.PortConfig;
 import skep.overlay.plan.Tunnel;
 import skep.overlay.table.OverlayRouter;
 import skep.overlay.table.OverlayTable.OverlayNetwork;
@@ -134,12 +135,17 @@ final class ProbePlan {
                     Probe.NAME, node.name(), service.name(), leg(network, node), DNS_PORT, 0));
   }
 
-  /// Skips those with a reported fault. Behind NAT, a node may not reach its own address.
+  /// Skips those with a reported fault, and those of another address family. Behind NAT, a node may
+  /// not reach its own address.
   private Stream<Probe> ports(Node node, Node next) {
     var faults =
         Optional.ofNullable(facts.nodes().get(next.id())).map(NodeFacts::faults).orElse(List.of());
     var address = next.equals(node) ? "127.0.0.1" : next.address();
-    return FirewallState.listening(ingress, List.of()).stream()
+    var ofFamily =
+        ingress.routes().stream()
+            .filter(route -> PortConfig.coversFamily(route.options().hostIps(), address))
+            .toList();
+    return FirewallState.listening(ingress.withRoutes(ofFamily), List.of()).stream()
         .filter(port -> port.protocol().equals("tcp"))
         .filter(port -> faults.stream().noneMatch(fault -> fault.port().equals(port)))
         .map(port -> new Probe(Probe.PORT, next.name(), port.toString(), address, port.port(), 0));

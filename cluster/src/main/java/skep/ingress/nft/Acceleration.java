@@ -10,6 +10,7 @@ import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
+import skep.model.PortConfig;
 
 /// Decides which ports the kernel serves, and where it sends their connections. Pure.
 ///
@@ -75,8 +76,8 @@ record Acceleration(List<Port> ports, List<PortProblem> problems) {
   }
 
   private static Optional<String> obstacle(PortRoute route, String node) {
-    if (!route.options().hostIps().isEmpty()) {
-      return Optional.of("the kernel's rules would open the port on all addresses");
+    if (!PortConfig.coversFamily(route.options().hostIps(), PortConfig.ANY_IPV4)) {
+      return Optional.of("the kernel's rules would open the port on all IPv4 addresses");
     }
     if (route.options().isProxyProtocol()) {
       return Optional.of("the kernel cannot write the header of proxy-protocol");

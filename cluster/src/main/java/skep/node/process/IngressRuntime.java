@@ -39,6 +39,7 @@ import skep.loop.EventLoop;
 import skep.loop.LatestValue;
 import skep.loop.ThreadLoop;
 import skep.model.Certificate;
+import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.seal.DataKeys;
 
@@ -52,6 +53,10 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   public static final String FILE = "ingress.json";
 
   private static final System.Logger LOG = System.getLogger(IngressRuntime.class.getName());
+
+  /// What the ports of a saved table may need, the oldest first.
+  private static final List<Feature> KEPT_FEATURES =
+      List.of(Feature.NONE, Feature.HOST_IPS, Feature.ADDRESS_FAMILIES);
 
   private static final Duration GUARD_PERIOD = Duration.ofSeconds(5);
 
@@ -360,8 +365,12 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
 
   private void serveKept() {
     var file =
-        kept.filter(Files::exists)
-            .or(() -> kept.map(IngressRuntime::withHostIps).filter(Files::exists));
+        kept.flatMap(
+            plain ->
+                KEPT_FEATURES.stream()
+                    .map(feature -> keptFile(plain, feature))
+                    .filter(Files::exists)
+                    .findFirst());
     if (file.isEmpty()) {
       return;
     }
@@ -372,10 +381,13 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
     }
   }
 
-  /// The file for a table with ports on single addresses. An earlier version must not find it after
-  /// a downgrade: it would open them on all addresses.
-  private static Path withHostIps(Path kept) {
-    return kept.resolveSibling(kept.getFileName() + ".host-ips");
+  /// The file for a table whose ports need `feature`. An earlier version must not find it after a
+  /// downgrade: it would open them on more addresses.
+  private static Path keptFile(Path plain, Feature feature) {
+    var suffix = feature.equals(Feature.HOST_IPS) ? ".host-ips" : ".level-" + feature.level();
+    return feature.equals(Feature.NONE)
+        ? plain
+        : plain.resolveSibling(plain.getFileName() + suffix);
   }
 
   /// Not forced to disk: it is a copy of what the managers know.
@@ -384,15 +396,21 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
       return;
     }
     try {
-      boolean isPlain =
-          table.routes().stream().allMatch(route -> route.options().hostIps().isEmpty());
-      var file = isPlain ? kept.get() : withHostIps(kept.get());
-      Files.deleteIfExists(isPlain ? withHostIps(kept.get()) : kept.get());
-      if (table.isEmpty()) {
-        Files.deleteIfExists(file);
-        return;
+      var needed =
+          table.routes().stream()
+              .map(route -> route.options().feature())
+              .reduce(Feature.NONE, Feature::and);
+      for (var feature : KEPT_FEATURES) {
+        if (table.isEmpty() || !feature.equals(needed)) {
+          Files.deleteIfExists(keptFile(kept.get(), feature));
+        }
       }
-      AtomicFile.at(file).permissionsByUmask().unsynced().write(ModelJson.bytes(table));
+      if (!table.isEmpty()) {
+        AtomicFile.at(keptFile(kept.get(), needed))
+            .permissionsByUmask()
+            .unsynced()
+            .write(ModelJson.bytes(table));
+      }
     } catch (IOException e) {
       LOG.log(Level.WARNING, "the table of published ports could not be saved: " + e);
     }

@@ -28,7 +28,11 @@ class IngressViewTest {
   private static final PublishedPort PORT = PublishedPort.tcp(8080);
 
   private static ClusterState state() {
-    var ports = List.of(PortConfig.of("tcp", 80, 8080, "ingress"));
+    return state(List.of());
+  }
+
+  private static ClusterState state(List<String> hostIps) {
+    var ports = List.of(PortConfig.of("tcp", 80, 8080, "ingress").withHostIps(hostIps));
     var web =
         StoredObjects.service("s1", "web")
             .withEndpoint(Optional.of(new Endpoint(new EndpointSpec("vip", ports), ports)));
@@ -96,5 +100,22 @@ class IngressViewTest {
     nodes.put("n1", faulty(7, PortFault.DEGRADED));
 
     assertThat(port(new IngressFacts(7, nodes)).nodes().getFirst().state()).isEqualTo("degraded");
+  }
+
+  @Test
+  void a_node_that_is_too_old_for_a_port_on_one_family_has_failed() {
+    var node = StoredObjects.node("n1", NodeRole.MANAGER);
+    var older = node.withDescription(node.description().withLevel(44));
+    var state =
+        StoredObjects.applied(
+            state(List.of("::")), new Batch(1, List.of(new StoreAction.Put(older)), List.of()));
+    var nodes = new TreeMap<String, NodeFacts>();
+    nodes.put("n1", serving(7));
+
+    var port = new IngressView(state, new IngressFacts(7, nodes)).ports().getFirst();
+
+    assertThat(port.onLoopbackOnly()).isFalse();
+    assertThat(port.nodes().getFirst().state()).isEqualTo("failed");
+    assertThat(port.nodes().getFirst().text()).contains("one address family needs a newer");
   }
 }

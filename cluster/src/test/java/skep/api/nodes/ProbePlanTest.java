@@ -4,11 +4,15 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.Probe;
 import skep.ingress.table.IngressFacts;
+import skep.model.PortConfig;
+import skep.model.ServiceSpec.EndpointSpec;
 import skep.reconcile.World;
 
 class ProbePlanTest {
@@ -35,5 +39,21 @@ class ProbePlanTest {
         .extracting(Probe::subject)
         .hasSize(nodes)
         .containsOnly("web");
+  }
+
+  @Test
+  void a_port_is_tested_only_at_an_address_of_its_family() {
+    var port = PortConfig.of("tcp", 80, 4, "ingress");
+    var ports =
+        List.of(
+            port.withHostIps(List.of("0.0.0.0")),
+            port.withPublishedPort(6).withHostIps(List.of("::")));
+    var web = World.spec("web", World.global()).withEndpointSpec(new EndpointSpec("vip", ports));
+    var plan = new ProbePlan(new World().nodes("n1").service(web).run().state(), IngressFacts.NONE);
+
+    assertThat(plan.of(plan.nodes().getFirst()))
+        .filteredOn(probe -> probe.kind().equals(Probe.PORT))
+        .extracting(Probe::subject)
+        .containsExactly("4/tcp");
   }
 }

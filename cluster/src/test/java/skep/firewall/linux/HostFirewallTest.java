@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.firewall.rules.FirewallState;
 import skep.firewall.rules.PortRange;
 import skep.firewall.rules.Ruleset;
@@ -102,12 +104,13 @@ class HostFirewallTest {
         .isEmpty();
   }
 
-  @Test
-  void a_port_on_the_loopback_is_not_opened() {
-    var options = new RouteOptions(false, false, false, List.of("127.0.0.1"));
+  @ParameterizedTest
+  @CsvSource({"127.0.0.1, 0", "0.0.0.0, 1", "::, 1"})
+  void only_a_port_for_other_hosts_is_opened(String ip, int opened) {
+    var options = new RouteOptions(false, false, false, List.of(ip));
     var table = TABLE.withRoutes(List.of(new PortRoute(WEB, "s1", "web", 80, options, List.of())));
 
-    assertThat(FirewallState.listening(table, List.of())).isEmpty();
+    assertThat(FirewallState.listening(table, List.of())).hasSize(opened);
   }
 
   private static final class FakeUfw implements FirewallHost {

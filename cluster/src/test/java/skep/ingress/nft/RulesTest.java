@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.ProcessResult;
 import skep.base.ProcessResult.Ending;
 import skep.base.Subprocess;
@@ -119,12 +121,13 @@ class RulesTest {
         .containsExactly(new Port(WEB, List.of(new Destination("10.0.0.12", 30001, false))));
   }
 
-  @Test
-  void the_kernel_gets_no_rule_for_a_port_on_the_loopback() {
-    var options = new RouteOptions(false, false, true, List.of("127.0.0.1"));
+  @ParameterizedTest
+  @CsvSource({"127.0.0.1, 0", "::, 0", "0.0.0.0, 1"})
+  void the_kernel_gets_a_rule_only_for_a_port_on_all_ipv4_addresses(String ip, int rules) {
+    var options = new RouteOptions(false, false, true, List.of(ip));
 
     assertThat(Acceleration.of(table(route(options, remote("a"))), "here", Set.of(WEB)).ports())
-        .isEmpty();
+        .hasSize(rules);
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.util.TreeSet;
 import skep.ingress.table.IngressFacts.PortFault;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.PublishedPort;
+import skep.model.PortConfig;
 
 /// What a node knows about its host's firewall.
 ///
@@ -38,7 +39,7 @@ public record FirewallState(
   public static List<PublishedPort> listening(IngressTable table, List<PortFault> faults) {
     var ports = new TreeSet<PublishedPort>();
     table.routes().stream()
-        .filter(route -> route.options().hostIps().isEmpty())
+        .filter(route -> !PortConfig.areLoopback(route.options().hostIps()))
         .forEach(route -> ports.add(route.published()));
     table.httpRoutes().forEach(route -> ports.addAll(table.httpPorts().of(route.spec())));
     faults.stream()

@@ -75,14 +75,16 @@ final class PortRules {
     try {
       if (!PortSpec.hostIps(address, port.publishMode()).equals(List.of(address))) {
         throw new IllegalArgumentException(
-            "write the address as 127.0.0.1 or ::1, or leave it out");
+            "write the address as 127.0.0.1, ::1, 0.0.0.0 or ::, or leave it out");
       }
     } catch (IllegalArgumentException e) {
       throw invalid("port %d: %s".formatted(port.targetPort(), e.getMessage()));
     }
-    if (port.ingress()
-        .filter(options -> options.accelerate().isPresent() || options.clientAddress().isPresent())
-        .isPresent()) {
+    if (!PortConfig.coversFamily(port.hostIps(), PortConfig.ANY_IPV4)
+        && port.ingress()
+            .filter(
+                options -> options.accelerate().isPresent() || options.clientAddress().isPresent())
+            .isPresent()) {
       throw invalid(
           "port %d: accelerate and client-address do not work on %s"
               .formatted(port.targetPort(), address));

@@ -292,6 +292,12 @@ class ControlHandlerTest {
             service("\"EndpointSpec\":{\"Ports\":[{\"TargetPort\":80,\"PublishMode\":\"x\"}]}"),
             "EndpointSpec: invalid publish mode x"),
         invalid(
+            "the kernel's IPv4 rules for a port on IPv6",
+            service(
+                "\"EndpointSpec\":{\"Ports\":[{\"TargetPort\":80,\"SkepHostIPs\":[\"::\"],"
+                    + "\"SkepIngress\":{\"Accelerate\":\"nft\"}}]}"),
+            "port 80: accelerate and client-address do not work on ::"),
+        invalid(
             "a PROXY protocol that is none",
             service(
                 "\"EndpointSpec\":{\"Ports\":[{\"TargetPort\":80,"

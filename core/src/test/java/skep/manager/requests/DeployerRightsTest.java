@@ -252,6 +252,17 @@ class DeployerRightsTest extends DeployerFixture {
   }
 
   @Test
+  void a_port_of_an_administrator_may_lose_an_address_family_but_not_gain_one() {
+    var port = "EndpointSpec={'Ports':[{'TargetPort':1,'PublishedPort':99,'SkepHostIPs':[%s]}]}";
+    ask(ADMIN, deploy(spec("shop_web", port.formatted(""))));
+
+    ask(DEPLOYER, deploy(spec("shop_web", port.formatted("'0.0.0.0'"))));
+
+    refused(DEPLOYER, deploy(spec("shop_web", port.formatted(""))), "--port 99");
+    refused(DEPLOYER, deploy(spec("shop_web", port.formatted("'::'"))), "--port 99");
+  }
+
+  @Test
   void a_privileged_service_passes_only_unchanged_and_lends_nothing() {
     ask(ADMIN, new CreateFile(Config.KIND, file("shop", "shop_script", "YQ==")));
     var script = "C.Configs=[{'ConfigName':'shop_script','File':{'Name':'s'}}]";

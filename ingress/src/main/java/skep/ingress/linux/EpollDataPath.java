@@ -187,8 +187,8 @@ final class EpollDataPath implements DataPath {
     void close();
   }
 
-  /// Opens the sockets of published ports, on all addresses of the node, IPv4 and IPv6 if it has
-  /// both. For one thread at a time.
+  /// Opens the sockets of published ports, by default on all addresses of the node, IPv4 and IPv6
+  /// if it has both. For one thread at a time.
   static final class Sockets {
     private static final int BACKLOG = 4096;
 
@@ -210,7 +210,7 @@ final class EpollDataPath implements DataPath {
 
     /// A listening socket. Accepted connections inherit its options.
     ///
-    /// @param ip the only address to listen on; empty: all
+    /// @param ip the only address to listen on, or the wildcard of the only family; empty: all
     int listening(PublishedPort published, Optional<InetAddress> ip) throws PortRefused {
       return opened(published, ip, Libc.SOCK_STREAM);
     }
@@ -234,7 +234,9 @@ final class EpollDataPath implements DataPath {
       }
       int failure = fd < 0 ? fd : prepared(fd, family, type, published, ip);
       var inherited =
-          failure == Errno.EADDRINUSE ? listening.take(type, address) : OptionalInt.empty();
+          failure == Errno.EADDRINUSE
+              ? listening.take(type, address, sys.isIpv6Only(fd))
+              : OptionalInt.empty();
       if (inherited.isPresent()) {
         sys.close(fd);
         fd = inherited.getAsInt();
@@ -252,7 +254,7 @@ final class EpollDataPath implements DataPath {
     private int prepared(
         int fd, int family, int type, PublishedPort published, Optional<InetAddress> ip) {
       if (family == Libc.AF_INET6) {
-        sys.setOption(fd, Libc.IPPROTO_IPV6, Libc.IPV6_V6ONLY, 0);
+        sys.setOption(fd, Libc.IPPROTO_IPV6, Libc.IPV6_V6ONLY, ip.isPresent() ? 1 : 0);
       }
       address.setAny(family, published.port());
       ip.ifPresent(only -> address.set(only.getAddress(), published.port()));

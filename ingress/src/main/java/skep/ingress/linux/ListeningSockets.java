@@ -20,9 +20,10 @@ public final class ListeningSockets {
   private final Map<Binding, Integer> inherited = new HashMap<>();
   private final Set<Integer> used = new TreeSet<>();
 
-  private record Binding(int type, String ip, int port) {
-    Binding(int type, SocketAddress address) {
-      this(type, HexFormat.of().formatHex(address.ip()), address.port());
+  /// @param isIpv6Only tells a socket for IPv6 from one for both families; both are bound to `::`
+  private record Binding(int type, String ip, int port, boolean isIpv6Only) {
+    Binding(int type, SocketAddress address, boolean isIpv6Only) {
+      this(type, HexFormat.of().formatHex(address.ip()), address.port(), isIpv6Only);
     }
   }
 
@@ -63,15 +64,16 @@ public final class ListeningSockets {
     try (var sys = new Syscalls()) {
       var address = new SocketAddress(sys.allocate(SocketAddress.MAX_BYTES));
       if (sys.localAddress(fd, address) < 0
-          || inherited.putIfAbsent(new Binding(sys.socketType(fd), address), fd) != null) {
+          || inherited.putIfAbsent(new Binding(sys.socketType(fd), address, sys.isIpv6Only(fd)), fd)
+              != null) {
         sys.close(fd);
       }
     }
   }
 
   /// An inherited socket that is bound to `address`.
-  synchronized OptionalInt take(int type, SocketAddress address) {
-    var fd = inherited.remove(new Binding(type, address));
+  synchronized OptionalInt take(int type, SocketAddress address, boolean isIpv6Only) {
+    var fd = inherited.remove(new Binding(type, address, isIpv6Only));
     return fd == null ? OptionalInt.empty() : OptionalInt.of(fd);
   }
 

@@ -119,10 +119,17 @@ final class Syscalls implements AutoCloseable {
 
   /// SOCK_STREAM or SOCK_DGRAM.
   int socketType(int fd) {
+    return option(fd, Libc.SOL_SOCKET, Libc.SO_TYPE);
+  }
+
+  /// Linux also sets the option by itself when a socket binds a single IPv6 address.
+  boolean isIpv6Only(int fd) {
+    return option(fd, Libc.IPPROTO_IPV6, Libc.IPV6_V6ONLY) == 1;
+  }
+
+  private int option(int fd, int level, int name) {
     scratch.set(JAVA_INT, 4, 4);
-    int failure =
-        libc.call(
-            Libc.GETSOCKOPT, fd, Libc.SOL_SOCKET, Libc.SO_TYPE, scratchAddress, scratchAddress + 4);
+    int failure = libc.call(Libc.GETSOCKOPT, fd, level, name, scratchAddress, scratchAddress + 4);
     return failure < 0 ? failure : scratch.get(JAVA_INT, 0);
   }
 

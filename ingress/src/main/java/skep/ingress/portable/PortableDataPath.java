@@ -22,6 +22,7 @@ import skep.ingress.ServedPort;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
+import skep.model.PortConfig;
 
 /// The data path for all systems, with the JDK's sockets and two virtual threads for each
 /// connection.
@@ -76,6 +77,10 @@ public final class PortableDataPath implements DataPath {
       if (options.isClientAddressKept()) {
         return unsupported(route, "client-address=keep is for nodes that run Linux");
       }
+      if (options.hostIps().contains(PortConfig.ANY_IPV6)) {
+        // The JDK cannot set IPV6_V6ONLY.
+        return unsupported(route, "a port on IPv6 only is for daemons on Linux");
+      }
       return options.isProxyProtocol() && !isTcp
           ? unsupported(route, "proxy-protocol is for tcp ports only")
           : Optional.empty();
@@ -85,11 +90,13 @@ public final class PortableDataPath implements DataPath {
     public PortableListener open(ServedPort port, Optional<InetAddress> ip) throws PortRefused {
       var published = port.published();
       var address = new InetSocketAddress(ip.orElse(null), published.port());
+      // The JDK's usual socket takes 0.0.0.0 for both families.
+      boolean isIpv4Only = ip.filter(InetAddress::isAnyLocalAddress).isPresent();
       try {
         var listener =
             published.protocol().equals("udp")
-                ? new PortableUdpListener(port, address, settings.udpIdle())
-                : new PortableTcpListener(port, address, settings.connectTimeout());
+                ? new PortableUdpListener(port, address, isIpv4Only, settings.udpIdle())
+                : new PortableTcpListener(port, address, isIpv4Only, settings.connectTimeout());
         listeners.add(listener);
         return listener;
       } catch (BindException e) {

@@ -5,6 +5,8 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,11 +31,15 @@ final class PortableTcpListener implements PortableListener {
   private final Thread acceptor;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
-  PortableTcpListener(ServedPort port, InetSocketAddress address, Duration connectTimeout)
+  PortableTcpListener(
+      ServedPort port, InetSocketAddress address, boolean isIpv4Only, Duration connectTimeout)
       throws IOException {
     this.port = port;
     this.connectTimeoutMillis = (int) connectTimeout.toMillis();
-    this.server = new ServerSocket();
+    this.server =
+        isIpv4Only
+            ? ServerSocketChannel.open(StandardProtocolFamily.INET).socket()
+            : new ServerSocket();
     try {
       server.setReuseAddress(true);
       server.bind(address, BACKLOG);

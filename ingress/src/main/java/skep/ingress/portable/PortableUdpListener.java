@@ -3,6 +3,7 @@ package skep.ingress.portable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.net.StandardProtocolFamily;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.time.Duration;
@@ -27,11 +28,12 @@ final class PortableUdpListener implements PortableListener {
   private final DatagramChannel server;
   private final Map<SocketAddress, Session> sessions = new ConcurrentHashMap<>();
 
-  PortableUdpListener(ServedPort port, InetSocketAddress address, Duration idle)
+  PortableUdpListener(ServedPort port, InetSocketAddress address, boolean isIpv4Only, Duration idle)
       throws IOException {
     this.port = port;
     this.idle = idle;
-    this.server = DatagramChannel.open();
+    this.server =
+        isIpv4Only ? DatagramChannel.open(StandardProtocolFamily.INET) : DatagramChannel.open();
     try {
       server.bind(address);
     } catch (IOException e) {

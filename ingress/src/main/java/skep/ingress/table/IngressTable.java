@@ -14,6 +14,7 @@ import skep.model.ClientAddress;
 import skep.model.Feature;
 import skep.model.Fields;
 import skep.model.Maintenance.MaintenanceSpec;
+import skep.model.PortConfig;
 import skep.model.RouteSpec;
 import skep.model.RouteSpec.Match;
 import skep.model.TrustedProxies;
@@ -316,7 +317,7 @@ public record IngressTable(
   /// @param isProxyProtocol whether connections to tasks begin with a PROXY protocol v2 header
   /// @param isClientAddressKept whether tasks see the client's address, if the node supports it
   /// @param isAccelerated whether the kernel (nftables) may forward connections without the proxy
-  /// @param hostIps the only addresses on which a node opens the port; empty: all
+  /// @param hostIps the only addresses on which a node opens the port, as in {@link PortConfig}
   @Json
   public record RouteOptions(
       @Json.Property("ProxyProtocol") boolean isProxyProtocol,
@@ -335,6 +336,11 @@ public record IngressTable(
     public RouteOptions(
         boolean isProxyProtocol, boolean isClientAddressKept, boolean isAccelerated) {
       this(isProxyProtocol, isClientAddressKept, isAccelerated, List.of());
+    }
+
+    /// What a node must know to open the port on no other addresses.
+    public Feature feature() {
+      return PortConfig.featureOf(hostIps);
     }
   }
 

@@ -3,6 +3,7 @@ package skep.project.stack;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.Optional;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -99,7 +100,9 @@ public final class StackWrite {
   }
 
   public StackChanges send(ProjectContext context) {
-    var text = JsonText.write(document);
+    var services = new LinkedHashMap<>(document.get("services").fields());
+    services.replaceAll((_, spec) -> AddressFamilies.fitted(context, spec));
+    var text = JsonText.write(document.withFilled("services", new Value.Fields(services)));
     int bytes = text.getBytes(UTF_8).length;
     if (bytes > Limits.STACK_BYTES_MAX) {
       throw new UserError(

@@ -30,6 +30,7 @@ import skep.project.kit.UserError;
 import skep.project.origin.OriginGuard;
 import skep.project.restore.ProjectRestore;
 import skep.project.restore.ProjectRestore.RestoreOptions;
+import skep.project.stack.AddressFamilies;
 import skep.project.stack.FileFaults;
 import skep.project.stack.StackBasis;
 import skep.project.stack.StackBasis.OutdatedPlan;
@@ -146,7 +147,8 @@ final class UpAttempt {
   }
 
   private ComposeApp withOmissions(ComposeApp whole) {
-    var specs = UpOmissions.withoutTakenAliases(context, whole.specs());
+    var specs =
+        UpOmissions.withoutTakenAliases(context, AddressFamilies.fitted(context, whole.specs()));
     return whole.withSpecs(
         options.omitsBackups() ? UpOmissions.withoutBackups(context, specs) : specs);
   }

@@ -197,7 +197,11 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
                 row.ports().stream()
                     .map(
                         port ->
-                            "%s:%d->%s".formatted(host(port), port.publishedPort(), port.target()))
+                            "%s:%d->%s"
+                                .formatted(
+                                    port.hostIps().isEmpty() ? host(port) : port.hosts().getFirst(),
+                                    port.publishedPort(),
+                                    port.target()))
                     .collect(joining(", ")))
         .wide("ID", row -> row.containerId().map(id -> cuts ? shortId(id) : id).orElse(""))
         .wide("Task", row -> row.task().map(Task::id).orElse(""))

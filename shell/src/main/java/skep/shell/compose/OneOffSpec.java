@@ -145,7 +145,9 @@ final class OneOffSpec {
                 CONTAINER + "Env",
                 Value.ofTexts(Environment.merge(job.at(CONTAINER + "Env").texts(), environment)))
             .withFilled("Name", Value.of(arguments.text("--name")))
-            .withFilled("EndpointSpec.Ports", Value.list(ports, PortSpec::toValue));
+            .withFilled(
+                "EndpointSpec.Ports", Value.list(PortSpec.merged(ports), PortSpec::toValue));
+    PortSpec.widened(ports).forEach(warning -> stack.context().warn("warning: " + warning));
     if (arguments.isOn("--service-ports")) {
       job = job.with("EndpointSpec", service.get("EndpointSpec"));
     }

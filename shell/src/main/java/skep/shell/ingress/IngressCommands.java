@@ -20,6 +20,7 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.IngressPort;
 import skep.model.ModelJson;
+import skep.model.PortConfig;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
 import skep.shell.format.Listing;
@@ -247,7 +248,7 @@ public final class IngressCommands {
       try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
         var asked = new ArrayList<Future<Answer>>();
         for (var node : port.nodes()) {
-          asked.add(threads.submit(() -> ask(node, port.publishedPort(), timeout)));
+          asked.add(threads.submit(() -> ask(node, port, timeout)));
         }
         var answers = new ArrayList<Answer>();
         for (var answer : asked) {
@@ -262,11 +263,17 @@ public final class IngressCommands {
       }
     }
 
-    private static Answer ask(IngressPort.OnNode node, int port, Duration timeout) {
+    private static Answer ask(IngressPort.OnNode node, IngressPort published, Duration timeout) {
+      int port = published.publishedPort();
       var address =
           (node.address().contains(":") ? "[" + node.address() + "]" : node.address()) + ":" + port;
       if (node.address().isEmpty()) {
         return new Answer(node.node(), "", false, "the node has no address yet");
+      }
+      if (!PortConfig.coversFamily(published.hostIps(), node.address())) {
+        var open = String.join(" and ", published.hostIps());
+        return new Answer(
+            node.node(), address, false, "not tested: the port is open on " + open + " only");
       }
       int millis = Math.toIntExact(timeout.toMillis());
       try (var socket = new Socket()) {

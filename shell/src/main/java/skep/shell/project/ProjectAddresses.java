@@ -55,16 +55,19 @@ final class ProjectAddresses {
   /// @param scheme empty: the port is no web server's
   static ProjectAddress of(String service, PortConfig port, String host, String scheme) {
     boolean isDefault = port.publishedPort() == (scheme.equals("https") ? 443 : 80);
-    var name =
-        port.hostIps().isEmpty()
-            ? host.contains(":") ? "[" + host + "]" : host
-            : port.hosts().getFirst();
+    boolean isAtHost = PortConfig.coversFamily(port.hostIps(), host);
+    if (!isAtHost && port.hasWildcard()) {
+      var family = port.hostIps().contains(PortConfig.ANY_IPV4) ? "IPv4" : "IPv6";
+      return new ProjectAddress(
+          service, "%s on the nodes' %s addresses".formatted(port.published(), family), 0);
+    }
+    var name = isAtHost ? host.contains(":") ? "[" + host + "]" : host : port.hosts().getFirst();
     var address =
         scheme.isEmpty()
             ? "%s:%d/%s".formatted(name, port.publishedPort(), port.protocol())
             : scheme + "://" + name + (isDefault ? "" : ":" + port.publishedPort());
     boolean isLoopback = name.startsWith("127.") || name.equals("[::1]");
-    return isLoopback && !port.hostIps().isEmpty()
+    return isLoopback && !isAtHost
         ? new ProjectAddress(
             service, address + " on the nodes only" + forwardHint(service, port), 0)
         : new ProjectAddress(service, address, scheme.isEmpty() ? 0 : rank(port));

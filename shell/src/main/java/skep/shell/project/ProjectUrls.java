@@ -66,7 +66,8 @@ final class ProjectUrls {
   /// The note for an address that names one host, although all have its port.
   static Optional<String> otherHosts(List<Published> ports, ProjectAddress best) {
     return ports.stream()
-        .filter(each -> !each.port().isHostMode() && each.port().hostIps().isEmpty())
+        .filter(each -> !each.port().isHostMode())
+        .filter(each -> PortConfig.coversFamily(each.port().hostIps(), each.host()))
         .filter(
             each ->
                 Stream.of("", "http", "https")
@@ -114,7 +115,8 @@ final class ProjectUrls {
             ? ownAddress(nodes)
             : services.stream()
                 .flatMap(service -> service.ports().stream())
-                .filter(port -> !port.isHostMode() && port.hostIps().isEmpty())
+                .filter(port -> !port.isHostMode())
+                .filter(port -> PortConfig.coversFamily(port.hostIps(), hosts.getFirst()))
                 .filter(port -> ProjectAddresses.rank(port) > 0)
                 .max(Comparator.comparingInt(ProjectAddresses::rank))
                 .map(port -> reachable(context, hosts, port.publishedPort()))

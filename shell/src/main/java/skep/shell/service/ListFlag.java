@@ -7,8 +7,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import skep.model.ContainerOption;
+import skep.model.PortConfig;
 import skep.model.StoredFile.FileReference;
 import skep.project.kit.UserError;
 import skep.project.kit.UserError.FileTrouble;
@@ -135,6 +138,7 @@ record ListFlag(String stem, String path, Form form, String help) {
         elements.remove(arguments.parsed(removeFlag, text, this::removalKey));
       }
     }
+    var staying = new LinkedHashMap<>(elements);
     var seen = new LinkedHashMap<String, String>();
     var ports = new ArrayList<PortSpec>();
     for (var text : added) {
@@ -155,6 +159,7 @@ record ListFlag(String stem, String path, Form form, String help) {
     }
     PortSpec.merged(ports).stream()
         .map(ListFlag::port)
+        .map(port -> withOtherFamily(port, staying.getOrDefault(key(port), Value.nothing())))
         .forEach(port -> elements.put(key(port), port));
     return spec.with(path, form == Form.MAP ? map(elements) : new Value.Items(list(elements)));
   }
@@ -288,6 +293,16 @@ record ListFlag(String stem, String path, Form form, String help) {
     return port.toValue()
         .with("SkepIngress", port.options())
         .with(PortSpec.HOST_IPS, Value.ofTexts(port.hostIps()));
+  }
+
+  /// An added port replaces the addresses of the old one, except that one address family is added
+  /// to the other.
+  private static Value withOtherFamily(Value port, Value old) {
+    var addresses = new TreeSet<>(port.get(PortSpec.HOST_IPS).texts());
+    addresses.addAll(old.get(PortSpec.HOST_IPS).texts());
+    return addresses.equals(Set.of(PortConfig.ANY_IPV4, PortConfig.ANY_IPV6))
+        ? port.with(PortSpec.HOST_IPS, Value.ofTexts(List.of()))
+        : port;
   }
 
   /// A user who adds a file wants its current data, even when the service had an earlier version.

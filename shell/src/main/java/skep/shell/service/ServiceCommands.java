@@ -29,6 +29,7 @@ import skep.project.image.ImageResolver;
 import skep.project.kit.Exit;
 import skep.project.kit.UserError;
 import skep.project.rollout.AwaitedService;
+import skep.project.stack.AddressFamilies;
 import skep.project.stack.SpecJson;
 import skep.project.volume.VolumeClient;
 import skep.shell.format.Listing;
@@ -45,6 +46,8 @@ import skep.shell.kit.NamedContainer;
 import skep.shell.kit.OutputFlags;
 import skep.shell.kit.TaskRows;
 import skep.shell.kit.TaskRows.TaskNames;
+import skep.spec.PortSpec;
+import skep.spec.RouteFlag;
 import skep.text.ImageName;
 import skep.text.JsonText;
 import skep.text.Value;
@@ -194,6 +197,7 @@ public final class ServiceCommands {
     if (!arguments.isOn(ServiceOptions.NO_RESOLVE)) {
       spec = ImageResolver.pinned(context, spec);
     }
+    spec = withCheckedPorts(context, arguments.texts("--publish"), spec);
     var response = context.api().post(ApiPath.of("services", "create"), JsonText.write(spec));
     var created = JsonText.read(response);
     created.get("Warnings").texts().forEach(context::warn);
@@ -226,9 +230,24 @@ public final class ServiceCommands {
           ImageResolver.updated(
               context, service.get("Spec"), spec, !arguments.isOn(ServiceOptions.NO_RESOLVE));
     }
+    spec = withCheckedPorts(context, arguments.texts("--publish-add"), spec);
     var awaited = ServiceWrite.update(context, service, spec);
     context.line(name);
     return await(context, arguments, awaited.withName(name));
+  }
+
+  /// Warns of each port that will be open on more addresses than its flag names.
+  ///
+  /// @param published the values of the flag, which `spec` has already
+  private static Value withCheckedPorts(
+      CommandContext context, List<String> published, Value spec) {
+    var ports =
+        published.stream()
+            .filter(text -> !RouteFlag.isRoute(text))
+            .flatMap(text -> PortSpec.parse(text).stream())
+            .toList();
+    PortSpec.widened(ports).forEach(warning -> context.warn("warning: " + warning));
+    return AddressFamilies.fitted(context, spec);
   }
 
   /// Networks of a service by their names, as people add and remove them; the spec has their ids.

@@ -35,6 +35,7 @@ import skep.project.kit.Exit;
 import skep.project.kit.UserError;
 import skep.project.kit.UserError.PassedOnExit;
 import skep.project.kit.Wait;
+import skep.project.stack.AddressFamilies;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
@@ -229,7 +230,8 @@ public final class ServiceRun {
   }
 
   private static Exit inJob(CommandContext context, Value job, Duration limit, JobUse use) {
-    var created = context.post(ApiPath.of("services", "create"), job);
+    var created =
+        context.post(ApiPath.of("services", "create"), AddressFamilies.fitted(context, job));
     var run = new ServiceRun(context, created.get("ID").text());
     created.get("Warnings").texts().forEach(context::warn);
     try (var _ = context.pacer().onInterrupt(run::remove)) {

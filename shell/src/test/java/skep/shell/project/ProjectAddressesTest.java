@@ -2,6 +2,7 @@ package skep.shell.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,5 +33,18 @@ class ProjectAddressesTest {
             .toList();
 
     assertThat(ProjectAddresses.sorted(addresses).getLast().address()).isEqualTo(last);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0.0.0.0, h, http://h:8080",
+    "::, fd00::1, http://[fd00::1]:8080",
+    "::, 10.0.0.1, 8080/tcp on the nodes' IPv6 addresses",
+    "0.0.0.0, fd00::1, 8080/tcp on the nodes' IPv4 addresses"
+  })
+  void a_url_has_an_address_of_the_ports_family(String ip, String host, String shown) {
+    var port = PortConfig.of("tcp", 80, 8080, "ingress").withHostIps(List.of(ip));
+
+    assertThat(ProjectAddresses.of("web", port, host).address()).isEqualTo(shown);
   }
 }

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.client.ApiClient;
 import skep.node.ScriptedSwarm;
+import skep.shell.Run;
 
 /// What `skep up` waits for, and when it prints a URL.
 final class UpChecksTest {
@@ -113,6 +115,28 @@ final class UpChecksTest {
     await(
         "it has failed",
         () -> swarm.skep("service ps --no-trunc lapse_web").out().contains("unhealthy container"));
+  }
+
+  @Test
+  void a_port_narrows_to_its_family_when_all_nodes_are_upgraded() throws IOException {
+    int port = freePort();
+    var project = project("four", "web: {<<: *base, ports: ['0.0.0.0:%d:5432']}".formatted(port));
+    var client = ApiClient.unix(swarm.socket(1)).withTimeout(ScriptedSwarm.REQUEST_TIMEOUT);
+    var up = project.line("compose up -d --wait");
+    var warning = "port %d/tcp of four_web is open on all addresses".formatted(port);
+
+    for (var line : List.of(up, up, project.line("compose run -d -p [::]::81") + " web")) {
+      assertThat(Run.withNodesOfLevel(44, client, line).exits(0).err())
+          .containsOnlyOnce(line.equals(up) ? warning : "not only on ::");
+    }
+    assertThat(swarm.skep("service ls").out()).contains("*:" + port);
+    var web = swarm.container("four_web");
+
+    assertThat(swarm.skep(up).exits(0).out()).contains("all -> IPv4 only", "no restart");
+    assertThat(swarm.running("four_web")).containsExactly(web);
+
+    assertThat(Run.withNodesOfLevel(44, client, up).exits(0).err()).doesNotContain(warning);
+    assertThat(swarm.skep("service ls").out()).contains("0.0.0.0:" + port);
   }
 
   @Test
