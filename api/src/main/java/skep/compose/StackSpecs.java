@@ -173,6 +173,16 @@ public record StackSpecs(
             network.place(),
             "networks." + key + ".driver",
             "has no effect: tasks are on several nodes, so the network is an overlay");
+        network
+            .fields("driver_opts")
+            .forEach(
+                (option, value) ->
+                    faults.warn(
+                        value.place(),
+                        "networks." + key + ".driver_opts." + option,
+                        option.endsWith(".host_binding_ipv4")
+                            ? "has no effect, so ports are open on all addresses; write the address in each entry of ports"
+                            : "has no effect: it is an option of the driver bridge"));
       }
       var ipv6 = network.get("enable_ipv6");
       boolean hasIpv6Subnet =

@@ -106,6 +106,8 @@ final class PortsAndTmpfsTest {
           ports: ["80:80", "127.0.0.1:80:80"] | | 127.0.0.1 does not restrict port 80/tcp
           ports: ["127.0.0.1:81:81", "0.0.0.0:80-82:80-82"] | | 127.0.0.1 does not restrict port 81/tcp
           ports: ["80:80", "[::]:80:80"] | | :: does not restrict port 80/tcp
+          ports: ["80:80"] | driver: bridge, driver_opts: {com.docker.network.bridge.host_binding_ipv4: 127.0.0.1} | write the address in each entry of ports
+          init: true | driver: bridge, driver_opts: {com.docker.network.bridge.enable_icc: 'false'} | enable_icc: has no effect
           """)
   void a_restriction_without_effect_gets_a_warning(String keys, String network, String warning)
       throws ComposeException {

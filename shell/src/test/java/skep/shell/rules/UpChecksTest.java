@@ -139,6 +139,21 @@ final class UpChecksTest {
     assertThat(swarm.skep("service ls").out()).contains("0.0.0.0:" + port);
   }
 
+  @ParameterizedTest
+  @CsvSource({"'80', true, true", "'127.0.0.1::80', true, false", "'80', false, false"})
+  void a_port_that_opens_an_internal_network_gets_a_warning(
+      String port, boolean isInternal, boolean warns) throws IOException {
+    var project =
+        ComposeDirectory.create(directory, "inner")
+            .compose(
+                "services: {web: {<<: *base, ports: ['%s']}}\nnetworks: {default: {internal: %s}}"
+                    .formatted(port, isInternal));
+
+    var err = swarm.skep(project.line("up --dry-run")).exits(0).err();
+
+    assertThat(err.contains("has only internal networks")).as(err).isEqualTo(warns);
+  }
+
   @Test
   void an_unknown_rule_for_unhealthy_tasks_is_refused() throws IOException {
     var project = project("typo", "web: {<<: *base, labels: {skep.compose.unhealthy: kep}}");
