@@ -24,6 +24,8 @@ import skep.text.GoDuration;
 /// @param services those that it changed or waits for, by name
 /// @param reason for a verdict other than success, for people; without values of variables
 /// @param replacedBy the revision that took its place; 0 if none did, or the stack was removed
+/// @param request a hash of the id of the request that began it. Earlier versions drop it without
+///   harm, so it does not raise the log's level
 @Json
 @RecordBuilder
 public record Deployment(
@@ -41,11 +43,13 @@ public record Deployment(
     @Json.Property("Services") List<ServiceRollout> services,
     @Json.Property("Verdict") DeploymentVerdict verdict,
     @Json.Property("Reason") String reason,
-    @Json.Property("ReplacedBy") long replacedBy)
+    @Json.Property("ReplacedBy") long replacedBy,
+    @Json.Property("Request") Optional<String> request)
     implements ClusterObject, DeploymentBuilder.With {
   public static final ObjectKind<Deployment> KIND =
       new ObjectKind<>("Deployment", "DEPLOYMENT", Deployment.class, Access.HIDDEN);
 
+  @Json.Creator
   public Deployment {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
@@ -58,6 +62,43 @@ public record Deployment(
     services = Fields.list(services);
     verdict = Fields.need(verdict, "Verdict");
     reason = Fields.text(reason);
+    request = Fields.option(request);
+  }
+
+  /// Without a request.
+  public Deployment(
+      String id,
+      Version version,
+      String stack,
+      long revision,
+      long plannedOn,
+      Instant startedAt,
+      Optional<Instant> endedAt,
+      DeploymentCause cause,
+      boolean changesServices,
+      RevisionSource source,
+      Optional<Author> author,
+      List<ServiceRollout> services,
+      DeploymentVerdict verdict,
+      String reason,
+      long replacedBy) {
+    this(
+        id,
+        version,
+        stack,
+        revision,
+        plannedOn,
+        startedAt,
+        endedAt,
+        cause,
+        changesServices,
+        source,
+        author,
+        services,
+        verdict,
+        reason,
+        replacedBy,
+        Optional.empty());
   }
 
   /// What was deployed.

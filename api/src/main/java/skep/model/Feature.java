@@ -98,6 +98,7 @@ public record Feature(String name, int level) {
   public static final Feature GUARDED_BINDS = new Feature("`create_host_path: false`", 45);
   public static final Feature STOP_TIMEOUTS = new Feature("a stop with its own timeout", 45);
   public static final Feature NODE_RESOURCES = new Feature("a node's exhausted resources", 45);
+  public static final Feature DEPLOYMENT_REQUESTS = new Feature("a deployment's request", 45);
   public static final Feature ADDRESS_FAMILIES = new Feature("a port on one address family", 45);
   public static final Feature HOST_IDS = new Feature("the id of a node's host", 45);
 

@@ -1,5 +1,6 @@
 package skep.manager;
 
+import skep.client.StackDocument.StackChanges;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +35,7 @@ import skep.manager.requests.ControlRequest;
 import skep.manager.requests.Rollbacks;
 import skep.model.CopyJob.CopyOutcome;
 import skep.model.HistoryEntry.Author;
+import skep.model.ModelJson;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
 import skep.model.NodeVolumes.VolumeCopy;
@@ -535,13 +537,25 @@ public final class LeaderLoop implements Store.Listener {
       return () -> reply.complete(known.result());
     }
     var before = draft.state();
+    var deployed =
+        stackOf(asked.request())
+            .flatMap(stack -> Deployments.begunBy(before, stack, asked.requestId()));
+    if (deployed.isPresent()) {
+      // The log no longer has the first response.
+      var warning = "the first response was lost, so the changes are not listed; see `skep changes`";
+      var changes = new StackChanges(List.of(), 0, List.of(warning));
+      return () -> reply.complete(ModelJson.write(changes.withDeployment(deployed.get().id())));
+    }
     try {
       var handled =
           new CheckedRequests(before, caller(before, asked.author(), now), now)
               .handle(
                   asked.request(), draft, own -> new ControlHandler(own, now, ids, store.group()));
       var result = handled.result();
-      asked.author().ifPresent(author -> Deployments.sign(draft, handled.actions(), author));
+      asked
+          .author()
+          .ifPresent(
+              author -> Deployments.sign(draft, handled.actions(), author, asked.requestId()));
       asked
           .author()
           .map(author -> new ChangeRecorder(before, asked.request().operation(), author, now))
@@ -551,6 +565,14 @@ public final class LeaderLoop implements Store.Listener {
     } catch (ControlException refusal) {
       return () -> reply.completeExceptionally(refusal);
     }
+  }
+
+  private static Optional<String> stackOf(ControlRequest request) {
+    return switch (request) {
+      case ControlRequest.DeployStack deploy -> Optional.of(deploy.stack());
+      case ControlRequest.RollBack back when back.isStack() -> Optional.of(back.name());
+      default -> Optional.empty();
+    };
   }
 
   /// A key may have been removed while its request was waiting.

@@ -7,12 +7,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import skep.api.SampleSwarm;
+import skep.client.StackDocument.StackChanges;
+import skep.deployments.Deployments;
 import skep.manager.requests.ControlException;
 import skep.manager.requests.ControlRequest;
+import skep.model.ClusterObject;
+import skep.model.Deployment;
+import skep.model.Feature;
+import skep.model.HistoryEntry.Author;
+import skep.model.ModelJson;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.session.AgentMessage.Observed;
@@ -34,6 +44,9 @@ final class LeaderLoopTest {
   private static ClusterState sample() {
     var draft = new Draft(ClusterState.EMPTY);
     SampleSwarm.fill(draft);
+    for (var node : draft.state().nodes().values()) {
+      draft.put(node.withDescription(node.description().withLevel(Feature.LEVEL)));
+    }
     return ((StoreFsm.Outcome.Applied) StoreFsm.apply(ClusterState.EMPTY, draft.batch())).state();
   }
 
@@ -78,6 +91,37 @@ final class LeaderLoopTest {
 
     assertEquals(first.join(), second.join());
     assertTrue(store.state().serviceIds().containsKey("new"));
+  }
+
+  @Test
+  void a_deployment_is_recognized_after_the_log_has_dropped_its_request() {
+    lead();
+    var first = deploy("own", 1);
+    var rival = deploy("rival", 2);
+    for (int i = 0; store.state().outcomes().containsKey("own"); i++) {
+      for (int j = 0; j < 100; j++) {
+        var _ = leader.submit(i + "/" + j, new ControlRequest.ForgetImages("other", List.of()));
+      }
+      world.runFor(MOMENT);
+      assertTrue(i < 20, "the log keeps the request");
+    }
+
+    assertEquals(first, deploy("own", 1));
+    assertEquals(
+        List.of(first, rival),
+        Deployments.of(store.state(), "shop").stream().map(Deployment::id).toList());
+  }
+
+  /// Returns the id of the deployment.
+  private String deploy(String requestId, int replicas) {
+    var labels = new TreeMap<>(Map.of(ClusterObject.STACK_LABEL, "shop"));
+    var spec = SampleSwarm.service("-", "shop_web", replicas).spec().withLabels(labels);
+    var request =
+        new ControlRequest.DeployStack(
+            "shop", List.of(), List.of(), List.of(), List.of(spec), false);
+    var response = leader.submit(requestId, request, Optional.of(new Author("root", "", "n1")));
+    world.runFor(MOMENT);
+    return ModelJson.read(StackChanges.class, response.join()).deployment().orElseThrow();
   }
 
   @Test

@@ -16,6 +16,7 @@ import skep.model.Deployment.DeploymentCause;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
+import skep.model.Feature;
 import skep.model.HistoryEntry.Author;
 import skep.model.RevisionSource;
 import skep.model.Service;
@@ -37,7 +38,7 @@ public final class Deployments {
   /// How long the verdicts of a removed stack stay, for clients that have lost their connection.
   private static final Duration AFTER_REMOVAL = Duration.ofHours(1);
 
-  private static final int BASIS_CHARS = 16;
+  private static final int HASH_CHARS = 16;
 
   private Deployments() {}
 
@@ -66,7 +67,7 @@ public final class Deployments {
       long number = Revisions.lastStored(state, service).map(ServiceRevision::number).orElse(1L);
       text.append("%s %d %d\n".formatted(service.id(), number, service.specVersion().index()));
     }
-    return Hashes.sha256Hex(text.toString()).substring(0, BASIS_CHARS);
+    return Hashes.sha256Hex(text.toString()).substring(0, HASH_CHARS);
   }
 
   /// Whether there is nothing to wait for. A job or one-shot that runs is not settled.
@@ -185,12 +186,25 @@ public final class Deployments {
     }
   }
 
-  /// Notes who has begun the deployment among `actions`, if there is one.
-  public static void sign(Draft draft, List<StoreAction> actions, Author author) {
+  /// Notes who has begun the deployment among `actions`, if there is one, and with which request.
+  public static void sign(Draft draft, List<StoreAction> actions, Author author, String requestId) {
     for (var action : actions) {
       if (action instanceof StoreAction.Put(Deployment deployment)) {
-        draft.put(deployment.withAuthor(Optional.of(author)));
+        boolean isKnown = draft.state().managersWithout(Feature.DEPLOYMENT_REQUESTS).isEmpty();
+        var request = isKnown ? Optional.of(hash(requestId)) : Optional.<String>empty();
+        draft.put(deployment.withAuthor(Optional.of(author)).withRequest(request));
       }
     }
+  }
+
+  /// The deployment that this request has begun, if the stack still keeps it.
+  public static Optional<Deployment> begunBy(ClusterState state, String stack, String requestId) {
+    var request = Optional.of(hash(requestId));
+    return of(state, stack).stream().filter(each -> each.request().equals(request)).findFirst();
+  }
+
+  /// Viewers see deployments, and an id would let its reader fetch the request's response.
+  private static String hash(String requestId) {
+    return Hashes.sha256Hex(requestId).substring(0, HASH_CHARS);
   }
 }
