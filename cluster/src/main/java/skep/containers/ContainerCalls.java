@@ -151,15 +151,18 @@ public final class ContainerCalls implements AutoCloseable {
 
   /// Waits up to 3 s for the engine's response.
   static <T> T await(CompletableFuture<T> result) throws InterruptedException {
+    return await(result, ENGINE_SECONDS);
+  }
+
+  static <T> T await(CompletableFuture<T> result, long seconds) throws InterruptedException {
     try {
-      return result.get(ENGINE_SECONDS, TimeUnit.SECONDS);
+      return result.get(seconds, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof EngineException known
           ? known
           : EngineException.refused(Failures.message(e));
     } catch (TimeoutException e) {
-      throw EngineException.unreachable(
-          "the engine did not answer within " + ENGINE_SECONDS + " s");
+      throw EngineException.unreachable("the engine did not answer within " + seconds + " s");
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
+import java.util.stream.Gatherers;
 import skep.access.ImageScope;
 import skep.api.ApiResponse;
 import skep.base.Failures;
@@ -33,6 +34,7 @@ import skep.model.TaskSpec;
 public record MountCalls(Engine engine) {
   public static final String PATH = "/local/mount-sources";
 
+  private static final int INSPECTIONS_MAX = 8;
   private static final int PROGRESS_SECONDS = 2;
   private static final String ID = "\\d{1,9}";
 
@@ -41,9 +43,16 @@ public record MountCalls(Engine engine) {
       var asked = ModelJson.read(MountSources.class, body);
       var paths =
           engine.mounts().stream()
-              .flatMap(mounts -> asked.paths().stream().map(mounts::inspect))
+              .flatMap(
+                  mounts ->
+                      asked.paths().stream()
+                          .gather(Gatherers.mapConcurrent(INSPECTIONS_MAX, mounts::inspect)))
               .toList();
-      var images = asked.images().stream().flatMap(image -> declared(image).stream()).toList();
+      var images =
+          asked.images().stream()
+              .gather(Gatherers.mapConcurrent(INSPECTIONS_MAX, this::declared))
+              .flatMap(Optional::stream)
+              .toList();
       return ApiResponse.json(200, new NodeSources("", "", paths, images));
     } catch (EngineException | IllegalArgumentException e) {
       return ApiResponse.error(503, Failures.message(e));

@@ -54,6 +54,10 @@ public record TaskPipes(
     Path spool,
     Function<String, CompletableFuture<Optional<TaskContainer>>> containerOf) {
   private static final Duration POLL = Duration.ofSeconds(1);
+
+  /// The client of a transfer has no timeout of its own, so a busy Engine gets time.
+  private static final int ENGINE_SECONDS = 300;
+
   private static final int UNSAVED_PATHS_MAX = 3;
   private static final int CONNECT_MILLIS = 5_000;
   private static final int BUFFER_BYTES = 256 << 10;
@@ -109,7 +113,8 @@ public record TaskPipes(
       throw new IOException("no command was given");
     }
     var channel = new ExecChannel(stream);
-    try (var process = ContainerCalls.await(streams.exec(taskId, LocalExecs.request(spec)))) {
+    try (var process =
+        ContainerCalls.await(streams.exec(taskId, LocalExecs.request(spec)), ENGINE_SECONDS)) {
       process.start();
       Thread.ofPlatform().daemon().name("skep-exec-input").start(() -> input(channel, process));
       copyOutput(process, channel, stream);
@@ -193,7 +198,7 @@ public record TaskPipes(
   private Optional<InetSocketAddress> published(String taskId, int port)
       throws IOException, InterruptedException {
     var container =
-        ContainerCalls.await(containerOf.apply(taskId))
+        ContainerCalls.await(containerOf.apply(taskId), ENGINE_SECONDS)
             .filter(found -> found.phase() == TaskContainer.Phase.RUNNING)
             .orElseThrow(() -> new IOException("the task's container is not running"));
     return container.ports().stream()

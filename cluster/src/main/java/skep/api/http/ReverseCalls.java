@@ -69,6 +69,7 @@ public final class ReverseCalls implements NodeCalls {
         .whenComplete((_, _) -> waiting.remove(id));
   }
 
+  /// Clients recognize a slow or reconnecting node by these texts.
   private static CompletableFuture<ApiResponse> failed(String why) {
     return CompletableFuture.failedFuture(new ControlException(Kind.PRECONDITION, why));
   }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import skep.api.ApiRequest;
 import skep.api.ApiResponse;
 import skep.api.Call;
 import skep.api.ManagerAccess;
@@ -11,6 +12,8 @@ import skep.api.NodeRequests;
 import skep.api.RequestLimits;
 import skep.api.Route;
 import skep.api.Route.Answerer;
+import skep.base.Hashes;
+import skep.client.ApiClient;
 import skep.client.ApiException.ErrorBody;
 import skep.client.MountSources;
 import skep.client.MountSources.NodeSources;
@@ -23,6 +26,10 @@ import skep.model.Node;
 /// `POST /skep/mount-sources`. It reveals the hosts' files, so it needs full access.
 final class MountSourceEndpoint {
   private static final String NODE_PATH = "/local/mount-sources";
+
+  /// Parameter by which a node recognizes a repeated request, and continues its work on it.
+  private static final String REQUEST = "request";
+
   private static final Duration TIMEOUT = RequestLimits.ON_LEADER;
 
   /// The question is one message in each session.
@@ -46,19 +53,26 @@ final class MountSourceEndpoint {
           ControlException.Kind.INVALID,
           "paths must be absolute, and the request at most %d characters".formatted(CHARS_MAX));
     }
-    var calls = manager.state().nodes().values().stream().map(n -> ask(manager, n, body)).toList();
+    var query = new TreeMap<String, String>();
+    call.request()
+        .header(ApiClient.REQUEST_ID)
+        .ifPresent(id -> query.put(REQUEST, Hashes.sha256Hex(id + body)));
+    var request = NodeRequests.post(NODE_PATH, query, body);
+    var calls =
+        manager.state().nodes().values().stream().map(n -> ask(manager, n, request)).toList();
     return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
         .thenApply(
             _ -> ApiResponse.json(200, calls.stream().map(CompletableFuture::join).toList()));
   }
 
-  private static CompletableFuture<NodeSources> ask(ManagerAccess manager, Node node, String body) {
+  private static CompletableFuture<NodeSources> ask(
+      ManagerAccess manager, Node node, ApiRequest request) {
     if (!VolumeFacts.isReady(node)) {
       return CompletableFuture.completedFuture(failed(node, NodeSources.NOT_READY));
     }
     return manager
         .nodeCalls()
-        .call(node.id(), NodeRequests.post(NODE_PATH, new TreeMap<>(), body), TIMEOUT)
+        .call(node.id(), request, TIMEOUT)
         .thenApply(
             response ->
                 switch (response.status()) {

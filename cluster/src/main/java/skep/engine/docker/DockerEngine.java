@@ -64,6 +64,11 @@ public final class DockerEngine implements Engine, AutoCloseable {
   /// Longest time without a byte of a response. Pulls have their own rule, [PullPace].
   static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(60);
 
+  /// The same for work that a command waits for. An Engine that loads a large image delays other
+  /// requests for minutes. The agent's own requests keep the shorter limit, because it repeats
+  /// them.
+  static final Duration BUSY_TIMEOUT = Duration.ofMinutes(5);
+
   /// Time that a stop may take beyond its grace period.
   private static final Duration STOP_SLACK = Duration.ofSeconds(60);
 
@@ -112,7 +117,9 @@ public final class DockerEngine implements Engine, AutoCloseable {
         DockerClientImpl.getInstance(config, new EngineHttp(config, Optional.of(SILENCE_TIMEOUT)));
     this.untimedClient =
         DockerClientImpl.getInstance(config, new EngineHttp(config, Optional.empty()));
-    this.store = new DockerImageStore(client, config, clusterId);
+    var busyHttp = new EngineHttp(config, Optional.of(BUSY_TIMEOUT));
+    var busyClient = DockerClientImpl.getInstance(config, busyHttp);
+    this.store = new DockerImageStore(busyClient, config, clusterId);
     this.images = new DockerImages(client, config, threads, store::supply, System::nanoTime);
     this.disks = new DockerDisks(config, threads);
     this.registries = new DockerRegistries(() -> DockerWire.dial(config));
@@ -123,8 +130,8 @@ public final class DockerEngine implements Engine, AutoCloseable {
     this.volumes = new DockerVolumes(config, clusterId, threads, Path.of("/"), isShared);
     this.mounts =
         new DockerMounts(
-            client,
-            new EngineHttp(config, Optional.of(SILENCE_TIMEOUT)),
+            busyClient,
+            busyHttp,
             clusterId,
             RUNTIME.resolve("secret-trees"),
             () -> firstUserId,

@@ -16,8 +16,9 @@ import skep.engine.docker.DockerExec.ExecConnection;
 /// Connections to the output of containers, opened before their start and kept for `skep run`. The
 /// log is no substitute: it replaces bytes that are not UTF-8, and rotates. Thread-safe.
 final class HeldOutputs {
-  /// A container blocks on output that nobody reads.
-  private static final int HOLD_SECONDS = 60;
+  /// A container blocks on output that nobody reads. The client comes when the start has been
+  /// reported, which takes long on a busy node.
+  private static final long HOLD_SECONDS = DockerEngine.BUSY_TIMEOUT.toSeconds();
 
   private final DockerClientConfig config;
 

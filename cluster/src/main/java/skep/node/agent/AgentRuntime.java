@@ -36,6 +36,7 @@ import skep.client.TransferGrant;
 import skep.containers.ContainerCalls;
 import skep.containers.MountCalls;
 import skep.containers.RegistryCalls;
+import skep.containers.RepeatedCalls;
 import skep.containers.SavedLogCalls;
 import skep.containers.TaskPipes;
 import skep.containers.VolumeCalls;
@@ -73,6 +74,7 @@ public final class AgentRuntime implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(AgentRuntime.class.getName());
   private static final int LEAVE_SECONDS = 35;
 
+  private final RepeatedCalls repeatedCalls = new RepeatedCalls();
   private final ThreadLoop loop;
   private final WebSocketConnector connector;
   private final Means means;
@@ -311,7 +313,8 @@ public final class AgentRuntime implements AutoCloseable {
       case ProbeStream.PATH -> NodeProbes.run(call.body(), means);
       case ClockProbe.PATH -> ClockProbe.response(InstantSource.system().instant());
       case TransferGrant.ANNOUNCE_PATH -> NodeTransfers.announced(transfers, call);
-      case MountCalls.PATH -> new MountCalls(means.engine()).respond(call.body());
+      case MountCalls.PATH ->
+          repeatedCalls.respond(call, () -> new MountCalls(means.engine()).respond(call.body()));
       case NodeDisks.LOCAL_PATH ->
           ApiResponse.json(
               200, means.engine().disks().map(EngineDisks::measure).orElse(NodeDisks.missing("")));
