@@ -31,8 +31,13 @@ record ClientApi(ApiClient client, Consumer<String> beforeWrite, UnaryOperator<S
 
   @Override
   public String post(ApiPath path, String json) {
+    return post(path, json, UUID.randomUUID().toString());
+  }
+
+  @Override
+  public String post(ApiPath path, String json, String requestId) {
     beforeWrite.accept("POST " + path);
-    return client.post(path.toString(), json, UUID.randomUUID().toString()).body();
+    return client.post(path.toString(), json, requestId).body();
   }
 
   @Override
@@ -43,8 +48,13 @@ record ClientApi(ApiClient client, Consumer<String> beforeWrite, UnaryOperator<S
 
   @Override
   public String delete(ApiPath path) {
+    return delete(path, UUID.randomUUID().toString());
+  }
+
+  @Override
+  public String delete(ApiPath path, String requestId) {
     beforeWrite.accept("DELETE " + path);
-    return client.delete(path.toString(), UUID.randomUUID().toString()).body();
+    return client.delete(path.toString(), requestId).body();
   }
 
   @Override

@@ -9,7 +9,9 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
@@ -58,6 +60,13 @@ final class SimConnection implements Api, Pacer {
   private Duration stall;
 
   private int writes;
+  private long leaderResponses;
+
+  /// Stands for the command's own ids, which are random.
+  private final Map<String, Integer> writeNumbers = new HashMap<>();
+
+  /// How long another thread of the command has paused. Only its own clock shows that.
+  private final ThreadLocal<Duration> paused = ThreadLocal.withInitial(() -> Duration.ZERO);
 
   SimConnection(
       SimScheduler world,
@@ -85,7 +94,17 @@ final class SimConnection implements Api, Pacer {
     }
     var query = new TreeMap<>(request.query());
     query.computeIfPresent(StackRead.PARAMETER, (_, reads) -> withoutRoutes(reads));
-    return text(call(request.withQuery(query), false).response());
+    var response = call(request.withQuery(query), false).response();
+    if ("true".equals(response.headers().get("Skep-Linearizable"))) {
+      leaderResponses++;
+      command.hasReachedLeader = true;
+    }
+    return text(response);
+  }
+
+  @Override
+  public long leaderResponses() {
+    return leaderResponses;
   }
 
   private static String withoutRoutes(String reads) {
@@ -100,8 +119,27 @@ final class SimConnection implements Api, Pacer {
   }
 
   @Override
+  public String post(ApiPath path, String json, String requestId) {
+    return repeatable(request("POST", path, json), requestId);
+  }
+
+  @Override
   public String delete(ApiPath path) {
     return text(call(request("DELETE", path, ""), false).response());
+  }
+
+  @Override
+  public String delete(ApiPath path, String requestId) {
+    return repeatable(request("DELETE", path, ""), requestId);
+  }
+
+  private String repeatable(ApiRequest request, String requestId) {
+    if (!isWrite(request)) {
+      return text(call(request, false).response());
+    }
+    var id =
+        command.requestId(writeNumbers.computeIfAbsent(requestId, _ -> writes), request.path());
+    return text(call(request.withHeader(ApiClient.REQUEST_ID, id), false).response());
   }
 
   @Override
@@ -120,7 +158,7 @@ final class SimConnection implements Api, Pacer {
 
   @Override
   public Instant now() {
-    return world.now();
+    return world.now().plus(paused.get());
   }
 
   @Override
@@ -136,6 +174,8 @@ final class SimConnection implements Api, Pacer {
       long revision = daemons.revision();
       thread.sleep(length.plusMillis(random.nextInt(2_000)));
       thread.await(() -> daemons.revision() != revision, idleTime());
+    } else {
+      paused.set(paused.get().plus(length));
     }
   }
 

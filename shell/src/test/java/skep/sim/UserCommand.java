@@ -43,6 +43,7 @@ final class UserCommand {
 
   int outages;
   boolean hasLostResponse;
+  boolean hasReachedLeader;
 
   enum Kind {
     UP,

@@ -152,6 +152,9 @@ final class UserInvariants implements SimContainers.Listener {
         if (command != null) {
           command.hasChangedSomething |= changesSomething(command, before, after, batch);
           if (command.isDecisive(outcome.requestId())) {
+            if (command.kind == Kind.UP && command.hasWritten()) {
+              fail(Check.RAN, "%s has deployed twice", command);
+            }
             wrote(command, before, after);
           }
         }
@@ -478,7 +481,7 @@ final class UserInvariants implements SimContainers.Listener {
     boolean isGood =
         up.scope().stream()
             .allMatch(name -> project.quality(up.release.image(name)) == Quality.GOOD);
-    boolean wasHeard = up.outages == 0 || (up.hasWritten() && !up.hasLostResponse);
+    boolean wasHeard = up.outages == 0 || up.hasReachedLeader;
     if (exit != 0 && isGood && wasHeard && !up.isDisturbed && isCalmSince(up.startedAt)) {
       fail(Check.PROGRESS, "%s is good and undisturbed, but exits with %d", up, exit);
     }

@@ -20,7 +20,30 @@ public interface Api {
   /// @param json the body; empty: none
   String post(ApiPath path, String json);
 
+  /// @param requestId the same for each attempt of a request, so that it is carried out once. Only
+  ///   a connection to a daemon uses it
+  default String post(ApiPath path, String json, String requestId) {
+    return post(path, json);
+  }
+
   String delete(ApiPath path);
+
+  /// @param requestId as for a post
+  default String delete(ApiPath path, String requestId) {
+    return delete(path);
+  }
+
+  /// How many reads a leader has confirmed so far.
+  default long leaderResponses() {
+    return 0;
+  }
+
+  /// Whether a request that is not a GET changes nothing.
+  static boolean isQuestion(ApiPath path) {
+    return path.toString()
+        .matches(
+            "/skep/(mount-sources|registry-pull|images/resolve|stacks/[^/?]+/access)(\\?.*)?|.*[?&]dryRun=1(&.*)?");
+  }
 
   /// Lines that come as time goes by.
   LineFeed stream(ApiPath path);

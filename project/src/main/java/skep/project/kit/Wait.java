@@ -46,7 +46,7 @@ public record Wait(Pacer pacer, Duration limit, Duration pause, BooleanSupplier 
         return found.get();
       }
       if (!pacer.now().isBefore(deadline) && !isExtended.getAsBoolean()) {
-        return late.get();
+        return Retries.off(late);
       }
       pacer.pause(pause);
     }
@@ -60,12 +60,9 @@ public record Wait(Pacer pacer, Duration limit, Duration pause, BooleanSupplier 
 
   private static <T> Optional<T> attempt(Supplier<Optional<T>> check) {
     try {
-      return check.get();
-    } catch (UnreachableException _) {
-      return Optional.empty();
-    } catch (ApiException e) {
-      var exit = Exit.of(e);
-      if (exit == Exit.NO_LEADER || exit == Exit.UNREACHABLE) {
+      return Retries.off(check);
+    } catch (ApiException | UnreachableException e) {
+      if (Retries.isOutage(e)) {
         return Optional.empty();
       }
       throw e;

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.client.ApiException;
@@ -27,10 +26,6 @@ import skep.project.kit.ProjectContext;
 /// The daemon's API with a memory: all who read through it share one response to each request. The
 /// memory ends with a write and with a pause, so a loop that waits sees the swarm change.
 public final class SwarmSnapshot implements Api, Pacer {
-  /// The requests that are posted, but change nothing.
-  private static final Pattern QUESTION =
-      Pattern.compile("/skep/(mount-sources|stacks/[^/?]+/access)(\\?.*)?|.*[?&]dryRun=1(&.*)?");
-
   private static final String IMAGE_LOOKUP = "/skep/images/resolve";
   private static final Set<Integer> WITHOUT_STATE = Set.of(403, 404);
 
@@ -107,7 +102,7 @@ public final class SwarmSnapshot implements Api, Pacer {
     if (text.startsWith(IMAGE_LOOKUP)) {
       return remembered(text + " " + json, () -> api.post(path, json));
     }
-    if (!QUESTION.matcher(text).matches()) {
+    if (!Api.isQuestion(path)) {
       forget();
     }
     return api.post(path, json);

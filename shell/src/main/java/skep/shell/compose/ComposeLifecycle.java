@@ -89,6 +89,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
             ComposeArguments.STOP_TIMEOUT)
         .examples("skep compose restart web")
         .changesProject()
+        .retries()
         .runs((context, arguments) -> new ComposeLifecycle(opened(context, arguments)).restart());
   }
 

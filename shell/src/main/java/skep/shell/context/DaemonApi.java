@@ -2,7 +2,6 @@ package skep.shell.context;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -10,6 +9,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -17,12 +17,10 @@ import skep.client.ApiClient;
 import skep.client.ApiClient.ApiAnswer;
 import skep.client.ApiClient.LineHandler;
 import skep.client.ApiClient.LineStream;
-import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.SwarmStatus.Freshness;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
-import skep.client.UnreachableException;
 import skep.project.kit.Api;
 import skep.project.kit.Api.LineFeed;
 
@@ -33,15 +31,8 @@ public final class DaemonApi implements Api {
   /// and may have to stop its manager before that. A registry gets 30 s.
   private static final Duration MEMBERSHIP_TIMEOUT = Duration.ofSeconds(45);
 
-  private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration RECONNECT_PAUSE = Duration.ofMillis(500);
-
   /// Keeps a response from outlasting a question to the user.
   private static final Duration PREFETCH_AGE_MAX = Duration.ofSeconds(3);
-
-  /// Refusals that say nothing about an earlier attempt of the same request.
-  private static final List<String> NO_ANSWER_KINDS =
-      List.of("NO_LEADER", "NO_QUORUM", "NO_MANAGER", "OUTCOME_UNKNOWN");
 
   private final ApiClient client;
   private final boolean isLocal;
@@ -50,6 +41,7 @@ public final class DaemonApi implements Api {
   private final Consumer<String> warnings;
   private final ConnectionNotes notes;
   private final Map<String, Prefetched> prefetched = new ConcurrentHashMap<>();
+  private final AtomicLong leaderResponses = new AtomicLong();
   private boolean hasWarned;
 
   /// @param endpoint where `client` leads to
@@ -137,6 +129,9 @@ public final class DaemonApi implements Api {
     var early = prefetched.remove(path.toString());
     var response =
         early != null && early.isFresh() ? early.response().get() : client.get(path.toString());
+    if (response.header("Skep-Linearizable").isPresent() && response.isLinearizable()) {
+      leaderResponses.incrementAndGet();
+    }
     if (!hasWarned) {
       Freshness.of(response)
           .ifPresent(
@@ -149,7 +144,17 @@ public final class DaemonApi implements Api {
   }
 
   @Override
+  public long leaderResponses() {
+    return leaderResponses.get();
+  }
+
+  @Override
   public String post(ApiPath path, String json) {
+    return post(path, json, UUID.randomUUID().toString());
+  }
+
+  @Override
+  public String post(ApiPath path, String json, String requestId) {
     prefetched.clear();
     var text = path.toString();
     boolean isLong =
@@ -157,40 +162,7 @@ public final class DaemonApi implements Api {
             || text.startsWith("/skep/re")
             || text.startsWith("/skep/images/");
     var timed = isLong ? client.withTimeout(MEMBERSHIP_TIMEOUT) : client;
-    var id = UUID.randomUUID().toString();
-    try {
-      return timed.post(text, json, id).body();
-    } catch (UnreachableException e) {
-      if (!e.isOutcomeUnknown() || !text.startsWith("/skep/stacks/")) {
-        throw e;
-      }
-      warnings.accept("warning: the connection was lost; connecting again");
-      return postAgain(text, json, id).orElseThrow(() -> e);
-    }
-  }
-
-  /// The leader recognizes a deployment by the id of its request, and repeats its response.
-  ///
-  /// @return empty if the daemon stays unreachable
-  private Optional<String> postAgain(String path, String json, String id) {
-    long deadline = System.nanoTime() + RECONNECT_TIMEOUT.toNanos();
-    try {
-      while (System.nanoTime() - deadline < 0) {
-        try {
-          return Optional.of(client.post(path, json, id).body());
-        } catch (UnreachableException _) {
-          Thread.sleep(RECONNECT_PAUSE);
-        } catch (ApiException e) {
-          if (e.kind().filter(NO_ANSWER_KINDS::contains).isEmpty()) {
-            throw e;
-          }
-          Thread.sleep(RECONNECT_PAUSE);
-        }
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
-    return Optional.empty();
+    return timed.post(text, json, requestId).body();
   }
 
   @Override
@@ -201,8 +173,13 @@ public final class DaemonApi implements Api {
 
   @Override
   public String delete(ApiPath path) {
+    return delete(path, UUID.randomUUID().toString());
+  }
+
+  @Override
+  public String delete(ApiPath path, String requestId) {
     prefetched.clear();
-    return client.delete(path.toString(), UUID.randomUUID().toString()).body();
+    return client.delete(path.toString(), requestId).body();
   }
 
   @Override

@@ -51,6 +51,7 @@ public record Command(
     private List<String> examples = List.of();
     private boolean isReading;
     private ProjectUse projectUse = ProjectUse.NONE;
+    private boolean isRetrying;
     private boolean hasDryRun;
     private boolean isEachWordOne;
 
@@ -113,6 +114,12 @@ public record Command(
     /// See [ProjectUse#DEPLOYS]. Adds `--confirm`, unless the command has it.
     public Builder deploysProject() {
       projectUse = ProjectUse.DEPLOYS;
+      return retries();
+    }
+
+    /// Gives the command a [skep.project.kit.RetryingApi], as [#deploysProject] does too.
+    public Builder retries() {
+      isRetrying = true;
       return this;
     }
 
@@ -142,8 +149,22 @@ public record Command(
               isReading,
               projectUse,
               handler);
-      return hasDryRun ? DryRunFlag.offered(command, isEachWordOne) : command;
+      var offered = hasDryRun ? DryRunFlag.offered(command, isEachWordOne) : command;
+      return isRetrying ? offered.retrying() : offered;
     }
+  }
+
+  private Command retrying() {
+    return new Command(
+        path,
+        summary,
+        positionals,
+        options,
+        lacking,
+        examples,
+        isReading,
+        projectUse,
+        (context, arguments) -> handler.run(context.retrying(arguments), arguments));
   }
 
   /// The options with one more in its alphabetical place, unless one has its name.

@@ -1,11 +1,13 @@
 package skep.shell.kit;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import skep.project.kit.Api;
 import skep.project.kit.Pacer;
 import skep.project.kit.ProjectContext;
+import skep.project.kit.RetryingApi;
 import skep.project.kit.UserInterface;
 
 /// Context of a running command: daemon, output, time.
@@ -19,10 +21,34 @@ public record CommandContext(
     NodeEntry nodeEntry,
     Supplier<String> release)
     implements ProjectContext {
+  private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(5);
 
   /// The same command with another place for its output.
   public CommandContext with(Console other) {
     return new CommandContext(other, api, pacer, daemonStarter, nodeEntry, release);
+  }
+
+  /// The same command with requests that are repeated within its timeout. Compose's `--timeout` is
+  /// for stopping containers, so its commands take `--wait-timeout`.
+  CommandContext retrying(Arguments arguments) {
+    if (api instanceof RetryingApi) {
+      return this;
+    }
+    var timeout =
+        arguments
+            .command()
+            .option("--timeout")
+            .filter(flag -> flag.type().equals("duration"))
+            .flatMap(flag -> arguments.duration(flag.name()))
+            .or(
+                () ->
+                    arguments
+                        .count("--wait-timeout")
+                        .filter(seconds -> seconds > 0)
+                        .map(Duration::ofSeconds))
+            .orElse(RETRY_TIMEOUT);
+    return new CommandContext(
+        console, new RetryingApi(api, pacer, timeout, this::warn), pacer, daemonStarter, nodeEntry, release);
   }
 
   /// The same command with the requests and pauses of `other`.

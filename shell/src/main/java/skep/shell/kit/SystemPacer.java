@@ -6,6 +6,7 @@ import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.function.Supplier;
 import skep.project.kit.Pacer;
+import skep.project.kit.Retries;
 
 /// Real time, and the process's own interrupt signal.
 public sealed class SystemPacer implements Pacer {
@@ -59,7 +60,13 @@ public sealed class SystemPacer implements Pacer {
     @Override
     public synchronized void run() {
       if (!isClosed) {
-        action.run();
+        // The process must end even if the daemon does not respond.
+        var _ =
+            Retries.off(
+                () -> {
+                  action.run();
+                  return true;
+                });
       }
     }
 

@@ -53,6 +53,7 @@ public final class EnvCommands {
             .flags(CHANGE_FLAGS)
             .examples("skep env import .env", "skep env import -p shop-staging staging.env")
             .changesProject()
+            .retries()
             .runs(EnvCommands::runImport),
         Command.of("env ls", "List the project's variables, and the services that use them")
             .flags(
@@ -70,12 +71,14 @@ public final class EnvCommands {
             .flags(CHANGE_FLAGS)
             .examples("skep env rm DEBUG")
             .changesProject()
+            .retries()
             .runs(EnvCommands::runRm),
         Command.of("env set", "Store variables and update their services; a NAME alone reads stdin")
             .takes(Positionals.some("NAME[=VALUE] [NAME=VALUE...]"))
             .flags(CHANGE_FLAGS)
             .examples("skep env set LOG_LEVEL=debug", "skep env set -p shop DB_PASSWORD")
             .changesProject()
+            .retries()
             .runs(EnvCommands::runSet));
   }
 

@@ -37,7 +37,8 @@ public final class ReleaseCommands {
                 + " `skep service rollback SERVICE` returns one service",
             Command.of("rollback", "Return the project to its previous revision, or an earlier one")
                 .examples("skep rollback", "skep rollback -p shop --to 3")
-                .changesProject()));
+                .changesProject()
+                .retries()));
   }
 
   /// @param ofStack has the flags and the handler, and takes the stack as its only argument

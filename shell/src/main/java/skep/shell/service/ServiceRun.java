@@ -60,7 +60,7 @@ public final class ServiceRun {
   /// The last lines of a container may come after the news of its end.
   private static final Duration LAST_LINES = Duration.ofSeconds(2);
 
-  private static final Duration END_REPORT = Duration.ofMinutes(1);
+  private static final Duration END_REPORT = Duration.ofMinutes(5);
 
   private static final int NAME_MAX = 63;
   private static final String CONTAINER = "TaskTemplate.ContainerSpec";
@@ -103,6 +103,7 @@ public final class ServiceRun {
             WORKDIR)
         .examples("skep run web ./manage.py migrate", "skep run -it db psql -h db")
         .changesProject()
+        .retries()
         .runs(ServiceRun::run);
   }
 

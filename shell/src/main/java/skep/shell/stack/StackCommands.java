@@ -70,6 +70,7 @@ public final class StackCommands {
                 StackDeploy.REGISTRY_AUTH)
             .examples(
                 "skep stack deploy -c stack.yml shop", "skep stack deploy --prune -c a.yml shop")
+            .retries()
             .runs(StackDeploy::run),
         Command.of("stack diff", "Show what a deploy would change")
             .takes(Positionals.one("STACK"))
@@ -100,6 +101,7 @@ public final class StackCommands {
                 flag("--detach", "-d", "Do not wait until all tasks have ended"),
                 ConvergenceWait.TIMEOUT)
             .examples("skep stack rm shop")
+            .retries()
             .runs(StackCommands::runRm),
         rollback(),
         Command.of("stack services", "List the services in the stack")
@@ -130,6 +132,7 @@ public final class StackCommands {
             RevisionCommands.TO)
         .examples("skep stack rollback shop", "skep stack rollback --to 3 shop")
         .dryRun()
+        .retries()
         .runs(StackCommands::runRollback);
   }
 

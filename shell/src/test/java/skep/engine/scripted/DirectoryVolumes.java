@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import skep.base.Directories;
@@ -40,12 +41,17 @@ final class DirectoryVolumes implements EngineData, EngineMounts, MemoryVolumes.
   private final MemoryVolumes volumes = new MemoryVolumes(this, copies);
 
   private volatile boolean sharesFiles;
+  private volatile Consumer<String> beforeInspection = _ -> {};
 
   /// @param isInUse whether a running container mounts a volume
   DirectoryVolumes(String node, Path root, Predicate<String> isInUse) {
     this.node = node;
     this.root = root;
     this.isInUse = isInUse;
+  }
+
+  void beforeInspection(Consumer<String> action) {
+    beforeInspection = action;
   }
 
   void shareFiles() {
@@ -188,6 +194,7 @@ final class DirectoryVolumes implements EngineData, EngineMounts, MemoryVolumes.
 
   @Override
   public Optional<List<String>> declaredVolumes(String image) {
+    beforeInspection.accept(image);
     return Optional.of(List.of());
   }
 

@@ -63,6 +63,11 @@ public final class ScriptedEngine implements Engine {
     volumes.shareFiles();
   }
 
+  /// The action gets each image that is inspected, and may block as a busy Engine does.
+  public void beforeInspection(Consumer<String> action) {
+    volumes.beforeInspection(action);
+  }
+
   public void fillDisk(boolean isFull) {
     fullDisk = isFull ? Optional.of("/var/lib/docker") : Optional.empty();
     // The agent then describes its node again, without waiting for its timer.

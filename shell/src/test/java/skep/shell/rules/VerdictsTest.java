@@ -3,22 +3,10 @@ package skep.shell.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.ApiClient;
-import skep.client.ApiPath;
-import skep.client.DaemonDialer;
-import skep.client.StackDocument.StackChange;
-import skep.client.StackDocument.StackChanges;
-import skep.client.StreamConnection;
-import skep.model.ClusterObject;
-import skep.model.ModelJson;
 import skep.node.ScriptedSwarm;
-import skep.shell.context.DaemonApi;
 
 /// A deployment has one verdict, which every command and every client gets.
 final class VerdictsTest {
@@ -75,52 +63,6 @@ final class VerdictsTest {
       assertThat(swarm.skep("stack revisions shop").out()).contains(outcome);
       assertThat(swarm.skep("changes shop").out()).contains("revision 4 " + outcome);
     }
-  }
-
-  @Test
-  void a_deployment_whose_response_is_lost_is_asked_for_again_and_made_once() throws IOException {
-    try (var swarm = new ScriptedSwarm()) {
-      var daemon = DaemonDialer.unix(swarm.socket(1));
-      var isFirst = new AtomicBoolean(true);
-      DaemonDialer lossy =
-          () -> {
-            var connection = daemon.dial();
-            return isFirst.getAndSet(false)
-                ? new StreamConnection(
-                    cutAtFirstByte(connection.in()), connection.out(), connection)
-                : connection;
-          };
-      var warnings = new ArrayList<String>();
-      var document =
-          """
-          {"services": {"shop_web": {"Name": "shop_web", "Labels": {"%s": "shop"},
-            "TaskTemplate": {"ContainerSpec": {"Image": "registry.test/app"}}}}}
-          """
-              .formatted(ClusterObject.STACK_LABEL);
-
-      var response =
-          new DaemonApi(ApiClient.over("daemon", "", lossy), warnings::add)
-              .post(ApiPath.of("skep", "stacks", "shop"), document);
-
-      assertThat(warnings).singleElement().asString().contains("connecting again");
-      assertThat(ModelJson.read(StackChanges.class, response).changes())
-          .extracting(StackChange::action)
-          .containsExactly(StackChange.CREATE);
-    }
-  }
-
-  private static InputStream cutAtFirstByte(InputStream response) {
-    return new InputStream() {
-      @Override
-      public int read() throws IOException {
-        return read(new byte[1], 0, 1);
-      }
-
-      @Override
-      public int read(byte[] bytes, int offset, int length) throws IOException {
-        throw new IOException("connection reset after byte " + response.read());
-      }
-    };
   }
 
   @Test
