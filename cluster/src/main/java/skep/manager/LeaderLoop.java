@@ -1,6 +1,5 @@
 package skep.manager;
 
-import skep.client.StackDocument.StackChanges;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import skep.access.Caller;
 import skep.base.Failures;
+import skep.client.StackDocument.StackChanges;
 import skep.deployments.DeploymentKeeper;
 import skep.deployments.Deployments;
 import skep.history.ChangeRecorder;
@@ -542,7 +542,8 @@ public final class LeaderLoop implements Store.Listener {
             .flatMap(stack -> Deployments.begunBy(before, stack, asked.requestId()));
     if (deployed.isPresent()) {
       // The log no longer has the first response.
-      var warning = "the first response was lost, so the changes are not listed; see `skep changes`";
+      var warning =
+          "the first response was lost, so the changes are not listed; see `skep changes`";
       var changes = new StackChanges(List.of(), 0, List.of(warning));
       return () -> reply.complete(ModelJson.write(changes.withDeployment(deployed.get().id())));
     }
@@ -568,7 +569,7 @@ public final class LeaderLoop implements Store.Listener {
   }
 
   private static Optional<String> stackOf(ControlRequest request) {
-    return switch (request) {
+    return switch (request.plain()) {
       case ControlRequest.DeployStack deploy -> Optional.of(deploy.stack());
       case ControlRequest.RollBack back when back.isStack() -> Optional.of(back.name());
       default -> Optional.empty();

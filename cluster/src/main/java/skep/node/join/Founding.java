@@ -188,7 +188,8 @@ public record Founding(
         }
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
       } catch (TimeoutException e) {
-        throw new IOException("the swarm could not be formed within " + LEADING_LIMIT, e);
+        throw new IOException(
+            "the swarm could not be formed within %d s".formatted(LEADING_LIMIT.toSeconds()), e);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new IOException("interrupted while forming the swarm", e);

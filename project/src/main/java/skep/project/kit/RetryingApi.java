@@ -2,11 +2,11 @@ package skep.project.kit;
 
 import static java.util.stream.Collectors.joining;
 
-import java.util.function.Consumer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;

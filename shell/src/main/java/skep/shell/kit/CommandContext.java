@@ -48,7 +48,12 @@ public record CommandContext(
                         .map(Duration::ofSeconds))
             .orElse(RETRY_TIMEOUT);
     return new CommandContext(
-        console, new RetryingApi(api, pacer, timeout, this::warn), pacer, daemonStarter, nodeEntry, release);
+        console,
+        new RetryingApi(api, pacer, timeout, this::warn),
+        pacer,
+        daemonStarter,
+        nodeEntry,
+        release);
   }
 
   /// The same command with the requests and pauses of `other`.

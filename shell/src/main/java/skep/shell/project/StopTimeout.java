@@ -88,6 +88,21 @@ public record StopTimeout(Duration time) {
     }
 
     @Override
+    public String post(ApiPath path, String json, String requestId) {
+      return api.post(path.with("stopTimeout", seconds), json, requestId);
+    }
+
+    @Override
+    public String delete(ApiPath path, String requestId) {
+      return api.delete(path.with("stopTimeout", seconds), requestId);
+    }
+
+    @Override
+    public long leaderResponses() {
+      return api.leaderResponses();
+    }
+
+    @Override
     public String get(ApiPath path) {
       return api.get(path);
     }
