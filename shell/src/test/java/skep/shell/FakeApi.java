@@ -22,6 +22,9 @@ public final class FakeApi implements Api {
   /// `METHOD path?query body`, query decoded.
   public final List<String> calls = new ArrayList<>();
 
+  /// The ids that writes were sent with, in order.
+  public final List<String> requestIds = new ArrayList<>();
+
   private final Map<String, Deque<Supplier<String>>> responses = new TreeMap<>();
   private boolean isLocal;
   private boolean isStalling;
@@ -31,6 +34,12 @@ public final class FakeApi implements Api {
   /// @param route method and path without query: `GET /nodes`
   public FakeApi on(String route, String json) {
     return on(route, () -> json);
+  }
+
+  @Override
+  public String post(ApiPath path, String json, String requestId) {
+    requestIds.add(requestId);
+    return post(path, json);
   }
 
   public FakeApi refuse(String route, int status, String message) {

@@ -79,6 +79,22 @@ final class StopTimeoutClientTest {
   }
 
   @Test
+  void a_write_with_a_timeout_is_repeated_under_its_id() throws IOException {
+    var api =
+        new FakeApi()
+            .on("GET /nodes", "[]")
+            .on("GET /services", "[" + SERVICE + "]")
+            .on("GET /tasks", "[]")
+            .refuse("POST /skep/stacks/shop", 504, "the leader was lost", "OUTCOME_UNKNOWN")
+            .on("POST /skep/stacks/shop", "{}");
+
+    compose(api, "down -t 60").exits(0);
+
+    assertThat(api.requestIds).hasSizeGreaterThan(1);
+    assertThat(api.requestIds.get(1)).isEqualTo(api.requestIds.getFirst());
+  }
+
+  @Test
   void the_waits_outlast_the_timeout_of_a_task() throws IOException {
     var stopping = task("\"DesiredState\":\"remove\",\"SkepStopTimeout\":600000000000,");
     var api = swarm("n1", "manager", 45, stopping);
