@@ -117,7 +117,9 @@ final class ComposeCommandsTest {
     skep("compose run --rm fails").exits(1);
     skep("compose ps -a -q").prints("");
 
-    skep("compose run -d --name blog-job -e B={{b}} -p 18491:80 web").exits(0);
+    skep("compose run -d --name blog-job -e B={{b}} -p 0.0.0.0:18491:80 -p [::1]:18491:80 web")
+        .exits(0);
+    assertThat(skep("service ls").out()).contains("0.0.0.0:18491->80/tcp, [::1]:18491->80/tcp");
     skep("compose ps --services").prints("db\n");
     assertThat(skep("service inspect blog-job").out())
         .contains("A=one", "blog_key", "blog_data", "18491");

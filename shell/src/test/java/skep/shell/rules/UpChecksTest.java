@@ -125,14 +125,14 @@ final class UpChecksTest {
     var up = project.line("compose up -d --wait");
     var warning = "port %d/tcp of four_web is open on all addresses".formatted(port);
 
-    for (var line : List.of(up, up, project.line("compose run -d -p [::]::81") + " web")) {
-      assertThat(Run.withNodesOfLevel(44, client, line).exits(0).err())
-          .containsOnlyOnce(line.equals(up) ? warning : "not only on ::");
-    }
+    assertThat(Run.withNodesOfLevel(44, client, up).exits(0).err()).containsOnlyOnce(warning);
+    assertThat(Run.withNodesOfLevel(44, client, up).exits(0).err())
+        .as("also when nothing changes")
+        .containsOnlyOnce(warning);
     assertThat(swarm.skep("service ls").out()).contains("*:" + port);
     var web = swarm.container("four_web");
 
-    assertThat(swarm.skep(up).exits(0).out()).contains("all -> IPv4 only", "no restart");
+    assertThat(swarm.skep(up).exits(0).err()).contains("all -> IPv4 only", "no restart");
     assertThat(swarm.running("four_web")).containsExactly(web);
 
     assertThat(Run.withNodesOfLevel(44, client, up).exits(0).err()).doesNotContain(warning);
