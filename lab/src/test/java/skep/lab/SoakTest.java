@@ -32,14 +32,17 @@ final class SoakTest {
   private static final String JCMD = System.getProperty("java.home") + "/bin/jcmd";
   private static final String GAUGES = "/usr/local/bin/soak-gauges.sh";
 
-  /// A daemon keeps its last 10,000 events and about 1,000 log entries in memory, and the rounds
-  /// would take hours to reach the first limit. So both get the same content before each sample.
+  /// A daemon keeps its last 10,000 events in memory, and the rounds would take hours to get there.
+  /// It also keeps the log since its last snapshot, which it takes after each 1,000 entries. So
+  /// before each sample, tasks fill the events, and small writes end halfway between two snapshots.
   private static final String FILL_BUFFERS =
       """
       skep service create -d --name filler --replicas 3000 --constraint node.labels.none==1 $(cut -d= -f2 .env)/test/nginx
       until [ "$(skep service ps -q filler | wc -l)" = 3000 ]; do sleep 1; done
       skep service rm filler
-      curl -sS --unix-socket /run/skep/skep.sock -X POST 'http://skep/skep/nodes/docker-node03/await?seconds=0#[1-1200]'\
+      api='curl -sS --unix-socket /run/skep/skep.sock http://skep/skep'
+      index=$($api/status | grep -o '"CommitIndex":[0-9]*' | head -n 1 | cut -d: -f2)
+      $api/nodes/docker-node03/await"?seconds=0#[1-$((700 + (1800 - index % 1000) % 1000))]" -X POST\
       """;
 
   /// The kinds of lines that `soak-gauges.sh` prints, with their allowances.
