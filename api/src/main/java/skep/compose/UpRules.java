@@ -307,7 +307,7 @@ final class UpRules {
     var networks = service.fields("networks").keySet();
     boolean isInternal =
         !service.has("network_mode")
-            && (networks.isEmpty() ? Set.of("default") : networks)
+            && (networks.isEmpty() ? List.of("default") : networks)
                 .stream()
                     .map(file.fields("networks")::get)
                     .allMatch(
