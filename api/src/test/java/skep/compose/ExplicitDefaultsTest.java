@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -78,7 +79,7 @@ final class ExplicitDefaultsTest {
       return "fault: " + e.getMessage();
     }
     var specs = app.specs();
-    var json = specs.services().get("p_app");
+    var json = Objects.requireNonNull(specs.services().get("p_app"));
     var spec = ModelJson.read(ServiceSpec.class, JsonText.write(json));
     // Only `up` knows whether a missing source is created, from `app.mounts()`.
     var task = ModelJson.write(spec.taskTemplate().canonical());

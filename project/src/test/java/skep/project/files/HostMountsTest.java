@@ -138,8 +138,9 @@ final class HostMountsTest {
   void the_data_of_a_directory_is_found_under_any_volume_name(
       String volume, String state, @Nullable String shared) {
     var json =
-        "{'Name':'%s','Type':'local','State':'ok','Copies':[{'NodeID':'n1','Node':'n1','NodeState':'ready','Role':'home','Exists':true}]}";
-    var info = ModelJson.read(VolumeInfo.class, json.formatted(volume).replace('\'', '"'));
+        "{'Name':'%s','Type':'local','State':'ok','Copies':[{'NodeID':'n1','Node':'n1','NodeState':'ready','Role':'home','Exists':true}]}"
+            .formatted(volume);
+    var info = ModelJson.read(VolumeInfo.class, json.replace('\'', '"'));
     var nodes = facts("/srv/a", state);
     var facts =
         new SwarmFacts("shop", nodes.nodes(), List.of(), List.of(), List.of(info), nodes.sources());
