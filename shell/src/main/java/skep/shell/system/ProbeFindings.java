@@ -203,16 +203,15 @@ final class ProbeFindings {
 
   private Finding forwardPolicy(Run run) {
     var name = run.node().name();
-    var found =
-        "the FORWARD policy of iptables drops %s that Docker's nftables backend accepts on %s";
+    var found = "on %s, the FORWARD policy of iptables overrides Docker's nftables backend: %s";
     return run.result().outcome().equals(Result.SOME_FORWARDING)
         ? Finding.note(
             DoctorCheck.FIREWALL,
-            found.formatted("packets that your own rules do not allow but", name),
+            found.formatted(name, "containers get only what your own rules accept"),
             allowForwarding(name))
         : Finding.fail(
             DoctorCheck.FIREWALL,
-            found.formatted("the containers' packets", name),
+            found.formatted(name, "containers are cut off"),
             allowForwarding(name));
   }
 

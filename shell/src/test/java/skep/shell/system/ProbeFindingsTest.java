@@ -86,7 +86,7 @@ class ProbeFindingsTest {
         .filteredOn(finding -> finding.grade() == Grade.FAIL)
         .hasSize(2)
         .allMatch(finding -> finding.fix().contains("sudo ufw default allow routed"))
-        .anyMatch(finding -> finding.found().matches(".*FORWARD policy.*nftables.* on m2"));
+        .anyMatch(finding -> finding.found().matches("on m2, the FORWARD policy.*nftables.*"));
   }
 
   @Test
