@@ -104,7 +104,7 @@ public final class ConvergenceWait {
   }
 
   private boolean poll() {
-    if (!watch.refresh()) {
+    if (!text.refresh(watch)) {
       return false;
     }
     var row = watch.rows().getFirst();

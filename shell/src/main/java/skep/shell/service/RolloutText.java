@@ -1,5 +1,7 @@
 package skep.shell.service;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +12,7 @@ import skep.model.CanaryProgress;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Service.UpdateStatus;
 import skep.model.StatusTexts;
+import skep.project.rollout.RolloutWatch;
 import skep.project.rollout.RolloutWatch.RolloutRow;
 import skep.shell.kit.CommandContext;
 import skep.view.RunningImages;
@@ -22,6 +25,7 @@ import skep.view.TaskHealth;
 /// What the waits for one service and for a stack both print. Used for one wait.
 public final class RolloutText {
   private static final int LOG_LINES = 20;
+  private static final Duration BRIEF_OUTAGE = Duration.ofSeconds(5);
 
   private final CommandContext context;
   private final ProgressScreen screen;
@@ -29,9 +33,28 @@ public final class RolloutText {
   /// The reasons that were shown why a task stops first.
   private final Set<String> ordersShown = new HashSet<>();
 
+  /// When a lack of connection is reported; empty while there is a connection.
+  private Optional<Instant> outageNoteAt = Optional.empty();
+
   public RolloutText(CommandContext context, ProgressScreen screen) {
     this.context = context;
     this.screen = screen;
+  }
+
+  /// Like [RolloutWatch#refresh], with one note for each outage that is not brief.
+  public boolean refresh(RolloutWatch watch) {
+    var now = context.pacer().now();
+    if (outageNoteAt.filter(now::isAfter).isPresent()) {
+      context.warn("note: waiting for a connection to the swarm's leader");
+      outageNoteAt = Optional.of(Instant.MAX);
+    }
+    // This comes first, because an outage may also show as an exception.
+    outageNoteAt = outageNoteAt.or(() -> Optional.of(now.plus(BRIEF_OUTAGE)));
+    boolean isConnected = watch.refresh();
+    if (isConnected) {
+      outageNoteAt = Optional.empty();
+    }
+    return isConnected;
   }
 
   /// The progress of a service whose running tasks say nothing about it: one that waits, one with a

@@ -200,7 +200,7 @@ public final class StackWait {
   }
 
   private boolean poll() {
-    if (!watch.refresh()) {
+    if (!text.refresh(watch)) {
       return false;
     }
     for (var row : watch.rows()) {
