@@ -1,7 +1,6 @@
 package skep.project.env;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.client.StackDocument.StackChanges;
@@ -76,6 +75,6 @@ public record VariableUpdate(
                 true)
             .services());
     var deployed = context.list(Service.class, Stacks.servicesOf(specs.stack()));
-    return RunningDigests.applied(context, specs.withServices(all), deployed, Optional.empty());
+    return RunningDigests.applied(context, specs.withServices(all), deployed, _ -> false);
   }
 }

@@ -18,7 +18,7 @@ record DirectoryHomes(SwarmFacts facts) {
   ///
   /// @param root the directory that the volume stands for
   /// @param shared the inner one of `root` and the directory that was asked for
-  record Home(VolumeInfo volume, CopyInfo copy, Path root, Path shared) {
+  record DirectoryHome(VolumeInfo volume, CopyInfo copy, Path root, Path shared) {
     boolean isInPlace() {
       return InPlaceVolumes.isOne(volume.name());
     }
@@ -30,7 +30,7 @@ record DirectoryHomes(SwarmFacts facts) {
   }
 
   /// The homes of the volumes that stand for the directory, or for one above or below it.
-  List<Home> of(Path directory) {
+  List<DirectoryHome> of(Path directory) {
     return facts.volumes().stream()
         .flatMap(
             volume ->
@@ -41,11 +41,11 @@ record DirectoryHomes(SwarmFacts facts) {
         .toList();
   }
 
-  private List<Home> homes(VolumeInfo volume, Path root, Path directory) {
+  private List<DirectoryHome> homes(VolumeInfo volume, Path root, Path directory) {
     var shared = root.startsWith(directory) ? root : directory;
     return volume.copies(CopyRole.HOME).stream()
         .filter(copy -> copy.exists() && (shared.equals(root) || mayHave(copy, shared)))
-        .map(copy -> new Home(volume, copy, root, shared))
+        .map(copy -> new DirectoryHome(volume, copy, root, shared))
         .toList();
   }
 

@@ -14,7 +14,7 @@ import skep.client.VolumeChanges.VolumeCreation;
 import skep.model.Node;
 import skep.model.ProjectMount;
 import skep.model.VolumeInfo.CopyRole;
-import skep.project.files.DirectoryHomes.Home;
+import skep.project.files.DirectoryHomes.DirectoryHome;
 import skep.project.files.MountLayout.VolumePart;
 import skep.project.files.ServiceMounts.BindMount;
 import skep.project.kit.Exit;
@@ -143,7 +143,7 @@ public final class HostMounts {
     var own =
         facts.volume(name).stream().flatMap(it -> it.copies(CopyRole.HOME).stream()).findAny();
     for (var other :
-        own.isEmpty() ? List.<Home>of() : new DirectoryHomes(facts).of(part.source())) {
+        own.isEmpty() ? List.<DirectoryHome>of() : new DirectoryHomes(facts).of(part.source())) {
       if (other.isInPlace()
           && !other.isOn(own.get().node())
           && other.volume().services().stream()

@@ -18,6 +18,7 @@ import skep.data.volumes.InPlaceVolumes;
 import skep.model.ComposeLabels;
 import skep.model.ProjectMount;
 import skep.model.StackOrigin.InPlaceSite;
+import skep.model.Task;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.project.files.ServiceMounts.BindMount;
@@ -151,8 +152,16 @@ record InPlaceMounts(
       // The mount's own volume has to get a new home, which `requireFit` demands.
       boolean isOwn = home.isInPlace() && home.root().equals(real(source));
       boolean isBrought = handling.usesDirectory() && hasFiles(home.shared());
-      if (!home.isOn(site.node()) && !isOwn && !isBrought) {
-        var path = Utf8Paths.text(home.shared());
+      if (home.isOn(site.node()) || isOwn) {
+        continue;
+      }
+      var path = Utf8Paths.text(home.shared());
+      if (isBrought) {
+        requireStopped(home, path);
+        plan.warnings.add(
+            "%s on %s is the data now; changes that were not copied stay on %s"
+                .formatted(path, site.node(), home.copy().node()));
+      } else {
         throw new UserError(
             Exit.CONFLICT,
             "the data of %s is on %s, as volume %s, and the project runs in place on %s"
@@ -160,6 +169,24 @@ record InPlaceMounts(
             "stop its services, bring it here with %s, and run `skep up --use-directory`; nothing was changed"
                 .formatted(copyCommand(home.copy().node(), path)));
       }
+    }
+  }
+
+  /// A copy of a directory that a task still writes is outdated already.
+  private void requireStopped(DirectoryHomes.DirectoryHome home, String path) {
+    var writer =
+        facts.tasks().stream()
+            .filter(
+                task -> task.isLive() && task.nodeId().equals(Optional.of(home.copy().nodeId())))
+            .map(Task::serviceName)
+            .filter(home.volume().services()::contains)
+            .findFirst();
+    if (writer.isPresent()) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "%s still writes %s on %s".formatted(writer.get(), path, home.copy().node()),
+          "run `skep stop %s`, copy the files again, and repeat this command; nothing was changed"
+              .formatted(writer.get()));
     }
   }
 

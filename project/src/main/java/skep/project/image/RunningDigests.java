@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import skep.compose.StackSpecs;
 import skep.model.PushedImage;
 import skep.model.Service;
@@ -20,9 +21,13 @@ public final class RunningDigests {
 
   /// Pins the services that are new to their tags. The leader keeps the digests of the others.
   ///
-  /// @param oneOff the service whose spec becomes a job, and thus a new service
+  /// @param isCreated whether the service with this name is created although it is deployed: as the
+  ///   job of a one-off command, or after its removal
   public static StackSpecs applied(
-      ProjectContext context, StackSpecs specs, List<Service> deployed, Optional<String> oneOff) {
+      ProjectContext context,
+      StackSpecs specs,
+      List<Service> deployed,
+      Predicate<String> isCreated) {
     var services = new TreeMap<>(specs.services());
     services.replaceAll(
         (name, spec) -> {
@@ -31,8 +36,7 @@ public final class RunningDigests {
               deployed.stream()
                   .filter(service -> Stacks.runs(service, tagged))
                   .min(Comparator.comparing(service -> !service.name().equals(name)));
-          if (model.isEmpty()
-              || (model.get().name().equals(name) && !oneOff.equals(Optional.of(name)))) {
+          if (model.isEmpty() || (model.get().name().equals(name) && !isCreated.test(name))) {
             return spec;
           }
           return pinned(context, spec, model.get(), specs);

@@ -25,7 +25,7 @@ public final class ProjectUp {
   private final SiteChoice site;
   private final UploadConsent consent = new UploadConsent();
 
-  /// The services that an attempt has removed to hand their data over.
+  /// The services that an attempt has removed, to hand their data over or to change their site.
   private final SortedSet<String> removed = new TreeSet<>();
 
   private Optional<UpAttempt> planned = Optional.empty();
@@ -60,7 +60,7 @@ public final class ProjectUp {
   ///
   /// @throws UserError with the exit code of a conflict if other code was deployed meanwhile
   public UpPlan plan() {
-    return notingRemoval(() -> untilCurrent(attempt -> attempt.plan(consent)));
+    return notingRemoval(() -> untilCurrent(attempt -> attempt.plan(consent, removed)));
   }
 
   /// Sends the files of the last plan, and deploys it.
@@ -90,7 +90,7 @@ public final class ProjectUp {
     }
   }
 
-  /// Refusals say that nothing was changed, which after a handover is not the whole truth.
+  /// Refusals say that nothing was changed, which after a removal is not the whole truth.
   private <T> T notingRemoval(Supplier<T> step) {
     try {
       return step.get();
@@ -102,7 +102,7 @@ public final class ProjectUp {
           e.exit(),
           "%s was removed, and its data is kept. After that: %s"
               .formatted(String.join(", ", removed), e.getMessage()),
-          e.hint());
+          e.hint().replace("nothing was changed", "nothing else was changed"));
     }
   }
 

@@ -25,6 +25,7 @@ import skep.project.env.SwarmVariables;
 import skep.project.files.FileHandling;
 import skep.project.files.ProjectFiles;
 import skep.project.files.UploadConsent;
+import skep.project.image.RunningDigests;
 import skep.project.kit.ProjectContext;
 import skep.project.kit.UserError;
 import skep.project.origin.OriginGuard;
@@ -118,7 +119,7 @@ final class UpAttempt {
   /// Removes the services of a stack that changes its site, unless the deployment is known to fail.
   ///
   /// @throws OutdatedPlan if there were any
-  private void takeDown(StackSpecs specs) {
+  private void takeDown(StackSpecs specs, Collection<String> removed) {
     var leaving = site.leaving();
     if (leaving.isEmpty() || options.isDry()) {
       return;
@@ -126,8 +127,9 @@ final class UpAttempt {
     var located = ProjectFiles.locate(context, data, specs, deployed, handling(), true).specs();
     site.requireAllData(located);
     var _ = foresee(kept(located).specs());
-    images.keep(specs);
+    images.keep(RunningDigests.applied(context, specs, deployed, _ -> true));
     new MountRecorder(context, VolumeCensus.read(context), app.name()).beforeRemoval(target.name());
+    leaving.forEach(service -> removed.add(service.name()));
     site.takeDown(leaving, options.timeout());
     throw new OutdatedPlan();
   }
@@ -157,10 +159,11 @@ final class UpAttempt {
     ProjectRestore.run(context, restore, data, specs, deployed, handling(), variables);
   }
 
+  /// @param removed receives the services that are removed because the stack changes its site
   /// @throws OutdatedPlan if the stack has changed since it was read
-  UpPlan plan(UploadConsent consent) {
+  UpPlan plan(UploadConsent consent, Collection<String> removed) {
     var pinned = withImages();
-    takeDown(pinned);
+    takeDown(pinned, removed);
     var files =
         ProjectFiles.plan(context, data, pinned, deployed, options.files(), handling(), consent);
     site.requireAllData(files.specs());

@@ -68,7 +68,10 @@ final class UpImages {
     UnaryOperator<StackSpecs> others =
         specs ->
             RunningDigests.applied(
-                context, PendingPulls.applied(resolved(specs), deployed), deployed, oneOff);
+                context,
+                PendingPulls.applied(resolved(specs), deployed),
+                deployed,
+                name -> oneOff.filter(name::equals).isPresent());
     if (!images.builds()) {
       return ProjectImages.withoutBuilding(context, app, deployed, options.isDry(), others);
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.data.volumes.InPlaceVolumes;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
@@ -19,6 +20,7 @@ import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
 import skep.shell.kit.ForEachName;
+import skep.spec.ProjectVolume;
 import skep.view.StandbyText;
 import skep.view.VolumeText;
 
@@ -74,6 +76,10 @@ public final class VolumeDeletion {
     }
     if (volume.type() == VolumeType.SHARED) {
       context.warn("Files on an NFS or CIFS server stay; a volume plugin may delete its data.");
+    }
+    if (InPlaceVolumes.isOne(name)
+        || ProjectVolume.parse("", name).filter(ProjectVolume::isOnHost).isPresent()) {
+      context.warn("The files of its host directory stay.");
     }
     Confirmation.severe(context, arguments, "volume", name);
     delete(context, path.with("dryRun", "0"));

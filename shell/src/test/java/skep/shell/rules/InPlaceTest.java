@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,7 @@ import skep.base.Directories;
 import skep.client.ApiClient;
 import skep.data.copier.InProcessCopier;
 import skep.data.volumes.InPlaceVolumes;
+import skep.engine.Engine.EngineException;
 import skep.node.ScriptedSwarm;
 import skep.shell.Run;
 import skep.spec.ProjectVolume;
@@ -201,6 +203,23 @@ final class InPlaceTest {
   }
 
   @Test
+  void a_failure_after_the_removal_of_services_says_so() throws IOException {
+    var gone = project("gone").compose("services: {db: {<<: *base}}");
+    in(gone, "up --no-in-place").exits(0);
+    var engines = List.of(swarm.engine(1), swarm.engine(2));
+    Consumer<String> refusal =
+        _ -> {
+          throw EngineException.refused("the image is damaged");
+        };
+
+    engines.forEach(engine -> engine.beforeInspection(refusal));
+    var run = in(gone, "up --in-place");
+    engines.forEach(engine -> engine.beforeInspection(_ -> {}));
+
+    assertThat(run.exits(1).err()).contains("gone_db was removed").doesNotContain("nothing was");
+  }
+
+  @Test
   void a_host_directory_is_not_left_behind_on_another_node() throws IOException {
     var files = directory.toRealPath().resolve("files");
     var volume = new ProjectVolume(files.toString(), false).name("");
@@ -217,7 +236,16 @@ final class InPlaceTest {
 
     Files.writeString(files.resolve("rows"), "5000");
     in(far, "up --in-place").exits(4);
-    in(far, "up --use-directory").exits(0);
+    assertThat(in(far, "up --use-directory").exits(4).err()).contains("far_db still writes");
+    assertThat(swarm.container("far_db")).isSameAs(db);
+    in(far, "compose stop").exits(0);
+    // The services are created again, and must keep their digests.
+    swarm.registry().setDown(true);
+    var moved = in(far, "up --use-directory");
+    swarm.registry().setDown(false);
+    assertThat(moved.exits(0).err()).contains("that were not copied stay on node1");
+    assertThat(swarm.container("far_db").task().spec().containerSpec().image())
+        .contains("@sha256:");
     assertThat(in(far, "up").exits(0).out()).contains("up to date");
 
     // The volume on node1 is outdated now.
@@ -225,7 +253,8 @@ final class InPlaceTest {
     assertThat(in(far, "up --movable").exits(4).err())
         .contains(files + " is on node2", "skep volume rm " + volume);
     assertThat(swarm.container("far_db")).isSameAs(db);
-    swarm.skep("volume rm --yes " + volume).exits(0);
+    assertThat(swarm.skep("volume rm --yes " + volume).exits(0).err())
+        .contains("The files of its host directory stay.");
     in(far, "up --movable").exits(0);
     assertThat(swarm.engine(2).running()).contains(swarm.container("far_db"));
   }
