@@ -33,7 +33,7 @@ final class ProjectUpgradeTest {
         web:
           <<: *base
           environment: {RELEASE: "${RELEASE:-1}"}
-          ports: ["${PORT:-8080}:80"]
+          ports: ["0.0.0.0:${PORT:-8080}:80"]
           volumes: ["./conf:/conf:ro"]
           configs: [site]
           links: ["db:database"]
@@ -110,7 +110,7 @@ final class ProjectUpgradeTest {
         () -> skep.run(1, "node", "ls").stdout().split("Ready", -1).length == 3);
     var first = project("skep up");
 
-    assertThat(first.ok()).contains(":8080");
+    assertThat(first.ok()).contains(":8080", "all -> IPv4 only");
     assertThat(containers()).as(first.stdout() + first.stderr()).isEqualTo(containers);
     long migrations = inside("db", "cat /data/runs").lines().count() - runs;
     var doctor = skep.run(1, "doctor").stdout();
@@ -133,6 +133,7 @@ final class ProjectUpgradeTest {
     var deployed = project(client + "up -p early");
 
     assertThat(deployed.ok()).contains(":8081");
+    assertThat(deployed.stderr()).contains("8081/tcp of early_web is open on all addresses");
     var updated = project("RELEASE=2 " + client + "up -p early");
     // An earlier leader may name no order for a service whose tasks it replaces.
     assertThat(updated.ok() + updated.stderr()).contains("RELEASE").doesNotContain("no restart");
