@@ -33,7 +33,7 @@ final class ProjectUpgradeTest {
         web:
           <<: *base
           environment: {RELEASE: "${RELEASE:-1}"}
-          ports: ["0.0.0.0:${PORT:-8080}:80"]
+          ports: ["ADDRESS${PORT:-8080}:80"]
           volumes: ["./conf:/conf:ro"]
           configs: [site]
           links: ["db:database"]
@@ -62,17 +62,19 @@ final class ProjectUpgradeTest {
 
   @Test
   void neither_the_upgrade_nor_the_next_up_replaces_a_task() {
-    var outcome = upgradeFrom(Release.last());
+    var outcome = upgradeFrom(Release.last(), "0.0.0.0:");
 
     assertThat(outcome.migrations()).as("a one-shot runs once for each `up`").isOne();
     assertThat(outcome.workers()).as("they share a volume").containsExactlyInAnyOrder(2, 0);
+    assertThat(outcome.warningsOnOldSwarm()).contains("of early_web is open on all addresses");
+    assertThat(outcome.firstUp()).contains("all -> IPv4 only");
     deployWithOldClient(Release.last());
   }
 
   /// That release lacks Compose's rules. `up` and `doctor` point that out.
   @Test
   void the_same_from_level_18() {
-    var outcome = upgradeFrom(new Release(18));
+    var outcome = upgradeFrom(new Release(18), "");
 
     assertThat(outcome.migrations()).isZero();
     assertThat(outcome.workers()).containsExactly(1, 1);
@@ -84,13 +86,18 @@ final class ProjectUpgradeTest {
   /// @param doctor its output after that
   /// @param workers tasks of `worker` on each host at the end
   private record Outcome(
-      String warningsOnOldSwarm, long migrations, String doctor, List<Integer> workers) {}
+      String warningsOnOldSwarm,
+      String firstUp,
+      long migrations,
+      String doctor,
+      List<Integer> workers) {}
 
-  private Outcome upgradeFrom(Release release) {
+  /// @param address what precedes the published port in the file
+  private Outcome upgradeFrom(Release release, String address) {
     var oldJar = release.jar();
     List.of(1, 2).forEach(number -> install(number, oldJar));
     skep.form("worker");
-    var file = PROJECT.replace("IMAGE", skep.image("nginx"));
+    var file = PROJECT.replace("IMAGE", skep.image("nginx")).replace("ADDRESS", address);
     skep.shell(1, "mkdir -p /srv/shop").ok();
     project("cat >compose.yaml <<'END'\n" + file + "END\n" + FILES).ok();
     project("skep up").ok();
@@ -110,7 +117,7 @@ final class ProjectUpgradeTest {
         () -> skep.run(1, "node", "ls").stdout().split("Ready", -1).length == 3);
     var first = project("skep up");
 
-    assertThat(first.ok()).contains(":8080", "all -> IPv4 only");
+    assertThat(first.ok()).contains(":8080");
     assertThat(containers()).as(first.stdout() + first.stderr()).isEqualTo(containers);
     long migrations = inside("db", "cat /data/runs").lines().count() - runs;
     var doctor = skep.run(1, "doctor").stdout();
@@ -122,7 +129,7 @@ final class ProjectUpgradeTest {
     assertThat(inside("web", "echo $RELEASE; cat /site; wget -qO- database"))
         .startsWith("2\nsite\nthis is");
     var workers = List.of(skep.running("shop_worker", 1), skep.running("shop_worker", 2));
-    return new Outcome(warnings, migrations, doctor, workers);
+    return new Outcome(warnings, first.stdout(), migrations, doctor, workers);
   }
 
   /// Returns what the first deploy wrote to standard error.
@@ -133,7 +140,6 @@ final class ProjectUpgradeTest {
     var deployed = project(client + "up -p early");
 
     assertThat(deployed.ok()).contains(":8081");
-    assertThat(deployed.stderr()).contains("8081/tcp of early_web is open on all addresses");
     var updated = project("RELEASE=2 " + client + "up -p early");
     // An earlier leader may name no order for a service whose tasks it replaces.
     assertThat(updated.ok() + updated.stderr()).contains("RELEASE").doesNotContain("no restart");
