@@ -14,6 +14,7 @@
     <module>patched/microraft</module>
     <module>base</module>
     <module>api</module>
+    <module>common</module>
     <module>ingress</module>
     <module>core</module>
     <module>cluster</module>
@@ -149,7 +150,18 @@
       </dependency>
       <dependency>
         <groupId>skep</groupId>
+        <artifactId>skep-base</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>skep</groupId>
         <artifactId>skep-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>skep</groupId>
+        <artifactId>skep-common</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -540,6 +552,7 @@
           <forkCount>${skep.test.forks}</forkCount>
           <argLine>-XX:+UseSerialGC ${skep.test.jit} -Xmx1g --enable-native-access=ALL-UNNAMED
             -Dskep.fork=${surefire.forkNumber} -Djunit.jupiter.execution.timeout.default=${skep.test.timeout}
+            -Djunit.jupiter.extensions.autodetection.enabled=true
             "-Djava.util.logging.config.file=${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties"</argLine>
           <environmentVariables>
             <!-- no test falls back to the real download of a Java runtime -->

@@ -154,6 +154,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>skep</groupId>
+      <artifactId>skep-base</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
@@ -230,7 +236,7 @@
     <profile>
       <id>slow</id>
       <dependencies>
-        <!-- Started as a program by skep.Fuzzing. -->
+        <!-- Started as a program by skep.base.testing.Fuzzing. -->
         <dependency>
           <groupId>com.code-intelligence</groupId>
           <artifactId>jazzer</artifactId>

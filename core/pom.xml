@@ -49,6 +49,12 @@
       <artifactId>pcollections</artifactId>
     </dependency>
     <dependency>
+      <groupId>skep</groupId>
+      <artifactId>skep-base</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>

@@ -22,6 +22,10 @@
     </dependency>
     <dependency>
       <groupId>skep</groupId>
+      <artifactId>skep-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
       <artifactId>skep-core</artifactId>
     </dependency>
     <dependency>
@@ -35,6 +39,12 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
+      <artifactId>skep-base</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.assertj</groupId>

@@ -26,6 +26,10 @@
     </dependency>
     <dependency>
       <groupId>skep</groupId>
+      <artifactId>skep-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
       <artifactId>skep-ingress</artifactId>
     </dependency>
     <dependency>
@@ -101,6 +105,12 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
+      <artifactId>skep-base</artifactId>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -3,7 +3,7 @@ package skep.ingress;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static skep.Await.await;
+import static skep.base.testing.Await.await;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import skep.Await;
+import skep.base.testing.Await;
 import skep.ingress.DataPath.PortProblem;
 import skep.ingress.portable.PortableDataPath;
 import skep.ingress.table.IngressTable.PortRoute;

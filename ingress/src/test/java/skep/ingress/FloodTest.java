@@ -2,7 +2,7 @@ package skep.ingress;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static skep.Await.await;
+import static skep.base.testing.Await.await;
 
 import java.io.BufferedReader;
 import java.io.IOException;

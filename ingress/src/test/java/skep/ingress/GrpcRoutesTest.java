@@ -1,7 +1,7 @@
 package skep.ingress;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static skep.Await.await;
+import static skep.base.testing.Await.await;
 
 import java.io.IOException;
 import java.net.Socket;

@@ -3,7 +3,7 @@ package skep.ingress;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static skep.Await.await;
+import static skep.base.testing.Await.await;
 
 import com.sun.net.httpserver.HttpHandler;
 import java.io.IOException;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import skep.Await;
+import skep.base.testing.Await;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.http2.HeadEncoder;
 import skep.ingress.http2.Http2Session;

@@ -2,7 +2,7 @@ package skep.ingress;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static skep.Await.await;
+import static skep.base.testing.Await.await;
 
 import java.io.IOException;
 import java.net.DatagramPacket;

@@ -243,7 +243,7 @@ public final class CapacityBenchmark {
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 Skep.jar() + ":" + Path.of("../cluster/target/test-classes"),
-                "skep.node.SimulatedAgents",
+                "skep.cluster.node.SimulatedAgents",
                 String.valueOf(AGENTS),
                 skep.host(1).address() + ":2377",
                 skep.ok(1, "swarm", "join-token", "-q", "worker"))

@@ -30,15 +30,15 @@ final class DeployWorkBenchmark {
   private static final String METHODS =
       String.join(
           ";",
-          "skep.store.StoreFsm::apply",
-          "skep.reconcile.Pass::run",
-          "skep.transport.WebSocketLink::send",
-          "skep.engine.docker.EngineHttp::send",
+          "skep.core.store.StoreFsm::apply",
+          "skep.core.reconcile.Pass::run",
+          "skep.cluster.transport.WebSocketLink::send",
+          "skep.cluster.engine.docker.EngineHttp::send",
           "skep.base.AtomicFile::fill",
-          "skep.routing.IngressRouter::httpRoutes",
-          "skep.overlay.table.OverlayRouter::network",
-          "skep.overlay.linux.OverlayResolver::serve",
-          "skep.node.process.RemoteDataPath::call");
+          "skep.core.routing.IngressRouter::httpRoutes",
+          "skep.core.overlay.table.OverlayRouter::network",
+          "skep.cluster.overlay.linux.OverlayResolver::serve",
+          "skep.cluster.node.process.RemoteDataPath::call");
 
   private static final String EVENTS =
       String.join(

@@ -74,7 +74,7 @@ final class StatsBenchmark {
                 ProcessHandle.current().info().command().orElseThrow(),
                 "-cp",
                 Skep.jar() + ":" + Path.of("../cluster/target/test-classes"),
-                "skep.stats.SampleFrames",
+                "skep.cluster.stats.SampleFrames",
                 skep.host(1).root().resolve("var/lib/skep/stats").toString())
             .inheritIO()
             .start();

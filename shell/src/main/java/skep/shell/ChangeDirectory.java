@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import skep.base.ProcessDirectory;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
-import skep.project.kit.UserError.FileTrouble;
-import skep.project.kit.WorkingDirectory;
+import skep.common.Exit;
+import skep.common.UserError;
+import skep.common.UserError.FileTrouble;
+import skep.common.WorkingDirectory;
 
 /// The builtin `cd`. As in a POSIX shell, `$PWD` keeps the names of links, and `..` leaves a link.
 final class ChangeDirectory {

@@ -16,7 +16,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import skep.api.ApiResponse.LineSource;
+import skep.cluster.api.ApiResponse.LineSource;
 import skep.shell.DaemonCommands.ElsewhereException;
 import skep.shell.kit.ScreenRows;
 

@@ -9,16 +9,16 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import skep.api.ApiResponse;
-import skep.api.ApiResponse.Body;
-import skep.api.ApiResponse.LineSource;
-import skep.api.ReadAccess;
 import skep.base.Failures;
 import skep.client.ApiClient.ApiAnswer;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.SwarmStatus.Freshness;
-import skep.project.kit.Api;
+import skep.cluster.api.ApiResponse;
+import skep.cluster.api.ApiResponse.Body;
+import skep.cluster.api.ApiResponse.LineSource;
+import skep.cluster.api.ReadAccess;
+import skep.common.Api;
 
 /// The API for a command that runs in the daemon itself. It cannot change anything.
 final class DaemonReads implements Api, AutoCloseable {

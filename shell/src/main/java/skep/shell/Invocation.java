@@ -1,7 +1,7 @@
 package skep.shell;
 
 import java.util.List;
-import skep.project.kit.UserError;
+import skep.common.UserError;
 
 /// Purpose of a call of the program. Pure.
 public sealed interface Invocation {

@@ -7,7 +7,7 @@ import skep.client.ApiClient;
 import skep.client.ApiPath;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
-import skep.project.kit.Api;
+import skep.common.Api;
 import skep.shell.context.DaemonApi;
 
 /// A real daemon for commands under test. Any stream but that of a wait is read whole, so it has to

@@ -22,9 +22,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import skep.api.ApiResponse;
-import skep.api.ApiResponse.Body;
-import skep.api.ReadAccess;
+import skep.cluster.api.ApiResponse;
+import skep.cluster.api.ApiResponse.Body;
+import skep.cluster.api.ReadAccess;
 import skep.text.ShellWords;
 
 /// What a daemon prints for a command is what a process of its own prints.

@@ -14,8 +14,8 @@ import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.project.kit.Api;
-import skep.project.kit.Api.LineFeed;
+import skep.common.Api;
+import skep.common.Api.LineFeed;
 
 /// Answers from a script; the last response of a route repeats. Writes down what it was asked.
 public final class FakeApi implements Api {

@@ -2,7 +2,7 @@ package skep.shell;
 
 import java.time.Duration;
 import java.time.Instant;
-import skep.project.kit.Pacer;
+import skep.common.Pacer;
 
 /// Time stands still until somebody waits.
 public final class FakePacer implements Pacer {

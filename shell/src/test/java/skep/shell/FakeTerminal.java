@@ -8,7 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import skep.Await;
+import skep.base.testing.Await;
 import skep.tui.cells.Area.Size;
 import skep.tui.terminal.TerminalDevice;
 

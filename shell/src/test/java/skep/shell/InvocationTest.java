@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import skep.project.kit.UserError;
+import skep.common.UserError;
 import skep.text.ShellWords;
 
 class InvocationTest {

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.base.Subprocess;
 import skep.client.ApiClient;
-import skep.node.Demo;
+import skep.cluster.node.Demo;
 
 /// `launch.sh` has the daemon of a real swarm run what only reads. In Java's place is a program
 /// that says so and fails, so no response can come from a JVM.

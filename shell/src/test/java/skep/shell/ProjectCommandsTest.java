@@ -12,9 +12,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.api.CommandHandler;
 import skep.client.ApiClient;
-import skep.node.Demo;
+import skep.cluster.api.CommandHandler;
+import skep.cluster.node.Demo;
 
 /// `skep up` and `skep down` against a swarm in this process, whose containers are simulated.
 final class ProjectCommandsTest {

@@ -17,10 +17,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import skep.Await;
-import skep.api.CommandHandler;
+import skep.base.testing.Await;
 import skep.client.ApiClient;
-import skep.node.Demo;
+import skep.cluster.api.CommandHandler;
+import skep.cluster.node.Demo;
 import skep.watch.SwarmView;
 import skep.watch.SwarmWatch;
 

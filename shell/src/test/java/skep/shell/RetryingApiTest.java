@@ -18,13 +18,13 @@ import skep.client.Outages;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.client.UnreachableException;
+import skep.common.Api;
+import skep.common.Exit;
+import skep.common.Pacer;
+import skep.common.RetryingApi;
+import skep.common.UserError;
+import skep.common.Wait;
 import skep.model.ModelJson;
-import skep.project.kit.Api;
-import skep.project.kit.Exit;
-import skep.project.kit.Pacer;
-import skep.project.kit.RetryingApi;
-import skep.project.kit.UserError;
-import skep.project.kit.Wait;
 import skep.shell.kit.Failure;
 
 /// Which failures a command that deploys waits out, and for how long, in virtual time.

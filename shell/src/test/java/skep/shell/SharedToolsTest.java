@@ -54,7 +54,8 @@ final class SharedToolsTest {
   @Test
   void commands_make_paths_absolute_by_process_directory() throws IOException {
     assertThat(
-            sourcesWith("(?s)package skep\\.(shell|project|tui|bootstrap).*\\.toAbsolutePath\\("))
+            sourcesWith(
+                "(?s)package skep\\.(shell|common|project|tui|bootstrap).*\\.toAbsolutePath\\("))
         .containsExactly("UninstallCommand.java"); // The class path is relative to the start.
   }
 

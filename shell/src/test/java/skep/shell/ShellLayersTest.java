@@ -32,7 +32,7 @@ final class ShellLayersTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(location -> !location.contains(TESTS))
-          .importPackages("skep.shell", "skep.project");
+          .importPackages("skep.shell", "skep.project", "skep.common");
 
   @Test
   void packages_have_no_cycles() {
@@ -65,7 +65,7 @@ final class ShellLayersTest {
     check(
         noClasses()
             .that()
-            .resideInAPackage("skep.project..")
+            .resideInAnyPackage("skep.project..", "skep.common..")
             .should(GeneralCodingRules.ACCESS_STANDARD_STREAMS));
   }
 

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.Await;
+import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.model.ModelJson;
 import skep.watch.SwarmView;

@@ -2,7 +2,7 @@ package skep.ingress.linux;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import skep.libc.NativeCalls;
+import skep.ingress.libc.NativeCalls;
 
 /// Functions of the C library that the data path calls, and their constants.
 final class Libc {

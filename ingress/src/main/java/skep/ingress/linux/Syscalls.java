@@ -6,7 +6,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import java.lang.foreign.MemorySegment;
-import skep.libc.NativeCalls;
+import skep.ingress.libc.NativeCalls;
 
 /// System calls of one thread. Each returns the call's result or, like the kernel itself, a
 /// negative error number. Addresses are those of native memory.

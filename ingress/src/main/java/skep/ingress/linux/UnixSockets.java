@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.function.IntConsumer;
+import skep.ingress.libc.NativeCalls;
 import skep.ingress.linux.Syscalls.Errno;
-import skep.libc.NativeCalls;
 
 /// Blocking Unix sockets that pass file descriptors, which the JDK's cannot; see unix(7) and
 /// cmsg(3). For one thread.

@@ -1,5 +1,5 @@
-/// The ingress table that every node serves, as immutable records. `skep.routing` in the module
-/// `cluster` computes it.
+/// The ingress table that every node serves, as immutable records. `skep.core.routing` in the
+/// module `cluster` computes it.
 @NullMarked
 package skep.ingress.table;
 

@@ -13,14 +13,14 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import skep.base.Hashes;
-import skep.ca.web.WebKey;
+import skep.ingress.ca.WebKey;
 import skep.ingress.http.ClientHello;
+import skep.ingress.pem.CaException;
 import skep.ingress.tls.TlsLibrary.TlsCertificate;
 import skep.model.Certificate;
 import skep.model.Certificate.Challenge;
 import skep.model.CertificateChoice;
 import skep.model.RouteSpec;
-import skep.pem.CaException;
 
 /// The certificates by which this node serves HTTPS, and its responses for CAs. A change takes
 /// effect with the next connection. Thread-safe.

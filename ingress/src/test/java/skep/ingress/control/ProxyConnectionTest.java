@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.Await;
+import skep.base.testing.Await;
 import skep.ingress.DataPath.PortProblem;
 import skep.ingress.control.ProxyRequest.ServedTable;
 import skep.ingress.table.IngressTable;

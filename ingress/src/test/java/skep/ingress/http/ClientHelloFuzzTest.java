@@ -14,7 +14,7 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.Fuzzing;
+import skep.base.testing.Fuzzing;
 import skep.ingress.http.ClientHello.Reading;
 
 /// Any bytes get a reading, and later bytes do not change one that is complete.

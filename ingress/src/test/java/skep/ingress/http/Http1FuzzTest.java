@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.Fuzzing;
+import skep.base.testing.Fuzzing;
 import skep.model.Fields;
 import skep.model.RouteLabels;
 import skep.model.RouteSpec;

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.Fuzzing;
+import skep.base.testing.Fuzzing;
 import skep.ingress.http.BadMessage;
 import skep.ingress.http.MessageBody;
 import skep.ingress.http.RequestHead;

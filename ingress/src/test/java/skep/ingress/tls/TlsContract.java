@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import skep.ca.web.WebKey;
+import skep.ingress.ca.WebKey;
 import skep.model.WebAuthority;
 
 /// What every TLS library must do, seen by the JDK's client. Bytes go from one to the other in

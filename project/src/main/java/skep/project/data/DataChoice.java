@@ -3,10 +3,10 @@ package skep.project.data;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import skep.project.kit.Exit;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.UserError;
-import skep.project.kit.UserInterface.DataDecision;
+import skep.common.Exit;
+import skep.common.ProjectContext;
+import skep.common.UserError;
+import skep.common.UserInterface.DataDecision;
 import skep.view.SafeText;
 
 /// Decides between keeping data and starting empty: by an option, or by a question. Used for one

@@ -11,13 +11,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import skep.common.WorkingDirectory;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeConfig;
 import skep.compose.ComposeProject;
 import skep.compose.ComposeProject.Source;
 import skep.compose.ProjectOptions;
 import skep.compose.ProjectOptions.StoredVariables;
-import skep.project.kit.WorkingDirectory;
 
 /// A project whose directory the shell has entered through a link. For Compose, `..` is then the
 /// parent of the link, as in `current/../shared`.

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
-import skep.project.kit.ProjectContext;
+import skep.common.ProjectContext;
 
 /// Writes into each volume's {@link VolumeHistory} where a project mounts it.
 public record MountRecorder(ProjectContext context, VolumeCensus swarm, String project) {

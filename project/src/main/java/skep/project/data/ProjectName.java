@@ -12,15 +12,15 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
+import skep.common.Exit;
+import skep.common.ProjectContext;
+import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeProject.Source;
 import skep.compose.ProjectOptions;
 import skep.model.VolumeInfo;
 import skep.project.data.DataChoice.DataQuestion;
-import skep.project.kit.Exit;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.UserError;
 import skep.project.stack.Stacks;
 
 /// Chooses the stack of a project. That is Compose's name for it, unless the project has its data

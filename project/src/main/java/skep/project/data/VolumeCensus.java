@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.data.volumes.InPlaceVolumes;
+import skep.common.ProjectContext;
+import skep.core.volumes.InPlaceVolumes;
 import skep.model.ClusterObject;
 import skep.model.Service;
 import skep.model.Volume;
@@ -12,7 +13,6 @@ import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.VolumeState;
 import skep.model.VolumeInfo.VolumeType;
-import skep.project.kit.ProjectContext;
 
 /// The swarm's volumes, and where projects mount them or did. Pure, except for {@link #read}.
 ///

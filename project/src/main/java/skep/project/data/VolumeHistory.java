@@ -8,10 +8,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.client.ApiPath;
 import skep.client.VolumeChanges.VolumeUpdate;
+import skep.common.ProjectContext;
 import skep.model.ComposeLabels;
 import skep.model.ModelJson;
 import skep.model.VolumeInfo;
-import skep.project.kit.ProjectContext;
 
 /// What `up` remembers about a volume. It is stored in the volume's labels, which outlive the
 /// services, reach every client, go with the data, and need no new version on the managers.

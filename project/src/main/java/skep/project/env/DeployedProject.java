@@ -8,6 +8,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.client.ApiPath;
+import skep.common.NewerManagers;
+import skep.common.ProjectContext;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectInputs;
@@ -17,8 +19,6 @@ import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
-import skep.project.kit.NewerManagers;
-import skep.project.kit.ProjectContext;
 import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
 import skep.text.Value;
@@ -45,7 +45,7 @@ public record DeployedProject(
     }
   }
 
-  /// @throws skep.project.kit.UserError if the swarm is too old
+  /// @throws skep.common.UserError if the swarm is too old
   public static DeployedProject read(ProjectContext context, String stack) {
     var variables =
         NewerManagers.requireRoute(

@@ -9,10 +9,10 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.ProjectChange;
 import skep.client.ProjectChange.ServicesSource;
+import skep.common.ProjectContext;
 import skep.compose.ComposeApp;
 import skep.compose.ProjectOptions.StoredVariables;
 import skep.model.ProjectVariables;
-import skep.project.kit.ProjectContext;
 import skep.project.stack.StackWrite;
 
 /// The stored variables as one command sees them. Those of a project are read once, so all its

@@ -6,9 +6,9 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.common.ProjectContext;
 import skep.model.Node;
 import skep.project.files.ServiceMounts.BindMount;
-import skep.project.kit.ProjectContext;
 import skep.text.Value;
 
 /// Warns of bind mounts whose source is missing on nodes where their service may run.

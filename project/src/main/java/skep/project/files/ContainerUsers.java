@@ -12,9 +12,9 @@ import skep.client.ApiException;
 import skep.client.MountSources;
 import skep.client.MountSources.NodeSources;
 import skep.client.TransferRequest;
+import skep.common.ProjectContext;
+import skep.common.UserError;
 import skep.project.files.FileAccess.Owner;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.UserError;
 
 /// Decides who gets a project's files. Docker Desktop shows a Mac's files to every container as its
 /// user's own, so projects from there never had to get the owners right. Used for one run.

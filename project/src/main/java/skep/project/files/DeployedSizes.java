@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.client.ApiException;
 import skep.client.TransferRequest;
+import skep.common.Api;
 import skep.model.ProjectMount;
-import skep.project.kit.Api;
 import skep.tree.FileTree;
 import skep.tree.TreeExchange;
 

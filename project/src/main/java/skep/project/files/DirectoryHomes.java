@@ -3,7 +3,7 @@ package skep.project.files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import skep.data.volumes.InPlaceVolumes;
+import skep.core.volumes.InPlaceVolumes;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import skep.base.Subprocess;
-import skep.project.kit.UserError;
+import skep.common.UserError;
 import skep.tree.FileTree;
 import skep.tree.Utf8Paths;
 

@@ -6,12 +6,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import skep.common.Exit;
+import skep.common.ProjectContext;
+import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.model.Feature;
 import skep.model.Node;
-import skep.project.kit.Exit;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.UserError;
 import skep.project.stack.SpecJson.MountJson;
 import skep.tree.Utf8Paths;
 

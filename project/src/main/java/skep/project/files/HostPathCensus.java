@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import skep.client.MountSources.HostPath;
+import skep.common.Exit;
+import skep.common.UserError;
 import skep.model.Node;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
 
 /// What the nodes say about one host path, and what follows from that. Pure.
 record HostPathCensus(String path, SwarmFacts facts) {

@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 import skep.client.ApiPath;
 import skep.client.MountSources;
 import skep.client.MountSources.NodeSources;
+import skep.common.ProjectContext;
+import skep.common.UserError;
 import skep.model.ContainerSpec.Mount;
 import skep.model.Feature;
 import skep.model.ModelJson;
@@ -20,8 +22,6 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.VolumeInfo;
 import skep.project.data.VolumeAliases;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.UserError;
 import skep.spec.ProjectVolume;
 
 /// The swarm before the deployment.

@@ -6,9 +6,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import skep.base.ProcessDirectory;
+import skep.common.Exit;
+import skep.common.UserError;
 import skep.project.files.LocalFiles.LocalFile;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
 import skep.tree.SyncReport;
 import skep.tree.Utf8Paths;
 

@@ -15,12 +15,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.common.Exit;
+import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeBuild;
 import skep.compose.StackSpecs;
 import skep.project.image.DockerfileImages.ImageSource;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
 import skep.project.stack.SpecJson;
 import skep.text.ImageName;
 

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import skep.base.Directories;
 import skep.base.ProcessResult;
 import skep.base.Subprocess;
-import skep.project.kit.Exit;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.UserError;
+import skep.common.Exit;
+import skep.common.ProjectContext;
+import skep.common.UserError;
 
 /// The user's own `docker` program, with its context, builder and logins, and a private directory
 /// for its files.

@@ -10,12 +10,12 @@ import skep.client.ApiPath;
 import skep.client.PushedImages;
 import skep.client.PushedImages.CopyState;
 import skep.client.TransferRequest;
+import skep.common.ProjectContext;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.PushedImage;
 import skep.model.Task;
 import skep.model.Task.TaskState;
-import skep.project.kit.ProjectContext;
 
 /// Before an image is pushed again, has its holders check their copies and remove damaged ones.
 record HolderChecks(ProjectContext context, SwarmImages swarm) {

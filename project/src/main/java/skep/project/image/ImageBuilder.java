@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import skep.common.Exit;
+import skep.common.ProjectContext;
+import skep.common.UserError;
 import skep.compose.ComposeBuild;
 import skep.project.image.BuildGraph.BuildInputs;
-import skep.project.kit.Exit;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.UserError;
 
 /// Runs the builds of a project, each on the bases that this run has built. Used for one run.
 final class ImageBuilder {

@@ -3,11 +3,11 @@ package skep.project.image;
 import java.util.List;
 import java.util.TreeMap;
 import skep.client.ApiPath;
+import skep.common.ProjectContext;
+import skep.common.VersionConflicts;
 import skep.compose.StackSpecs;
 import skep.model.ComposeLabels;
 import skep.model.Service;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.VersionConflicts;
 import skep.project.stack.SpecJson;
 import skep.text.ImageName;
 

@@ -6,15 +6,15 @@ import java.util.Optional;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.PushedImages.ImageUse;
+import skep.common.NewerManagers;
+import skep.common.ProjectContext;
+import skep.common.UserError;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
-import skep.project.kit.NewerManagers;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.UserError;
 
 /// The swarm's pushed images and nodes, as read at one moment.
 public record SwarmImages(List<ImageUse> images, List<Node> nodes) {

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import skep.base.Subprocess;
+import skep.common.WorkingDirectory;
 import skep.model.RevisionSource;
 import skep.model.StackOrigin.OriginLocation;
-import skep.project.kit.WorkingDirectory;
 
 /// A directory of this machine, with what git says of it.
 ///

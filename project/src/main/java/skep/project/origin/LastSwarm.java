@@ -11,8 +11,8 @@ import skep.base.Directories;
 import skep.base.Hashes;
 import skep.client.ApiPath;
 import skep.client.SwarmStatus;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.UserDirectories;
+import skep.common.ProjectContext;
+import skep.common.UserDirectories;
 
 /// Remembers on this machine to which swarm a directory last deployed a stack.
 ///

@@ -10,11 +10,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.common.ProjectContext;
+import skep.common.WorkingDirectory;
 import skep.model.StackOrigin;
 import skep.model.StackOrigin.InPlaceSite;
 import skep.model.StackOrigin.OriginLocation;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.WorkingDirectory;
 import skep.project.origin.Checkout.OriginMatch;
 import skep.view.SafeText;
 

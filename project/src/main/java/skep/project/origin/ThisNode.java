@@ -11,11 +11,11 @@ import skep.client.DaemonInfo;
 import skep.client.MountSources;
 import skep.client.MountSources.HostPath;
 import skep.client.MountSources.NodeSources;
+import skep.common.Exit;
+import skep.common.ProjectContext;
+import skep.common.UserError;
 import skep.model.ModelJson;
 import skep.model.Node;
-import skep.project.kit.Exit;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.UserError;
 import skep.text.Value;
 import skep.tree.Utf8Paths;
 

@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import skep.client.ApiPath;
+import skep.common.ProjectContext;
 import skep.compose.StackSpecs;
 import skep.model.BackupInfo;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.VolumeInfo;
-import skep.project.kit.ProjectContext;
 import skep.project.volume.VolumeClient;
 import skep.spec.ProjectBackup;
 

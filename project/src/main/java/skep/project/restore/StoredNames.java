@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import skep.common.ProjectContext;
 import skep.compose.StackSpecs;
-import skep.project.kit.ProjectContext;
 import skep.project.stack.SpecJson;
 
 /// The names of secrets or of configs, in the swarm and in a project.

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import skep.client.VolumeBackups.BackupSnapshot;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
-import skep.project.kit.UserInterface;
+import skep.common.Exit;
+import skep.common.UserError;
+import skep.common.UserInterface;
 import skep.view.SafeText;
 
 /// Chooses the swarm whose backups restore a project. Staging and production often share a

@@ -9,16 +9,16 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.deployments.ProgressUpdate;
-import skep.deployments.RolloutJudge;
+import skep.common.Api;
+import skep.common.Api.LineFeed;
+import skep.common.Pacer;
+import skep.core.deployments.ProgressUpdate;
+import skep.core.deployments.RolloutJudge;
 import skep.model.Deployment;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
-import skep.project.kit.Api;
-import skep.project.kit.Api.LineFeed;
-import skep.project.kit.Pacer;
 
 /// A copy of some services with their tasks and nodes, kept up to date by one stream from the
 /// leader. It reconnects by itself, and polls a daemon that has no such stream. Not thread-safe.

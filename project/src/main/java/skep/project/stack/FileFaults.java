@@ -3,11 +3,11 @@ package skep.project.stack;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import skep.common.Exit;
+import skep.common.ProjectContext;
+import skep.common.UserError;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeFaults.Fault;
-import skep.project.kit.Exit;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.UserError;
 
 /// Reports what is wrong with Compose files.
 public final class FileFaults {

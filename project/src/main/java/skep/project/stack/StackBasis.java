@@ -7,17 +7,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import skep.deployments.Deployments;
-import skep.deployments.StackRead;
-import skep.deployments.StackState;
+import skep.common.Exit;
+import skep.common.ProjectContext;
+import skep.common.UserError;
+import skep.core.deployments.Deployments;
+import skep.core.deployments.StackRead;
+import skep.core.deployments.StackState;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentCause;
 import skep.model.RevisionSource;
 import skep.model.Service;
 import skep.model.ServiceSpec;
-import skep.project.kit.Exit;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.UserError;
 import skep.view.SafeText;
 
 /// The state of a stack on which a command plans. The leader refuses a write that was planned on

@@ -6,10 +6,10 @@ import java.util.TreeMap;
 import skep.client.ApiPath;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
+import skep.common.UserError;
 import skep.model.ClusterObject;
 import skep.model.ComposeOrder;
 import skep.model.Service;
-import skep.project.kit.UserError;
 import skep.text.ImageName;
 import skep.text.Value;
 

@@ -15,13 +15,13 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
-import skep.deployments.StackRead;
-import skep.deployments.StackState;
+import skep.common.Api;
+import skep.common.Api.LineFeed;
+import skep.common.Pacer;
+import skep.common.ProjectContext;
+import skep.core.deployments.StackRead;
+import skep.core.deployments.StackState;
 import skep.model.ModelJson;
-import skep.project.kit.Api;
-import skep.project.kit.Api.LineFeed;
-import skep.project.kit.Pacer;
-import skep.project.kit.ProjectContext;
 
 /// The daemon's API with a memory: all who read through it share one response to each request. The
 /// memory ends with a write and with a pause, so a loop that waits sees the swarm change.

@@ -3,10 +3,10 @@ package skep.project.up;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import skep.project.kit.Api;
-import skep.project.kit.Pacer;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.UserInterface;
+import skep.common.Api;
+import skep.common.Pacer;
+import skep.common.ProjectContext;
+import skep.common.UserInterface;
 import skep.project.stack.SwarmSnapshot;
 
 /// The context of a run that may plan more than once. All steps of an attempt read one snapshot of

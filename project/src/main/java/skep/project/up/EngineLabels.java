@@ -2,12 +2,12 @@ package skep.project.up;
 
 import java.util.TreeMap;
 import skep.client.ApiPath;
+import skep.common.NewerManagers;
+import skep.common.ProjectContext;
 import skep.compose.StackSpecs;
 import skep.model.ComposeLabels;
 import skep.model.Feature;
 import skep.model.Node;
-import skep.project.kit.NewerManagers;
-import skep.project.kit.ProjectContext;
 import skep.project.stack.SpecJson;
 import skep.project.up.UpOptions.ServiceOverrides;
 

@@ -2,13 +2,13 @@ package skep.project.up;
 
 import java.util.List;
 import java.util.Optional;
+import skep.common.Exit;
+import skep.common.UserError;
 import skep.compose.StackSpecs;
 import skep.model.CanaryRule;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.NodeState;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
 
 /// Finds the nodes that are too old for what `up` asks of them.
 final class OlderAgents {

@@ -2,10 +2,10 @@ package skep.project.up;
 
 import java.util.List;
 import skep.client.StackDocument.StackChanges;
+import skep.common.ProjectContext;
 import skep.compose.StackSpecs;
 import skep.project.image.ImagePins;
 import skep.project.image.ImagePins.Resolve;
-import skep.project.kit.ProjectContext;
 import skep.project.stack.StackBasis;
 import skep.project.stack.StackBasis.OutdatedPlan;
 import skep.project.stack.StackWrite;

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.common.UserInterface.DataDecision;
 import skep.compose.StackSpecs;
 import skep.model.CanaryRule;
 import skep.project.files.ProjectFiles.FileOptions;
-import skep.project.kit.UserInterface.DataDecision;
 import skep.project.restore.ProjectRestore.RestoreOptions;
 import skep.text.Value;
 

@@ -15,6 +15,10 @@ import skep.client.VolumeBackups;
 import skep.client.VolumeBackups.BackupRequest;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.client.VolumeBackups.RepositoryTicket;
+import skep.common.Exit;
+import skep.common.NewerManagers;
+import skep.common.ProjectContext;
+import skep.common.UserError;
 import skep.model.BackupResult;
 import skep.model.BackupRetention;
 import skep.model.Cluster;
@@ -26,10 +30,6 @@ import skep.model.VolumeBackup;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
-import skep.project.kit.Exit;
-import skep.project.kit.NewerManagers;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.UserError;
 import skep.view.SafeText;
 
 /// The API calls and transfers about the backups of one volume, which need not exist.

@@ -14,12 +14,12 @@ import skep.client.VolumeBackups.BackupSnapshot;
 import skep.client.VolumeBackups.RestoreSpec;
 import skep.client.VolumeChanges.InstallOrder;
 import skep.client.VolumeChanges.VolumeCreation;
+import skep.common.Exit;
+import skep.common.ProjectContext;
+import skep.common.UserError;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.VolumeMove;
-import skep.project.kit.Exit;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.UserError;
 
 /// One repository, for commands that are not about a single volume.
 ///

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import skep.client.VolumeBackups.BackupSnapshot;
+import skep.common.UserInterface;
 import skep.model.BackupRetention;
-import skep.project.kit.UserInterface;
 import skep.view.SafeText;
 
 /// A snapshot that retention distrusts, because the data shrank or was replaced before it was made.

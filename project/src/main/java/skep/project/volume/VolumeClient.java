@@ -7,15 +7,15 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.DataWarning;
 import skep.client.UnreachableException;
+import skep.common.NewerManagers;
+import skep.common.ProjectContext;
+import skep.common.UserError;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.SlotNodes.SlotNode;
 import skep.model.Task;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopySize;
-import skep.project.kit.NewerManagers;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.UserError;
 import skep.view.NodeData;
 import skep.view.SafeText;
 

@@ -19,10 +19,10 @@ import skep.client.TransferRequest;
 import skep.client.VolumeBackups;
 import skep.client.VolumeBackups.ExportSpec;
 import skep.client.VolumeBackups.RestoreSpec;
+import skep.common.ProjectContext;
+import skep.common.UserError;
 import skep.model.ModelJson;
 import skep.model.VolumeBackup.BackupSource;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.UserError;
 import skep.spec.BackupOptions;
 
 /// Exchanges the files of one volume with a directory of this machine, by the transfers of backups.

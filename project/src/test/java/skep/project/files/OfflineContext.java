@@ -1,10 +1,10 @@
 package skep.project.files;
 
 import java.util.Map;
-import skep.project.kit.Api;
-import skep.project.kit.Pacer;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.UserInterface;
+import skep.common.Api;
+import skep.common.Pacer;
+import skep.common.ProjectContext;
+import skep.common.UserInterface;
 
 /// For code that is to need neither a daemon nor a user.
 final class OfflineContext implements ProjectContext {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
-import skep.project.kit.UserError;
+import skep.common.UserError;
 import skep.text.JsonText;
 import skep.text.Value;
 

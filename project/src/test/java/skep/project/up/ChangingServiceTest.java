@@ -12,13 +12,13 @@ import org.junit.jupiter.api.Test;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.StackDocument.StackChanges;
+import skep.common.Api;
+import skep.common.Pacer;
+import skep.common.ProjectContext;
+import skep.common.UserInterface;
 import skep.model.ModelJson;
 import skep.model.Service;
 import skep.project.image.PendingPulls;
-import skep.project.kit.Api;
-import skep.project.kit.Pacer;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.UserInterface;
 
 /// Updates of a service whose status the leader writes at the same time, as during a rollout.
 class ChangingServiceTest {

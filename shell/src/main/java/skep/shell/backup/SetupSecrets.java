@@ -10,10 +10,10 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.DryRun;
 import skep.client.UnreachableException;
+import skep.common.ProjectContext;
+import skep.common.SpecUpdate;
+import skep.common.UserError;
 import skep.model.ModelJson;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.SpecUpdate;
-import skep.project.kit.UserError;
 import skep.project.volume.BackupClient;
 import skep.text.Value;
 

@@ -8,8 +8,8 @@ import java.util.stream.IntStream;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.inventory.ShownNames;
 import skep.bootstrap.plan.HostReport;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
+import skep.common.Exit;
+import skep.common.UserError;
 import skep.shell.bootstrap.HostRoster.MatchedHost;
 import skep.shell.bootstrap.RemovalRules.Identity;
 

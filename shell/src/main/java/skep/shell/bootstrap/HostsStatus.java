@@ -9,7 +9,7 @@ import skep.bootstrap.plan.HostReport;
 import skep.bootstrap.run.Journal;
 import skep.bootstrap.run.SwarmAdmin;
 import skep.bootstrap.run.UndoRunner;
-import skep.project.kit.Exit;
+import skep.common.Exit;
 import skep.shell.format.TextTable;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;

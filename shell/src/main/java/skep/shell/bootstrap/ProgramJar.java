@@ -9,7 +9,7 @@ import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import skep.project.kit.UserError;
+import skep.common.UserError;
 
 /// The jar that is installed on hosts. The single-file program is a launcher with the same jar
 /// behind it: that jar is copied out of it, so hosts get the same version from either file.

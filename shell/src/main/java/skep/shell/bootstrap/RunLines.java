@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import skep.bootstrap.run.RunContext.RunListener;
-import skep.project.kit.Pacer;
+import skep.common.Pacer;
 import skep.shell.kit.Console;
 import skep.shell.kit.OutputFlags;
 import skep.shell.kit.RedrawnLines;

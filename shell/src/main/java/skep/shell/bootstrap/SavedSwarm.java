@@ -17,11 +17,11 @@ import skep.base.Failures;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.inventory.InventoryText;
+import skep.common.Exit;
+import skep.common.UserDirectories;
+import skep.common.UserError;
+import skep.common.UserError.FileTrouble;
 import skep.model.User;
-import skep.project.kit.Exit;
-import skep.project.kit.UserDirectories;
-import skep.project.kit.UserError;
-import skep.project.kit.UserError.FileTrouble;
 import skep.shell.context.Contexts;
 import skep.shell.kit.CommandContext;
 

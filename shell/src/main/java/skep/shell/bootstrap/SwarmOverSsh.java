@@ -21,7 +21,7 @@ import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.UnreachableException;
-import skep.project.kit.VersionConflicts;
+import skep.common.VersionConflicts;
 import skep.shell.context.RemoteDaemon.ApiOverSsh;
 import skep.text.JsonText;
 import skep.text.Value;

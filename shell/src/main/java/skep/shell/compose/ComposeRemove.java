@@ -4,11 +4,11 @@ import static skep.shell.kit.Command.Option.flag;
 
 import java.util.ArrayList;
 import java.util.List;
-import skep.deployments.Rollouts;
+import skep.common.Exit;
+import skep.core.deployments.Rollouts;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.VolumeInfo;
-import skep.project.kit.Exit;
 import skep.project.volume.VolumeClient;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;

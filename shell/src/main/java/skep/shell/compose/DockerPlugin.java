@@ -1,8 +1,8 @@
 package skep.shell.compose;
 
 import java.util.List;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
+import skep.common.Exit;
+import skep.common.UserError;
 import skep.project.origin.OriginList;
 import skep.project.origin.ThisNode;
 import skep.shell.kit.Command;

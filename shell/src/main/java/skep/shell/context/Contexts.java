@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import skep.base.AtomicFile;
 import skep.bootstrap.inventory.HostEntry.Login;
+import skep.common.UserDirectories;
+import skep.common.UserError;
 import skep.model.User;
-import skep.project.kit.UserDirectories;
-import skep.project.kit.UserError;
 import skep.text.JsonText;
 import skep.text.Value;
 

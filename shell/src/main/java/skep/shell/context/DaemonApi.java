@@ -21,8 +21,8 @@ import skep.client.ApiPath;
 import skep.client.SwarmStatus.Freshness;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
-import skep.project.kit.Api;
-import skep.project.kit.Api.LineFeed;
+import skep.common.Api;
+import skep.common.Api.LineFeed;
 
 /// The API of a daemon. Each change carries an id of its own. The first response that is not the
 /// newest there is comes with a word of warning.

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
 import skep.base.Failures;
-import skep.project.kit.Exit;
-import skep.project.kit.UserDirectories;
-import skep.project.kit.UserError;
+import skep.common.Exit;
+import skep.common.UserDirectories;
+import skep.common.UserError;
 import skep.text.ClosestWord;
 
 /// Which daemon a command line is for: `--context NAME` before the command, else `SKEP_HOST`, else

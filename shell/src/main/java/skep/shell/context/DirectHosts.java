@@ -8,7 +8,7 @@ import skep.bootstrap.inventory.HostEntry.Login;
 import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
 import skep.bootstrap.ssh.SshConfig;
 import skep.bootstrap.ssh.SshTarget;
-import skep.project.kit.UserDirectories;
+import skep.common.UserDirectories;
 
 /// The addresses at which this machine reaches a swarm's managers by SSH, without a jump host or
 /// proxy.

@@ -11,7 +11,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import skep.base.AtomicFile;
 import skep.bootstrap.host.Script;
-import skep.project.kit.UserDirectories;
+import skep.common.UserDirectories;
 
 /// Passes a context's SSH options to Docker's client, which runs the first `ssh` in `PATH` and has
 /// no setting for its arguments.

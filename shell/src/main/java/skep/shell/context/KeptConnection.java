@@ -20,7 +20,7 @@ import skep.bootstrap.host.HostException;
 import skep.bootstrap.relay.Multiplexer;
 import skep.bootstrap.ssh.Secrets;
 import skep.client.DaemonDialer;
-import skep.project.kit.UserDirectories;
+import skep.common.UserDirectories;
 import skep.shell.context.DaemonChannel.Probed;
 
 /// A command's side of the [LoginKeeper] for one manager.

@@ -18,7 +18,7 @@ import skep.bootstrap.ssh.Secrets;
 import skep.client.ApiClient;
 import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
-import skep.project.kit.UserDirectories;
+import skep.common.UserDirectories;
 import skep.shell.context.DaemonChannel.Probed;
 import skep.shell.kit.Console;
 

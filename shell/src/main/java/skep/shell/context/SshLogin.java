@@ -12,7 +12,7 @@ import skep.bootstrap.ssh.SshConfig;
 import skep.bootstrap.ssh.SshConnector;
 import skep.bootstrap.ssh.SshHost;
 import skep.bootstrap.ssh.SshTarget;
-import skep.project.kit.UserDirectories;
+import skep.common.UserDirectories;
 import skep.shell.context.RemoteDaemon.ApiOverSsh;
 
 /// A login by SSH. Hosts whose keys are not known are refused: a fingerprint cannot be confirmed in

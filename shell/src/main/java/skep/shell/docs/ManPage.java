@@ -3,7 +3,7 @@ package skep.shell.docs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import skep.project.kit.Exit;
+import skep.common.Exit;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandTable;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import skep.project.kit.UserError;
+import skep.common.UserError;
 import skep.text.GoDuration;
 
 /// The words of one call, sorted by flag.

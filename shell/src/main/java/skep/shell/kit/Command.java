@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import skep.project.kit.Exit;
+import skep.common.Exit;
 
 /// One command. Parser, help, completion and manual pages are made from this.
 ///
@@ -117,7 +117,7 @@ public record Command(
       return retries();
     }
 
-    /// Gives the command a [skep.project.kit.RetryingApi], as [#deploysProject] does too.
+    /// Gives the command a [skep.common.RetryingApi], as [#deploysProject] does too.
     public Builder retries() {
       isRetrying = true;
       return this;

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import skep.project.kit.Api;
-import skep.project.kit.Pacer;
-import skep.project.kit.ProjectContext;
-import skep.project.kit.RetryingApi;
-import skep.project.kit.UserInterface;
+import skep.common.Api;
+import skep.common.Pacer;
+import skep.common.ProjectContext;
+import skep.common.RetryingApi;
+import skep.common.UserInterface;
 
 /// Context of a running command: daemon, output, time.
 ///

@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import skep.base.Failures;
-import skep.project.kit.UserError;
+import skep.common.UserError;
 import skep.shell.kit.Command.Option;
 import skep.text.ClosestWord;
 

@@ -3,8 +3,8 @@ package skep.shell.kit;
 import static skep.shell.kit.Command.Option.flag;
 import static skep.shell.kit.Command.Option.value;
 
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
+import skep.common.Exit;
+import skep.common.UserError;
 import skep.project.origin.OriginOptions;
 import skep.shell.kit.Command.Option;
 

@@ -5,8 +5,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import skep.client.VolumeBackups.BackupSnapshot;
-import skep.project.kit.UserInterface;
-import skep.project.kit.UserInterface.DataDecision;
+import skep.common.UserInterface;
+import skep.common.UserInterface.DataDecision;
 import skep.view.SafeText;
 
 /// Prints the reports of work on a project, and asks its questions at the keyboard.

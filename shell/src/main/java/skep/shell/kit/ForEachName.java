@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
+import skep.common.Exit;
+import skep.common.UserError;
 
 /// Does one thing to several objects: a failure with one does not keep the others from being done.
 public final class ForEachName {

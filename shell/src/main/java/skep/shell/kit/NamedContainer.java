@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.common.Exit;
+import skep.common.UserError;
+import skep.core.orchestrator.ContainerNames;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
-import skep.orchestrator.ContainerNames;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
 
 /// What a word means that names a container as Docker or Compose does: `shop-web-2`, a
 /// `container_name`, or a container's id. It costs requests, so commands ask last.

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
+import skep.common.Exit;
+import skep.common.UserError;
+import skep.common.UserError.PassedOnExit;
 import skep.model.User.UserRole;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
-import skep.project.kit.UserError.PassedOnExit;
 import skep.shell.kit.Command.Option;
 import skep.template.Template.TemplateException;
 

@@ -5,8 +5,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.function.Supplier;
-import skep.project.kit.Pacer;
-import skep.project.kit.Retries;
+import skep.common.Pacer;
+import skep.common.Retries;
 
 /// Real time, and the process's own interrupt signal.
 public sealed class SystemPacer implements Pacer {

@@ -5,8 +5,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
+import skep.common.Exit;
+import skep.common.UserError;
 import skep.shell.kit.Console;
 
 /// The commands that a shell started with `&`. A finished job keeps its exit code for `fg`.

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
+import skep.common.Exit;
+import skep.common.UserError;
 import skep.shell.kit.Console;
 
 /// The builtins of every line: `alias`, `echo`, `set`, `unalias`, `why`.
@@ -108,7 +108,7 @@ public final class Builtins {
     public interface Action {
       /// @param words its arguments
       /// @return exit code
-      /// @throws skep.project.kit.UserError shown as of any command
+      /// @throws skep.common.UserError shown as of any command
       int run(List<String> words, Console console) throws InterruptedException;
     }
   }

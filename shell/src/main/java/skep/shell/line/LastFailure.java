@@ -1,6 +1,6 @@
 package skep.shell.line;
 
-import skep.project.kit.Exit;
+import skep.common.Exit;
 
 /// The last failure, for `why`. Thread-safe.
 public final class LastFailure {

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import skep.project.kit.UserError;
+import skep.common.UserError;
 import skep.shell.kit.CommandTable;
 
 /// Changes to the words of a command before it runs: the program's own name in front is swallowed,

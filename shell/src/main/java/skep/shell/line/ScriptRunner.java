@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
 import java.util.Optional;
-import skep.project.kit.Exit;
+import skep.common.Exit;
 import skep.shell.kit.Console;
 import skep.text.TextFile;
 

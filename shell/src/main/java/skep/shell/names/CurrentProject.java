@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import skep.common.UserError.FileTrouble;
+import skep.common.WorkingDirectory;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeProject;
@@ -16,8 +18,6 @@ import skep.compose.ComposeProject.Source;
 import skep.compose.ProjectOptions;
 import skep.project.data.ProjectName;
 import skep.project.data.VolumeCensus;
-import skep.project.kit.UserError.FileTrouble;
-import skep.project.kit.WorkingDirectory;
 import skep.shell.kit.CommandContext;
 
 /// The project that `skep up` without flags would deploy from the working directory. Reads only as

@@ -5,9 +5,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import skep.project.kit.Exit;
-import skep.project.kit.Pacer;
-import skep.project.kit.UserError;
+import skep.common.Exit;
+import skep.common.Pacer;
+import skep.common.UserError;
 import skep.shell.project.HttpProbe.ProbeReply;
 import skep.text.GoDuration;
 

@@ -91,7 +91,7 @@ final class CheckedAddresses {
   }
 
   /// @param routes those that the proxies serve
-  /// @throws skep.project.kit.UserError when the application does not answer
+  /// @throws skep.common.UserError when the application does not answer
   List<ProjectAddress> of(List<Service> services, List<RouteInfo> routes, List<Published> ports) {
     sites = ProxiedSites.of(services);
     services.forEach(

@@ -25,7 +25,7 @@ import skep.shell.stack.ComposeFlags;
 public record CommandProject(ProjectOptions given, ProjectName name, Optional<OriginGuard> guard) {
   /// @param services the only ones wanted; none: all
   /// @throws ComposeException if there is no project
-  /// @throws skep.project.kit.UserError with exit code 9 if the user has to agree, and has not
+  /// @throws skep.common.UserError with exit code 9 if the user has to agree, and has not
   public static CommandProject open(
       CommandContext context, Arguments arguments, List<String> services) throws ComposeException {
     var given = options(context, arguments, services);

@@ -3,14 +3,14 @@ package skep.shell.project;
 import static skep.shell.kit.Command.Option.flag;
 
 import java.util.List;
+import skep.common.Exit;
+import skep.common.UserError;
 import skep.compose.ComposeFaults.ComposeException;
-import skep.data.volumes.InPlaceVolumes;
+import skep.core.volumes.InPlaceVolumes;
 import skep.model.ProjectMount;
 import skep.model.Service;
 import skep.project.data.MountRecorder;
 import skep.project.data.VolumeCensus;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
 import skep.project.origin.OriginGuard;
 import skep.project.stack.FileFaults;
 import skep.project.stack.Stacks;

@@ -6,8 +6,8 @@ import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.UserInterruptException;
 import org.jline.reader.impl.history.DefaultHistory;
 import org.jline.terminal.Terminal;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
+import skep.common.Exit;
+import skep.common.UserError;
 import skep.shell.kit.Console.Keyboard;
 import skep.view.SafeText;
 

@@ -1,8 +1,8 @@
 package skep.shell.service;
 
 import java.util.ArrayDeque;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
+import skep.common.Exit;
+import skep.common.UserError;
 
 /// One side of `skep cp`, and the path rules of `docker cp`. Pure.
 ///

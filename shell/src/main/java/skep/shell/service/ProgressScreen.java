@@ -3,7 +3,7 @@ package skep.shell.service;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import skep.deployments.RolloutJudge;
+import skep.core.deployments.RolloutJudge;
 import skep.model.Task.TaskState;
 import skep.shell.kit.Console;
 import skep.shell.kit.OutputFlags;

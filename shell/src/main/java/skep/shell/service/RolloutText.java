@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
-import skep.deployments.RolloutJudge;
+import skep.core.deployments.RolloutJudge;
 import skep.model.CanaryProgress;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Service.UpdateStatus;

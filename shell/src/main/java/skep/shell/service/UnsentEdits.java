@@ -2,9 +2,9 @@ package skep.shell.service;
 
 import java.util.List;
 import skep.client.ApiException;
+import skep.common.UserError;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.model.Service;
-import skep.project.kit.UserError;
 import skep.project.up.EditedFiles;
 import skep.shell.kit.CommandContext;
 import skep.shell.names.CurrentProject;

@@ -5,8 +5,8 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
+import skep.common.Pacer;
 import skep.model.Task;
-import skep.project.kit.Pacer;
 
 /// Keeps a wait going while tasks that were told to stop may still use their grace periods. Each
 /// counts from when this machine first saw the stop, because dependents stop one after another.

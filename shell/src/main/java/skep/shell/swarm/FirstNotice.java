@@ -3,9 +3,9 @@ package skep.shell.swarm;
 import java.time.Duration;
 import skep.client.ApiPath;
 import skep.client.SwarmStatus;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
-import skep.project.kit.Wait;
+import skep.common.Exit;
+import skep.common.UserError;
+import skep.common.Wait;
 import skep.shell.kit.CommandContext;
 import skep.view.ProblemKind;
 

@@ -4,10 +4,10 @@ import static skep.shell.kit.Command.Option.many;
 import static skep.shell.kit.Command.Option.value;
 
 import skep.client.ApiPath;
+import skep.common.Exit;
+import skep.common.UserError;
 import skep.model.Cluster;
 import skep.model.ModelJson;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;

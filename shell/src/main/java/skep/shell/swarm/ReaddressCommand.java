@@ -6,9 +6,9 @@ import static skep.shell.kit.Command.Option.value;
 
 import skep.client.ApiPath;
 import skep.client.ReaddressRequest;
+import skep.common.Exit;
+import skep.common.UserError;
 import skep.model.ModelJson;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.CommandContext;

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import skep.base.Failures;
-import skep.project.kit.UserError;
+import skep.common.UserError;
 import skep.shell.kit.CommandContext.DaemonStarter;
 
 /// This host's daemon as a service: where systemd runs, its unit starts the daemon, now and at

@@ -18,11 +18,11 @@ import skep.base.Subprocess;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.UnreachableException;
-import skep.project.kit.Api;
-import skep.project.kit.Exit;
-import skep.project.kit.Pacer;
-import skep.project.kit.UserError;
-import skep.project.kit.Wait;
+import skep.common.Api;
+import skep.common.Exit;
+import skep.common.Pacer;
+import skep.common.UserError;
+import skep.common.Wait;
 import skep.shell.kit.CommandContext.DaemonStarter;
 
 /// Starts `skep daemon` through the launcher, with the same Java and jar. It gets a session of its

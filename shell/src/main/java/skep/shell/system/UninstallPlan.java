@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import skep.bootstrap.run.RuntimeImage;
-import skep.project.kit.Exit;
-import skep.project.kit.UserDirectories;
-import skep.project.kit.UserError;
+import skep.common.Exit;
+import skep.common.UserDirectories;
+import skep.common.UserError;
 
 /// What `skep uninstall` removes. Only `--purge` takes whole directories; everywhere else files are
 /// chosen by the names that skep gives them.

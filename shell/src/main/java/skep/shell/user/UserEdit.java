@@ -7,12 +7,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.common.UserError;
 import skep.model.ClusterObject.Version;
 import skep.model.User;
 import skep.model.User.UserRole;
 import skep.model.UserGrants;
 import skep.model.UserKey;
-import skep.project.kit.UserError;
 import skep.shell.flags.TimeFlag;
 import skep.shell.kit.Arguments;
 

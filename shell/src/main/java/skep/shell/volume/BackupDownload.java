@@ -13,9 +13,9 @@ import java.util.zip.GZIPOutputStream;
 import org.apache.commons.io.IOUtils;
 import skep.base.AtomicFile;
 import skep.base.ProcessDirectory;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
-import skep.project.kit.UserError.FileTrouble;
+import skep.common.Exit;
+import skep.common.UserError;
+import skep.common.UserError.FileTrouble;
 import skep.shell.kit.CommandContext;
 
 /// Writes a backup to stdout, or to a file that gets its name only when it is complete.

@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import skep.project.kit.UserError;
+import skep.common.UserError;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
 import skep.spec.BackupOptions;

@@ -7,12 +7,12 @@ import java.util.function.Function;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.client.VolumeBackups.BackupStarted;
+import skep.common.Exit;
+import skep.common.UserError;
 import skep.model.BackupResult;
 import skep.model.ModelJson;
 import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupRun;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
 import skep.project.volume.BackupClient;
 
 /// Starts a run on a volume's node, and shows its steps until it ends.

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.project.kit.UserDirectories;
+import skep.common.UserDirectories;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 import skep.shell.context.Contexts;

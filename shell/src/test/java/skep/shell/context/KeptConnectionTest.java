@@ -32,7 +32,7 @@ import skep.client.ApiClient;
 import skep.client.DaemonDialer;
 import skep.client.DaemonDialer.UnixConnection;
 import skep.client.UnreachableException;
-import skep.project.kit.UserDirectories;
+import skep.common.UserDirectories;
 import skep.shell.FakeApi;
 import skep.shell.FakeDaemon;
 import skep.shell.Run;

@@ -15,9 +15,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.api.CommandHandler;
 import skep.client.ApiClient;
-import skep.node.Demo;
+import skep.cluster.api.CommandHandler;
+import skep.cluster.node.Demo;
 import skep.shell.Run;
 
 /// The work for a project, of the client and of the leader's preview, grows with its size, not with

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.project.kit.Exit;
+import skep.common.Exit;
 import skep.shell.Commands;
 import skep.shell.FakeApi;
 import skep.shell.Run;

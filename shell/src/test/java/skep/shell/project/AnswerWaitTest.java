@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.project.kit.UserError;
+import skep.common.UserError;
 import skep.shell.FakePacer;
 import skep.shell.project.AnswerWait.Expectation;
 import skep.shell.project.AnswerWait.ProbeTarget;

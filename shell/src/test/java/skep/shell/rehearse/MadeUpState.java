@@ -6,6 +6,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import skep.core.orchestrator.Dirty;
+import skep.core.reconcile.Pass;
+import skep.core.rehearse.StateCopy;
+import skep.core.rehearse.StateCopy.CopyHeader;
+import skep.core.rehearse.VolumeFallback;
+import skep.core.store.ClusterState;
+import skep.core.store.Draft;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
 import skep.model.Feature;
@@ -21,13 +28,6 @@ import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
-import skep.orchestrator.Dirty;
-import skep.reconcile.Pass;
-import skep.rehearse.StateCopy;
-import skep.rehearse.StateCopy.CopyHeader;
-import skep.rehearse.VolumeFallback;
-import skep.store.ClusterState;
-import skep.store.Draft;
 
 /// Responses to `GET /skep/rehearsal-state`, placed by the real scheduler. Nodes `n1` to `n3` are
 /// managers.

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.Await;
-import skep.data.copier.InProcessCopier;
-import skep.node.ScriptedSwarm;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
+import skep.base.testing.Await;
+import skep.cluster.data.copier.InProcessCopier;
+import skep.cluster.node.ScriptedSwarm;
+import skep.common.Exit;
+import skep.common.UserError;
 import skep.shell.Run;
 
 /// `skep backup` and its `--setup`, on daemons in this process.

@@ -3,7 +3,7 @@ package skep.shell.rules;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static skep.Await.await;
+import static skep.base.testing.Await.await;
 import static skep.shell.rules.PageClient.awaitPage;
 
 import java.io.IOException;
@@ -16,14 +16,14 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.Await;
-import skep.api.http.UnixApiServer;
+import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.client.DaemonDialer;
 import skep.client.TaskTransfers;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
-import skep.node.ScriptedSwarm;
+import skep.cluster.api.http.UnixApiServer;
+import skep.cluster.node.ScriptedSwarm;
 import skep.shell.Run;
 import skep.shell.user.SampleKeys;
 

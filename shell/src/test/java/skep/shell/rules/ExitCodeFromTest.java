@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.ApiClient;
-import skep.node.ScriptedSwarm;
+import skep.cluster.node.ScriptedSwarm;
 import skep.shell.Commands;
 import skep.shell.Run;
 import skep.shell.context.DaemonApi;

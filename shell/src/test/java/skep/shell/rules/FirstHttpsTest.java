@@ -6,10 +6,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.cluster.node.ScriptedSwarm;
 import skep.ingress.table.IngressFacts.PortFault;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.model.StatusTexts;
-import skep.node.ScriptedSwarm;
 
 /// The first deployment of a route that needs a certificate from a CA.
 final class FirstHttpsTest {

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.node.ScriptedSwarm;
+import skep.cluster.node.ScriptedSwarm;
 
 /// A copy of a project cannot write what production writes on the hosts, also while that is down.
 final class HostDataTest {

@@ -1,7 +1,7 @@
 package skep.shell.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static skep.Await.await;
+import static skep.base.testing.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,10 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.Directories;
 import skep.client.ApiClient;
-import skep.data.copier.InProcessCopier;
-import skep.data.volumes.InPlaceVolumes;
-import skep.engine.Engine.EngineException;
-import skep.node.ScriptedSwarm;
+import skep.cluster.data.copier.InProcessCopier;
+import skep.cluster.engine.Engine.EngineException;
+import skep.cluster.node.ScriptedSwarm;
+import skep.core.volumes.InPlaceVolumes;
 import skep.shell.Run;
 import skep.spec.ProjectVolume;
 

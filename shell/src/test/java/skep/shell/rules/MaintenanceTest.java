@@ -8,8 +8,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.cluster.node.ScriptedSwarm;
 import skep.model.RoutePage;
-import skep.node.ScriptedSwarm;
 
 /// `skep maintenance` and `x-skep-pages`, with real daemons.
 final class MaintenanceTest {

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.node.ScriptedSwarm;
+import skep.cluster.node.ScriptedSwarm;
 import skep.shell.Run;
 
 /// A release of `skep up` serves only after its migration has succeeded.

@@ -1,14 +1,14 @@
 package skep.shell.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static skep.Await.await;
+import static skep.base.testing.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.node.ScriptedSwarm;
+import skep.cluster.node.ScriptedSwarm;
 
 /// A worker that is still saving its work keeps its database.
 final class OrderedStopsTest {

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.Await;
 import skep.base.Subprocess;
-import skep.node.ScriptedSwarm;
+import skep.base.testing.Await;
+import skep.cluster.node.ScriptedSwarm;
 import skep.shell.Run;
 import skep.shell.image.SampleImages;
 

@@ -1,7 +1,7 @@
 package skep.shell.rules;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static skep.Await.await;
+import static skep.base.testing.Await.await;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import skep.Await;
+import skep.base.testing.Await;
 
 /// Requests the page at a published port until it is closed, each time on a new connection.
 final class PageClient implements AutoCloseable {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import skep.node.ScriptedSwarm;
+import skep.cluster.node.ScriptedSwarm;
 
 /// Which commands need a registry that is down.
 @Timeout(120)

@@ -14,14 +14,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import skep.Await;
+import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
-import skep.engine.Engine.Connection;
-import skep.node.ScriptedSwarm;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
+import skep.cluster.engine.Engine.Connection;
+import skep.cluster.node.ScriptedSwarm;
+import skep.common.Exit;
+import skep.common.UserError;
 import skep.shell.Run;
 
 /// Runs commands and watches their requests, which tell a test how far a command has come.

@@ -11,8 +11,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.data.copier.InProcessCopier;
-import skep.node.ScriptedSwarm;
+import skep.cluster.data.copier.InProcessCopier;
+import skep.cluster.node.ScriptedSwarm;
 import skep.shell.Run;
 
 /// Which snapshots and secrets a restore takes when the newest do not belong together, or are of

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.data.copier.InProcessCopier;
-import skep.node.ScriptedSwarm;
+import skep.cluster.data.copier.InProcessCopier;
+import skep.cluster.node.ScriptedSwarm;
 import skep.shell.Run;
 
 /// A swarm is lost, and `skep up --restore` brings its project back on a new one, from the

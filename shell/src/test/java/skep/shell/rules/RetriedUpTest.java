@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.client.ApiClient;
 import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
-import skep.node.ScriptedSwarm;
+import skep.cluster.node.ScriptedSwarm;
 import skep.shell.Run;
 import skep.shell.context.DaemonApi;
 

@@ -1,7 +1,7 @@
 package skep.shell.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static skep.Await.await;
+import static skep.base.testing.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,8 +13,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.client.ApiClient;
-import skep.engine.scripted.ScriptedContainer;
-import skep.node.ScriptedSwarm;
+import skep.cluster.engine.scripted.ScriptedContainer;
+import skep.cluster.node.ScriptedSwarm;
 import skep.shell.Run;
 
 /// No request to a published port fails while its tasks are updated, moved or killed.

@@ -2,7 +2,7 @@ package skep.shell.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static skep.Await.await;
+import static skep.base.testing.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.ApiClient;
 import skep.client.ApiPath;
-import skep.node.ScriptedSwarm;
+import skep.cluster.node.ScriptedSwarm;
 
 /// Compose's `--timeout` reaches the Engine as the grace period of the stop.
 final class StopTimeoutTest {

@@ -1,8 +1,8 @@
 package skep.shell.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static skep.Await.await;
-import static skep.node.ScriptedSwarm.freePort;
+import static skep.base.testing.Await.await;
+import static skep.cluster.node.ScriptedSwarm.freePort;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.ApiClient;
-import skep.node.ScriptedSwarm;
+import skep.cluster.node.ScriptedSwarm;
 import skep.shell.Run;
 
 /// What `skep up` waits for, and when it prints a URL.

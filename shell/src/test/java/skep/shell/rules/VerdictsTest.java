@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.node.ScriptedSwarm;
+import skep.cluster.node.ScriptedSwarm;
 
 /// A deployment has one verdict, which every command and every client gets.
 final class VerdictsTest {

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.api.CommandHandler;
 import skep.client.ApiClient;
-import skep.node.Demo;
+import skep.cluster.api.CommandHandler;
+import skep.cluster.node.Demo;
 import skep.shell.Run;
 
 /// Scheduled jobs in a demo swarm. Their time, a leap day, does not come during a test.

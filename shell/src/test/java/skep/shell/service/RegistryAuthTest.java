@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.common.UserError;
 import skep.project.image.RegistryAuth;
-import skep.project.kit.UserError;
 
 class RegistryAuthTest {
   @TempDir Path directory;

@@ -8,7 +8,7 @@ import java.net.ServerSocket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.project.kit.UserError;
+import skep.common.UserError;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 import skep.shell.service.CopyPath.Found;

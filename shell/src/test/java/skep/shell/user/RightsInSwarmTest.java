@@ -19,14 +19,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.api.CommandHandler;
 import skep.base.Subprocess;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.MountSources;
 import skep.client.PushedImages;
 import skep.client.TransferRequest;
-import skep.node.Demo;
+import skep.cluster.api.CommandHandler;
+import skep.cluster.node.Demo;
 import skep.shell.Run;
 import skep.shell.image.SampleImages;
 

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.nio.ByteBuffer;
 import java.util.Base64;
-import skep.access.PublicKeys;
+import skep.core.access.PublicKeys;
 
 /// Public keys for which nobody has a private one.
 public final class SampleKeys {

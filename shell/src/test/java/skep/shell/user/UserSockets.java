@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
-import skep.api.http.UnixApiServer;
+import skep.cluster.api.http.UnixApiServer;
 
 /// Sockets on which every connection has a user's key, as behind sshd.
 final class UserSockets {

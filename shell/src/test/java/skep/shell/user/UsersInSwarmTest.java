@@ -21,9 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.Await;
-import skep.api.CommandHandler;
-import skep.api.http.UnixApiServer;
+import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.DaemonDialer;
@@ -31,9 +29,11 @@ import skep.client.StreamConnection;
 import skep.client.TaskTransfers;
 import skep.client.TransferRequest;
 import skep.client.UserRequests;
+import skep.cluster.api.CommandHandler;
+import skep.cluster.api.http.UnixApiServer;
+import skep.cluster.node.Demo;
 import skep.model.ModelJson;
 import skep.model.User;
-import skep.node.Demo;
 import skep.shell.Run;
 
 /// Users of a swarm in this process. They enter by the relay's socket of a follower.

@@ -10,9 +10,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import skep.api.CommandHandler;
 import skep.client.ApiClient;
-import skep.node.Demo;
+import skep.cluster.api.CommandHandler;
+import skep.cluster.node.Demo;
 import skep.shell.Run;
 
 /// What a promotion leaves on the old home, in a swarm of five nodes in this process.

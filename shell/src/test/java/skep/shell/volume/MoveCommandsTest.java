@@ -11,11 +11,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import skep.api.CommandHandler;
 import skep.client.ApiClient;
+import skep.cluster.api.CommandHandler;
+import skep.cluster.node.Demo;
 import skep.model.ModelJson;
 import skep.model.VolumeMove;
-import skep.node.Demo;
 import skep.shell.Run;
 
 /// Moves and standby copies as users see them, in a swarm of five nodes in this process.

@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.VolumeBackups.BackupSnapshot;
+import skep.common.Exit;
+import skep.common.UserError;
 import skep.model.BackupRetention;
-import skep.project.kit.Exit;
-import skep.project.kit.UserError;
 import skep.shell.kit.Console;
 import skep.shell.kit.Console.Keyboard;
 

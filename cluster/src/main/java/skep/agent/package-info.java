@@ -1,9 +1,0 @@
-/// The agent: runs the tasks assigned to a node and reports their states to the leader.
-///
-/// What belongs here: the decision ({@link skep.agent.AgentReconciler}, pure) and the loop that
-/// carries it out through ports ({@link skep.agent.Agent}). What does not: an engine's API, the
-/// wire format, and anything about other nodes. The composition root and simulations may import it.
-@NullMarked
-package skep.agent;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The API routes of volume backups, and the leader's calls to the nodes that make them.
-@NullMarked
-package skep.api.backups;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Routes and handlers of pushed images.
-@NullMarked
-package skep.api.images;
-
-import org.jspecify.annotations.NullMarked;

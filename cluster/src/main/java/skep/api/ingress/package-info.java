@@ -1,5 +1,0 @@
-/// Routes and handlers of published ports, HTTP routes and web certificates.
-@NullMarked
-package skep.api.ingress;
-
-import org.jspecify.annotations.NullMarked;

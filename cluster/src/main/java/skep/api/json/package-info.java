@@ -1,5 +1,0 @@
-/// Docker's JSON: the table of its fields, and reading and writing by that table.
-@NullMarked
-package skep.api.json;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Routes and handlers of logs, which the leader merges from the nodes.
-@NullMarked
-package skep.api.logs;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Routes and handlers of the swarm's networks.
-@NullMarked
-package skep.api.networks;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Routes and handlers of nodes: their objects, membership and connectivity checks.
-@NullMarked
-package skep.api.nodes;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The leader's input to the list of problems, for the metrics and the webhook.
-@NullMarked
-package skep.api.problems;
-
-import org.jspecify.annotations.NullMarked;

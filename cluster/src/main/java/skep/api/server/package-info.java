@@ -1,6 +1,0 @@
-/// Takes each request to its route, and to the node that must answer it. `RouteList` names the
-/// resources.
-@NullMarked
-package skep.api.server;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Routes and handlers of the swarm as a whole: settings, status, leadership and events.
-@NullMarked
-package skep.api.swarm;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The route that grants transfers.
-@NullMarked
-package skep.api.transfers;
-
-import org.jspecify.annotations.NullMarked;

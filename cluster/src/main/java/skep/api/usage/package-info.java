@@ -1,5 +1,0 @@
-/// Routes and handlers of resource usage and Prometheus metrics.
-@NullMarked
-package skep.api.usage;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// What several resources show of a state or a change: volumes and dry runs.
-@NullMarked
-package skep.api.view;
-
-import org.jspecify.annotations.NullMarked;

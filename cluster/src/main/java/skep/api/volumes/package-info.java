@@ -1,5 +1,0 @@
-/// Routes and handlers of the swarm's volumes.
-@NullMarked
-package skep.api.volumes;
-
-import org.jspecify.annotations.NullMarked;

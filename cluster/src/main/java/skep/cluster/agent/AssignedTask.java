@@ -1,0 +1,373 @@
+package skep.cluster.agent;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import skep.client.TaskTransfers;
+import skep.cluster.agent.AgentReconciler.TaskStep;
+import skep.cluster.agent.AgentSession.RetryDelays;
+import skep.cluster.agent.ComposeSteps.NameFacts;
+import skep.cluster.engine.LogOwner;
+import skep.cluster.engine.TaskContainer;
+import skep.cluster.engine.TaskContainer.Phase;
+import skep.cluster.engine.TaskMounts;
+import skep.cluster.loop.EventLoop;
+import skep.core.orchestrator.StopOrder;
+import skep.model.ClusterObject;
+import skep.model.ComposeLabels;
+import skep.model.ContainerSpec;
+import skep.model.NodeDescription;
+import skep.model.OomKills;
+import skep.model.PortConfig;
+import skep.model.StoredFile.FileSpec;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.model.Task.TaskStatus;
+import skep.model.TaskCause.CauseKind;
+import skep.model.Volume;
+
+/// A task on this node: assigned by a manager, or known only by its container. Owned by the loop.
+final class AssignedTask {
+  private static final Duration FIRST_RETRY = Duration.ofMillis(200);
+  private static final Duration MAX_RETRY = Duration.ofSeconds(10);
+
+  private final String id;
+  private final RetryDelays backoff;
+  private final LaterHealth health = new LaterHealth();
+  private Optional<Task> task = Optional.empty();
+  private Observation seen = Observation.of(TaskStatus.of(Instant.EPOCH, TaskState.NEW, ""));
+  private Duration grace = ContainerSpec.DEFAULT_STOP_GRACE;
+
+  /// Data of its secrets and configs until it has a container, by version id.
+  private SortedMap<String, FileSpec> fileData = Collections.emptySortedMap();
+
+  // These outlast the assignment, and are empty for a task that is known only by its container.
+  private String name = "";
+  private String serviceName = "";
+  private Optional<String> stack = Optional.empty();
+  private TaskMounts mounts = TaskMounts.NONE;
+
+  private boolean isOfProject;
+
+  /// The name that the engine has last refused its container.
+  private Optional<String> refusedName = Optional.empty();
+
+  private boolean isRenameDue;
+
+  /// Whether its container has exited before the task was to start: somebody ran it by hand.
+  private boolean isStartDue;
+
+  private boolean isStale;
+  private Optional<EventLoop.Timer> retry = Optional.empty();
+
+  AssignedTask(String id, RandomGenerator random) {
+    this.id = id;
+    this.backoff = new RetryDelays(FIRST_RETRY, MAX_RETRY, random);
+  }
+
+  String id() {
+    return id;
+  }
+
+  Optional<Task> assigned() {
+    return task;
+  }
+
+  Observation seen() {
+    return seen;
+  }
+
+  LaterHealth health() {
+    return health;
+  }
+
+  void see(Observation seen) {
+    this.seen = seen;
+    isStartDue = isIn(Phase.EXITED) && (isStartDue || seen.status().state() == TaskState.READY);
+    if (seen.container().isPresent() || seen.status().state().isTerminal()) {
+      fileData = Collections.emptySortedMap();
+    }
+  }
+
+  SortedMap<String, FileSpec> fileData() {
+    return fileData;
+  }
+
+  String name() {
+    return name;
+  }
+
+  String serviceName() {
+    return serviceName;
+  }
+
+  TaskMounts mounts() {
+    return mounts;
+  }
+
+  /// Its container, with what only the agent knows about the owner of its log. The stack of the
+  /// service counts: a container's label may name another.
+  Optional<TaskContainer> container() {
+    boolean hasFailed =
+        seen.status().state() == TaskState.FAILED
+            && seen.status().cause().kind() != CauseKind.INTERRUPTED;
+    return seen.container()
+        .map(
+            found -> {
+              var its = found.owner();
+              return found.withOwner(
+                  new LogOwner(
+                      id,
+                      its.task(),
+                      its.serviceId(),
+                      its.service(),
+                      stack.orElse(its.stack()),
+                      hasFailed));
+            });
+  }
+
+  /// @param source name of a volume, or host path
+  boolean writes(String source) {
+    return mounts.written().contains(source)
+        || seen.container().filter(found -> found.written().contains(source)).isPresent();
+  }
+
+  /// A host port of this task that the container of one of `all` still has. The scheduler counts a
+  /// port as free once its task is told to stop.
+  Optional<String> busyPort(Collection<AssignedTask> all) {
+    return task.stream()
+        .flatMap(known -> known.endpoint().ports().stream())
+        .filter(port -> port.isHostMode() && port.publishedPort() != 0)
+        .map(PortConfig::published)
+        .filter(port -> all.stream().anyMatch(other -> other != this && other.hasHostPort(port)))
+        .findFirst();
+  }
+
+  private boolean hasHostPort(String published) {
+    return isIn(Phase.RUNNING)
+        && seen.container().orElseThrow().ports().stream()
+            .anyMatch(port -> port.isHostMode() && port.published().equals(published));
+  }
+
+  boolean allowsManyWriters() {
+    return task.filter(known -> "many".equals(known.serviceLabels().get(Volume.WRITERS_LABEL)))
+        .isPresent();
+  }
+
+  /// Whether its container has stopped or is to stop.
+  boolean isLeaving() {
+    return task.map(known -> AgentReconciler.wantsStop(known) || StopOrder.isMarked(known))
+            .orElse(true)
+        || seen.status().state().isTerminal();
+  }
+
+  /// Includes a container that was not inspected since it was told to start.
+  boolean mayBeRunning() {
+    return isIn(Phase.RUNNING) || (isIn(Phase.CREATED) && (isStale || seen.running().isPresent()));
+  }
+
+  boolean isAboutToStart() {
+    return seen.status().state() == TaskState.STARTING && (isIn(Phase.CREATED) || isStartDue);
+  }
+
+  /// Whether its health check's output or its start timeout may need a report soon.
+  boolean awaitsFirstHealth() {
+    return task.filter(known -> FirstHealth.isAwaited(known, seen.status())).isPresent()
+        && seen.container().filter(TaskContainer::awaitsHealth).isPresent()
+        && seen.status().cause().kind() != CauseKind.START_TIMEOUT;
+  }
+
+  private boolean isIn(Phase phase) {
+    return seen.container().filter(found -> found.phase() == phase).isPresent();
+  }
+
+  /// Name for the log: `7f3a... web.2`.
+  String title() {
+    return id + task.map(known -> " " + known.name()).orElse("");
+  }
+
+  /// Accepts the manager's version of the task. The more advanced of the two statuses is kept.
+  ///
+  /// @param data of secrets and configs that came with it, by version id
+  void assign(Task sent, SortedMap<String, FileSpec> data, NodeDescription node) {
+    var assigned = task.map(known -> StopOrder.withEarlierLabels(sent, known)).orElse(sent);
+    name = assigned.name();
+    serviceName = assigned.serviceName();
+    // A removed service has no labels, and its tasks may be sent again before they are to stop.
+    boolean hasLostLabels = stack.isPresent() && assigned.serviceLabels().isEmpty();
+    if (assigned.desiredState() != TaskState.REMOVE && !hasLostLabels) {
+      stack = Optional.of(stackOf(assigned));
+    }
+    isOfProject |= ComposeLabels.isMarked(assigned.serviceLabels());
+    mounts = TaskMounts.of(assigned, node);
+    health.assigned(assigned);
+    task = Optional.of(furtherOf(assigned));
+    grace = assigned.stopGrace();
+    // The leader's note has replaced what the health check said, which must be reported again.
+    boolean isNoted =
+        assigned.state() == seen.status().state()
+            && FirstHealth.isReportedIn(seen.status())
+            && !FirstHealth.isGivenUp(assigned, seen.status())
+            && assigned.status().cause().kind() == CauseKind.CONTACT_LOST;
+    if (isNoted || assigned.state().compareTo(seen.status().state()) > 0) {
+      seen = seen.withStatus(assigned.status());
+    }
+    if (OomKills.count(assigned.oomKills()) > OomKills.count(seen.oomKills())) {
+      seen = seen.withOomKills(assigned.oomKills());
+    }
+    var files = assigned.spec().containerSpec().files();
+    if (!files.isEmpty() && !data.isEmpty() && seen.container().isEmpty()) {
+      var own = new TreeMap<>(fileData);
+      for (var file : files) {
+        data.entrySet().stream()
+            .filter(each -> each.getKey().equals(file.dataId()))
+            .forEach(each -> own.put(each.getKey(), each.getValue()));
+      }
+      fileData = Collections.unmodifiableSortedMap(own);
+    }
+  }
+
+  /// The job of `skep run` is in no stack, and belongs to that of its container.
+  private static String stackOf(Task task) {
+    var ofRun = task.labels().containsKey(TaskTransfers.ATTACH_LABEL) ? task.stack() : "";
+    return task.serviceLabels().getOrDefault(ClusterObject.STACK_LABEL, ofRun);
+  }
+
+  /// The desired state never moves back. A new leader may not know that its predecessor stopped the
+  /// task, and may still want it to run.
+  private Task furtherOf(Task assigned) {
+    return task.filter(known -> known.desiredState().compareTo(assigned.desiredState()) > 0)
+        .map(known -> assigned.withDesiredState(known.desiredState()))
+        .orElse(assigned);
+  }
+
+  void unassign() {
+    task = Optional.empty();
+  }
+
+  /// Whether the task and its container are gone.
+  boolean isForgettable() {
+    return task.isEmpty() && seen.container().isEmpty() && seen.running().isEmpty();
+  }
+
+  /// Marks the container as possibly changed since the last inspection.
+  void markStale() {
+    isStale = true;
+  }
+
+  void markFresh() {
+    isStale = false;
+  }
+
+  /// @param mayClear whether containers of unassigned tasks are removed
+  /// @param all tasks of the node
+  TaskStep next(Instant now, boolean mayClear, Collection<AssignedTask> all) {
+    var container = seen.container().map(TaskContainer::containerId);
+    if (isStale && container.isPresent() && seen.running().isEmpty()) {
+      return seen.isEngineReachable()
+          ? TaskStep.run(new EngineOperation.Inspect(container.get()))
+          : TaskStep.WAIT;
+    }
+    if (task.isPresent()) {
+      var own = task.get();
+      var current =
+          isStartDue
+              ? seen.withContainer(seen.container().map(found -> found.withPhase(Phase.CREATED)))
+              : seen;
+      var facts = new NameFacts(nameHolder(all), refusedName, isRenameDue);
+      var shown = health.shown(ProbeRunner.withReadiness(own, current));
+      return health
+          .report(current, now)
+          .map(TaskStep::report)
+          .or(() -> ComposeSteps.next(own, current, facts, isOfProject))
+          .orElseGet(() -> AgentReconciler.next(own, shown, now));
+    }
+    return mayClear ? AgentReconciler.clear(seen, grace) : TaskStep.WAIT;
+  }
+
+  /// `status` with what only the agent knows about the container.
+  TaskStatus described(TaskStatus status) {
+    return task.isPresent() && seen.container().isPresent()
+        ? ComposeSteps.described(status, task.get(), seen.container().get(), refusedName)
+        : status;
+  }
+
+  /// The name that its container should have and has not.
+  private Optional<String> missingName() {
+    return task.flatMap(ComposeSteps::wantedName)
+        .filter(wanted -> !hasName(wanted) && !seen.status().state().isTerminal());
+  }
+
+  private boolean hasName(String wanted) {
+    return seen.container().flatMap(TaskContainer::name).equals(Optional.of(wanted));
+  }
+
+  /// The container that would give this task's container its name. One of another stack never does.
+  private Optional<TaskContainer> nameHolder(Collection<AssignedTask> all) {
+    return missingName()
+        .flatMap(wanted -> all.stream().filter(other -> other.hasName(wanted)).findFirst())
+        .filter(other -> other.isLeaving() && !other.mayBeRunning())
+        .flatMap(AssignedTask::container)
+        .filter(found -> stack.equals(Optional.of(found.owner().stack())));
+  }
+
+  /// Takes the engine's answer to a rename.
+  ///
+  /// @param refused the name, if the container did not get it
+  /// @return whether the refusal is new
+  boolean renamed(Optional<String> refused) {
+    boolean isNew = refused.isPresent() && !refused.equals(refusedName);
+    refusedName = refused;
+    isRenameDue = false;
+    return isNew;
+  }
+
+  /// Has a refused name tried again.
+  ///
+  /// @return whether there is one
+  boolean retryName() {
+    isRenameDue = refusedName.isPresent() && refusedName.equals(missingName());
+    return isRenameDue;
+  }
+
+  /// Whether its container was renamed.
+  boolean isNamed() {
+    return seen.container().flatMap(TaskContainer::name).isPresent();
+  }
+
+  void started() {
+    isStartDue = false;
+    isStale = true;
+  }
+
+  boolean isWaitingToRetry() {
+    return retry.isPresent();
+  }
+
+  void retryLater(EventLoop loop, Runnable advance) {
+    retryNow();
+    retry =
+        Optional.of(
+            loop.schedule(
+                backoff.next(),
+                () -> {
+                  retry = Optional.empty();
+                  advance.run();
+                }));
+  }
+
+  /// Retries now instead of waiting.
+  void retryNow() {
+    retry.ifPresent(EventLoop.Timer::cancel);
+    retry = Optional.empty();
+  }
+
+  void succeeded() {
+    backoff.reset();
+  }
+}

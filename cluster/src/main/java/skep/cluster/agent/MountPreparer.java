@@ -1,0 +1,31 @@
+package skep.cluster.agent;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import skep.model.Task;
+
+/// Provides the project files that a task mounts. No method blocks; futures complete on any thread.
+public interface MountPreparer {
+  /// For a node without project files.
+  MountPreparer NONE = new MountPreparer() {};
+
+  /// Downloads what the task will need. Never fails: {@link #prepare} reports what is missing.
+  default CompletableFuture<Void> prefetch(Task task, Consumer<String> progress) {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /// Completes soon, with the reason why the task has to wait, if there is one. Long work continues
+  /// in the background until a later call.
+  ///
+  /// @param isStarting false before the container is created. Files in a volume change only when it
+  ///   starts, which is after its predecessor has stopped.
+  default CompletableFuture<Optional<String>> prepare(Task task, boolean isStarting) {
+    return CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  /// The task with this node's paths of its shipped files.
+  default Task localized(Task task) {
+    return task;
+  }
+}

@@ -1,0 +1,104 @@
+package skep.cluster.agent;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import skep.cluster.engine.Engine;
+import skep.cluster.engine.TaskContainer;
+import skep.cluster.engine.TaskContainer.Health;
+import skep.cluster.engine.TaskContainer.Phase;
+import skep.cluster.loop.EventLoop;
+import skep.cluster.session.HandoverOrders;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.model.TaskProbe;
+
+/// Probes the containers that their {@link HandoverOrders} name: an old task once for each
+/// successor, and a starting task until it listens. Owned by the loop.
+final class ProbeRunner {
+  private static final Duration PERIOD = Duration.ofMillis(250);
+
+  private final EventLoop loop;
+  private final Engine engine;
+  private final BiConsumer<AssignedTask, TaskProbe> outcome;
+
+  /// Ids of the tasks whose probe is planned or runs.
+  private final Set<String> busy = new TreeSet<>();
+
+  /// @param outcome takes each probe, on the loop, and calls {@link #check} again
+  ProbeRunner(EventLoop loop, Engine engine, BiConsumer<AssignedTask, TaskProbe> outcome) {
+    this.loop = loop;
+    this.engine = engine;
+    this.outcome = outcome;
+  }
+
+  /// Plans a probe if the task needs one.
+  void check(AssignedTask task) {
+    var seen = task.seen();
+    var container = seen.container().filter(found -> found.phase() == Phase.RUNNING);
+    var assigned = task.assigned().filter(_ -> !task.isLeaving());
+    if (container.isEmpty() || assigned.isEmpty()) {
+      return;
+    }
+    var successor = unanswered(assigned.get(), seen);
+    if ((successor.isPresent() || missingPort(assigned.get(), seen).isPresent())
+        && busy.add(task.id())) {
+      loop.schedule(
+          successor.isPresent() ? Duration.ZERO : PERIOD, () -> probe(task, container.get()));
+    }
+  }
+
+  private void probe(AssignedTask task, TaskContainer container) {
+    var _ =
+        engine
+            .probe(container)
+            .exceptionally(_ -> TaskProbe.NONE)
+            .thenAcceptAsync(
+                probe -> {
+                  busy.remove(task.id());
+                  outcome.accept(task, probe);
+                },
+                loop);
+  }
+
+  /// The successor for which a running task has yet to report a probe.
+  static Optional<String> unanswered(Task task, Observation seen) {
+    var status = seen.status();
+    var answered = status.probe().map(TaskProbe::successorId);
+    return HandoverOrders.of(task)
+        .probeFor()
+        .filter(id -> status.state() == TaskState.RUNNING && !answered.equals(Optional.of(id)));
+  }
+
+  /// The observation in which an awaited port stands in for a health check.
+  static Observation withReadiness(Task task, Observation seen) {
+    return missingPort(task, seen)
+        .flatMap(
+            why ->
+                seen.container().map(own -> own.withHealth(Health.STARTING).withFailedCheck(why)))
+        .map(container -> seen.withContainer(Optional.of(container)))
+        .orElse(seen);
+  }
+
+  /// Whether the failed check of this observation is the one that [#withReadiness] put there.
+  static boolean isPortMissing(Task task, Observation seen) {
+    var why = HandoverOrders.of(task).awaited().missing(seen.listening());
+    return seen.container().filter(container -> container.failedCheck().equals(why)).isPresent();
+  }
+
+  /// Why a started task without a health check is not ready; empty if it is.
+  private static Optional<String> missingPort(Task task, Observation seen) {
+    if (seen.status().state() != TaskState.STARTING
+        || seen.container()
+            .filter(found -> found.phase() == Phase.RUNNING && found.health() == Health.NONE)
+            .isEmpty()) {
+      return Optional.empty();
+    }
+    var awaited = HandoverOrders.of(task).awaited();
+    return awaited.isMetBy(seen.listening())
+        ? Optional.empty()
+        : Optional.of(awaited.missing(seen.listening()));
+  }
+}

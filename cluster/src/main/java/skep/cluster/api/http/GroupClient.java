@@ -1,0 +1,44 @@
+package skep.cluster.api.http;
+
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import skep.client.ManagerReport.PeerReport;
+import skep.model.Epoch;
+import skep.model.ModelJson;
+
+/// Asks other managers for their state. Thread-safe.
+public final class GroupClient implements AutoCloseable {
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
+
+  private final PeerHttp client;
+
+  /// @param tls as for {@link ForwardClient}
+  public GroupClient(Supplier<SSLContext> tls) {
+    client = new PeerHttp(tls, RESPONSE_TIMEOUT);
+  }
+
+  /// Fails with {@link java.io.IOException} or {@link skep.core.requests.ControlException} when the
+  /// manager does not answer.
+  ///
+  /// @param address `host:port`
+  /// @param own this manager's epoch, from which the other may learn
+  public CompletableFuture<PeerReport> ask(String address, Epoch own) {
+    var uri =
+        "https://%s%s?number=%d&id=%s"
+            .formatted(address, GroupHandler.PATH, own.number(), own.id());
+    var request = HttpRequest.newBuilder(URI.create(uri)).timeout(RESPONSE_TIMEOUT).GET().build();
+    return client
+        .sendAsync(request, BodyHandlers.ofString())
+        .thenApply(response -> ModelJson.read(PeerReport.class, PeerResponses.body(response)));
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

@@ -1,0 +1,5 @@
+/// Routes and handlers of secrets and configs.
+@NullMarked
+package skep.cluster.api.secrets;
+
+import org.jspecify.annotations.NullMarked;

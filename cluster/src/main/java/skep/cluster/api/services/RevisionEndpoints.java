@@ -1,0 +1,100 @@
+package skep.cluster.api.services;
+
+import java.util.List;
+import java.util.stream.Stream;
+import skep.client.RevisionInfo;
+import skep.cluster.api.ApiResponse;
+import skep.cluster.api.Call;
+import skep.cluster.api.ClusterReads;
+import skep.cluster.api.ClusterWrites;
+import skep.cluster.api.Route;
+import skep.cluster.api.Route.Answerer;
+import skep.core.access.Owners;
+import skep.core.deployments.Deployments;
+import skep.core.history.ChangeRecorder;
+import skep.core.requests.ControlException;
+import skep.core.requests.ControlException.Kind;
+import skep.core.requests.ControlRequest;
+import skep.core.requests.Rollbacks;
+import skep.core.requests.StackOrigins;
+import skep.model.ClusterSpec.WorkerAccess;
+import skep.model.Deployment;
+import skep.model.User.UserRole;
+
+/// The revisions of services and stacks. `GET .../rollback?to=N` says what the `POST` would change.
+public final class RevisionEndpoints {
+  private RevisionEndpoints() {}
+
+  public static List<Route> routes() {
+    var origins =
+        Route.of(
+            "GET",
+            "/skep/stack-origins",
+            WorkerAccess.FULL,
+            new Answerer.Read(
+                (reads, _) -> ApiResponse.json(200, StackOrigins.current(reads.state()))));
+    return Stream.of(
+            routes("/skep/services/{id}", false),
+            routes("/skep/stacks/{id}", true),
+            Stream.of(origins))
+        .flatMap(some -> some)
+        .toList();
+  }
+
+  private static Stream<Route> routes(String path, boolean isStack) {
+    return Stream.of(
+        Route.of(
+            "GET",
+            path + "/revisions",
+            WorkerAccess.FULL,
+            new Answerer.Read((reads, call) -> list(reads, call, isStack))),
+        Route.of(
+            "GET",
+            path + "/rollback",
+            WorkerAccess.FULL,
+            new Answerer.Leader(
+                (manager, call) ->
+                    ClusterWrites.limited(manager.preview(call, request(call, isStack)))
+                        .thenApply(preview -> ApiResponse.rawJson(200, preview.result())))),
+        Route.write(
+            "POST",
+            path + "/rollback",
+            (writes, call) ->
+                writes.submit(
+                    call, request(call, isStack), json -> ApiResponse.rawJson(200, json))));
+  }
+
+  private static ApiResponse list(ClusterReads reads, Call call, boolean isStack) {
+    var history = Rollbacks.history(reads.state(), call.id(), isStack);
+    var stack = Owners.stackOf(history.members().getFirst().getLast().spec());
+    var deployments = isStack ? Deployments.of(reads.state(), call.id()) : List.<Deployment>of();
+    boolean showsTexts = call.caller().has(UserRole.DEPLOY, stack);
+    return ApiResponse.json(
+        200,
+        history.numbers().stream()
+            .map(
+                number ->
+                    new RevisionInfo(
+                        number,
+                        history.time(number),
+                        showsTexts
+                            ? history.changes(number)
+                            : history.changes(
+                                number,
+                                (old, now) -> ChangeRecorder.difference(reads.state(), old, now)),
+                        history.source(number),
+                        history.rollbackTarget(number),
+                        deployments.reversed().stream()
+                            .filter(deployment -> deployment.revision() == number)
+                            .findFirst()))
+            .toList());
+  }
+
+  private static ControlRequest request(Call call, boolean isStack) {
+    var number = call.request().query("to").orElse("");
+    if (!number.matches("[0-9]{1,18}")) {
+      throw new ControlException(Kind.INVALID, "the parameter to must be a revision's number");
+    }
+    return new ControlRequest.RollBack(call.id(), isStack, Long.parseLong(number));
+  }
+}

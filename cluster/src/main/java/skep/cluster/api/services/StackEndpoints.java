@@ -1,0 +1,144 @@
+package skep.cluster.api.services;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import skep.client.StackDocument;
+import skep.cluster.api.ApiResponse;
+import skep.cluster.api.Call;
+import skep.cluster.api.ClusterReads;
+import skep.cluster.api.ClusterWrites;
+import skep.cluster.api.ManagerAccess;
+import skep.cluster.api.Route;
+import skep.cluster.api.networks.NetworkEndpoints;
+import skep.cluster.api.view.AffectedVolumes;
+import skep.core.access.AccessRules;
+import skep.core.access.DeployerInputs;
+import skep.core.requests.ControlException;
+import skep.core.requests.ControlRequest;
+import skep.core.revisions.Revisions;
+import skep.model.CanaryRule;
+import skep.model.ClusterSpec.WorkerAccess;
+import skep.model.ComposeLabels;
+import skep.model.KeptImages;
+import skep.model.ProjectSource;
+import skep.model.ProjectVariables;
+
+/// `/skep/stacks`: deploys a whole stack in one change.
+public final class StackEndpoints {
+  /// Beginning of the paths that take whole stacks.
+  public static final String PATH = "/skep/stacks/";
+
+  private StackEndpoints() {}
+
+  public static List<Route> routes() {
+    return List.of(
+        Route.write("POST", PATH + "{id}", StackEndpoints::deployStack),
+        Route.of(
+            "POST",
+            PATH + "{id}/access",
+            WorkerAccess.FULL,
+            new Route.Answerer.Leader(StackEndpoints::foresee)),
+        Route.write("DELETE", PATH + "{id}/kept-images", StackEndpoints::forgetImages),
+        secret("kept-images", StackEndpoints::keptImages),
+        secret("variables", StackEndpoints::variables),
+        secret("sources", StackEndpoints::sources));
+  }
+
+  private static Route secret(String part, Route.ReadHandler handler) {
+    return Route.of(
+        "GET", PATH + "{id}/" + part, WorkerAccess.FULL, new Route.Answerer.Read(handler));
+  }
+
+  private static ApiResponse keptImages(ClusterReads reads, Call call) {
+    var stored = reads.state().object(KeptImages.KIND, call.id());
+    return ApiResponse.json(200, stored.map(KeptImages::images).orElse(List.of()));
+  }
+
+  private static CompletableFuture<ApiResponse> forgetImages(ClusterWrites writes, Call call) {
+    var services = call.request().query("services").map(names -> List.of(names.split(",", -1)));
+    var request = new ControlRequest.ForgetImages(call.id(), services.orElse(List.of()));
+    return writes.submit(call, request, _ -> ApiResponse.empty(200));
+  }
+
+  private static ApiResponse variables(ClusterReads reads, Call call) {
+    var stored = reads.state().object(ProjectVariables.KIND, call.id());
+    return ApiResponse.json(200, stored.orElse(ProjectVariables.none(call.id())));
+  }
+
+  /// Those of the stack's current specs. A label cannot lead to another stack's source.
+  private static ApiResponse sources(ClusterReads reads, Call call) {
+    return ApiResponse.json(
+        200,
+        Revisions.servicesOf(reads.state(), call.id()).stream()
+            .map(service -> service.labels().getOrDefault(ComposeLabels.SOURCE, ""))
+            .distinct()
+            .flatMap(id -> reads.state().object(ProjectSource.KIND, id).stream())
+            .filter(source -> source.stack().equals(call.id()))
+            .toList());
+  }
+
+  /// Refuses the services of a document as far as it is known that their deployment would be. With
+  /// `as`, an administrator asks about services that this user's variables have shaped.
+  private static CompletableFuture<ApiResponse> foresee(ManagerAccess manager, Call call) {
+    var state = manager.state();
+    var specs = List.copyOf(call.body(StackDocument.class).services().values());
+    var built =
+        Stream.of(call.request().query("built").orElse("").split(","))
+            .filter(name -> !name.isEmpty())
+            .toList();
+    var limited = call.caller().limited();
+    var refusal =
+        limited.isPresent()
+            ? AccessRules.foresee(
+                limited.get(), state, call.id(), specs, built, call.flag("pushes"))
+            : call.request()
+                .query("as")
+                .map(name -> DeployerInputs.rightsOf(state, name, call.id()))
+                .flatMap(
+                    user ->
+                        AccessRules.foreseeShaped(user, state, specs, built, call.flag("whole")));
+    if (refusal.isPresent()) {
+      throw new ControlException(ControlException.Kind.FORBIDDEN, refusal.get());
+    }
+    return CompletableFuture.completedFuture(ApiResponse.rawJson(200, "{}"));
+  }
+
+  private static CanaryRule canary(String text) {
+    try {
+      return CanaryRule.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new ControlException(ControlException.Kind.INVALID, "canary: " + e.getMessage());
+    }
+  }
+
+  /// Makes a stack have the objects of a document, and answers with the changes.
+  private static CompletableFuture<ApiResponse> deployStack(ClusterWrites writes, Call call) {
+    var given = call.body(StackDocument.class);
+    var request =
+        new ControlRequest.DeployStack(
+            call.id(),
+            given.networks().values().stream().map(NetworkEndpoints::spec).toList(),
+            List.copyOf(given.secrets().values()),
+            List.copyOf(given.configs().values()),
+            List.copyOf(given.services().values()),
+            call.flag("prune"),
+            List.of(call.request().query().getOrDefault("spare", "").split(",", -1)),
+            given.project(),
+            given.origin(),
+            new ControlRequest.DeployTerms(
+                call.request().query("basis"),
+                call.flag("interrupt"),
+                call.flag("changeSite"),
+                call.request().query("canary").map(StackEndpoints::canary)));
+    var before = writes.manager().state();
+    var changes =
+        call.flag("dryRun")
+            ? writes.manager().preview(call, request).thenApply(AffectedVolumes::ofStack)
+            : writes
+                .manager()
+                .submit(call, request)
+                .thenApply(json -> AffectedVolumes.ofStack(json, before, writes.manager().state()));
+    return ClusterWrites.limited(changes.thenApply(result -> ApiResponse.json(200, result)));
+  }
+}

@@ -1,0 +1,231 @@
+package skep.cluster.api.swarm;
+
+import static java.util.stream.Collectors.joining;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import skep.client.ManagerReport;
+import skep.client.ReportedProblem;
+import skep.client.SwarmStatus.Manager;
+import skep.core.orchestrator.Capacity;
+import skep.model.Node;
+import skep.model.Node.NodeState;
+import skep.model.Webhook;
+import skep.view.NodeHealth;
+import skep.view.ProblemKind;
+import skep.view.QuorumState;
+import skep.view.QuorumText;
+
+/// The part of the list of problems that only managers can see. Pure.
+final class StatusProblems {
+  /// More than the difference of synchronised clocks.
+  private static final Duration SKEW_LIMIT = Duration.ofSeconds(5);
+
+  /// Certificates are renewed before 80 % of their lifetime.
+  private static final double OVERDUE = 0.85;
+
+  private final StatusTable table;
+  private final List<Manager> managers;
+  private final List<ReportedProblem> problems = new ArrayList<>();
+
+  private StatusProblems(StatusTable table, List<Manager> managers) {
+    this.table = table;
+    this.managers = managers;
+  }
+
+  static List<ReportedProblem> of(
+      StatusTable table, List<Manager> managers, QuorumState quorum, Capacity capacity) {
+    var list = new StatusProblems(table, managers);
+    managers.forEach(manager -> list.manager(manager, quorum));
+    list.backgroundJobs();
+    list.clocks();
+    list.tunnels();
+    table.state().object(Webhook.KIND, Webhook.ID).ifPresent(list::webhook);
+    if (capacity.isNearlyFull()) {
+      var text =
+          "the swarm uses %d %% of its capacity: %s"
+              .formatted(capacity.percent(), capacity.advice());
+      list.swarm(ProblemKind.CAPACITY_LOW, "capacity", false, text, capacity.advice());
+    }
+    return list.problems;
+  }
+
+  /// At most one for each manager: an earlier cause explains the later ones.
+  private void manager(Manager manager, QuorumState quorum) {
+    var name = manager.name();
+    var info = "on " + name + ": skep info";
+    var report =
+        Optional.ofNullable(table.reports().get(manager.id()))
+            .map(known -> known.report())
+            .or(() -> Optional.ofNullable(table.remembered().get(manager.id())));
+    var left = manager.certificateExpires().map(end -> Duration.between(table.moment().now(), end));
+    var absence = absence(manager);
+    if (left.filter(Duration::isNegative).isPresent()) {
+      add(ProblemKind.MANAGER_CERTIFICATE, manager, true, "has an expired certificate", info);
+    } else if (absence.isPresent()) {
+      add(ProblemKind.MANAGER_UNREACHABLE, manager, manager.voter(), absence.get(), info);
+    } else if (manager.leader() && quorum == QuorumState.STALLED) {
+      var cause = "leads and acknowledges no write";
+      add(
+          ProblemKind.LEADER_STALLED,
+          manager,
+          true,
+          cause,
+          QuorumText.stalled(name),
+          restart(name));
+    } else if (manager.problem().isPresent()) {
+      var text = manager.problem().get();
+      add(ProblemKind.MANAGER_UNUSABLE, manager, true, "cannot run commands", text, restart(name));
+    } else if (left.isPresent()
+        && report.filter(known -> isOverdue(known, left.get())).isPresent()) {
+      var cause =
+          "has a certificate that expires in %s and should have been renewed by now"
+              .formatted(QuorumText.age(left.get()));
+      add(ProblemKind.MANAGER_CERTIFICATE, manager, false, cause, info);
+    }
+  }
+
+  private static String restart(String name) {
+    return "on " + name + ": systemctl restart skep";
+  }
+
+  private static boolean isOverdue(ManagerReport report, Duration left) {
+    var validity = Duration.between(report.certificateIssued(), report.certificateExpires());
+    return left.toMillis() < validity.toMillis() * (1 - OVERDUE);
+  }
+
+  private Optional<String> absence(Manager manager) {
+    if (manager.role().equals("stopped")) {
+      return Optional.of("takes no part: its log failed or is damaged, see `skep info` there");
+    }
+    if (manager.reachable()) {
+      return Optional.empty();
+    }
+    if (table.reports().containsKey(manager.id())) {
+      return Optional.of("answers, but not in the manager group: is its raft port blocked?");
+    }
+    var seen =
+        manager
+            .lastContact()
+            .map(
+                at ->
+                    "last seen "
+                        + QuorumText.age(Duration.between(at, table.moment().now()))
+                        + " ago")
+            .orElse("not seen since " + self() + " started");
+    return Optional.of("unreachable (" + seen + ")");
+  }
+
+  private void backgroundJobs() {
+    var failures = new ArrayList<String>();
+    table
+        .reports()
+        .forEach(
+            (id, reply) -> {
+              // A full disk is the likely cause, and a problem already.
+              if (table
+                  .state()
+                  .manager(id)
+                  .flatMap(node -> node.description().fullDisk())
+                  .isEmpty()) {
+                reply
+                    .report()
+                    .failingJobs()
+                    .forEach(job -> failures.add(table.nameOf(id) + ": " + job));
+              }
+            });
+    if (!failures.isEmpty()) {
+      var fix = "the daemon's log there says more; skep keeps trying";
+      swarm(ProblemKind.BACKGROUND_JOB, "background-jobs", true, String.join("; ", failures), fix);
+    }
+  }
+
+  /// One problem for all, because the wrong clock may be the leader's.
+  private void clocks() {
+    var base = table.sight().leader().isPresent() ? "the leader's" : self() + "'s";
+    var text =
+        managers.stream()
+            .flatMap(
+                manager ->
+                    manager
+                        .clockSkewMs()
+                        .map(Duration::ofMillis)
+                        .filter(skew -> skew.abs().compareTo(SKEW_LIMIT) > 0)
+                        .map(
+                            skew ->
+                                "the clock of %s is %s %s %s"
+                                    .formatted(
+                                        manager.name(),
+                                        QuorumText.age(skew.abs()),
+                                        skew.isNegative() ? "behind" : "ahead of",
+                                        base))
+                        .stream())
+            .collect(joining("; "));
+    if (!text.isEmpty()) {
+      swarm(
+          ProblemKind.CLOCK_SKEW,
+          "clocks",
+          true,
+          text,
+          "on each manager: timedatectl set-ntp true");
+    }
+  }
+
+  private void tunnels() {
+    if (table.state().cluster().flatMap(cluster -> cluster.spec().encryptPorts()).orElse(false)) {
+      table.state().nodes().values().stream()
+          .filter(node -> node.status().state() == NodeState.READY)
+          .filter(node -> !node.description().hasPortTunnel())
+          .forEach(this::tunnel);
+    }
+  }
+
+  private void tunnel(Node node) {
+    var cause = NodeHealth.tunnelProblem(node);
+    var name = node.name();
+    var fix = "on %s: the daemon's log says more".formatted(name);
+    problems.add(
+        new ReportedProblem(
+            ProblemKind.TUNNEL_MISSING.word(),
+            node.id(),
+            name,
+            true,
+            cause,
+            name + " " + cause,
+            fix));
+  }
+
+  private void webhook(Webhook webhook) {
+    if (!webhook.problem().isEmpty()) {
+      var text =
+          "the webhook %s does not get its notices (%d wait): %s"
+              .formatted(Webhook.shown(webhook.url()), webhook.waiting().size(), webhook.problem());
+      swarm(
+          ProblemKind.WEBHOOK_FAILING,
+          "webhook",
+          true,
+          text,
+          "repair the receiver, or set another: skep swarm update --webhook URL");
+    }
+  }
+
+  private String self() {
+    return table.nameOf(table.sight().self());
+  }
+
+  private void add(ProblemKind kind, Manager manager, boolean isError, String cause, String fix) {
+    add(kind, manager, isError, cause, manager.name() + " " + cause, fix);
+  }
+
+  private void add(
+      ProblemKind kind, Manager manager, boolean isError, String cause, String text, String fix) {
+    problems.add(
+        new ReportedProblem(kind.word(), manager.id(), manager.name(), isError, cause, text, fix));
+  }
+
+  private void swarm(ProblemKind kind, String name, boolean isError, String text, String fix) {
+    problems.add(new ReportedProblem(kind.word(), name, name, isError, text, text, fix));
+  }
+}

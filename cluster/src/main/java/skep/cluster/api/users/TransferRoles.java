@@ -1,0 +1,196 @@
+package skep.cluster.api.users;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import skep.client.MountSources;
+import skep.client.PushedImages;
+import skep.client.TaskTransfers;
+import skep.client.TransferRequest;
+import skep.client.VolumeBackups;
+import skep.cluster.api.Call;
+import skep.cluster.api.users.Scopes.ScopeQuery;
+import skep.cluster.data.copier.VolumeCopier;
+import skep.core.access.AccessRules;
+import skep.core.access.ImageScope;
+import skep.core.requests.ControlException;
+import skep.core.requests.ControlException.Kind;
+import skep.core.volumes.TypedMount;
+import skep.core.volumes.TypedMount.ProjectVolumeMount;
+import skep.core.volumes.TypedMount.VolumeMount;
+import skep.core.volumes.UsedTrees;
+import skep.model.Feature;
+import skep.model.Limits;
+import skep.model.ModelJson;
+import skep.model.PushedImage;
+import skep.model.Task;
+import skep.model.User.UserRole;
+import skep.tree.TreeExchange;
+
+/// What a deployer may open, by kind of transfer; a viewer opens none. A kind that is not listed is
+/// for administrators, and fails `RouteRolesTest`. Pure.
+public final class TransferRoles {
+  private static final SortedMap<String, BiConsumer<ScopeQuery, TransferRequest>> RULES =
+      new TreeMap<>();
+
+  static {
+    add(TransferRoles::ownTask, TaskTransfers.EXEC, TaskTransfers.OUTPUT, TaskTransfers.CONNECT);
+    add(
+        TransferRoles::ownFiles,
+        TaskTransfers.STAT,
+        TaskTransfers.READ,
+        TaskTransfers.WRITE,
+        TaskTransfers.UNSAVED);
+    add(TransferRoles::scopedPull, MountSources.PULL);
+    add(TransferRoles::genuineImage, PushedImages.RECEIVE);
+    add(TransferRoles::ownTree, TreeExchange.GET);
+    add(TransferRoles::ownVolume, TreeExchange.COMPARE);
+    // These store content under its hash, or tell about an image that the node has.
+    add(
+        (_, _) -> {},
+        TreeExchange.PUT,
+        TreeExchange.MISSING,
+        TreeExchange.REPLICATE,
+        PushedImages.CHECK,
+        MountSources.USER);
+    add(
+        TransferRoles::refuse,
+        PushedImages.SEND,
+        PushedImages.PRUNE,
+        VolumeCopier.TRANSFER,
+        VolumeBackups.EXPORT,
+        VolumeBackups.IMPORT,
+        VolumeBackups.LIST,
+        VolumeBackups.RESTORE,
+        VolumeBackups.DUMP,
+        VolumeBackups.DISCARD);
+  }
+
+  private TransferRoles() {}
+
+  private static void add(BiConsumer<ScopeQuery, TransferRequest> rule, String... kinds) {
+    List.of(kinds).forEach(kind -> RULES.put(kind, rule));
+  }
+
+  public static SortedSet<String> listed() {
+    return new TreeSet<>(RULES.keySet());
+  }
+
+  static Call check(ScopeQuery asked) {
+    var request = asked.call().body(TransferRequest.class);
+    RULES.getOrDefault(request.kind(), TransferRoles::refuse).accept(asked, request);
+    return request.kind().equals(MountSources.PULL) ? withImageScope(asked, request) : asked.call();
+  }
+
+  /// The image of a pull is named in the stream, which only the node reads.
+  private static Call withImageScope(ScopeQuery asked, TransferRequest request) {
+    var scope = ModelJson.write(ImageScope.of(asked.user(), asked.state()));
+    var params = new TreeMap<>(request.params());
+    params.keySet().retainAll(List.of(MountSources.WITH_PROGRESS));
+    params.put(ImageScope.PARAMETER, scope);
+    var scoped = new TransferRequest(request.node(), request.kind(), params);
+    var call = asked.call();
+    var http = call.request();
+    return new Call(
+        http.with(http.method(), http.path(), ModelJson.write(scoped)), call.id(), call.caller());
+  }
+
+  private static void scopedPull(ScopeQuery asked, TransferRequest request) {
+    requireLevel(asked, request, Feature.IMAGE_SCOPES, Feature.IMAGE_SCOPES.name());
+  }
+
+  private static void requireLevel(
+      ScopeQuery asked, TransferRequest request, Feature feature, String what) {
+    var node = asked.state().node(request.node());
+    if (node.filter(it -> it.description().level() >= feature.level()).isEmpty()) {
+      throw new ControlException(
+          Kind.PRECONDITION, what + " needs a newer version of skep on its node");
+    }
+  }
+
+  private static void refuse(ScopeQuery asked, TransferRequest unused) {
+    UserGate.requireRole(asked.user(), UserRole.ADMIN);
+  }
+
+  private static void ownTask(ScopeQuery asked, TransferRequest request) {
+    var service = asked.state().service(task(asked, request).serviceId()).orElseThrow();
+    requireNone(AccessRules.checkEntry(asked.user(), asked.state(), service));
+  }
+
+  private static void ownFiles(ScopeQuery asked, TransferRequest request) {
+    var task = task(asked, request);
+    var service = asked.state().service(task.serviceId()).orElseThrow();
+    requireNone(AccessRules.checkFiles(asked.user(), asked.state(), service, task));
+  }
+
+  private static void requireNone(Optional<String> refusal) {
+    if (refusal.isPresent()) {
+      throw Scopes.refused(refusal.get());
+    }
+  }
+
+  /// By its whole id, as the node finds the container.
+  private static Task task(ScopeQuery asked, TransferRequest request) {
+    var id = request.param(TaskTransfers.TASK);
+    var task =
+        asked
+            .state()
+            .task(id)
+            .orElseThrow(
+                () ->
+                    new ControlException(Kind.NOT_FOUND, "no such task: " + Limits.shortened(id)));
+    asked.require(task);
+    return task;
+  }
+
+  /// A node runs what it has received under an image's id, so the content must belong to that id.
+  private static void genuineImage(ScopeQuery asked, TransferRequest request) {
+    var configs = List.of(request.param(PushedImages.CONFIGS).split(",", -1));
+    if (!PushedImage.consistsOf(request.param(PushedImages.IMAGE), configs)
+        || !configs.contains(request.param(PushedImages.CONFIG))) {
+      throw Scopes.refused("the image's digest is not that of its content");
+    }
+    // An id is short enough to be found by trial.
+    var stored =
+        PushedImage.idIn(request.param(PushedImages.IMAGE))
+            .flatMap(id -> asked.state().object(PushedImage.KIND, id));
+    if (stored
+        .filter(
+            it ->
+                !it.variants().stream()
+                    .map(PushedImage.ImageVariant::config)
+                    .toList()
+                    .equals(configs))
+        .isPresent()) {
+      throw Scopes.refused("another image has this id");
+    }
+    requireLevel(asked, request, Feature.USERS, "a deployer's image");
+  }
+
+  private static void ownTree(ScopeQuery asked, TransferRequest request) {
+    var tree = request.param(TreeExchange.TREE);
+    if (asked
+        .ownServices()
+        .noneMatch(
+            service -> UsedTrees.namedBy(service.spec().taskTemplate(), true).contains(tree))) {
+      throw Scopes.refused("these project files belong to no stack of " + asked.user().name());
+    }
+  }
+
+  private static void ownVolume(ScopeQuery asked, TransferRequest request) {
+    var name = request.param(TreeExchange.VOLUME);
+    if (asked
+        .ownContainers()
+        .flatMap(container -> TypedMount.of(container).stream())
+        .filter(typed -> typed instanceof VolumeMount || typed instanceof ProjectVolumeMount)
+        .noneMatch(typed -> typed.mount().source().equals(name))) {
+      throw Scopes.refused(
+          "the volume %s belongs to no stack of %s"
+              .formatted(Limits.shortened(name), asked.user().name()));
+    }
+  }
+}

@@ -1,0 +1,130 @@
+package skep.cluster.containers;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import skep.base.Failures;
+import skep.client.LogLine;
+import skep.client.SavedLogs;
+import skep.cluster.api.ApiResponse;
+import skep.cluster.api.LogSelector;
+import skep.cluster.containers.saved.LogSaver;
+import skep.cluster.containers.saved.LogStore;
+import skep.cluster.containers.saved.SavedLog;
+import skep.cluster.engine.Engine.EngineException;
+import skep.cluster.engine.LogOwner;
+import skep.cluster.engine.TaskContainer;
+import skep.cluster.engine.TaskContainer.Phase;
+
+/// Responses about the logs of tasks that the swarm may have forgotten. Such a log is saved, or is
+/// still in its container. Methods block.
+///
+/// @param containers as the agent knows them
+public record SavedLogCalls(
+    LogStore store, LogSaver saver, Supplier<CompletableFuture<List<TaskContainer>>> containers) {
+
+  /// Logs to read besides those of the tasks that the leader names.
+  ///
+  /// @param notes about what is missing
+  record EarlierLogs(List<LogOwner> inContainers, List<SavedLog> saved, List<LogLine> notes) {
+    static final EarlierLogs NONE = new EarlierLogs(List.of(), List.of(), List.of());
+  }
+
+  /// @param excluded ids of tasks that the leader asks for by itself, now or later
+  EarlierLogs find(LogSelector selector, Set<String> excluded) throws InterruptedException {
+    Predicate<LogOwner> isWanted = selector::includes;
+    // Containers first: one that is removed meanwhile has been saved by then.
+    var kept = started(isWanted).stream().filter(its -> !excluded.contains(its.taskId())).toList();
+    var keptIds = kept.stream().map(LogOwner::taskId).toList();
+    try {
+      var saved =
+          store.list(
+              isWanted.and(
+                  its -> !excluded.contains(its.taskId()) && !keptIds.contains(its.taskId())));
+      var notes = new ArrayList<>(List.of(begin(store.begin(), "")));
+      for (var loss : store.losses(isWanted)) {
+        var verb = loss.isPurge() ? "were purged" : "were dropped for lack of space or time";
+        notes.add(begin(loss.before(), "logs of %s %s".formatted(loss.owner().service(), verb)));
+      }
+      var cuts = new LinkedHashMap<String, Instant>();
+      saved.stream()
+          .filter(SavedLog::isCut)
+          .forEach(
+              log ->
+                  cuts.merge(log.owner().service(), log.first(), (a, b) -> a.isAfter(b) ? a : b));
+      cuts.forEach(
+          (service, time) ->
+              notes.add(begin(time, "long logs of %s lack lines".formatted(service))));
+      return new EarlierLogs(kept, saved, notes);
+    } catch (IOException e) {
+      var note =
+          LogLine.note(
+              Instant.EPOCH,
+              LogLine.NOTE,
+              "",
+              "",
+              "saved logs cannot be read: " + Failures.message(e));
+      return new EarlierLogs(kept, List.of(), List.of(note));
+    }
+  }
+
+  private static LogLine begin(Instant time, String text) {
+    return LogLine.note(time, LogLine.BEGIN, "", "", text);
+  }
+
+  /// What the node has of each service, before it is purged.
+  ApiResponse summary(LogSelector selector, boolean purges) throws InterruptedException {
+    Predicate<LogOwner> isWanted = selector::includes;
+    Predicate<LogOwner> isMeant = purges ? owner -> isWanted.test(owner.withoutTask()) : isWanted;
+    var services = new LinkedHashMap<LogOwner, List<SavedLog>>();
+    started(isMeant).forEach(owner -> services.put(owner.withoutTask(), new ArrayList<>()));
+    try {
+      for (var log : store.list(isMeant)) {
+        services.computeIfAbsent(log.owner().withoutTask(), _ -> new ArrayList<>()).add(log);
+      }
+      if (purges) {
+        store.purge(services.keySet());
+      }
+    } catch (IOException e) {
+      return ApiResponse.error(500, Failures.message(e));
+    }
+    var rows = new ArrayList<SavedLogs>();
+    services.forEach(
+        (owner, logs) ->
+            rows.add(
+                new SavedLogs(
+                    "",
+                    owner.service(),
+                    logs.size(),
+                    logs.stream().mapToLong(SavedLog::bytes).sum(),
+                    "")));
+    return ApiResponse.json(200, rows);
+  }
+
+  /// The Engine deletes a volume only with the stopped containers that use it.
+  void saveUsersOf(String volume) throws InterruptedException {
+    try {
+      var saves =
+          ContainerCalls.await(containers.get()).stream()
+              .filter(its -> its.phase() == Phase.EXITED && its.written().contains(volume))
+              .map(saver::save);
+      ContainerCalls.await(CompletableFuture.allOf(saves.toArray(CompletableFuture[]::new)));
+    } catch (EngineException _) {
+      // A log that takes too long must not keep the volume.
+    }
+  }
+
+  private List<LogOwner> started(Predicate<LogOwner> isWanted) throws InterruptedException {
+    return ContainerCalls.await(containers.get()).stream()
+        .filter(container -> container.phase() != Phase.CREATED)
+        .map(TaskContainer::owner)
+        .filter(isWanted)
+        .toList();
+  }
+}

@@ -1,0 +1,132 @@
+package skep.cluster.data.backups;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import skep.base.Failures;
+import skep.cluster.engine.Engine.EngineException;
+import skep.cluster.engine.TaskStreams;
+import skep.cluster.engine.TaskStreams.EngineFeed;
+import skep.cluster.engine.TaskStreams.ExecEvent;
+import skep.cluster.engine.TaskStreams.ExecProcess;
+import skep.cluster.engine.TaskStreams.ExecRequest;
+
+/// The standard output of a dump command in a task. It ends cleanly only if the command wrote
+/// something and exited with 0.
+final class DumpOutput extends InputStream {
+  /// Without `pipefail`, `pg_dump | gzip` succeeds when `pg_dump` fails. Debian's `sh` lacks it.
+  static final String SHELL =
+      """
+      if command -v bash >/dev/null 2>&1; then exec bash -o pipefail -c "$1"; fi
+      if (set -o pipefail) 2>/dev/null; then set -o pipefail; fi
+      eval "$1"
+      """;
+
+  private static final Duration POLL = Duration.ofSeconds(1);
+  private static final int ERROR_CHARS_MAX = 400;
+
+  private final ExecProcess process;
+  private final EngineFeed<ExecEvent> feed;
+  private final ArrayDeque<ExecEvent> events = new ArrayDeque<>();
+  private final StringBuilder errors = new StringBuilder();
+  private ByteBuffer pending = ByteBuffer.allocate(0);
+  private boolean hasOutput;
+  private volatile boolean isComplete;
+
+  private DumpOutput(ExecProcess process) {
+    this.process = process;
+    process.start();
+    this.feed = process.events();
+  }
+
+  static DumpOutput start(TaskStreams streams, String taskId, String command) throws IOException {
+    var request =
+        new ExecRequest(List.of("sh", "-c", SHELL, "sh", command), false, false, List.of(), "", "");
+    try {
+      return new DumpOutput(streams.exec(taskId, request).get());
+    } catch (ExecutionException | EngineException e) {
+      var cause = Objects.requireNonNullElse(e.getCause(), e);
+      throw new IOException("cannot start the command: " + Failures.message(cause), e);
+    } catch (InterruptedException e) {
+      throw Failures.interrupted("the command was cancelled");
+    }
+  }
+
+  @Override
+  public int read() throws IOException {
+    var one = new byte[1];
+    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+  }
+
+  @Override
+  public int read(byte[] buffer, int offset, int length) throws IOException {
+    while (!pending.hasRemaining()) {
+      if (isComplete) {
+        return -1;
+      }
+      take(next());
+    }
+    int count = Math.min(length, pending.remaining());
+    pending.get(buffer, offset, count);
+    return count;
+  }
+
+  /// For a reader that may have stopped early without an error.
+  void requireComplete() throws IOException {
+    if (!isComplete) {
+      throw new IOException("the command's output was not read to its end");
+    }
+  }
+
+  private ExecEvent next() throws IOException {
+    try {
+      while (events.isEmpty()) {
+        events.addAll(
+            feed.next(POLL)
+                .orElseThrow(() -> new IOException("the command ended without an exit code")));
+      }
+      return events.remove();
+    } catch (EngineException e) {
+      throw new IOException("the command's output was cut off: " + e.getMessage(), e);
+    } catch (InterruptedException e) {
+      throw Failures.interrupted("the command was cancelled");
+    }
+  }
+
+  private void take(ExecEvent event) throws IOException {
+    switch (event) {
+      case ExecEvent.Output(var isError, var bytes) when isError -> {
+        errors.append(new String(bytes, UTF_8));
+        errors.delete(0, Math.max(0, errors.length() - ERROR_CHARS_MAX));
+      }
+      case ExecEvent.Output(var _, var bytes) -> {
+        pending = ByteBuffer.wrap(bytes);
+        hasOutput |= bytes.length > 0;
+      }
+      case ExecEvent.Exited(var code) -> {
+        var stderr = errors.toString().strip().replaceAll("\\s+", " ");
+        if (code != 0) {
+          throw new IOException(
+              "the command exited with code " + code + (stderr.isEmpty() ? "" : ": " + stderr));
+        }
+        if (!hasOutput) {
+          throw new IOException("the command printed nothing; it must write the dump to stdout");
+        }
+        isComplete = true;
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    feed.close();
+    process.close();
+  }
+}

@@ -1,0 +1,355 @@
+package skep.cluster.data.backups;
+
+import io.avaje.jsonb.Json;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import skep.base.Backoff;
+import skep.base.Failures;
+import skep.client.BackupCalls.BackupOrder;
+import skep.client.BackupCalls.RepositoryAccess;
+import skep.client.VolumeBackups.BackupSnapshot;
+import skep.cluster.data.backups.Programs.ProgramSite;
+import skep.cluster.data.copier.CopierProgram.ProgramExit;
+import skep.cluster.data.copier.CopierProgram.ProgramLimit;
+import skep.cluster.data.copier.VolumeCopier;
+import skep.cluster.data.copier.VolumeCopier.CopyDirectory;
+import skep.model.Fields;
+import skep.model.ModelJson;
+
+/// One restic repository, with restic 0.12 or later. Methods block; an interrupt cancels them.
+final class Restic {
+  /// The name of a command's output in its snapshot.
+  static final String DUMP_FILE = "dump";
+
+  private static final String OWN_TAG = "skep";
+  private static final String DUMP_TAG = "dump";
+  private static final String VOLUME_TAG = "volume=";
+  private static final String PLAN_TAG = "plan=";
+
+  /// restic takes a lock for stale 30 minutes after its last refresh.
+  private static final Duration LOCK_WAIT = Duration.ofMinutes(35);
+
+  private static final Duration LOCK_POLL_MAX = Duration.ofSeconds(32);
+
+  /// How the back ends say that there is no repository. An unknown S3 key "does not exist" too.
+  private static final String MISSING = "no such file|(file|bucket|specified key) does not exist";
+
+  /// Since 0.18, restic tries for 15 minutes to open a repository, after nearly any error. Its
+  /// first four attempts take less than 10 s.
+  private static final String FOUR_RETRIES = "(.* retrying after .*\n){4}";
+
+  private static final ProgramLimit OPEN_LIMIT =
+      new ProgramLimit(
+          Duration.ofSeconds(22),
+          "(?m)^%s|retrying after .*(%s).*\n".formatted(FOUR_RETRIES, MISSING));
+
+  /// Over SFTP, restic creates 256 directories one by one.
+  private static final ProgramLimit CREATE_LIMIT =
+      new ProgramLimit(Duration.ofMinutes(5), "(?m)^" + FOUR_RETRIES);
+
+  private static final int EXIT_INCOMPLETE = 3;
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss").withZone(ZoneOffset.UTC);
+
+  /// For restic before 0.15, which fills holes. Executables are left out, because a write removes
+  /// their capabilities.
+  private static final String DIG_HOLES =
+      """
+      find . -type f -size +64k ! -perm /111 -exec sh -c 'for file; do
+        time=$(stat -c %.9Y "$file") && fallocate --dig-holes "$file" 2>/dev/null
+        touch -m -d "@$time" "$file" || exit 1
+      done' sh {} +
+      """;
+
+  private final VolumeCopier copier;
+  private final ResticCommands commands;
+  private final String location;
+  private final Consumer<String> steps;
+
+  /// An item of `restic snapshots --json`.
+  ///
+  /// @param summary since restic 0.17
+  @Json
+  record ResticSnapshot(
+      String id, String time, String hostname, List<String> tags, Optional<ResticSummary> summary) {
+    ResticSnapshot {
+      summary = Fields.option(summary);
+      hostname = Fields.text(hostname);
+      tags = Fields.list(tags);
+    }
+  }
+
+  /// The last line of `restic backup --json`.
+  @Json
+  record ResticSummary(
+      @Json.Property("snapshot_id") String snapshot,
+      @Json.Property("total_bytes_processed") long bytes) {
+    ResticSummary {
+      snapshot = Fields.text(snapshot);
+    }
+  }
+
+  /// An item of `restic forget --json`.
+  @Json
+  record ResticGroup(List<ResticSnapshot> remove) {
+    ResticGroup {
+      remove = Fields.list(remove);
+    }
+  }
+
+  /// The output of `restic stats --json`.
+  @Json
+  record ResticStats(@Json.Property("total_size") long bytes) {}
+
+  /// @param steps hears what it is waiting for
+  Restic(VolumeCopier copier, RepositoryAccess access, Consumer<String> steps) {
+    this.copier = copier;
+    this.commands = new ResticCommands(access);
+    this.location = access.repository().location();
+    this.steps = steps;
+  }
+
+  /// Checks that the repository opens, and removes the locks of processes that have died.
+  /// `--remove-all` would let a backup run during somebody's `prune`.
+  ///
+  /// @param mayCreate false once a plan has used it, or backups would fill the mount point of a
+  ///   missing disk and appear to succeed
+  void prepare(boolean mayCreate) throws IOException {
+    var exit = contact();
+    if (exit.code() == 0) {
+      exit = run(copier::run, OutputStream.nullOutputStream(), List.of("unlock"));
+    }
+    if (exit.code() == 0) {
+      return;
+    }
+    if (!isMissing(exit)) {
+      throw failure("open", exit);
+    }
+    if (!mayCreate) {
+      throw new IOException(
+          "repository %s had backups, but cannot be opened now; is its disk mounted? %s"
+              .formatted(location, Programs.reason(exit)));
+    }
+    require("create", limited(List.of("init"), CREATE_LIMIT));
+  }
+
+  /// Finds a wrong address or key within seconds. A directory fails at once anyway.
+  private ProgramExit contact() throws IOException {
+    return commands.access().repository().isDirectory()
+        ? new ProgramExit(0, "")
+        : limited(List.of("cat", "config", "--no-lock"), OPEN_LIMIT);
+  }
+
+  private ProgramExit limited(List<String> words, ProgramLimit limit) throws IOException {
+    return copier.run(
+        commands.of(words).withLimit(limit),
+        InputStream.nullInputStream(),
+        OutputStream.nullOutputStream());
+  }
+
+  /// restic asks its question after any error, also a passing one.
+  private static boolean isMissing(ProgramExit exit) {
+    var text = exit.stderr();
+    return (text.contains("Is there a repository at the following location?")
+            || text.contains("Stat(<config/>)"))
+        && Pattern.compile(MISSING).matcher(text).find();
+  }
+
+  /// Makes a snapshot of everything in `directory`.
+  ///
+  /// @param lastGood present if this snapshot may lack data
+  ResticSummary backUp(
+      CopyDirectory directory, BackupOrder order, Instant takenAt, Optional<String> lastGood)
+      throws IOException {
+    var run = order.run();
+    var words = new ArrayList<>(List.of("backup", "--json", "--quiet", "--tag=" + OWN_TAG));
+    words.add("--host=" + order.swarm());
+    words.add("--time=" + TIME.format(takenAt));
+    run.source().volumes().forEach(name -> words.add("--tag=" + VOLUME_TAG + name));
+    if (!run.plan().command().isEmpty()) {
+      words.add("--tag=" + DUMP_TAG);
+    }
+    // Retention keeps the last snapshot of a day. One on request must not take that place.
+    if (run.hasSchedule()) {
+      words.add("--tag=" + PLAN_TAG + order.volume());
+    }
+    lastGood.ifPresent(id -> words.add("--tag=" + BackupSnapshot.LAST_GOOD_TAG + id));
+    words.add(".");
+    var output = new Programs.BoundedOutput();
+    var exit = whenUnlocked(directory::run, output, words);
+    var summary = summary(output.text());
+    if (exit.code() == EXIT_INCOMPLETE && summary.isPresent()) {
+      var forget = List.of("forget", summary.get().snapshot());
+      require("remove an incomplete snapshot from", whenUnlocked(copier::run, output, forget));
+    }
+    require("back up to", exit);
+    return summary.orElseThrow(() -> new IOException("restic did not report a snapshot"));
+  }
+
+  /// Makes a snapshot like that of a dump, outside any retention.
+  void backUpBytes(String name, String swarm, byte[] bytes) throws IOException {
+    var words = new ArrayList<>(List.of("backup", "--quiet", "--stdin", "--host=" + swarm));
+    words.add("--stdin-filename=" + DUMP_FILE);
+    List.of(OWN_TAG, DUMP_TAG, VOLUME_TAG + name).forEach(tag -> words.add("--tag=" + tag));
+    ProgramSite fed =
+        (program, _, out) -> copier.run(program, new ByteArrayInputStream(bytes), out);
+    require("back up to", whenUnlocked(fed, OutputStream.nullOutputStream(), words));
+  }
+
+  private static Optional<ResticSummary> summary(String output) {
+    return output
+        .lines()
+        .filter(line -> line.contains("\"message_type\":\"summary\""))
+        .map(line -> ModelJson.read(ResticSummary.class, line))
+        .filter(summary -> !summary.snapshot().isEmpty())
+        .findFirst();
+  }
+
+  /// Applies the plan's retention to this swarm's snapshots of the plan.
+  ///
+  /// @param removed hears of the removed snapshots, also if their data cannot be deleted
+  void forget(BackupOrder order, Consumer<BackupSnapshot> removed) throws IOException {
+    var words =
+        new ArrayList<>(List.of("forget", "--prune", "--json", "--quiet", "--group-by=host"));
+    words.add("--host=" + order.swarm());
+    words.add("--tag=" + PLAN_TAG + order.volume());
+    order.run().plan().keep().forEach((rule, count) -> words.add("--keep-" + rule + "=" + count));
+    var output = new Programs.BoundedOutput();
+    var exit = whenUnlocked(copier::run, output, words);
+    var json = output.text().lines().filter(line -> line.startsWith("[{")).findFirst().orElse("[]");
+    for (var group : ModelJson.readList(ResticGroup.class, json)) {
+      group.remove().stream().map(Restic::snapshot).forEach(removed);
+    }
+    require("remove old snapshots from", exit);
+  }
+
+  /// The snapshots that skep made, oldest first. Reading takes no lock, so neither a stale one nor
+  /// read-only credentials prevent a restore.
+  List<BackupSnapshot> snapshots() throws IOException {
+    require("open", contact());
+    var output = new Programs.BoundedOutput();
+    var words = List.of("snapshots", "--json", "--no-lock", "--tag=" + OWN_TAG);
+    require("open", run(copier::run, output, words));
+    var json = output.text().lines().filter(line -> line.startsWith("[")).findFirst().orElse("[]");
+    try {
+      return ModelJson.readList(ResticSnapshot.class, json).stream()
+          .map(Restic::snapshot)
+          .sorted(Comparator.comparing(BackupSnapshot::takenAt))
+          .toList();
+    } catch (IllegalArgumentException | DateTimeParseException e) {
+      throw new IOException("cannot read restic's list of snapshots: " + Failures.message(e), e);
+    }
+  }
+
+  private static BackupSnapshot snapshot(ResticSnapshot found) {
+    return new BackupSnapshot(
+        found.id(),
+        OffsetDateTime.parse(found.time()).toInstant(),
+        found.tags().stream()
+            .filter(tag -> tag.startsWith(VOLUME_TAG))
+            .map(tag -> tag.substring(VOLUME_TAG.length()))
+            .sorted()
+            .toList(),
+        found.tags().contains(DUMP_TAG),
+        found.tags().stream().anyMatch(tag -> tag.startsWith(PLAN_TAG)),
+        found.hostname(),
+        found.summary().map(ResticSummary::bytes),
+        BackupSnapshot.lastGoodOf(found.tags()));
+  }
+
+  /// The snapshot with its size. For one without a summary, restic reads all its directories.
+  BackupSnapshot withSize(BackupSnapshot snapshot) throws IOException {
+    if (snapshot.sizeBytes().isPresent()) {
+      return snapshot;
+    }
+    var output = new Programs.BoundedOutput();
+    require(
+        "read", run(copier::run, output, List.of("stats", "--json", "--no-lock", snapshot.id())));
+    var json =
+        output
+            .text()
+            .lines()
+            .filter(line -> line.startsWith("{"))
+            .findFirst()
+            .orElseThrow(() -> new IOException("restic did not report the snapshot's size"));
+    return snapshot.withSizeBytes(ModelJson.read(ResticStats.class, json).bytes());
+  }
+
+  /// Unpacks a snapshot, and compares the files with it.
+  void restore(String snapshot, CopyDirectory directory) throws IOException {
+    var help = new Programs.BoundedOutput();
+    require("restore from", run(copier::run, help, List.of("help", "restore")));
+    boolean keepsHoles = help.text().contains("--sparse");
+    var words = new ArrayList<>(List.of("restore", snapshot, "--target=.", "--no-lock"));
+    words.addAll(keepsHoles ? List.of("--verify", "--sparse") : List.of("--verify"));
+    // Since 0.17, restic removes attributes that a snapshot lacks, and SELinux refuses that.
+    if (help.text().contains("--exclude-xattr")) {
+      words.add("--exclude-xattr=security.selinux");
+    }
+    var exit = run(directory::run, OutputStream.nullOutputStream(), words);
+    // Early versions exit with 0 after they have skipped a file.
+    if (exit.code() != 0 || exit.stderr().contains("ignoring error")) {
+      throw failure("restore from", exit);
+    }
+    if (!keepsHoles) {
+      Programs.shell(directory::run, DIG_HOLES, InputStream.nullInputStream());
+    }
+  }
+
+  void dump(String snapshot, OutputStream out) throws IOException {
+    var words = List.of("dump", "--no-lock", "--quiet", snapshot, "/" + DUMP_FILE);
+    require("read the dump from", run(copier::run, out, words));
+  }
+
+  private ProgramExit whenUnlocked(ProgramSite runner, OutputStream out, List<String> words)
+      throws IOException {
+    var waited = Duration.ZERO;
+    for (int tries = 0; ; tries++) {
+      var exit = run(runner, out, words);
+      if (exit.code() == 0
+          || !exit.stderr().contains("repository is already locked")
+          || waited.compareTo(LOCK_WAIT) > 0) {
+        return exit;
+      }
+      steps.accept("waiting for a lock of the repository; a stale one ends within 30 minutes");
+      var pause = Backoff.delay(Duration.ofSeconds(1), LOCK_POLL_MAX, tries);
+      try {
+        Thread.sleep(pause);
+      } catch (InterruptedException e) {
+        throw Failures.interrupted("cancelled while the repository was locked");
+      }
+      waited = waited.plus(pause);
+      require("unlock", run(copier::run, OutputStream.nullOutputStream(), List.of("unlock")));
+    }
+  }
+
+  private ProgramExit run(ProgramSite runner, OutputStream out, List<String> words)
+      throws IOException {
+    return runner.run(commands.of(words), InputStream.nullInputStream(), out);
+  }
+
+  private void require(String action, ProgramExit exit) throws IOException {
+    if (exit.code() != 0) {
+      throw failure(action, exit);
+    }
+  }
+
+  private IOException failure(String action, ProgramExit exit) {
+    return new IOException(
+        "cannot %s repository %s: %s".formatted(action, location, Programs.reason(exit)));
+  }
+}

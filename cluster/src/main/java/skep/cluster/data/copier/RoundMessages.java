@@ -1,0 +1,72 @@
+package skep.cluster.data.copier;
+
+import io.avaje.jsonb.Json;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import skep.client.TransferStream;
+import skep.cluster.data.copier.WholeCopy.CopiedVolume;
+import skep.model.Fields;
+import skep.model.ModelJson;
+
+/// What the two ends of a round say. Nodes of different releases exchange these.
+///
+///     sender                                      receiver
+///     RoundOffer                                  TAKES_LISTS, or an empty text
+///     RoundStep with a pass, stamps,
+///       a ChangeList if it is listed, rsync ...   ... rsync, Exit     (repeated)
+///     RoundStep with an instant, records          WholeCopy
+///       or an empty RoundStep                     an empty text
+final class RoundMessages {
+  /// Earlier releases respond to an offer with an empty text, and ignore this one.
+  static final String TAKES_LISTS = "lists";
+
+  private RoundMessages() {}
+
+  /// @param firstUserId of the source's `userns-remap`
+  /// @param entries files and directories of all volumes; 0 from earlier releases
+  @Json
+  record RoundOffer(
+      @Json.Property("Offered") List<CopiedVolume> volumes,
+      @Json.Property("FirstUserID") int firstUserId,
+      @Json.Property("Entries") long entries) {
+    RoundOffer {
+      volumes = Fields.list(volumes);
+    }
+  }
+
+  @Json
+  record RoundStep(
+      @Json.Property("Pass") Optional<VolumePass> pass,
+      @Json.Property("Instant") Optional<Instant> instant) {
+    RoundStep {
+      pass = Fields.option(pass);
+      instant = Fields.option(instant);
+    }
+  }
+
+  @Json
+  record VolumePass(
+      @Json.Property("Volume") String volume,
+      @Json.Property("Capabilities") String capabilities,
+      @Json.Property("Sparse") boolean isSparse,
+      @Json.Property("Listed") boolean isListed) {
+    VolumePass {
+      volume = Fields.text(volume);
+      capabilities = Fields.text(capabilities);
+    }
+  }
+
+  static void write(TransferStream stream, Object message) throws IOException {
+    stream.writeText(ModelJson.write(message));
+  }
+
+  static <T> T read(TransferStream stream, Class<T> type) throws IOException {
+    try {
+      return ModelJson.read(type, stream.readText());
+    } catch (IllegalArgumentException e) {
+      throw new IOException("protocol error: invalid " + type.getSimpleName(), e);
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package skep.cluster.data.copier;
+
+import io.avaje.jsonb.Json;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.regex.Pattern;
+import skep.model.Fields;
+import skep.model.Volume.Marker;
+
+/// The manifest of a complete copy in a node's store.
+///
+/// @param id differs for each round
+/// @param instant the copy has everything that was written before, by the source's clock
+/// @param source id of the node that had the data
+/// @param isSetAside whether it is data that an installed copy replaced, at `instant`
+@Json
+public record WholeCopy(
+    @Json.Property("Name") String name,
+    @Json.Property("ID") String id,
+    @Json.Property("Instant") Instant instant,
+    @Json.Property("Source") String source,
+    @Json.Property("SetAside") boolean isSetAside,
+    @Json.Property("Volumes") List<CopiedVolume> volumes) {
+  /// Names of copies, and of the volumes in them.
+  public static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,254}");
+
+  /// Starts the names of data that was set aside. No round may write to such a name.
+  public static final String SET_ASIDE_PREFIX = "aside-";
+
+  public WholeCopy {
+    name = Fields.need(name, "Name");
+    id = Fields.need(id, "ID");
+    instant = Fields.or(instant, Instant.EPOCH);
+    source = Fields.text(source);
+    volumes = Fields.list(volumes);
+  }
+
+  public long bytes() {
+    return volumes.stream().mapToLong(CopiedVolume::bytes).sum();
+  }
+
+  public List<String> volumeNames() {
+    return volumes.stream().map(CopiedVolume::name).toList();
+  }
+
+  static String requireName(String name) throws IOException {
+    if (!NAME.matcher(name).matches()) {
+      throw new IOException("invalid name of a copy or volume: use letters, digits, _, . and -");
+    }
+    return name;
+  }
+
+  static String requireWritableName(String name) throws IOException {
+    if (requireName(name).startsWith(SET_ASIDE_PREFIX)) {
+      throw new IOException("the name " + name + " is reserved for data that was set aside");
+    }
+    return name;
+  }
+
+  /// @param marker that the volume had at its source
+  /// @param labels of the Docker volume
+  /// @param bytes on disk
+  @Json
+  public record CopiedVolume(
+      @Json.Property("Name") String name,
+      @Json.Property("Marker") Optional<Marker> marker,
+      @Json.Property("Labels") SortedMap<String, String> labels,
+      @Json.Property("Bytes") long bytes) {
+    public CopiedVolume {
+      name = Fields.need(name, "Name");
+      marker = Fields.option(marker);
+      labels = Fields.map(labels);
+    }
+
+    CopiedVolume withBytes(long bytes) {
+      return new CopiedVolume(name, marker, labels, bytes);
+    }
+  }
+}

@@ -1,0 +1,324 @@
+package skep.cluster.delivery;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import skep.base.Failures;
+import skep.client.PushedImages.CopyState;
+import skep.cluster.delivery.ImageRepair.StillDamaged;
+import skep.cluster.engine.EngineImages;
+import skep.cluster.engine.EngineImages.EngineImage;
+import skep.model.PushedImage;
+import skep.oci.ArchiveWriter;
+import skep.oci.ImageArchive;
+import skep.oci.ImageConfig;
+import skep.oci.LayerExchange;
+import skep.text.Sha256;
+
+/// Moves pushed images between this node's engine and a {@link LayerExchange}. Thread-safe; the
+/// caller keeps images and cached files from being removed meanwhile.
+final class ImageStore {
+  /// Below this size, uploading a layer again is faster than exporting an image that has it.
+  private static final long EXPORT_BYTES_MIN = 4 << 20;
+
+  private final EngineImages engine;
+  private final LayerCache cache;
+  private final LayerSizes sizes;
+  private final Map<String, List<String>> layersById = new ConcurrentHashMap<>();
+
+  /// Loads and exports take disk time from running tasks, so one runs at a time.
+  private final Lock copying = new ReentrantLock();
+
+  private final ImageLoader loader;
+  private final ImageRepair repair;
+
+  /// @param pending see {@link ImageLoader}
+  ImageStore(
+      EngineImages engine, LayerCache cache, LayerSizes sizes, Path pending, ImageRepair repair) {
+    this.repair = repair;
+    this.loader = new ImageLoader(engine, pending, copying);
+    this.engine = engine;
+    this.cache = cache;
+    this.sizes = sizes;
+  }
+
+  /// The engine's tags of each pushed image that is on disk, by id.
+  SortedMap<String, List<String>> held() throws IOException {
+    var held = new TreeMap<String, List<String>>();
+    var images = engine.list();
+    var pending = loader.pendingTag();
+    for (var image : images) {
+      for (var tag : image.tags()) {
+        engine
+            .localTags()
+            .idIn(tag)
+            .filter(_ -> !tag.equals(pending))
+            .ifPresent(id -> held.computeIfAbsent(id, _ -> new ArrayList<>()).add(tag));
+      }
+    }
+    return held;
+  }
+
+  /// Whether the engine has an image; if so, containers can be created from it under this name.
+  boolean has(String reference) throws IOException {
+    var tag = engine.localTags().of(reference);
+    if (loader.pendingTag().equals(tag)) {
+      loader.settle(); // first, because the engine may fail to inspect a damaged image
+    }
+    if (engine.find(tag).isPresent()) {
+      if (!loader.pendingTag().equals(tag)) {
+        return true;
+      }
+      loader.settle();
+      return has(reference);
+    }
+    var others = held().get(id(reference));
+    if (others != null) {
+      engine.tag(others.getFirst(), tag);
+    }
+    return others != null;
+  }
+
+  static String id(String reference) throws IOException {
+    return PushedImage.idIn(reference)
+        .orElseThrow(() -> new IOException("not a pushed image: " + reference));
+  }
+
+  /// @param expectedConfig digest; empty: any
+  void receive(
+      String reference,
+      Optional<String> expectedConfig,
+      LayerExchange exchange,
+      Consumer<String> progress)
+      throws IOException {
+    var offer = exchange.readOffer();
+    var config = offer.parsed();
+    if (expectedConfig.filter(digest -> !digest.equals(config.digest())).isPresent()) {
+      throw new IOException("the node sent another image");
+    }
+    boolean isContainerd = engine.isContainerdStore();
+    if (!loader.pendingTag().isEmpty()) {
+      loader.settle(); // or the layers of an interrupted load would count as present
+    }
+    boolean isBaseSound = discardDamagedBase(config.layers()) && !loader.isUnfinished();
+    var local = localImages();
+    var present = isContainerd ? storedBlobs(local) : sharedBase(local, config.layers());
+    var files = new LinkedHashMap<String, Path>();
+    var wanted = new ArrayList<String>();
+    for (int i = 0; i < config.layers().size(); i++) {
+      var layer = config.layers().get(i);
+      if (!present.contains(layer) && !files.containsKey(layer) && !wanted.contains(layer)) {
+        boolean isLarge = i < offer.sizes().size() && offer.sizes().get(i) >= EXPORT_BYTES_MIN;
+        var file = cache.findLayer(layer);
+        (file.isEmpty() && isLarge ? exportLayer(local, layer) : file)
+            .ifPresentOrElse(found -> files.put(layer, found), () -> wanted.add(layer));
+      }
+    }
+    exchange.want(wanted);
+    for (int i = 0; i < wanted.size(); i++) {
+      var text = "copying layer %d of %d from another node".formatted(i + 1, wanted.size());
+      progress.accept(text);
+      var layer =
+          new MegabyteCounter(
+              exchange.nextLayer(), count -> progress.accept("%s: %d MB".formatted(text, count)));
+      files.put(wanted.get(i), cache.putLayer(wanted.get(i), layer));
+    }
+    progress.accept("loading the image");
+    load(reference, config, files, isContainerd);
+    if (isBaseSound) {
+      repair.trust(files.keySet());
+    } else if (repair.discardIfDamaged(engine.localTags().of(reference))) {
+      throw new IOException("the image was loaded onto damaged layers; try again");
+    }
+  }
+
+  /// Checks the pushed images whose layers a load would reuse.
+  ///
+  /// @return false if damaged layers stay in the engine
+  private boolean discardDamagedBase(List<String> layers) throws IOException {
+    for (var image : localImages().entrySet()) {
+      var shared = sharedBase(Map.of(image.getKey(), image.getValue()), layers);
+      if (isPushed(image.getKey()) && !repair.isTrusted(shared)) {
+        try {
+          var _ = repair.discardIfDamaged(image.getKey().id());
+        } catch (StillDamaged e) {
+          return false;
+        } catch (IOException unknown) {
+          // A check that cannot be made must not stop a deploy; the layers stay untrusted.
+          break;
+        }
+      }
+    }
+    return true;
+  }
+
+  private boolean isPushed(EngineImage image) {
+    return image.tags().stream().anyMatch(tag -> engine.localTags().idIn(tag).isPresent());
+  }
+
+  /// Checks the node's copy of an image, and removes a damaged one.
+  ///
+  /// @param isForced whether to read it even if it was read or written since the daemon started
+  CopyState check(String reference, boolean isForced) throws IOException {
+    if (!has(reference)) {
+      return CopyState.MISSING;
+    }
+    var tag = engine.localTags().of(reference);
+    if (!isForced && repair.isTrusted(engine.layers(tag))) {
+      return CopyState.INTACT;
+    }
+    // They are made again from the engine when they are needed.
+    cache.remove(id(reference) + ".json");
+    for (var name : held().getOrDefault(id(reference), List.of())) {
+      cache.remove(exportName(name));
+    }
+    return repair.discardIfDamaged(tag) ? CopyState.DISCARDED : CopyState.INTACT;
+  }
+
+  private void load(
+      String reference, ImageConfig config, Map<String, Path> files, boolean isContainerd)
+      throws IOException {
+    var tag = engine.localTags().of(reference);
+    var known = new HashMap<String, Long>();
+    if (isContainerd) {
+      for (var file : files.entrySet()) {
+        sizes.put(file.getKey(), Files.size(file.getValue()));
+      }
+      for (var layer : config.layers()) {
+        sizes.of(layer).ifPresent(size -> known.put(layer, size));
+      }
+    }
+    loader.load(tag, config, out -> ArchiveWriter.write(out, tag, config, files, known));
+    cache.put(id(reference) + ".json", out -> out.write(config.bytes()));
+  }
+
+  /// The diff ids of each image of the engine.
+  private Map<EngineImage, List<String>> localImages() throws IOException {
+    var images = new LinkedHashMap<EngineImage, List<String>>();
+    for (var image : engine.list()) {
+      var known = layersById.get(image.id());
+      images.put(image, known == null ? engine.layers(image.id()) : known);
+    }
+    layersById.clear();
+    images.forEach((image, layers) -> layersById.put(image.id(), layers));
+    return images;
+  }
+
+  /// The layers that the classic store needs no file for: those at the start of `layers` that some
+  /// image starts with too, unless they occur again above.
+  static Set<String> sharedBase(Map<EngineImage, List<String>> local, List<String> layers) {
+    int longest = 0;
+    for (var other : local.values()) {
+      int same = 0;
+      while (same < Math.min(other.size(), layers.size())
+          && other.get(same).equals(layers.get(same))) {
+        same++;
+      }
+      longest = Math.max(longest, same);
+    }
+    var shared = new HashSet<>(layers.subList(0, longest));
+    layers.subList(longest, layers.size()).forEach(shared::remove);
+    return shared;
+  }
+
+  /// The layers that the containerd store has uncompressed, as an archive names them: those of
+  /// pushed images. It keeps pulled layers under the digests of their compressed form.
+  private Set<String> storedBlobs(Map<EngineImage, List<String>> local) throws IOException {
+    var stored = new HashSet<String>();
+    local.forEach(
+        (image, layers) -> {
+          if (isPushed(image)) {
+            stored.addAll(layers);
+          }
+        });
+    return sizes.knownOf(stored);
+  }
+
+  /// Empty if no image has the layer or the export fails: the sender has it too.
+  private Optional<Path> exportLayer(Map<EngineImage, List<String>> local, String layer) {
+    var owner = local.entrySet().stream().filter(e -> e.getValue().contains(layer)).findFirst();
+    if (owner.isEmpty()) {
+      return Optional.empty();
+    }
+    try (var archive = exported(owner.get().getKey().id())) {
+      return Optional.of(cache.putLayer(layer, archive.layer(layer)));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  void send(String reference, LayerExchange exchange) throws IOException {
+    var id = id(reference);
+    var tags = held().get(id);
+    if (tags == null) {
+      throw new IOException("the node no longer has the image");
+    }
+    var tag = tags.getFirst();
+    for (var layer : exchange.offer(config(id, tag), List.of())) {
+      var file = cache.findLayer(layer);
+      if (file.isPresent()) {
+        try (var in = Files.newInputStream(file.get())) {
+          exchange.sendLayer(in, false, _ -> {});
+        }
+      } else {
+        try (var archive = exported(tag)) {
+          exchange.sendLayer(archive.layer(layer), false, _ -> {});
+        }
+      }
+    }
+  }
+
+  private ImageConfig config(String id, String tag) throws IOException {
+    var file = cache.find(id + ".json");
+    if (file.isPresent()) {
+      return ImageConfig.parse(Files.readAllBytes(file.get()));
+    }
+    try (var archive = exported(tag)) {
+      return archive.images().getFirst().config();
+    }
+  }
+
+  private static String exportName(String image) {
+    return Sha256.digits(image) + ".tar";
+  }
+
+  private ImageArchive exported(String image) throws IOException {
+    var name = exportName(image);
+    var file = cache.find(name);
+    if (file.isEmpty()) {
+      lock(copying);
+      try {
+        file = cache.find(name);
+        if (file.isEmpty()) {
+          file = Optional.of(cache.put(name, out -> engine.save(image, out)));
+        }
+      } finally {
+        copying.unlock();
+      }
+    }
+    return ImageArchive.open(file.get());
+  }
+
+  static void lock(Lock lock) throws InterruptedIOException {
+    try {
+      lock.lockInterruptibly();
+    } catch (InterruptedException e) {
+      throw Failures.interrupted("the node's daemon is stopping");
+    }
+  }
+}

@@ -1,0 +1,660 @@
+package skep.cluster.engine.embedded;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import skep.base.Failures;
+import skep.cluster.engine.Engine;
+import skep.cluster.engine.Engine.EngineException;
+import skep.cluster.engine.Engine.EngineListener;
+import skep.cluster.engine.EngineImages;
+import skep.cluster.engine.EngineVolumes;
+import skep.cluster.engine.LogOwner;
+import skep.cluster.engine.MemoryVolumes;
+import skep.cluster.engine.QueueFeed;
+import skep.cluster.engine.TaskContainer;
+import skep.cluster.engine.TaskContainer.Health;
+import skep.cluster.engine.TaskContainer.Phase;
+import skep.cluster.engine.TaskMounts;
+import skep.cluster.engine.TaskNetworks;
+import skep.cluster.engine.TaskStreams;
+import skep.cluster.engine.TaskStreams.ContainerUsage;
+import skep.cluster.engine.TaskStreams.EngineFeed;
+import skep.cluster.engine.TaskStreams.ExecEvent;
+import skep.cluster.engine.TaskStreams.ExecProcess;
+import skep.cluster.engine.TaskStreams.ExecRequest;
+import skep.cluster.engine.TaskStreams.LogPiece;
+import skep.cluster.engine.TaskStreams.LogRequest;
+import skep.cluster.engine.embedded.EmbeddedOverlay.Printed;
+import skep.cluster.overlay.Overlay;
+import skep.core.overlay.plan.BridgeNetwork;
+import skep.model.NodeDescription;
+import skep.model.NodeDescription.EngineDescription;
+import skep.model.NodeDescription.Platform;
+import skep.model.NodeDescription.Plugin;
+import skep.model.NodeDescription.Resources;
+import skep.model.NodeVolumes.VolumeCopy;
+import skep.model.PortConfig;
+import skep.model.PushedImage;
+import skep.model.Task;
+
+/// An engine without Docker: each task is a small HTTP server on a free port of 127.0.0.1 that
+/// answers with its name. An image whose name contains `missing` or `nosuch` cannot be pulled; one
+/// with `crash` exits with code 1 after a second, and `hello-world` with code 0. A health check
+/// whose last word is `false` fails; others are ignored. All containers end with the process.
+public final class EmbeddedEngine implements Engine, AutoCloseable {
+  private static final Duration END_AFTER = Duration.ofSeconds(1);
+  private static final int ID_BYTES = 32;
+
+  /// The exit code that Docker gives the containers of a host that lost its power.
+  private static final int LOST_WITH_HOST = 255;
+
+  private final TreeMap<String, BridgeNetwork> networks = new TreeMap<>();
+
+  /// By container id.
+  private final TreeMap<String, TaskNetworks> attached = new TreeMap<>();
+
+  /// Of the containers that were renamed, by id.
+  private final TreeMap<String, String> names = new TreeMap<>();
+
+  private final String node;
+  private final String version;
+
+  /// Ports of the running containers of all simulated nodes, by task id.
+  private final Map<String, Integer> ports;
+
+  private final EmbeddedOverlay overlay;
+  private final EmbeddedImages images;
+  private final MemoryVolumes volumes;
+  private final SortedMap<String, VolumeCopy> disk;
+
+  /// The containers as {@link #close} left them. Guarded by `containers`.
+  private final List<EmbeddedContainer> stopped = new ArrayList<>();
+
+  private final Random random = new Random();
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final List<EngineListener> listeners = new CopyOnWriteArrayList<>();
+
+  /// By id; guarded by itself.
+  private final Map<String, EmbeddedContainer> containers = new TreeMap<>();
+
+  /// @param node hostname of the simulated node
+  /// @param version of skep
+  public EmbeddedEngine(String node, String version) {
+    this(node, version, new ConcurrentHashMap<>());
+  }
+
+  /// @param ports shared by the engines whose containers reach each other in overlay networks
+  public EmbeddedEngine(String node, String version, Map<String, Integer> ports) {
+    this(node, version, ports, new TreeMap<>());
+  }
+
+  private EmbeddedEngine(
+      String node, String version, Map<String, Integer> ports, SortedMap<String, VolumeCopy> disk) {
+    this.disk = disk;
+    this.volumes = new MemoryVolumes(new VolumeHost(), disk, Optional.of(node));
+    this.node = node;
+    this.version = version;
+    this.ports = ports;
+    this.images = new EmbeddedImages(node);
+    this.overlay = new EmbeddedOverlay(ports);
+  }
+
+  /// The overlay networks of this engine's containers.
+  public Overlay overlay() {
+    return overlay;
+  }
+
+  /// Ends all containers without calling listeners.
+  @Override
+  public void close() {
+    synchronized (containers) {
+      for (var container : containers.values()) {
+        container.server().ifPresent(server -> server.stop(0));
+        ports.remove(container.task().id());
+        container.log().end();
+        stopped.add(
+            container.phase() == Phase.RUNNING
+                ? container.exited(LOST_WITH_HOST, Instant.now())
+                : container);
+      }
+      containers.clear();
+    }
+    threads.shutdownNow();
+    images.close();
+  }
+
+  /// The engine of the same node after a restart: it has the volumes, and the containers have
+  /// exited. This engine must be closed.
+  public EmbeddedEngine restarted() {
+    var next = new EmbeddedEngine(node, version, ports, disk);
+    synchronized (containers) {
+      stopped.forEach(container -> next.containers.put(container.id(), container));
+    }
+    return next;
+  }
+
+  @Override
+  public Optional<EngineImages> images() {
+    return Optional.of(images);
+  }
+
+  @Override
+  public CompletableFuture<NodeDescription> describe() {
+    var runtime = Runtime.getRuntime();
+    return CompletableFuture.completedFuture(
+        new NodeDescription(
+            node,
+            new Platform(System.getProperty("os.arch", "").replace("amd64", "x86_64"), "linux"),
+            new Resources(runtime.availableProcessors() * 1_000_000_000L, runtime.maxMemory()),
+            new EngineDescription(
+                "embedded-" + version, new TreeMap<>(), List.of(new Plugin("Network", "host"))),
+            Optional.empty()));
+  }
+
+  @Override
+  public CompletableFuture<List<TaskContainer>> containers() {
+    return locked(() -> containers.values().stream().map(this::seen).toList());
+  }
+
+  private TaskContainer seen(EmbeddedContainer container) {
+    return container.seen().withName(Optional.ofNullable(names.get(container.id())));
+  }
+
+  @Override
+  public CompletableFuture<Void> pull(Task task, Consumer<String> progress) {
+    var image = task.spec().containerSpec().image();
+    if (PushedImage.idIn(image).isPresent() && images.supply().isPresent()) {
+      return images.supply().get().provide(image, progress);
+    }
+    if (image.contains("missing") || image.contains("nosuch")) {
+      return CompletableFuture.failedFuture(
+          EngineException.refused(
+              "manifest for %s not found: manifest unknown: manifest unknown".formatted(image)));
+    }
+    progress.accept("downloading 0.0 of 0 MB");
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public CompletableFuture<TaskContainer> create(Task task, TaskNetworks given) {
+    return locked(
+        () -> {
+          var made =
+              containers.values().stream()
+                  .filter(container -> container.task().id().equals(task.id()))
+                  .findFirst();
+          if (made.isPresent()) {
+            return seen(made.get());
+          }
+          var bytes = new byte[ID_BYTES];
+          random.nextBytes(bytes);
+          var id = HexFormat.of().formatHex(bytes);
+          containers.put(
+              id,
+              new EmbeddedContainer(
+                  id, task, Phase.CREATED, 0, Instant.now(), Optional.empty(), new EmbeddedLog()));
+          attached.put(id, given);
+          mounts(task).volumes().forEach(volumes::create);
+          return TaskContainer.created(id, task.id());
+        });
+  }
+
+  @Override
+  public EngineVolumes volumes() {
+    return volumes;
+  }
+
+  private final class VolumeHost implements MemoryVolumes.Host {
+    @Override
+    public <T> CompletableFuture<T> call(Supplier<T> effect) {
+      return locked(effect);
+    }
+
+    @Override
+    public boolean isInUse(String name) {
+      return containers.values().stream()
+          .anyMatch(
+              container ->
+                  container.phase() == Phase.RUNNING
+                      && mounts(container.task()).volumes().containsKey(name));
+    }
+  }
+
+  @Override
+  public CompletableFuture<List<BridgeNetwork>> networks() {
+    return locked(() -> List.copyOf(networks.values()));
+  }
+
+  @Override
+  public CompletableFuture<Void> createNetwork(BridgeNetwork network) {
+    return locked(
+        () -> {
+          networks.putIfAbsent(network.networkId(), network);
+          return null;
+        });
+  }
+
+  @Override
+  public CompletableFuture<Void> removeNetwork(BridgeNetwork network) {
+    return locked(
+        () -> {
+          attached.keySet().retainAll(containers.keySet());
+          boolean isUsed =
+              containers.values().stream()
+                  .filter(container -> container.phase() == Phase.RUNNING)
+                  .flatMap(
+                      container ->
+                          attached
+                              .getOrDefault(container.id(), TaskNetworks.NONE)
+                              .attachments()
+                              .stream())
+                  .anyMatch(place -> place.network().equals(network.name()));
+          if (isUsed) {
+            throw EngineException.refused(
+                "network %s has active endpoints".formatted(network.name()));
+          }
+          networks.remove(network.networkId());
+          return null;
+        });
+  }
+
+  @Override
+  public CompletableFuture<Void> start(String containerId) {
+    return change(
+        containerId,
+        container -> {
+          if (container.phase() == Phase.RUNNING) {
+            return container;
+          }
+          var image = container.task().spec().containerSpec().image();
+          if (image.contains("crash")) {
+            endLater(containerId, 1);
+          } else if (image.startsWith("hello-world")) {
+            endLater(containerId, 0);
+          }
+          var server = serve(container);
+          ports.put(container.task().id(), server.getAddress().getPort());
+          return container.running(server, Instant.now());
+        });
+  }
+
+  private TaskMounts mounts(Task task) {
+    return TaskMounts.of(task, NodeDescription.UNKNOWN.withHostname(node));
+  }
+
+  private void endLater(String containerId, int exitCode) {
+    var later =
+        CompletableFuture.delayedExecutor(END_AFTER.toMillis(), TimeUnit.MILLISECONDS, threads);
+    later.execute(
+        () -> {
+          var _ = end(containerId, exitCode);
+        });
+  }
+
+  private HttpServer serve(EmbeddedContainer container) {
+    var text =
+        "this is %s (%s) on %s\n".formatted(container.hostname(), container.task().name(), node);
+    try {
+      var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+      var server = HttpServer.create(address, 0);
+      server.setExecutor(threads);
+      var log = container.log();
+      server.createContext("/", exchange -> answer(exchange, text, log));
+      server.start();
+      log.begin();
+      log.write(
+          false,
+          "%s listens on port %d of %s"
+              .formatted(container.task().name(), server.getAddress().getPort(), node));
+      return server;
+    } catch (IOException e) {
+      throw EngineException.refused("cannot listen: " + Failures.message(e));
+    }
+  }
+
+  private static void answer(HttpExchange exchange, String text, EmbeddedLog log)
+      throws IOException {
+    long start = System.nanoTime();
+    try (exchange) {
+      var body = text.getBytes(StandardCharsets.UTF_8);
+      exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
+      exchange.sendResponseHeaders(200, body.length);
+      exchange.getResponseBody().write(body);
+      var request = exchange.getRequestMethod() + " " + exchange.getRequestURI();
+      log.write(false, request + " 200");
+      log.answered(System.nanoTime() - start, request.length(), body.length);
+    }
+  }
+
+  @Override
+  public CompletableFuture<Void> stop(String containerId, Duration grace) {
+    return end(containerId, 0);
+  }
+
+  /// Ends the container's process, if it is running.
+  public CompletableFuture<Void> end(String containerId, int exitCode) {
+    return change(
+        containerId,
+        container -> {
+          if (container.phase() != Phase.RUNNING) {
+            return container;
+          }
+          container.server().ifPresent(server -> server.stop(0));
+          ports.remove(container.task().id());
+          container.log().write(exitCode != 0, "exits with code " + exitCode);
+          container.log().end();
+          return container.exited(exitCode, Instant.now());
+        });
+  }
+
+  @Override
+  public CompletableFuture<Void> rename(String containerId, Optional<String> name) {
+    return locked(
+        () -> {
+          var id = need(containerId).id();
+          if (name.filter(names::containsValue).isPresent() && !name.get().equals(names.get(id))) {
+            throw EngineException.refused("the container name " + name.get() + " is in use");
+          }
+          name.ifPresentOrElse(given -> names.put(id, given), () -> names.remove(id));
+          return null;
+        });
+  }
+
+  @Override
+  public CompletableFuture<Void> remove(String containerId) {
+    return locked(
+        () -> {
+          names.remove(containerId);
+          var gone = Optional.ofNullable(containers.remove(containerId));
+          gone.flatMap(EmbeddedContainer::server).ifPresent(server -> server.stop(0));
+          gone.ifPresent(container -> container.log().end());
+          gone.ifPresent(container -> ports.remove(container.task().id()));
+          gone.ifPresent(container -> changed(container.task().id()));
+          return null;
+        });
+  }
+
+  @Override
+  public CompletableFuture<TaskContainer> inspect(String containerId) {
+    return locked(() -> seen(need(containerId)));
+  }
+
+  @Override
+  public TaskStreams streams() {
+    return new Inside();
+  }
+
+  /// Logs, commands and usage of the simulated containers.
+  private final class Inside implements TaskStreams {
+    @Override
+    public CompletableFuture<EngineFeed<LogPiece>> logs(String taskId, LogRequest request) {
+      return locked(() -> containerOf(taskId).log().follow(request));
+    }
+
+    @Override
+    public CompletableFuture<ExecProcess> exec(String taskId, ExecRequest request) {
+      return locked(
+          () -> {
+            var container = containerOf(taskId);
+            if (container.phase() != Phase.RUNNING) {
+              throw EngineException.refused("container " + container.id() + " is not running");
+            }
+            return new EmbeddedExec(request, container.hostname(), inNetworks(container.task()));
+          });
+    }
+
+    @Override
+    public CompletableFuture<List<ContainerUsage>> usage() {
+      return locked(
+          () ->
+              containers.values().stream()
+                  .filter(container -> container.phase() == Phase.RUNNING)
+                  .map(container -> container.log().usage(container.task().id()))
+                  .toList());
+    }
+
+    /// Programs that may wait for a response run on a thread of their own.
+    private Function<List<String>, CompletableFuture<Printed>> inNetworks(Task task) {
+      return words -> CompletableFuture.supplyAsync(() -> overlay.run(task, words), threads);
+    }
+
+    private EmbeddedContainer containerOf(String taskId) {
+      return containers.values().stream()
+          .filter(container -> container.task().id().equals(taskId))
+          .findFirst()
+          .orElseThrow(() -> EngineException.notFound("task " + taskId + " has no container here"));
+    }
+  }
+
+  @Override
+  public AutoCloseable watch(EngineListener listener) {
+    listeners.add(listener);
+    return () -> listeners.remove(listener);
+  }
+
+  private CompletableFuture<Void> change(
+      String containerId, UnaryOperator<EmbeddedContainer> change) {
+    return locked(
+        () -> {
+          var before = need(containerId);
+          var after = change.apply(before);
+          containers.put(containerId, after);
+          if (!after.equals(before)) {
+            changed(after.task().id());
+          }
+          return null;
+        });
+  }
+
+  private EmbeddedContainer need(String containerId) {
+    return Optional.ofNullable(containers.get(containerId))
+        .orElseThrow(() -> EngineException.notFound("No such container: " + containerId));
+  }
+
+  private void changed(String taskId) {
+    if (!threads.isShutdown()) {
+      listeners.forEach(listener -> threads.execute(() -> listener.changed(taskId)));
+    }
+  }
+
+  private <T> CompletableFuture<T> locked(Supplier<T> call) {
+    synchronized (containers) {
+      try {
+        return CompletableFuture.completedFuture(call.get());
+      } catch (EngineException refused) {
+        return CompletableFuture.failedFuture(refused);
+      }
+    }
+  }
+
+  /// A simulated container. Immutable, except for its server.
+  ///
+  /// @param server empty when the container is not running
+  /// @param log the same for all states of the container
+  record EmbeddedContainer(
+      String id,
+      Task task,
+      Phase phase,
+      int exitCode,
+      Instant changedAt,
+      Optional<HttpServer> server,
+      EmbeddedLog log) {
+
+    /// As Docker sets it: the requested hostname, or the short container id.
+    String hostname() {
+      var asked = task.spec().containerSpec().hostname();
+      return asked.isEmpty() ? id.substring(0, 12) : asked;
+    }
+
+    EmbeddedContainer running(HttpServer answering, Instant now) {
+      return new EmbeddedContainer(id, task, Phase.RUNNING, 0, now, Optional.of(answering), log);
+    }
+
+    EmbeddedContainer exited(int code, Instant now) {
+      return new EmbeddedContainer(id, task, Phase.EXITED, code, now, Optional.empty(), log);
+    }
+
+    /// All ports of the service lead to the one server; without ports, port 80 does.
+    TaskContainer seen() {
+      var ports = new ArrayList<PortConfig>();
+      if (server.isPresent()) {
+        int given = server.get().getAddress().getPort();
+        for (var asked : task.endpoint().ports()) {
+          ports.add(
+              PortConfig.of(asked.protocol(), asked.targetPort(), given, asked.publishMode()));
+        }
+        if (ports.isEmpty()) {
+          ports.add(PortConfig.of("tcp", 80, given, "host"));
+        }
+      }
+      int pid = phase == Phase.RUNNING ? Math.toIntExact(ProcessHandle.current().pid()) : 0;
+      boolean isFailing =
+          phase == Phase.RUNNING
+              && task.spec().containerSpec().healthcheck().stream()
+                  .anyMatch(
+                      check -> !check.test().isEmpty() && check.test().getLast().equals("false"));
+      return TaskContainer.created(id, task.id())
+          .withOwner(
+              new LogOwner(
+                  task.id(),
+                  task.name(),
+                  task.serviceId(),
+                  task.serviceName(),
+                  task.stack(),
+                  false))
+          .withPhase(phase)
+          .withHealth(isFailing ? Health.UNHEALTHY : Health.NONE)
+          .withFailedCheck(isFailing ? "health check exited with 1" : "")
+          .withPid(pid)
+          .withExitCode(exitCode)
+          .withChangedAt(changedAt)
+          .withPorts(List.copyOf(ports))
+          .withWritten(TaskMounts.of(task, NodeDescription.UNKNOWN).written());
+    }
+  }
+
+  /// A simulated command: `echo`, `hostname`, `cat`, `size` (of the terminal), `exit`, and those of
+  /// [EmbeddedOverlay#run].
+  static final class EmbeddedExec implements ExecProcess {
+    private static final int EVENTS_WAITING_MAX = 1_000;
+
+    private final QueueFeed<ExecEvent> events = new QueueFeed<>(EVENTS_WAITING_MAX, () -> {});
+    private final ExecRequest request;
+    private final String hostname;
+    private final Function<List<String>, CompletableFuture<Printed>> others;
+    private boolean isReading;
+
+    EmbeddedExec(
+        ExecRequest request,
+        String hostname,
+        Function<List<String>, CompletableFuture<Printed>> others) {
+      this.request = request;
+      this.hostname = hostname;
+      this.others = others;
+    }
+
+    @Override
+    public synchronized void start() {
+      var words = request.command();
+      var rest = String.join(" ", words.subList(1, words.size()));
+      switch (words.getFirst()) {
+        case "echo" -> end(rest + "\n", false, 0);
+        case "hostname" -> end(hostname + "\n", false, 0);
+        case "exit" -> end("", false, rest.isEmpty() ? 0 : Integer.parseInt(rest));
+        case "cat", "size" -> {
+          isReading = request.hasInput();
+          if (!isReading) {
+            end("", false, 0);
+          }
+        }
+        default -> {
+          var _ =
+              others
+                  .apply(words)
+                  .thenAccept(
+                      printed -> end(printed.text(), printed.isError(), printed.exitCode()));
+        }
+      }
+    }
+
+    private void end(String text, boolean isError, int code) {
+      if (!text.isEmpty()) {
+        output(text.getBytes(UTF_8), isError);
+      }
+      put(new ExecEvent.Exited(code));
+      events.end();
+    }
+
+    private void output(byte[] bytes, boolean isError) {
+      put(new ExecEvent.Output(isError && !request.isTty(), bytes));
+    }
+
+    private void put(ExecEvent event) {
+      try {
+        events.put(event);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+
+    @Override
+    public EngineFeed<ExecEvent> events() {
+      return events;
+    }
+
+    @Override
+    public synchronized void write(byte[] bytes) {
+      if (!isReading) {
+        throw EngineException.refused("the command takes no input any more");
+      }
+      output(bytes, false);
+    }
+
+    @Override
+    public synchronized void closeInput() {
+      if (isReading) {
+        isReading = false;
+        end("", false, 0);
+      }
+    }
+
+    @Override
+    public void resize(int rows, int columns) {
+      if (request.command().getFirst().equals("size")) {
+        output("%dx%d\n".formatted(columns, rows).getBytes(UTF_8), false);
+      }
+    }
+
+    @Override
+    public synchronized void close() {
+      closeInput();
+      events.close();
+    }
+  }
+}

@@ -1,0 +1,221 @@
+package skep.cluster.node;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import skep.client.ManagerReport.Survey;
+import skep.client.SwarmRequests.InitRequest;
+import skep.client.SwarmRequests.Recovered;
+import skep.client.SwarmRequests.RestoreRequest;
+import skep.cluster.api.NodeControl.RecoveryControl;
+import skep.cluster.ca.RandomIds;
+import skep.cluster.node.Membership.Parts;
+import skep.cluster.node.address.Addresses;
+import skep.cluster.node.address.HostPort;
+import skep.cluster.node.join.Restoring;
+import skep.cluster.node.manager.ManagerRuntime;
+import skep.cluster.node.manager.Surveyor;
+import skep.cluster.node.manager.SwarmAdmission;
+import skep.cluster.node.manager.SwarmBackups;
+import skep.cluster.node.state.ReplayedState;
+import skep.cluster.node.state.SavedNode;
+import skep.cluster.node.state.StateDirectory;
+import skep.cluster.raft.RaftLog;
+import skep.core.requests.ControlException;
+import skep.core.requests.ControlException.Kind;
+import skep.core.requests.NewEpoch;
+import skep.core.store.StoreCodec;
+import skep.model.Backup;
+import skep.model.Epoch;
+
+/// The ways out of a lost majority. A new epoch of the swarm begins in one place: offline, on the
+/// log of a manager that is stopped for it, in one forced write: the new epoch, the rows of the
+/// other managers, and the members: this one alone. Containers are not touched.
+///
+/// What stops or starts this node's parts runs on its own thread ({@link NodeThread}).
+final class Recovery implements RecoveryControl {
+  private static final System.Logger LOG = System.getLogger(Recovery.class.getName());
+
+  private final StateDirectory directory;
+  private final NodeThread thread;
+  private final Membership member;
+  private final InstantSource clock = InstantSource.system();
+
+  Recovery(StateDirectory directory, NodeThread thread, Membership member) {
+    this.directory = directory;
+    this.thread = thread;
+    this.member = member;
+  }
+
+  /// Docker's `init --force-new-cluster`. On the node's own thread.
+  ///
+  /// @throws ControlException when there is nothing to force
+  Recovered forceNewCluster(InitRequest request) throws IOException {
+    var running = running();
+    var group = manager(running).group();
+    if (group.hasQuorum() && group.quorum().voters() > 1) {
+      throw ControlException.rpc(
+          Kind.PRECONDITION,
+          "%d of %d managers answer and %s leads: there is no need to force a new cluster"
+              .formatted(
+                  group.quorum().reachable(),
+                  group.quorum().voters(),
+                  group.leader().orElse("one of them")));
+    }
+    if (request.dataPathPort() != 0 || !request.dataPathAddr().isEmpty()) {
+      throw ControlException.invalid(
+          "the data path of a swarm cannot be changed by --force-new-cluster");
+    }
+    var saved = running.saved();
+    var advertise =
+        request.advertiseAddr().isEmpty()
+            ? saved.advertiseAddress()
+            : Addresses.ofThisHost().advertise(request.advertiseAddr(), saved.listenAddress());
+    return beginNewEpoch(running, advertise);
+  }
+
+  @Override
+  public CompletableFuture<Survey> survey() {
+    return thread.run(this::running).thenCompose(running -> surveyor(running).survey());
+  }
+
+  private static Surveyor surveyor(Parts running) {
+    return new Surveyor(manager(running));
+  }
+
+  @Override
+  public CompletableFuture<Recovered> recover(boolean evenIfBehind) {
+    return survey()
+        .thenCompose(
+            survey -> {
+              Surveyor.refuseRecovery(survey, evenIfBehind);
+              return thread.run(
+                  () -> {
+                    var running = running();
+                    return beginNewEpoch(running, running.saved().advertiseAddress());
+                  });
+            });
+  }
+
+  @Override
+  public CompletableFuture<Backup> backup() {
+    return thread
+        .run(this::running)
+        .thenCompose(running -> SwarmBackups.of(manager(running), clock.instant()));
+  }
+
+  @Override
+  public CompletableFuture<Recovered> restore(RestoreRequest request) {
+    return thread.run(
+        () -> {
+          member.requireOutside();
+          var restoring = Restoring.of(request, Addresses.ofThisHost(), clock);
+          member.begin(
+              restoring.identity(),
+              restoring.saved(),
+              restoring.epoch(),
+              () -> {
+                try (var log = openLog()) {
+                  log.found(
+                      restoring.saved().raftId(),
+                      restoring.epoch(),
+                      StoreCodec.snapshot(restoring.state()));
+                }
+              });
+          member.finish();
+          tell(restoring.oldManagers());
+          return new Recovered(restoring.identity().nodeId(), restoring.epoch(), "");
+        });
+  }
+
+  /// A manager's parts, if this node has them.
+  private Parts running() {
+    if (member.isOutdated()) {
+      throw ControlException.rpc(Kind.PRECONDITION, "this manager is outdated; see \"skep info\"");
+    }
+    var running =
+        member
+            .parts()
+            .orElseThrow(
+                () ->
+                    new ControlException(
+                        Kind.NOT_IN_SWARM,
+                        "this host has no state of a swarm: run this on one of the swarm's managers"));
+    if (running.manager().isEmpty()) {
+      throw new ControlException(
+          Kind.NOT_IN_SWARM, "this node is a worker: run this on one of the swarm's managers");
+    }
+    return running;
+  }
+
+  private static ManagerRuntime manager(Parts running) {
+    return running.manager().orElseThrow();
+  }
+
+  private Recovered beginNewEpoch(Parts running, HostPort advertise) throws IOException {
+    var others = manager(running).reports().addresses().values();
+    var identity = running.identity();
+    var raftId = running.raftId();
+    member.stop();
+    var saved = running.saved();
+    try {
+      var kept = directory.copy(clock.instant());
+      LOG.log(Level.WARNING, "a new epoch of the swarm begins with this manager alone; {0}", kept);
+      Epoch epoch;
+      try (var log = openLog()) {
+        epoch = log.epoch().next(new RandomIds(new SecureRandom()).get());
+        rewrite(log, running, epoch, advertise);
+      }
+      member.epochs().saw(epoch);
+      saved =
+          SavedNode.alone(saved.listen(), advertise, raftId, saved.founders())
+              .withDataPath(saved.dataPath());
+      saved.save(directory.path());
+      member.start(identity, saved);
+      member.awaitActive();
+      tell(others);
+      return new Recovered(identity.nodeId(), epoch, kept.toString());
+    } finally {
+      if (member.parts().isEmpty()) {
+        member.start(identity, saved);
+      }
+    }
+  }
+
+  private void rewrite(RaftLog log, Parts self, Epoch epoch, HostPort advertise)
+      throws IOException {
+    var replayed = new ReplayedState();
+    log.replay(replayed);
+    var row =
+        NewEpoch.remaining(replayed.state(), self.identity().nodeId())
+            .withManagerStatus(Optional.of(SwarmAdmission.managerStatus(self.raftId(), advertise)));
+    var batch = NewEpoch.afterLostQuorum(replayed.state(), row, InstantSource.system().instant());
+    if (isDamaged()) {
+      log.repair();
+    }
+    log.forceNewCluster(self.raftId(), epoch, List.of(StoreCodec.encode(batch)));
+  }
+
+  private RaftLog openLog() throws IOException {
+    var disk = directory.logStorage(member.keys());
+    return isDamaged() ? RaftLog.readable(disk) : RaftLog.open(disk);
+  }
+
+  private boolean isDamaged() {
+    return member.hasLostLog();
+  }
+
+  /// Managers that live find out by themselves, but need not wait for it.
+  private void tell(Collection<String> addresses) {
+    var reports = manager(member.parts().orElseThrow()).reports();
+    addresses.forEach(
+        address -> {
+          var _ = reports.ask(address);
+        });
+  }
+}

@@ -1,0 +1,459 @@
+package skep.cluster.node.process;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import skep.base.AtomicFile;
+import skep.cluster.agent.Ingress;
+import skep.cluster.firewall.linux.HostFirewall;
+import skep.cluster.ingress.nft.AcceleratedDataPath;
+import skep.cluster.ingress.nft.GatewayMask;
+import skep.cluster.ingress.nft.TaskPortGuard;
+import skep.cluster.loop.EventLoop;
+import skep.cluster.loop.LatestValue;
+import skep.cluster.loop.ThreadLoop;
+import skep.cluster.seal.DataKeys;
+import skep.core.firewall.FirewallState;
+import skep.ingress.DataPath;
+import skep.ingress.DataPath.DataPathSettings;
+import skep.ingress.DataPath.PortProblem;
+import skep.ingress.DataPath.PortTraffic;
+import skep.ingress.RequestSource;
+import skep.ingress.control.ProxyRequest.WebCertificates;
+import skep.ingress.jdktls.JdkTls;
+import skep.ingress.portable.PortableDataPath;
+import skep.ingress.table.CanaryReport;
+import skep.ingress.table.IngressFacts.BlockedSource;
+import skep.ingress.table.IngressFacts.PortCounters;
+import skep.ingress.table.IngressFacts.PortCounters.BackendCounters;
+import skep.ingress.table.IngressFacts.PortFault;
+import skep.ingress.table.IngressFacts.RouteCounters;
+import skep.ingress.table.IngressTable;
+import skep.ingress.table.TaskSocket;
+import skep.ingress.tls.HostCertificates;
+import skep.model.Certificate;
+import skep.model.Feature;
+import skep.model.ModelJson;
+
+/// This node's ingress: the proxy process with the host's firewall rules around it, or, in the demo
+/// and on other systems than Linux, a portable data path in this process.
+///
+/// The last table is kept in a file: a node that is started while the swarm has no leader answers
+/// the ports that it answered before.
+public final class IngressRuntime implements Ingress, AutoCloseable {
+  /// In the state directory.
+  public static final String FILE = "ingress.json";
+
+  private static final System.Logger LOG = System.getLogger(IngressRuntime.class.getName());
+
+  /// What the ports of a saved table may need, the oldest first.
+  private static final List<Feature> KEPT_FEATURES =
+      List.of(Feature.NONE, Feature.HOST_IPS, Feature.ADDRESS_FAMILIES);
+
+  private static final Duration GUARD_PERIOD = Duration.ofSeconds(5);
+
+  private final DataPathSettings settings;
+  private final Optional<Path> kept;
+
+  /// Completes with why the loop has ended, whenever the owner begins to listen.
+  private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
+
+  private final ThreadLoop loop = new ThreadLoop("skep-ingress", bug -> failed.complete(bug));
+  private volatile Optional<DataPath> path = Optional.empty();
+
+  private volatile List<BlockedSource> blockedSources = List.of();
+
+  /// Empty: the data path is in this process.
+  private final Optional<RemoteDataPath> proxy;
+
+  private final Optional<RemoteRequestLog> proxyLog;
+  private volatile boolean hasProxyChanged;
+
+  private volatile Optional<DataKeys> dataKeys = Optional.empty();
+
+  private final Optional<HostFirewall> firewall;
+
+  /// The firewall's state when the last table was served.
+  private volatile FirewallState servedFirewall = FirewallState.NONE;
+
+  private volatile IngressTable served = IngressTable.EMPTY;
+
+  // On the loop only.
+  private final TaskPortGuard guard = new TaskPortGuard();
+  private final GatewayMask mask = new GatewayMask(loop);
+  private Guard guarded = new Guard(new TreeSet<>(), new TreeSet<>());
+  private Optional<String> guardProblem = Optional.empty();
+  private Optional<EventLoop.Timer> guardTimer = Optional.empty();
+  private boolean isBegun;
+
+  // Both change with each task that starts, and each change that is applied runs `nft`.
+  private final LatestValue<Guard> wantedGuard = new LatestValue<>(loop, this::takeGuard);
+  private final LatestValue<List<TaskSocket>> wantedMask = new LatestValue<>(loop, mask::apply);
+
+  private IngressRuntime(String nodeId, Optional<ProxyProcess> process, Optional<Path> kept) {
+    this.settings =
+        DataPathSettings.of(nodeId, loop::fail).withCertificates(new HostCertificates(JdkTls::new));
+    this.kept = kept;
+    this.proxy = process.map(found -> new RemoteDataPath(found, nodeId, loop, this::proxyLost));
+    this.proxyLog = process.map(RemoteRequestLog::new);
+    this.firewall = process.map(_ -> HostFirewall.start(loop::fail));
+  }
+
+  /// @param process empty on other systems than Linux
+  /// @param kept where the last table is kept, the agent's own
+  public static IngressRuntime onThisSystem(
+      String nodeId, Optional<ProxyProcess> process, Path kept) {
+    return new IngressRuntime(nodeId, process, Optional.of(kept));
+  }
+
+  /// Needs no rights beyond those of binding the ports, and leaves nothing behind.
+  public static IngressRuntime portable(String nodeId) {
+    return new IngressRuntime(nodeId, Optional.empty(), Optional.empty());
+  }
+
+  @Override
+  public CompletableFuture<List<PortFault>> serve(IngressTable table) {
+    var result = new CompletableFuture<List<PortFault>>();
+    loop.execute(
+        () -> {
+          try {
+            hasProxyChanged = false;
+            result.complete(apply(table));
+            keep(table);
+          } catch (RuntimeException | Error bug) {
+            result.completeExceptionally(bug);
+            throw bug;
+          }
+        });
+    return result;
+  }
+
+  @Override
+  public void sealWith(DataKeys keys) {
+    dataKeys = Optional.of(keys);
+    loop.execute(
+        () -> {
+          certificateFile().ifPresent(file -> file.read(this::useCertificates));
+          serveKept();
+        });
+  }
+
+  @Override
+  public void reseal() throws IOException {
+    var file = certificateFile();
+    if (file.isPresent()) {
+      file.get().reseal();
+    }
+  }
+
+  @Override
+  public CompletableFuture<Void> certify(String swarmId, List<Certificate> given) {
+    var done = new CompletableFuture<Void>();
+    loop.execute(
+        () -> {
+          useCertificates(swarmId, given);
+          done.complete(null);
+          certificateFile().ifPresent(file -> file.write(swarmId, given));
+        });
+    return done;
+  }
+
+  private void useCertificates(String swarmId, List<Certificate> given) {
+    proxy.ifPresentOrElse(
+        remote -> remote.certify(new WebCertificates(swarmId, given)),
+        () -> settings.certificates().replace(swarmId, given));
+  }
+
+  @Override
+  public CompletableFuture<Void> refresh() {
+    var done = new CompletableFuture<Void>();
+    loop.execute(
+        () -> {
+          restartProxy();
+          proxy.ifPresent(RemoteDataPath::refresh);
+          done.complete(null);
+        });
+    return done;
+  }
+
+  private void proxyLost() {
+    proxyLog.ifPresent(RemoteRequestLog::restart);
+    loop.execute(this::restartProxy);
+  }
+
+  private void restartProxy() {
+    if (proxy.filter(RemoteDataPath::isProxyMissing).isPresent()) {
+      apply(served);
+      hasProxyChanged = true;
+    }
+  }
+
+  private Optional<CertificateFile> certificateFile() {
+    return kept.flatMap(
+        table ->
+            dataKeys.map(
+                keys -> new CertificateFile(table.resolveSibling(CertificateFile.NAME), keys)));
+  }
+
+  @Override
+  public void guard(Guard wanted) {
+    if (proxy.isEmpty()) {
+      return;
+    }
+    firewall.ifPresent(host -> host.nodes(wanted.nodes()));
+    wantedGuard.set(wanted);
+  }
+
+  private void takeGuard(Guard wanted) {
+    if (!wanted.equals(guarded)) {
+      guarded = wanted;
+      applyGuard();
+    }
+    repairGuard();
+  }
+
+  @Override
+  public void maskGateway(List<TaskSocket> sockets) {
+    if (proxy.isPresent()) {
+      wantedMask.set(sockets);
+    }
+  }
+
+  @Override
+  public List<BlockedSource> blockedSources() {
+    return blockedSources;
+  }
+
+  @Override
+  public void managerPorts(int swarmPort, int raftPort, BooleanSupplier isManager) {
+    firewall.ifPresent(host -> host.managerPorts(swarmPort, raftPort, isManager));
+  }
+
+  @Override
+  public FirewallState firewall() {
+    return firewall.map(HostFirewall::state).orElse(FirewallState.NONE);
+  }
+
+  @Override
+  public boolean hasChanged() {
+    return hasProxyChanged || !firewall().equals(servedFirewall);
+  }
+
+  @Override
+  public void leave() {
+    firewall.ifPresent(HostFirewall::leave);
+    loop.execute(() -> listen(IngressTable.EMPTY));
+  }
+
+  private void applyGuard() {
+    var problem = guard.apply(guarded.taskPorts(), guarded.nodes());
+    if (!problem.equals(guardProblem)) {
+      problem.ifPresent(
+          why ->
+              LOG.log(
+                  Level.WARNING, "host ports of tasks are open to everybody: nftables: " + why));
+      guardProblem = problem;
+    }
+  }
+
+  /// Restores rules that were removed, for example by a restarted firewall, and reads which hosts
+  /// were blocked.
+  private void repairGuard() {
+    if (guardTimer.isPresent()) {
+      return;
+    }
+    if (!TaskPortGuard.isNeeded(guarded.taskPorts(), guarded.nodes())) {
+      blockedSources = List.of();
+      return;
+    }
+    guardTimer =
+        Optional.of(
+            loop.schedule(
+                GUARD_PERIOD,
+                () -> {
+                  guardTimer = Optional.empty();
+                  var found = guard.blockedSources();
+                  blockedSources = found.orElse(List.of());
+                  if (found.isEmpty()) {
+                    applyGuard();
+                  }
+                  repairGuard();
+                }));
+  }
+
+  @Override
+  public List<PortCounters> traffic() {
+    return path.map(DataPath::traffic).orElse(List.of()).stream()
+        .map(IngressRuntime::counters)
+        .toList();
+  }
+
+  @Override
+  public List<CanaryReport> canaries() {
+    return path.map(DataPath::canaries).orElse(List.of());
+  }
+
+  @Override
+  public List<RouteCounters> routes() {
+    return path.map(DataPath::routes).orElse(List.of());
+  }
+
+  @Override
+  public IngressTable servedTable() {
+    return served;
+  }
+
+  @Override
+  public RequestSource requestLog() {
+    return proxyLog.isPresent() ? proxyLog.get() : settings.requests();
+  }
+
+  @Override
+  public List<String> awaited() {
+    return path.map(DataPath::awaited).orElse(List.of());
+  }
+
+  @Override
+  public void onFailure(Consumer<Throwable> owner) {
+    var _ = failed.thenAccept(owner);
+  }
+
+  @Override
+  public boolean hasFailed() {
+    return loop.hasFailed();
+  }
+
+  /// A proxy process keeps its ports and connections.
+  @Override
+  public void close() {
+    loop.execute(() -> path.ifPresent(DataPath::close));
+    loop.close();
+    if (loop.hasFailed()) {
+      path.ifPresent(DataPath::close);
+    }
+    firewall.ifPresent(HostFirewall::close);
+  }
+
+  private List<PortFault> apply(IngressTable table) {
+    servedFirewall = firewall();
+    var faults = listen(table);
+    firewall.ifPresent(host -> host.publish(FirewallState.listening(table, faults)));
+    return servedFirewall.faults(table, faults);
+  }
+
+  private List<PortFault> listen(IngressTable table) {
+    served = table;
+    if (table.isEmpty()) {
+      proxyLog.ifPresent(RemoteRequestLog::restart);
+    }
+    if (path.isEmpty() && table.isEmpty()) {
+      removeLeftovers();
+      return List.of();
+    }
+    var serving = path.orElseGet(this::begin);
+    path = Optional.of(serving);
+    return serving.apply(table).problems().stream().map(IngressRuntime::fault).toList();
+  }
+
+  private void serveKept() {
+    var file =
+        kept.flatMap(
+            plain ->
+                KEPT_FEATURES.stream()
+                    .map(feature -> keptFile(plain, feature))
+                    .filter(Files::exists)
+                    .findFirst());
+    if (file.isEmpty()) {
+      return;
+    }
+    try {
+      apply(ModelJson.read(IngressTable.class, Files.readAllBytes(file.get())));
+    } catch (IOException | IllegalArgumentException damaged) {
+      LOG.log(Level.WARNING, "published ports wait for a manager: " + file.get(), damaged);
+    }
+  }
+
+  /// The file for a table whose ports need `feature`. An earlier version must not find it after a
+  /// downgrade: it would open them on more addresses.
+  private static Path keptFile(Path plain, Feature feature) {
+    var suffix = feature.equals(Feature.HOST_IPS) ? ".host-ips" : ".level-" + feature.level();
+    return feature.equals(Feature.NONE)
+        ? plain
+        : plain.resolveSibling(plain.getFileName() + suffix);
+  }
+
+  /// Not forced to disk: it is a copy of what the managers know.
+  private void keep(IngressTable table) {
+    if (kept.isEmpty()) {
+      return;
+    }
+    try {
+      var needed =
+          table.routes().stream()
+              .map(route -> route.options().feature())
+              .reduce(Feature.NONE, Feature::and);
+      for (var feature : KEPT_FEATURES) {
+        if (table.isEmpty() || !feature.equals(needed)) {
+          Files.deleteIfExists(keptFile(kept.get(), feature));
+        }
+      }
+      if (!table.isEmpty()) {
+        AtomicFile.at(keptFile(kept.get(), needed))
+            .permissionsByUmask()
+            .unsynced()
+            .write(ModelJson.bytes(table));
+      }
+    } catch (IOException e) {
+      LOG.log(Level.WARNING, "the table of published ports could not be saved: " + e);
+    }
+  }
+
+  /// Rules and proxies of an earlier daemon would still take connections to ports that nobody
+  /// publishes any more.
+  private void removeLeftovers() {
+    if (!isBegun && proxy.isPresent()) {
+      AcceleratedDataPath.removeLeftovers();
+      proxy.get().apply(IngressTable.EMPTY);
+    }
+    isBegun = true;
+  }
+
+  private DataPath begin() {
+    return proxy.isEmpty()
+        ? new PortableDataPath(settings)
+        : new AcceleratedDataPath(
+            proxy.get(), settings.nodeId(), loop, port -> firewall().isOpenToAll(port));
+  }
+
+  private static PortFault fault(PortProblem problem) {
+    return new PortFault(problem.port(), problem.kind().name(), problem.text());
+  }
+
+  private static PortCounters counters(PortTraffic port) {
+    return new PortCounters(
+        port.port(),
+        port.accepted(),
+        port.active(),
+        port.refused(),
+        port.bytesIn(),
+        port.bytesOut(),
+        port.backends().stream()
+            .map(
+                each ->
+                    new BackendCounters(
+                        each.taskId(),
+                        each.accepted(),
+                        each.active(),
+                        each.failedConnects(),
+                        each.isEjected()))
+            .toList());
+  }
+}

@@ -1,0 +1,53 @@
+package skep.cluster.node.process;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import skep.ingress.RequestLog.Unseen;
+import skep.ingress.RequestSource;
+import skep.ingress.control.ProxyRequest;
+import skep.ingress.control.ProxyRequest.RequestLogQuery;
+
+/// The request log of the proxy process. Each proxy numbers its requests from 0, so the numbers
+/// given to readers carry a generation in their high bits. Thread-safe.
+final class RemoteRequestLog implements RequestSource {
+  private static final int NUMBER_BITS = 44;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private final ProxyProcess process;
+  private final AtomicLong generation = new AtomicLong();
+
+  RemoteRequestLog(ProxyProcess process) {
+    this.process = process;
+  }
+
+  /// The next proxy has another log.
+  void restart() {
+    generation.incrementAndGet();
+  }
+
+  @Override
+  public Unseen from(long from, long millis) throws InterruptedException {
+    long base = generation.get() << NUMBER_BITS;
+    var unseen = read(new RequestLogQuery(Math.max(0, from - base), millis));
+    if (unseen.isEmpty()) {
+      Thread.sleep(Math.min(millis, 500));
+      return new Unseen(List.of(), from, 0);
+    }
+    return new Unseen(unseen.get().requests(), base + unseen.get().next(), unseen.get().missed());
+  }
+
+  private Optional<Unseen> read(RequestLogQuery query) {
+    var found = process.openCurrent();
+    if (found.isEmpty()) {
+      return Optional.empty();
+    }
+    try (var connection = found.get()) {
+      return connection.call(ProxyRequest.of(query), TIMEOUT.plusMillis(query.millis())).log();
+    } catch (IOException gone) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,174 @@
+package skep.cluster.overlay.linux;
+
+import java.util.Optional;
+import java.util.UUID;
+import skep.base.ProcessResult;
+import skep.base.Subprocess;
+import skep.core.overlay.plan.Tunnel;
+
+/// The WireGuard device of this node, which carries its encrypted networks and leads to published
+/// ports. It is in the network namespace of the overlay networks, and its packets leave through the
+/// host, where it was created.
+///
+/// A kernel without WireGuard can use the program `wireguard-go`, which is slower.
+final class WireGuard {
+  static final String DEVICE = "skepwg";
+
+  private static final String PROBE = "skepwg0";
+
+  private static final String DESCRIPTION = "tunnel of skep's encrypted networks";
+
+  /// Units stop in reverse order, and containers need the tunnel until they have ended.
+  private static final String BEFORE_DOCKER = "--property=Before=docker.service";
+
+  /// Only in memory, and in the device, from which the next daemon reads it.
+  private Optional<String> privateKey = Optional.empty();
+
+  private volatile String publicKey = "";
+  private volatile boolean isInKernel;
+
+  /// The node's public key; empty if the host has no WireGuard. Any thread may call it.
+  String publicKey() {
+    if (publicKey.isEmpty() && LinuxOverlay.isInstalled("wg")) {
+      readKeys();
+    }
+    return publicKey;
+  }
+
+  /// Whether the kernel encrypts, once there is a public key.
+  boolean isInKernel() {
+    return isInKernel;
+  }
+
+  private synchronized void readKeys() {
+    if (publicKey.isEmpty() && isSupported()) {
+      if (!isInKernel && LinuxOverlay.isUnderSystemd()) {
+        orderEarlierProgram();
+      }
+      privateKey =
+          output(LinuxOverlay.inside("", "wg", "show", DEVICE, "private-key"))
+              .filter(key -> key.endsWith("="))
+              .or(() -> output(Subprocess.system("wg", "genkey").run()));
+      publicKey =
+          privateKey
+              .flatMap(key -> output(Subprocess.system("wg", "pubkey").input(key).run()))
+              .orElse("");
+    }
+  }
+
+  private boolean isSupported() {
+    isInKernel = Subprocess.system("ip", "link", "add", PROBE, "type", "wireguard").run().isOk();
+    if (isInKernel) {
+      Subprocess.system("ip", "link", "del", PROBE).run();
+    }
+    return isInKernel || LinuxOverlay.isInstalled("wireguard-go");
+  }
+
+  private static Optional<String> output(ProcessResult result) {
+    return result.isOk() ? Optional.of(result.stdout().strip()) : Optional.empty();
+  }
+
+  /// Makes the device as it should be, or removes it.
+  ///
+  /// @param exists whether the namespace has the device
+  synchronized void serve(Optional<Tunnel> wanted, boolean exists) {
+    if (wanted.isEmpty()) {
+      if (exists) {
+        LinuxOverlay.done(LinuxOverlay.inside("", "ip", "link", "del", DEVICE));
+      }
+      return;
+    }
+    if (publicKey().isEmpty()) {
+      return; // Its networks have the reason.
+    }
+    var tunnel = wanted.get();
+    LinuxOverlay.done(LinuxOverlay.inside(guard(tunnel.port()), "nft", "-f", "-"));
+    if (!exists) {
+      create();
+    }
+    var interfacePart =
+        "[Interface]\nPrivateKey = %s\nListenPort = %d\n"
+            .formatted(privateKey.orElseThrow(), Tunnel.PORT);
+    LinuxOverlay.done(
+        LinuxOverlay.inside(
+            interfacePart + tunnel.configuration(), "wg", "syncconf", DEVICE, "/dev/stdin"));
+    LinuxOverlay.done(
+        LinuxOverlay.inside(
+            "addr replace %s dev %s\nlink set %s mtu %d up\n"
+                .formatted(tunnel.address(), DEVICE, DEVICE, tunnel.mtu()),
+            "ip",
+            "-batch",
+            "-"));
+  }
+
+  /// Nothing else may put frames into encrypted networks: containers reach the namespace too.
+  private static String guard(int port) {
+    return """
+    add table inet skep_tunnel
+    delete table inet skep_tunnel
+    table inet skep_tunnel {
+      chain guard {
+        type filter hook input priority filter; policy accept;
+        iifname != "skepwg" udp dport %d drop
+      }
+    }
+    """
+        .formatted(port);
+  }
+
+  private void create() {
+    // One may be left from an attempt that was cut short.
+    Subprocess.system("ip", "link", "del", DEVICE).run();
+    LinuxOverlay.inside("", "ip", "link", "del", DEVICE);
+    LinuxOverlay.done(
+        isInKernel
+            ? Subprocess.system("ip", "link", "add", DEVICE, "type", "wireguard").run()
+            : startProgram());
+    LinuxOverlay.done(Subprocess.system("ip", "link", "set", DEVICE, "netns", "skep").run());
+  }
+
+  /// The program outlives an upgrade, and earlier releases did not order its unit. A running unit
+  /// cannot get an order, so an empty one goes between it and Docker. That fails if it exists.
+  private static void orderEarlierProgram() {
+    Subprocess.system(
+            "systemctl", "list-units", "--plain", "--no-legend", "--full", "run-*.service")
+        .run()
+        .stdout()
+        .lines()
+        .filter(line -> line.contains(DESCRIPTION))
+        .map(line -> line.strip().split(" ")[0])
+        .forEach(
+            unit ->
+                Subprocess.system(
+                        "systemd-run",
+                        "--quiet",
+                        "--collect",
+                        "--unit=skep-wireguard-order",
+                        "--description=stops skep's tunnel after Docker",
+                        "--remain-after-exit",
+                        "--property=BindsTo=" + unit,
+                        "--property=After=" + unit,
+                        BEFORE_DOCKER,
+                        "true")
+                    .run());
+  }
+
+  /// Under systemd as a unit of its own: what runs in the daemon's unit ends with it, and encrypted
+  /// networks must not.
+  private static ProcessResult startProgram() {
+    return LinuxOverlay.isUnderSystemd()
+        ? Subprocess.system(
+                "systemd-run",
+                "--quiet",
+                "--collect",
+                // The name exempts it from needrestart.
+                "--unit=skep-wireguard-" + UUID.randomUUID(),
+                "--description=" + DESCRIPTION,
+                BEFORE_DOCKER,
+                "--service-type=forking",
+                "wireguard-go",
+                DEVICE)
+            .run()
+        : Subprocess.system("wireguard-go", DEVICE).run();
+  }
+}

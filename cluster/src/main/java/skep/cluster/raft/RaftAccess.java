@@ -1,0 +1,73 @@
+package skep.cluster.raft;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import skep.core.store.ClusterState;
+import skep.model.Node;
+import skep.view.GroupView;
+
+/// Decides what the holder of a manager's certificate may do at the Raft port. This manager's state
+/// may be old, and only that port can bring it up to date, so a peer is refused only for what the
+/// state knows, never for what it lacks. Thread-safe.
+public final class RaftAccess {
+  /// Longer than an election takes. After this time without a leader, a node that looks demoted may
+  /// be the only one that can end it.
+  static final Duration LEADERLESS_LIMIT = Duration.ofSeconds(5);
+
+  private final Supplier<ClusterState> state;
+  private final Supplier<Optional<GroupView>> group;
+
+  /// @param group empty until the group has started
+  public RaftAccess(Supplier<ClusterState> state, Supplier<Optional<GroupView>> group) {
+    this.state = state;
+    this.group = group;
+  }
+
+  /// Whether `raftId` belongs to another node than `nodeId`. An id never changes its owner, so an
+  /// old state cannot be wrong about this.
+  boolean belongsToAnother(String raftId, String nodeId) {
+    var now = state.get();
+    // Asked for each message, so the usual case avoids a search of all nodes.
+    if (now.node(nodeId).filter(node -> holds(node, raftId)).isPresent()) {
+      return false;
+    }
+    return isHeld(now, raftId);
+  }
+
+  /// Whether the node is a worker that has left the group, and nothing suggests a promotion that
+  /// this manager has missed. A promotion comes with a new certificate, but its time is from
+  /// another leader's clock, so the group is consulted too.
+  ///
+  /// @param certifiedAt when the certificate that it presented was issued
+  boolean isDemoted(String nodeId, Instant certifiedAt) {
+    var now = state.get();
+    boolean hasOldCertificate =
+        now.node(nodeId)
+            .filter(node -> !node.isManagerOrToBe() && !certifiedAt.isAfter(node.updatedAt()))
+            .isPresent();
+    return hasOldCertificate && group.get().filter(view -> mayBeBehind(now, view)).isEmpty();
+  }
+
+  /// The group knows its members from the end of the log, before the state has applied them.
+  private static boolean mayBeBehind(ClusterState state, GroupView group) {
+    return group.leaderless().compareTo(LEADERLESS_LIMIT) >= 0
+        || Stream.concat(
+                group.leader().stream(), group.members().stream().map(GroupView.Member::id))
+            .anyMatch(raftId -> !isHeld(state, raftId));
+  }
+
+  private static boolean isHeld(ClusterState state, String raftId) {
+    return state.nodes().values().stream().anyMatch(node -> holds(node, raftId));
+  }
+
+  /// A manager without a stored raft id uses its node id.
+  private static boolean holds(Node node, String raftId) {
+    return node.managerStatus()
+        .map(status -> status.raftId().isEmpty() ? node.id() : status.raftId())
+        .filter(raftId::equals)
+        .isPresent();
+  }
+}

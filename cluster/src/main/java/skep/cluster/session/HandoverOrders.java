@@ -1,0 +1,41 @@
+package skep.cluster.session;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import skep.core.orchestrator.AwaitedPorts;
+import skep.model.Task;
+
+/// What a node has to do for a task's handover. It travels among the task's service labels, which
+/// are not stored, and which earlier versions pass over.
+///
+/// @param probeFor id of the successor for which the running task is to be probed
+/// @param awaited what makes the starting task ready
+public record HandoverOrders(Optional<String> probeFor, AwaitedPorts awaited) {
+  private static final String PROBE_FOR = "skep.handover.probe-for";
+  private static final String AWAITED = "skep.handover.awaited-ports";
+
+  public static HandoverOrders of(Task task) {
+    var labels = task.serviceLabels();
+    return new HandoverOrders(
+        Optional.ofNullable(labels.get(PROBE_FOR)),
+        Optional.ofNullable(labels.get(AWAITED))
+            .map(ports -> new AwaitedPorts(List.of(ports.split(","))))
+            .orElse(AwaitedPorts.NONE));
+  }
+
+  /// `task` with these orders.
+  public Task in(Task task) {
+    if (equals(of(task))) {
+      return task;
+    }
+    var labels = new TreeMap<>(task.serviceLabels());
+    labels.remove(PROBE_FOR);
+    labels.remove(AWAITED);
+    probeFor.ifPresent(id -> labels.put(PROBE_FOR, id));
+    if (!awaited.isEmpty()) {
+      labels.put(AWAITED, String.join(",", awaited.ports()));
+    }
+    return task.withServiceLabels(labels);
+  }
+}

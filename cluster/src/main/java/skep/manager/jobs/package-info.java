@@ -1,5 +1,0 @@
-/// Background work of managers: certificates, notices and the members of the manager group.
-@NullMarked
-package skep.manager.jobs;
-
-import org.jspecify.annotations.NullMarked;

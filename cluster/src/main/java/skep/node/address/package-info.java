@@ -1,6 +1,0 @@
-/// The addresses that a node listens on and advertises, and checks of other nodes' addresses and
-/// clocks.
-@NullMarked
-package skep.node.address;
-
-import org.jspecify.annotations.NullMarked;

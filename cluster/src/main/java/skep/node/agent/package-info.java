@@ -1,5 +1,0 @@
-/// Wires a node's agent to its engine, its sessions and the leader.
-@NullMarked
-package skep.node.agent;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The ways into a swarm: founding one, joining one, and restoring one from a backup.
-@NullMarked
-package skep.node.join;
-
-import org.jspecify.annotations.NullMarked;

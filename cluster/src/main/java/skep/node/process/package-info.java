@@ -1,6 +1,0 @@
-/// The processes beside the daemon: proxy, standby resolver and copier. Starts them, and connects
-/// the daemon to them.
-@NullMarked
-package skep.node.process;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// A node's settings, and the files in its state directory.
-@NullMarked
-package skep.node.state;
-
-import org.jspecify.annotations.NullMarked;

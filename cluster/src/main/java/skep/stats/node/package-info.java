@@ -1,5 +1,0 @@
-/// Measures a node's minutes and sends them to the managers.
-@NullMarked
-package skep.stats.node;
-
-import org.jspecify.annotations.NullMarked;

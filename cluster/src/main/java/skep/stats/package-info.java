@@ -1,5 +1,0 @@
-/// Recorded numbers: their frames, a manager's files of them, and the queries over those.
-@NullMarked
-package skep.stats;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,1 +1,0 @@
-../../../../../ingress/src/test/java/skep/Await.java

@@ -1,4 +1,0 @@
-@NullMarked
-package skep.acme;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package skep.cluster.acme;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,675 @@
+package skep.cluster.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import skep.cluster.agent.Agent.AgentConfig;
+import skep.cluster.agent.AgentSession.SessionState;
+import skep.cluster.engine.TaskContainer.Health;
+import skep.cluster.engine.TaskContainer.Phase;
+import skep.cluster.overlay.Overlay;
+import skep.cluster.session.AgentMessage;
+import skep.cluster.sim.SimLoop;
+import skep.cluster.sim.SimScheduler;
+import skep.core.orchestrator.ContainerNames;
+import skep.core.reconcile.CauseChecks;
+import skep.core.store.StoredObjects;
+import skep.model.ClusterObject;
+import skep.model.ComposeLabels;
+import skep.model.Epoch;
+import skep.model.ModelJson;
+import skep.model.OomKills;
+import skep.model.StoredFile.FileTarget;
+import skep.model.StoredFile.SecretReference;
+import skep.model.Task;
+import skep.model.Task.ContainerStatus;
+import skep.model.Task.TaskState;
+import skep.model.Task.TaskStatus;
+import skep.model.TaskSpec;
+
+/// One agent between a fake engine and fake managers, in virtual time.
+class AgentTest implements AgentListener {
+  private static final Duration SOON = Duration.ofSeconds(5);
+  private static final Duration LONG = Duration.ofMinutes(2);
+
+  private final SimScheduler world = new SimScheduler(1);
+  private final FakeEngine engine = new FakeEngine(world);
+  private final FakeManagers managers = new FakeManagers(world);
+  private final List<SessionState> sessions = new ArrayList<>();
+  private final List<Epoch> epochs = new ArrayList<>();
+  private boolean isRemoved;
+  private LogKeeper keeper = LogKeeper.NONE;
+  private SimLoop loop = world.process("n1");
+  private Agent agent = newAgent();
+
+  @BeforeEach
+  void start() {
+    agent.start();
+  }
+
+  @Override
+  public void session(SessionState state) {
+    sessions.add(state);
+  }
+
+  @Override
+  public void epochSeen(Epoch epoch) {
+    epochs.add(epoch);
+  }
+
+  @Override
+  public void removedFromSwarm() {
+    isRemoved = true;
+  }
+
+  private Agent newAgent() {
+    var config =
+        new AgentConfig(
+            "n1",
+            "host1",
+            FakeManagers.ADDRESSES,
+            epochs.isEmpty() ? Epoch.FIRST : epochs.getLast(),
+            Optional.empty(),
+            "",
+            Optional.empty(),
+            Optional.empty());
+    return new Agent(
+        loop,
+        new Agent.Ports(
+            engine,
+            managers,
+            Ingress.NONE,
+            Overlay.NONE,
+            (_, _) -> {},
+            MountPreparer.NONE,
+            CopyWorker.NONE,
+            container -> keeper.save(container)),
+        config,
+        world.random("agent"),
+        this);
+  }
+
+  private void await(BooleanSupplier condition) {
+    assertThat(world.runUntil(condition, LONG)).isTrue();
+  }
+
+  private boolean isAt(String taskId, TaskState state) {
+    return Optional.ofNullable(managers.statuses.get(taskId))
+        .filter(status -> status.state() == state)
+        .isPresent();
+  }
+
+  private TaskStatus status(String taskId) {
+    return Optional.ofNullable(managers.statuses.get(taskId)).orElseThrow();
+  }
+
+  private void restart() {
+    world.crash(loop);
+    managers.cut();
+    loop = world.process("n1");
+    agent = newAgent();
+    agent.start();
+  }
+
+  private void runTask(String id) {
+    await(() -> managers.session.isPresent());
+    managers.assign(Tasks.assigned(id, "nginx:1"));
+    await(() -> isAt(id, TaskState.RUNNING));
+  }
+
+  @Test
+  void tasks_that_start_together_share_reports_and_the_last_is_reported_at_once() {
+    await(() -> managers.session.isPresent());
+    for (int i = 1; i <= 4; i++) {
+      engine.startTimes.add(Duration.ofMillis(2000 + 110 * i));
+      managers.assign(Tasks.assigned("t" + i, "nginx:1"));
+    }
+    world.runFor(Duration.ofSeconds(2));
+    managers.received.clear();
+
+    world.runFor(Duration.ofMillis(600));
+
+    assertThat(List.of("t1", "t2", "t3", "t4")).allMatch(id -> isAt(id, TaskState.RUNNING));
+    assertThat(managers.received).filteredOn(AgentMessage.Report.class::isInstance).hasSize(2);
+  }
+
+  @Test
+  void a_task_whose_network_cannot_be_had_is_rejected_with_the_reason() {
+    await(() -> managers.session.isPresent());
+    var place = Task.NetworkAttachment.of("net1", List.of("10.0.1.18/24"));
+
+    managers.assign(Tasks.assigned("t1", "nginx:1").withNetworks(List.of(place)));
+
+    await(() -> isAt("t1", TaskState.REJECTED));
+    assertThat(status("t1").err()).isEqualTo("this node has no overlay networks");
+  }
+
+  @Test
+  void managers_of_an_earlier_epoch_of_the_swarm_are_not_heeded() {
+    world.runFor(SOON);
+    managers.epoch = new Epoch(2, "x");
+    managers.cut();
+    world.runFor(SOON);
+    assertThat(epochs).containsExactly(new Epoch(2, "x"));
+    assertThat(managers.received).noneMatch(AgentMessage.AgentEpoch.class::isInstance);
+
+    managers.epoch = Epoch.FIRST;
+    managers.session = Optional.empty();
+    managers.received.clear();
+    managers.cut();
+    managers.dialled.clear();
+    agent.stop();
+    loop = world.process("n1");
+    agent = newAgent();
+    agent.start();
+    world.runFor(SOON);
+    assertThat(managers.received).contains(new AgentMessage.AgentEpoch(new Epoch(2, "x")));
+    managers.tell(new AgentMessage.NodeRemoved());
+    world.runFor(LONG);
+
+    assertThat(isRemoved).isFalse();
+    assertThat(sessions.getLast()).isInstanceOf(SessionState.Searching.class);
+    managers.epoch = new Epoch(3, "y");
+    world.runFor(SOON);
+    assertThat(sessions.getLast()).isInstanceOf(SessionState.Connected.class);
+    assertThat(epochs).endsWith(new Epoch(3, "y"));
+  }
+
+  static List<Arguments> connectFailures() {
+    return List.of(
+        arguments(new IOException("connection refused"), "connection refused"),
+        arguments(new TimeoutException(), "timed out"),
+        arguments(new EOFException("HttpConnectionOverHTTP@51e3fa75"), "the connection was closed"),
+        arguments(new ClosedChannelException(), "the connection was closed"),
+        arguments(new IOException(), "I/O error"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("connectFailures")
+  void a_failed_connection_has_a_readable_reason(Exception failure, String reason) {
+    managers.down.addAll(FakeManagers.ADDRESSES);
+    managers.connectFailure = failure;
+
+    await(() -> !sessions.isEmpty());
+
+    assertThat(((SessionState.Searching) sessions.getFirst()).reason())
+        .isEqualTo("cannot reach %s: %s", managers.dialled.getFirst(), reason);
+  }
+
+  @Test
+  void of_two_epochs_begun_at_once_the_first_seen_counts() {
+    managers.epoch = new Epoch(2, "x");
+    world.runFor(SOON);
+    managers.epoch = new Epoch(2, "y");
+    managers.cut();
+    world.runFor(LONG);
+
+    assertThat(sessions.getLast()).isInstanceOf(SessionState.Searching.class);
+    assertThat(epochs).containsExactly(new Epoch(2, "x"));
+  }
+
+  @Test
+  void a_task_is_run_and_every_state_is_reported_in_order() {
+    await(() -> managers.session.isPresent());
+    managers.assign(Tasks.assigned("t1", "nginx:1"));
+    await(() -> isAt("t1", TaskState.RUNNING));
+    engine.exit("t1", 3);
+    await(() -> isAt("t1", TaskState.FAILED));
+
+    var states =
+        managers.received.stream()
+            .filter(AgentMessage.Report.class::isInstance)
+            .flatMap(report -> ((AgentMessage.Report) report).statuses().stream())
+            .map(observed -> observed.status().state())
+            .toList();
+    assertThat(states).isSorted().startsWith(TaskState.PREPARING).doesNotHaveDuplicates();
+    assertThat(status("t1").err()).isEqualTo("task: non-zero exit (3)");
+    assertThat(status("t1").containerStatus().orElseThrow().exitCode()).isEqualTo(3);
+  }
+
+  @Test
+  void a_task_with_a_health_check_runs_once_it_is_healthy_and_fails_once_it_is_not() {
+    await(() -> managers.session.isPresent());
+    managers.assign(Tasks.assigned("checked1", "nginx:1"));
+    world.runFor(SOON);
+    assertThat(isAt("checked1", TaskState.STARTING)).isTrue();
+
+    engine.health("checked1", Health.HEALTHY);
+    await(() -> isAt("checked1", TaskState.RUNNING));
+    engine.health("checked1", Health.UNHEALTHY);
+    await(() -> isAt("checked1", TaskState.FAILED));
+
+    assertThat(status("checked1").err())
+        .isEqualTo("task: non-zero exit (137): dockerexec: unhealthy container");
+  }
+
+  @Test
+  void a_task_whose_image_does_not_exist_is_rejected_in_the_registrys_words() {
+    await(() -> managers.session.isPresent());
+    managers.assign(Tasks.assigned("t1", "nosuch"));
+    await(() -> isAt("t1", TaskState.REJECTED));
+
+    assertThat(status("t1").err()).isEqualTo("manifest unknown");
+  }
+
+  @Test
+  void slow_pulls_show_progress_and_do_not_hold_up_other_tasks() {
+    await(() -> managers.session.isPresent());
+    for (int number = 0; number < 20; number++) {
+      managers.assign(Tasks.assigned("slow" + number, "slow"));
+    }
+    managers.assign(Tasks.assigned("t1", "nginx:1"));
+    assertThat(world.runUntil(() -> isAt("t1", TaskState.RUNNING), Duration.ofSeconds(1))).isTrue();
+    world.runFor(SOON);
+
+    assertThat(status("slow7").message()).isEqualTo("preparing: 4 of 60 MB");
+  }
+
+  @Test
+  void engine_calls_at_once_are_bounded() {
+    await(() -> managers.session.isPresent());
+    for (int number = 0; number < 300; number++) {
+      managers.assign(Tasks.assigned("t" + number, "nginx:1"));
+    }
+    await(() -> isAt("t299", TaskState.RUNNING) && isAt("t0", TaskState.RUNNING));
+    world.runFor(SOON);
+
+    assertThat(managers.statuses.values().stream().map(TaskStatus::state))
+        .hasSize(300)
+        .containsOnly(TaskState.RUNNING);
+    assertThat(engine.maxRunning)
+        .isLessThan(CallLimit.MAX_PULLS + CallLimit.MAX_STOPS + CallLimit.MAX_OTHERS);
+  }
+
+  @Test
+  void a_ready_task_waits_until_it_may_run() {
+    await(() -> managers.session.isPresent());
+    var task = Tasks.assigned("t1", "nginx:1");
+    managers.assign(task.withDesiredState(TaskState.READY));
+    world.runFor(SOON);
+    assertThat(isAt("t1", TaskState.READY)).isTrue();
+
+    managers.assign(task);
+    await(() -> isAt("t1", TaskState.RUNNING));
+  }
+
+  @Test
+  void a_task_desired_shutdown_is_stopped_and_kept_and_one_unassigned_is_removed() {
+    runTask("t1");
+    managers.assign(Tasks.assigned("t1", "nginx:1").withDesiredState(TaskState.SHUTDOWN));
+    await(() -> isAt("t1", TaskState.SHUTDOWN));
+    assertThat(engine.phase("t1")).contains(Phase.EXITED);
+
+    managers.unassign("t1");
+    await(() -> engine.phase("t1").isEmpty());
+  }
+
+  @Test
+  void a_restarted_agent_adopts_its_containers_and_removes_those_without_a_task() {
+    runTask("t1");
+    engine.put(Tasks.container("stray", Phase.RUNNING, Health.NONE, 0));
+    managers.down.addAll(FakeManagers.ADDRESSES);
+    restart();
+    world.runFor(LONG);
+    assertThat(engine.phase("stray")).contains(Phase.RUNNING);
+
+    managers.down.clear();
+    await(() -> engine.phase("stray").isEmpty());
+    assertThat(engine.phase("t1")).contains(Phase.RUNNING);
+    engine.exit("t1", 0);
+    await(() -> isAt("t1", TaskState.COMPLETE));
+  }
+
+  @Test
+  void tasks_keep_running_without_a_manager_and_their_end_is_reported_to_the_next() {
+    runTask("t1");
+    runTask("t2");
+    managers.down.addAll(FakeManagers.ADDRESSES);
+    managers.cut();
+    world.runFor(LONG);
+    engine.exit("t2", 1);
+    world.runFor(LONG);
+    assertThat(engine.phase("t1")).contains(Phase.RUNNING);
+
+    managers.down.remove("m2:1");
+    managers.leader = "m2:1";
+    await(() -> isAt("t2", TaskState.FAILED));
+    assertThat(sessions.getLast())
+        .isInstanceOfSatisfying(
+            SessionState.Connected.class, to -> assertThat(to.managerId()).isEqualTo("id-m2:1"));
+  }
+
+  @Test
+  void a_report_is_repeated_until_it_is_taken() {
+    runTask("t1");
+    managers.takesReports = false;
+    engine.exit("t1", 0);
+    world.runFor(LONG);
+    assertThat(isAt("t1", TaskState.COMPLETE)).isFalse();
+
+    managers.takesReports = true;
+    await(() -> isAt("t1", TaskState.COMPLETE));
+  }
+
+  @Test
+  void a_follower_s_hint_is_followed_at_once() {
+    managers.leader = "m3:1";
+    await(() -> managers.session.isPresent());
+
+    assertThat(managers.dialled).hasSizeLessThanOrEqualTo(2).endsWith("m3:1");
+  }
+
+  @Test
+  void a_gap_in_the_assignments_starts_a_new_session() {
+    runTask("t1");
+    managers.loseADiff();
+    managers.assign(Tasks.assigned("t2", "nginx:1"));
+    await(() -> isAt("t2", TaskState.RUNNING));
+
+    assertThat(managers.dialled.size()).isGreaterThan(1);
+    assertThat(engine.phase("t1")).contains(Phase.RUNNING);
+  }
+
+  @Test
+  void a_manager_that_falls_silent_is_left() {
+    runTask("t1");
+    world.runFor(SOON.multipliedBy(2));
+    managers.isMute = true;
+    int before = managers.dialled.size();
+    world.runFor(FakeManagers.HEARTBEAT.multipliedBy(6));
+
+    assertThat(managers.dialled.size()).isGreaterThan(before);
+    // A host without power uses up the whole timeout, so the others are tried first.
+    assertThat(managers.dialled.get(before)).isNotEqualTo(managers.leader);
+  }
+
+  @Test
+  void an_engine_restart_fails_only_what_died_with_it() {
+    runTask("t1");
+    runTask("t2");
+    engine.down();
+    managers.assign(Tasks.assigned("t3", "nginx:1"));
+    world.runFor(LONG);
+    assertThat(isAt("t1", TaskState.RUNNING)).isTrue();
+
+    engine.exit("t2", 255);
+    engine.upgrade("29.0");
+    engine.up();
+    await(() -> isAt("t2", TaskState.FAILED) && isAt("t3", TaskState.RUNNING));
+    assertThat(isAt("t1", TaskState.RUNNING)).isTrue();
+    assertThat(managers.received).anyMatch(AgentMessage.Described.class::isInstance);
+  }
+
+  @Test
+  void a_removed_node_clears_up_and_says_so() {
+    runTask("t1");
+    managers.tell(new AgentMessage.NodeRemoved());
+    await(() -> isRemoved);
+
+    assertThat(engine.phase("t1")).isEmpty();
+    assertThat(managers.session).isEmpty();
+  }
+
+  @Test
+  void an_agent_that_leaves_says_goodbye_and_clears_up() {
+    runTask("t1");
+    agent.leave(() -> isRemoved = true);
+    await(() -> isRemoved);
+
+    assertThat(managers.received).contains(new AgentMessage.Goodbye());
+    assertThat(engine.phase("t1")).isEmpty();
+  }
+
+  @Test
+  void an_agent_that_leaves_while_it_is_removed_says_both() {
+    runTask("t1");
+    managers.tell(new AgentMessage.NodeRemoved());
+    await(() -> managers.session.isEmpty());
+    var left = new AtomicInteger();
+    agent.leave(left::incrementAndGet);
+    await(() -> isRemoved && left.get() == 1);
+
+    agent.leave(left::incrementAndGet);
+    await(() -> left.get() == 2);
+    assertThat(engine.phase("t1")).isEmpty();
+  }
+
+  @Test
+  void a_stopped_agent_leaves_its_tasks_running() {
+    runTask("t1");
+    agent.stop();
+    world.runFor(LONG);
+
+    assertThat(engine.phase("t1")).contains(Phase.RUNNING);
+    assertThat(managers.session).isEmpty();
+  }
+
+  @Test
+  void a_container_gets_the_data_of_its_own_secrets() {
+    await(() -> managers.session.isPresent());
+    var task = Tasks.assigned("t1", "nginx:1");
+    var place = new FileTarget("pw", "0", "0", 0444);
+    var container =
+        task.spec()
+            .containerSpec()
+            .withSecrets(List.of(new SecretReference(place, "pw1", "pw", "v2")));
+
+    managers.tell(new AgentMessage.FileData("v2", StoredObjects.file("pw", "aGk=")));
+    managers.tell(new AgentMessage.FileData("other", StoredObjects.file("other", "eA==")));
+    managers.assign(task.withSpec(task.spec().withContainerSpec(container)));
+    await(() -> isAt("t1", TaskState.RUNNING));
+
+    assertThat(engine.fileData).hasToString("{t1={v2=FileSpec[name=pw, data=***]}}");
+  }
+
+  @Test
+  void a_kill_for_memory_is_named_with_the_limit_and_never_as_survived() {
+    await(() -> managers.session.isPresent());
+    var task = Tasks.assigned("t1", "nginx:1");
+    var limit =
+        ModelJson.read(
+            TaskSpec.class,
+            "{\"ContainerSpec\":{\"Image\":\"nginx:1\"},\"Resources\":{\"Limits\":{\"MemoryBytes\":16777216}}}");
+    managers.assign(task.withSpec(limit));
+    await(() -> isAt("t1", TaskState.RUNNING));
+
+    engine.oom("t1");
+    world.runFor(Duration.ofSeconds(1));
+    assertThat(status("t1").oomKills()).isEmpty();
+    engine.exit("t1", 137);
+    await(() -> isAt("t1", TaskState.FAILED));
+
+    assertThat(status("t1").err())
+        .isEqualTo("task: non-zero exit (137): out of memory (limit 16MiB)");
+    assertThat(OomKills.count(status("t1").oomKills())).isOne();
+    CauseChecks.checkProduced(status("t1"));
+  }
+
+  @Test
+  void kills_of_children_are_counted_in_few_reports_and_across_a_restart() {
+    runTask("t1");
+    var started = status("t1").timestamp();
+    managers.received.clear();
+
+    for (int i = 0; i < 200; i++) {
+      engine.oom("t1");
+      world.runFor(Duration.ofMillis(100));
+    }
+    world.runFor(Duration.ofSeconds(11));
+
+    assertThat(OomKills.count(status("t1").oomKills())).isEqualTo(200);
+    assertThat(status("t1").state()).isEqualTo(TaskState.RUNNING);
+    assertThat(status("t1").timestamp()).isEqualTo(started);
+    assertThat(managers.received)
+        .filteredOn(AgentMessage.Report.class::isInstance)
+        .hasSizeLessThan(5);
+
+    managers.assign(Tasks.assigned("t1", "nginx:1").withStatus(status("t1")));
+    restart();
+    world.runFor(Duration.ofSeconds(30));
+    engine.oom("t1");
+    await(() -> OomKills.count(status("t1").oomKills()) == 201);
+  }
+
+  @Test
+  void a_log_is_saved_before_its_container_goes_and_no_start_waits_for_that() {
+    var saving = new CompletableFuture<Void>();
+    keeper = _ -> saving;
+    for (int i = 0; i < 10; i++) {
+      runTask("old" + i);
+      managers.unassign("old" + i);
+    }
+    world.runFor(Duration.ofSeconds(5));
+
+    runTask("new");
+    assertThat(engine.phase("old0")).contains(Phase.EXITED);
+    saving.complete(null);
+
+    await(() -> engine.phase("old0").isEmpty() && engine.phase("old9").isEmpty());
+  }
+
+  private static final String DB = "shop-db-1";
+
+  /// A task of a project's service, with the name that the leader has added.
+  private static Task named(String id, String stack, String... moreLabels) {
+    var labels = new TreeMap<String, String>();
+    labels.put(ComposeLabels.MARK, "true");
+    labels.put(ClusterObject.STACK_LABEL, stack);
+    labels.put(ContainerNames.WANTED, DB);
+    List.of(moreLabels).forEach(label -> labels.put(label, "true"));
+    return Tasks.assigned(id, "postgres").withServiceLabels(labels);
+  }
+
+  private void reach(Task task, TaskState state) {
+    await(() -> managers.session.isPresent());
+    managers.assign(task);
+    await(() -> isAt(task.id(), state));
+  }
+
+  private ContainerStatus container(String taskId) {
+    return status(taskId).containerStatus().orElseThrow();
+  }
+
+  @Test
+  void a_successor_has_the_name_of_its_predecessor_before_it_starts() {
+    var old = named("t1", "shop");
+    var next = named("t2", "shop");
+    reach(old, TaskState.RUNNING);
+    reach(next.withDesiredState(TaskState.READY), TaskState.READY);
+    reach(old.withDesiredState(TaskState.SHUTDOWN), TaskState.SHUTDOWN);
+    assertThat(engine.name("t1")).contains(DB);
+
+    managers.assign(next);
+    await(() -> engine.phase("t2").equals(Optional.of(Phase.RUNNING)));
+
+    assertThat(engine.name("t2")).contains(DB);
+    assertThat(engine.name("t1")).isEmpty();
+    await(() -> isAt("t2", TaskState.RUNNING));
+    assertThat(container("t2").name()).contains(DB);
+  }
+
+  @Test
+  void a_crash_between_the_two_renames_is_harmless() {
+    var old = named("t1", "shop");
+    reach(old, TaskState.RUNNING);
+    reach(old.withDesiredState(TaskState.SHUTDOWN), TaskState.SHUTDOWN);
+    managers.assign(named("t2", "shop"));
+    await(() -> engine.name("t1").isEmpty());
+
+    restart();
+
+    await(() -> isAt("t2", TaskState.RUNNING));
+    assertThat(engine.name("t2")).contains(DB);
+  }
+
+  @Test
+  void a_running_container_gets_its_name_without_a_restart() {
+    runTask("t1");
+
+    managers.assign(named("t1", "shop"));
+
+    await(() -> container("t1").name().isPresent());
+    assertThat(engine.name("t1")).contains(DB);
+    assertThat(status("t1").state()).isEqualTo(TaskState.RUNNING);
+  }
+
+  @Test
+  void a_task_runs_without_a_name_that_a_foreign_container_has_and_takes_it_later() {
+    engine.foreignNames.add(DB);
+    reach(named("t1", "shop"), TaskState.RUNNING);
+    assertThat(container("t1").takenName()).contains(DB);
+    assertThat(container("t1").name()).isEmpty();
+
+    engine.foreignNames.clear();
+
+    await(() -> container("t1").name().isPresent());
+    assertThat(container("t1").takenName()).isEmpty();
+  }
+
+  @Test
+  void the_ended_container_of_another_stack_keeps_its_name() {
+    var theirs = named("t1", "shop");
+    reach(theirs, TaskState.RUNNING);
+    reach(theirs.withDesiredState(TaskState.SHUTDOWN), TaskState.SHUTDOWN);
+
+    reach(named("t2", "blog"), TaskState.RUNNING);
+    world.runFor(LONG);
+
+    assertThat(engine.name("t1")).contains(DB);
+    assertThat(container("t2").takenName()).contains(DB);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_created_container_that_was_started_by_hand_becomes_the_task(boolean isStoppedAgain) {
+    reach(
+        named("t1", "shop", ComposeLabels.CREATED).withDesiredState(TaskState.READY),
+        TaskState.READY);
+    assertThat(engine.name("t1")).contains(DB);
+    var _ = engine.start("c-t1");
+    world.runFor(LONG);
+    assertThat(engine.phase("t1")).contains(Phase.RUNNING);
+    assertThat(status("t1").state()).isEqualTo(TaskState.READY);
+    if (isStoppedAgain) {
+      engine.exit("t1", 0);
+      world.runFor(SOON);
+    }
+
+    reach(named("t1", "shop"), TaskState.RUNNING);
+
+    assertThat(engine.phase("t1")).contains(Phase.RUNNING);
+    engine.exit("t1", 0);
+    await(() -> isAt("t1", TaskState.COMPLETE));
+  }
+
+  @Test
+  void a_task_of_a_removed_project_ends_only_when_its_container_is_gone() {
+    var task = named("t1", "shop");
+    reach(task, TaskState.RUNNING);
+    keeper = _ -> engine.stop("c-t1", SOON);
+
+    reach(
+        task.withDesiredState(TaskState.REMOVE).withServiceLabels(new TreeMap<>()),
+        TaskState.SHUTDOWN);
+
+    assertThat(engine.phase("t1")).isEmpty();
+  }
+}

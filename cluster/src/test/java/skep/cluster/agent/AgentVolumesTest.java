@@ -1,0 +1,303 @@
+package skep.cluster.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import skep.cluster.engine.EngineContract;
+import skep.cluster.engine.TaskContainer.Phase;
+import skep.cluster.overlay.Overlay;
+import skep.cluster.session.AgentMessage;
+import skep.cluster.sim.SimLoop;
+import skep.cluster.sim.SimScheduler;
+import skep.model.ContainerSpec;
+import skep.model.Epoch;
+import skep.model.Feature;
+import skep.model.NodeVolumes.VolumeCopy;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.model.Volume;
+import skep.model.Volume.HomeState;
+import skep.model.Volume.Marker;
+import skep.model.Volume.Storage;
+import skep.model.VolumeClaim;
+
+/// An agent with volumes, between a fake engine and fake managers, in virtual time.
+class AgentVolumesTest {
+  private static final Marker MARKER = new Marker("v", 2);
+
+  private long claimsSent;
+  private final SimScheduler world = new SimScheduler(1);
+  private final FakeEngine engine = new FakeEngine(world);
+  private final FakeManagers managers = new FakeManagers(world);
+  private SimLoop loop = world.process("n1");
+
+  @BeforeEach
+  void start() {
+    managers.level = Feature.LEVEL;
+    new Agent(
+            loop,
+            new Agent.Ports(
+                engine,
+                managers,
+                Ingress.NONE,
+                Overlay.NONE,
+                (_, _) -> {},
+                MountPreparer.NONE,
+                CopyWorker.NONE,
+                LogKeeper.NONE),
+            new Agent.AgentConfig(
+                "n1",
+                "host1",
+                FakeManagers.ADDRESSES,
+                Epoch.FIRST,
+                Optional.empty(),
+                "",
+                Optional.empty(),
+                Optional.empty()),
+            world.random("agent"),
+            new AgentListener() {
+              @Override
+              public void session(AgentSession.SessionState state) {}
+
+              @Override
+              public void removedFromSwarm() {}
+            })
+        .start();
+    settle();
+  }
+
+  /// Shorter than the 2 s that a container takes to stop.
+  private void settle() {
+    world.runFor(Duration.ofMillis(1500));
+  }
+
+  private static Task task(String id) {
+    return EngineContract.task(
+        id, EngineContract.mounting("data-{{.Task.Slot}}", ContainerSpec.ofImage("pg")));
+  }
+
+  private void assign(Task task) {
+    managers.assign(task);
+    settle();
+  }
+
+  private void claim(HomeState state) {
+    managers.tell(
+        new AgentMessage.VolumeHomes(
+            ++claimsSent, List.of(new VolumeClaim("data-1", MARKER, state))));
+  }
+
+  /// `absent`, `unmarked`, or id and generation: `v2`.
+  private static SortedMap<String, VolumeCopy> disk(String text) {
+    var disk = new TreeMap<String, VolumeCopy>();
+    if (!text.equals("absent")) {
+      var marker =
+          Optional.of(text)
+              .filter(_ -> !text.equals("unmarked"))
+              .map(_ -> new Marker(text.substring(0, 1), Long.parseLong(text.substring(1))));
+      disk.put("data-1", new VolumeCopy(Storage.LOCAL, marker));
+    }
+    return disk;
+  }
+
+  private List<SortedMap<String, VolumeCopy>> reports() {
+    return managers.received.stream()
+        .filter(AgentMessage.Volumes.class::isInstance)
+        .map(message -> ((AgentMessage.Volumes) message).copies())
+        .toList();
+  }
+
+  private Task.TaskStatus status(String id) {
+    return Objects.requireNonNull(managers.statuses.get(id));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+      NEW,      absent,   v2,       RUNNING,   ''
+      NEW,      unmarked, v2,       RUNNING,   ''
+      EXISTING, absent,   absent,   PREPARING, volume data-1 is missing
+      EXISTING, unmarked, v2,       RUNNING,   ''
+      EXISTING, w1,       v2,       RUNNING,   ''
+      EXISTING, w3,       w3,       RUNNING,   ''
+      MARKED,   absent,   absent,   PREPARING, is missing
+      MARKED,   unmarked, unmarked, PREPARING, was replaced
+      MARKED,   w2,       w2,       PREPARING, was replaced
+      MARKED,   v1,       v1,       PREPARING, an older copy
+      MARKED,   v2,       v2,       RUNNING,   ''
+      MARKED,   v3,       v3,       RUNNING,   ''
+      """)
+  void a_task_runs_only_on_the_claimed_data(
+      HomeState claim, String before, String after, TaskState state, String error) {
+    engine.disk.putAll(disk(before));
+    claim(claim);
+    assign(task("t1"));
+
+    assertThat(status("t1").state()).isEqualTo(state);
+    assertThat(status("t1").err()).contains(error);
+    assertThat(engine.disk).isEqualTo(disk(after)).isEqualTo(reports().getLast());
+  }
+
+  @Test
+  void a_prepared_task_is_checked_again_even_if_the_leader_missed_the_marker() {
+    claim(HomeState.NEW);
+    assign(task("t1").withDesiredState(TaskState.READY));
+    engine.disk.putAll(disk("unmarked"));
+
+    claim(HomeState.NEW);
+    assign(task("t1"));
+
+    assertThat(status("t1").err()).contains("was replaced");
+    assertThat(engine.phase("t1")).contains(Phase.CREATED);
+  }
+
+  @Test
+  void a_waiting_task_starts_when_its_volume_is_back() {
+    claim(HomeState.MARKED);
+    assign(task("t1"));
+    world.runFor(Duration.ofMinutes(5));
+
+    engine.disk.putAll(disk("v2"));
+    world.runFor(Duration.ofSeconds(11));
+
+    assertThat(status("t1").state()).isEqualTo(TaskState.RUNNING);
+    assertThat(status("t1").err()).isEmpty();
+  }
+
+  @Test
+  void a_withdrawn_claim_holds_until_the_next_assignments() {
+    claim(HomeState.MARKED);
+    assign(task("t1"));
+
+    managers.tell(new AgentMessage.VolumeHomes(++claimsSent, List.of()));
+    world.runFor(Duration.ofMinutes(1));
+    assertThat(engine.disk).isEmpty();
+
+    assign(task("t1"));
+    world.runFor(Duration.ofSeconds(11));
+    assertThat(status("t1").state()).isEqualTo(TaskState.RUNNING);
+  }
+
+  @Test
+  void adoption_marks_the_volume_of_a_running_task() {
+    assign(task("t1"));
+    claim(HomeState.EXISTING);
+    settle();
+
+    assertThat(reports()).containsExactly(disk("absent"), disk("unmarked"), disk("v2"));
+    assertThat(engine.phase("t1")).contains(Phase.RUNNING);
+  }
+
+  @Test
+  void each_session_gets_one_list_and_none_while_the_engine_is_down() {
+    engine.down();
+    managers.cut();
+    world.runFor(Duration.ofMinutes(1));
+    assertThat(reports()).hasSize(1);
+
+    engine.up();
+    world.runFor(Duration.ofMinutes(5));
+    assertThat(reports()).hasSize(2);
+  }
+
+  @Test
+  void an_older_manager_gets_no_list() {
+    managers.level = 1;
+    managers.received.clear();
+    managers.cut();
+    settle();
+    assign(task("t1"));
+
+    assertThat(engine.phase("t1")).contains(Phase.RUNNING);
+    assertThat(reports()).isEmpty();
+  }
+
+  @Test
+  void a_task_waits_for_the_container_of_a_removed_service() {
+    assign(task("old"));
+    managers.unassign("old");
+    assign(task("new").withServiceName("renamed"));
+
+    assertWaitsForOld();
+  }
+
+  @Test
+  void a_task_waits_for_a_container_that_runs_on_for_its_dependents() {
+    var old = task("old");
+    assign(old);
+    var mark = new TreeMap<String, String>();
+    mark.put("skep.leaving", "true");
+    assign(old.withServiceLabels(mark));
+    assign(task("new").withServiceName("renamed"));
+    world.runFor(Duration.ofMinutes(1));
+    assertThat(engine.phase("new")).contains(Phase.CREATED);
+
+    managers.unassign("old");
+    assertWaitsForOld();
+  }
+
+  @Test
+  void a_task_waits_for_a_container_that_only_the_engine_knows() {
+    assign(task("old"));
+    world.crash(loop);
+    managers.cut();
+    managers.tasks.clear();
+    managers.tasks.put("new", task("new"));
+    loop = world.process("n1");
+    start();
+
+    assertWaitsForOld();
+  }
+
+  @Test
+  void a_task_waits_for_a_container_that_is_still_starting() {
+    engine.startTimes.add(Duration.ofSeconds(4));
+    assign(task("old"));
+    managers.unassign("old");
+    assign(task("new"));
+
+    assertWaitsForOld();
+  }
+
+  private void assertWaitsForOld() {
+    assertThat(status("new").message()).contains("waiting for the previous writer of data-1");
+    assertThat(
+            world.runUntil(
+                () -> engine.phase("new").equals(Optional.of(Phase.RUNNING)),
+                Duration.ofSeconds(5)))
+        .isTrue();
+    assertThat(engine.phase("old").orElse(Phase.EXITED)).isEqualTo(Phase.EXITED);
+  }
+
+  @Test
+  void services_that_share_a_volume_do_not_wait_for_each_other() {
+    var worker = task("old").withServiceName("worker");
+    assign(worker);
+    managers.assign(worker.withDesiredState(TaskState.SHUTDOWN));
+    managers.assign(worker.withId("new"));
+    assign(task("web"));
+
+    assertThat(engine.phase("web")).contains(Phase.RUNNING);
+    assertWaitsForOld();
+  }
+
+  @Test
+  void a_service_may_insist_on_several_writers() {
+    assign(task("old"));
+    managers.unassign("old");
+    assign(task("new").withServiceLabels(new TreeMap<>(Map.of(Volume.WRITERS_LABEL, "many"))));
+
+    assertThat(engine.phase("new")).isEqualTo(engine.phase("old")).contains(Phase.RUNNING);
+  }
+}

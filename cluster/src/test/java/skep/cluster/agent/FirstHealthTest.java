@@ -1,0 +1,363 @@
+package skep.cluster.agent;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import skep.cluster.agent.Agent.AgentConfig;
+import skep.cluster.agent.AgentSession.SessionState;
+import skep.cluster.engine.TaskContainer.Health;
+import skep.cluster.engine.TaskContainer.Phase;
+import skep.cluster.overlay.Overlay;
+import skep.cluster.session.AgentMessage;
+import skep.cluster.session.HandoverOrders;
+import skep.cluster.sim.SimLoop;
+import skep.cluster.sim.SimScheduler;
+import skep.core.orchestrator.AwaitedPorts;
+import skep.core.orchestrator.HealthOrder;
+import skep.core.reconcile.CauseChecks;
+import skep.model.ComposeLabels;
+import skep.model.ContainerSpec.Mount;
+import skep.model.Epoch;
+import skep.model.ModelJson;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.model.Task.TaskStatus;
+import skep.model.TaskCause.CauseKind;
+import skep.model.TaskSpec;
+import skep.spec.StartTimeout;
+
+/// A task of `skep up` whose health check fails, from the start or later, in virtual time.
+class FirstHealthTest implements AgentListener {
+  private static final String ID = "checked1";
+
+  private final SimScheduler world = new SimScheduler(1);
+  private final FakeEngine engine = new FakeEngine(world);
+  private final FakeManagers managers = new FakeManagers(world);
+  private SimLoop loop = world.process("n1");
+
+  @Override
+  public void session(SessionState state) {}
+
+  @Override
+  public void epochSeen(Epoch epoch) {}
+
+  @Override
+  public void removedFromSwarm() {}
+
+  @BeforeEach
+  void startAgent() {
+    var config =
+        new AgentConfig(
+            "n1",
+            "host1",
+            FakeManagers.ADDRESSES,
+            Epoch.FIRST,
+            Optional.empty(),
+            "",
+            Optional.empty(),
+            Optional.empty());
+    var ports =
+        new Agent.Ports(
+            engine,
+            managers,
+            Ingress.NONE,
+            Overlay.NONE,
+            (_, _) -> {},
+            MountPreparer.NONE,
+            CopyWorker.NONE,
+            LogKeeper.NONE);
+    new Agent(loop, ports, config, world.random("agent"), this).start();
+    assertThat(world.runUntil(() -> managers.session.isPresent(), ofMinutes(1))).isTrue();
+  }
+
+  private void restartAgent() {
+    world.crash(loop);
+    managers.cut();
+    world.runFor(ofSeconds(1));
+    loop = world.process("n1");
+    startAgent();
+  }
+
+  private static Task task(String... timeout) {
+    var labels = new TreeMap<String, String>();
+    labels.put(ComposeLabels.MARK, "true");
+    List.of(timeout).forEach(value -> labels.put(StartTimeout.LABEL, value));
+    return Tasks.assigned(ID, "postgres:17").withServiceLabels(labels);
+  }
+
+  private static Task withData(Task task) {
+    var mount =
+        ModelJson.read(
+            Mount.class, "{\"Type\":\"bind\",\"Source\":\"/srv/db\",\"Target\":\"/db\"}");
+    return task.withSpec(TaskSpec.of(task.spec().containerSpec().withMounts(List.of(mount))));
+  }
+
+  private void startFailing(Task task) {
+    managers.assign(task);
+    world.runFor(ofSeconds(1));
+    engine.failCheck(ID, "no response");
+    world.runFor(ofSeconds(5));
+  }
+
+  private TaskStatus status() {
+    var status = Optional.ofNullable(managers.statuses.get(ID)).orElseThrow();
+    CauseChecks.checkProduced(status);
+    return status;
+  }
+
+  private void assertStatus(TaskState state, String error) {
+    assertThat(status().state() + " " + status().err()).isEqualTo(state + " " + error);
+  }
+
+  private static Task awaitingPort() {
+    return new HandoverOrders(Optional.empty(), new AwaitedPorts(List.of("80/tcp"))).in(task("1m"));
+  }
+
+  @Test
+  void without_a_health_check_it_is_not_ready() {
+    managers.assign(awaitingPort());
+    world.runFor(ofSeconds(1));
+    engine.health(ID, Health.NONE);
+    world.runFor(ofSeconds(20));
+    assertStatus(TaskState.STARTING, "not ready yet: not listening on 80/tcp");
+
+    world.runFor(ofMinutes(2));
+    assertStatus(TaskState.FAILED, "not ready within 1m0s: not listening on 80/tcp");
+  }
+
+  @Test
+  void it_is_left_alone_and_shows_the_output_until_it_is_healthy() {
+    startFailing(task());
+    assertStatus(TaskState.STARTING, "not healthy yet: no response (unhealthy)");
+    world.runFor(ofMinutes(14));
+    assertThat(engine.phase(ID)).contains(Phase.RUNNING);
+
+    engine.health(ID, Health.HEALTHY);
+    world.runFor(ofMinutes(5));
+    assertStatus(TaskState.RUNNING, "");
+
+    engine.exit(ID, 0);
+    world.runFor(ofSeconds(5));
+    assertStatus(TaskState.COMPLETE, "");
+  }
+
+  @Test
+  void once_it_was_healthy_a_failing_check_stops_it() {
+    startFailing(task());
+    engine.health(ID, Health.HEALTHY);
+    world.runFor(ofSeconds(5));
+    engine.health(ID, Health.UNHEALTHY);
+    world.runFor(ofSeconds(5));
+
+    assertThat(status().cause().kind()).isEqualTo(CauseKind.UNHEALTHY);
+  }
+
+  /// As the leader does, which knows the task's status.
+  private void order(HealthOrder order) {
+    managers.assign(order.in(task().withStatus(status())));
+    world.runFor(ofSeconds(5));
+  }
+
+  private void turnUnhealthy(HealthOrder order) {
+    startFailing(order.in(task()));
+    check(Health.HEALTHY);
+    check(Health.UNHEALTHY);
+    assertThat(status().unhealthy()).contains("health check failed");
+  }
+
+  private void check(Health result) {
+    engine.health(ID, result);
+    world.runFor(ofSeconds(2));
+  }
+
+  /// The default check needs three minutes to fail three times by its timeout.
+  private void assertReplacedAfterTimeToRecover() {
+    world.runFor(ofSeconds(160));
+    assertThat(engine.phase(ID)).contains(Phase.RUNNING);
+    world.runFor(ofSeconds(40));
+    assertThat(status().cause().kind()).isEqualTo(CauseKind.UNHEALTHY);
+  }
+
+  @Test
+  void an_unhealthy_task_waits_for_the_leader_and_then_fails_as_in_swarm() {
+    turnUnhealthy(HealthOrder.REPORT);
+    world.runFor(ofMinutes(30));
+    assertStatus(TaskState.RUNNING, "");
+
+    order(HealthOrder.REPLACE);
+    assertStatus(TaskState.FAILED, "task: non-zero exit (137): dockerexec: unhealthy container");
+  }
+
+  @Test
+  void a_kept_task_comes_back_and_its_own_exit_counts() {
+    turnUnhealthy(HealthOrder.KEEP);
+    var started = status().timestamp();
+    check(Health.HEALTHY);
+    assertThat(status().unhealthy()).isEmpty();
+    assertThat(status().timestamp()).isEqualTo(started);
+
+    check(Health.UNHEALTHY);
+    engine.exit(ID, 0);
+    world.runFor(ofSeconds(5));
+    assertStatus(TaskState.COMPLETE, "");
+  }
+
+  @Test
+  void it_gets_time_to_recover_when_its_dependency_is_back() {
+    turnUnhealthy(HealthOrder.KEEP);
+    world.runFor(ofMinutes(30));
+    order(HealthOrder.REPLACE);
+    assertReplacedAfterTimeToRecover();
+  }
+
+  @Test
+  void it_stays_while_a_command_is_open_and_gets_time_to_recover() {
+    engine.used.add(ID);
+    turnUnhealthy(HealthOrder.REPORT);
+    order(HealthOrder.REPLACE);
+    world.runFor(ofMinutes(30));
+    engine.used.clear();
+    assertReplacedAfterTimeToRecover();
+  }
+
+  @Test
+  void a_restarted_agent_gives_it_time_to_recover() {
+    engine.used.add(ID);
+    turnUnhealthy(HealthOrder.REPORT);
+    order(HealthOrder.REPLACE);
+    world.runFor(ofMinutes(30));
+    engine.used.clear();
+    restartAgent();
+    assertReplacedAfterTimeToRecover();
+  }
+
+  @Test
+  void an_order_to_replace_it_ends_with_the_session() {
+    engine.used.add(ID);
+    turnUnhealthy(HealthOrder.REPORT);
+    order(HealthOrder.REPLACE);
+    managers.down.addAll(FakeManagers.ADDRESSES);
+    managers.cut();
+    engine.used.clear();
+    world.runFor(ofMinutes(30));
+    assertThat(engine.phase(ID)).contains(Phase.RUNNING);
+  }
+
+  @Test
+  void a_check_that_flaps_causes_few_reports() {
+    turnUnhealthy(HealthOrder.KEEP);
+    int changes = 0;
+    for (int i = 0; i < 900; i++) {
+      var before = status();
+      check(i % 2 == 0 ? Health.HEALTHY : Health.UNHEALTHY);
+      changes += status().equals(before) ? 0 : 1;
+    }
+    assertThat(changes).as("in half an hour").isBetween(10, 50);
+
+    check(Health.HEALTHY);
+    world.runFor(ofMinutes(2));
+    assertThat(status().unhealthy()).isEmpty();
+  }
+
+  @Test
+  void a_digest_that_the_registry_has_dropped_names_the_way_out() {
+    var pinned = Tasks.assigned(ID, "db:17@sha256:" + "a".repeat(64));
+    var ofUp = new EngineOperation.Pull(pinned.withServiceLabels(task().serviceLabels()));
+
+    assertThat(DroppedDigest.explained(ofUp, "manifest unknown")).contains("`skep compose pull`");
+    assertThat(DroppedDigest.explained(ofUp, "disk full")).isEqualTo("disk full");
+    assertThat(DroppedDigest.explained(new EngineOperation.Pull(pinned), "manifest unknown"))
+        .isEqualTo("manifest unknown");
+  }
+
+  @Test
+  void a_one_shot_completes_although_its_check_never_passed() {
+    startFailing(task());
+    engine.exit(ID, 0);
+    world.runFor(ofSeconds(5));
+
+    assertStatus(TaskState.COMPLETE, "");
+  }
+
+  @Test
+  void without_data_it_fails_after_15_minutes_however_often_the_agent_restarts() {
+    startFailing(task());
+    for (int i = 0; i < 2; i++) {
+      world.runFor(ofMinutes(7));
+      restartAgent();
+    }
+    assertStatus(TaskState.STARTING, "not healthy yet: no response (unhealthy)");
+    world.runFor(ofSeconds(65));
+
+    assertStatus(TaskState.FAILED, "not healthy within 15m0s: no response");
+    assertThat(engine.phase(ID)).contains(Phase.EXITED);
+  }
+
+  @Test
+  void with_data_it_is_left_running_and_may_become_healthy_later() {
+    startFailing(withData(task("1m")));
+    world.runFor(ofMinutes(1));
+    assertStatus(TaskState.STARTING, "not healthy within 1m0s: no response");
+    restartAgent();
+    world.runFor(Duration.ofHours(2));
+    assertStatus(TaskState.STARTING, "not healthy within 1m0s: no response");
+
+    engine.health(ID, Health.HEALTHY);
+    world.runFor(ofSeconds(5));
+    assertStatus(TaskState.RUNNING, "");
+  }
+
+  @Test
+  void a_longer_timeout_applies_to_the_running_container() {
+    startFailing(withData(task("2s")));
+    assertStatus(TaskState.STARTING, "not healthy within 2s: no response");
+
+    managers.assign(withData(task("1h")));
+    world.runFor(ofSeconds(5));
+    assertStatus(TaskState.STARTING, "not healthy yet: no response (unhealthy)");
+  }
+
+  @Test
+  void the_output_replaces_the_leaders_note_about_lost_contact() {
+    startFailing(withData(task()));
+    managers.statuses.put(
+        ID, status().withMessage("contact with its node was lost").withErr("n1 is down"));
+    managers.cut();
+    world.runFor(ofSeconds(30));
+
+    assertStatus(TaskState.STARTING, "not healthy yet: no response (unhealthy)");
+    assertThat(status().message()).isEqualTo("starting");
+  }
+
+  @Test
+  void output_that_changes_each_second_is_reported_seldom() {
+    startFailing(task());
+    var since = status().timestamp();
+    managers.received.clear();
+    for (int second = 0; second < 840; second++) {
+      engine.failCheck(ID, "row " + second);
+      world.runFor(ofSeconds(1));
+    }
+
+    assertThat(managers.received)
+        .filteredOn(AgentMessage.Report.class::isInstance)
+        .hasSizeBetween(10, 20);
+    assertThat(status().err()).matches("not healthy yet: row [678]\\d\\d \\(unhealthy\\)");
+    assertThat(status().timestamp()).isEqualTo(since);
+  }
+
+  @Test
+  void a_task_of_a_stack_is_stopped_as_in_swarm() {
+    startFailing(withData(Tasks.assigned(ID, "postgres:17")));
+    world.runFor(ofSeconds(30));
+
+    assertThat(status().cause().kind()).isEqualTo(CauseKind.UNHEALTHY);
+  }
+}

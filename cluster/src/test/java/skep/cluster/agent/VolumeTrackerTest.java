@@ -1,0 +1,52 @@
+package skep.cluster.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import skep.cluster.engine.EngineVolumes;
+import skep.cluster.engine.TaskMounts;
+import skep.cluster.sim.SimScheduler;
+import skep.core.store.TaskReason;
+import skep.model.Volume.HomeState;
+import skep.model.Volume.Marker;
+import skep.model.Volume.Storage;
+import skep.model.VolumeClaim;
+
+/// The node has a volume `data` that was made by hand.
+class VolumeTrackerTest {
+  private final SimScheduler world = new SimScheduler(1);
+  private final EngineVolumes real = new FakeEngine(world).volumes();
+  private final EngineVolumes volumes =
+      (EngineVolumes)
+          Proxy.newProxyInstance(
+              EngineVolumes.class.getClassLoader(),
+              new Class<?>[] {EngineVolumes.class},
+              (_, method, arguments) ->
+                  method.getName().equals("unclaimed")
+                      ? CompletableFuture.completedFuture(List.of("data"))
+                      : method.invoke(real, arguments));
+  private final VolumeTracker tracker = new VolumeTracker(world.process("n1"), volumes, _ -> {});
+
+  private Optional<String> problem(Map<String, String> claimants, long generation) {
+    tracker.claimed(List.of(new VolumeClaim("data", new Marker("v", generation), HomeState.NEW)));
+    var names = new TreeMap<>(Map.of("data", Storage.LOCAL));
+    var checked = tracker.check(new TaskMounts(names, List.of(), new TreeMap<>(claimants)));
+    world.runFor(Duration.ofSeconds(1));
+    return checked.resultNow().map(TaskReason::text);
+  }
+
+  @Test
+  void a_deployers_new_volume_is_not_one_that_the_node_had() {
+    assertThat(problem(Map.of("data", "ci"), 1))
+        .hasValueSatisfying(text -> assertThat(text).contains("--label-rm skep.claimed-by data"));
+    assertThat(problem(Map.of(), 1)).as("an administrator's").isEmpty();
+    assertThat(problem(Map.of("data", "ci"), 2)).as("restored by an administrator").isEmpty();
+  }
+}

@@ -1,0 +1,37 @@
+package skep.cluster.api.server;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import skep.cluster.api.FakeNode;
+import skep.cluster.api.NodeControl;
+import skep.cluster.api.PeerCalls;
+import skep.cluster.api.Route;
+import skep.cluster.api.users.UserEndpoints.LoginAccount;
+import skep.core.requests.ControlException;
+
+/// The API's endpoints, for tests of other packages.
+public final class Endpoints {
+  private Endpoints() {}
+
+  /// `POST /services/{id}/update`, and all others.
+  public static List<String> all() {
+    return routes().stream().map(Endpoints::name).toList();
+  }
+
+  /// An API that starts no thread and tries each request once. It reaches no other manager.
+  public static SwarmApi alone(NodeControl node, InstantSource clock) {
+    PeerCalls nobody = (_, _, _) -> CompletableFuture.failedFuture(ControlException.noLeader());
+    return new SwarmApi(
+        node, nobody, clock, Runnable::run, "test", LoginAccount.NONE, Duration.ZERO);
+  }
+
+  static String name(Route route) {
+    return route.method() + " /" + String.join("/", route.pattern());
+  }
+
+  static List<Route> routes() {
+    return alone(new FakeNode(), InstantSource.system()).routes();
+  }
+}

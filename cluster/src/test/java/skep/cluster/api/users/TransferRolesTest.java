@@ -1,0 +1,89 @@
+package skep.cluster.api.users;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import skep.client.MountSources;
+import skep.client.TransferRequest;
+import skep.cluster.api.Call;
+import skep.cluster.api.SampleDeployer;
+import skep.cluster.api.SampleSwarm;
+import skep.cluster.api.users.Scopes.ScopeQuery;
+import skep.core.access.ImageScope;
+import skep.core.store.ClusterState;
+import skep.model.Feature;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.ServiceSpec;
+import skep.model.User.UserRole;
+import skep.tree.TreeExchange;
+
+class TransferRolesTest {
+  private static final String SPEC =
+      """
+      {"Name":"shop_db","Labels":{"com.docker.stack.namespace":"shop"},
+       "TaskTemplate":{"ContainerSpec":{"Image":"postgres:17","Mounts":[
+        {"Type":"volume","Source":"shop_data","Target":"/a"},
+        {"Type":"tmpfs","Source":"blog_data","Target":"/b"}]}}}
+      """;
+
+  private final ClusterState state =
+      ClusterState.of(
+          1,
+          0,
+          List.of(
+              node("new", Feature.LEVEL),
+              node("old", 43),
+              SampleSwarm.service("s1", "", 1).withSpec(ModelJson.read(ServiceSpec.class, SPEC))));
+
+  private static Node node(String id, int level) {
+    var node = SampleSwarm.node(id, id, "worker", false);
+    return node.withDescription(node.description().withLevel(level));
+  }
+
+  /// The request as the leader passes it on.
+  private TransferRequest ask(String node, String kind, Map<String, String> params) {
+    var body = ModelJson.write(new TransferRequest(node, kind, params));
+    var call = new Call(SampleDeployer.request("POST", "/skep/transfers", body), "");
+    return TransferRoles.check(new ScopeQuery(SampleDeployer.USER, UserRole.DEPLOY, state, call))
+        .body(TransferRequest.class);
+  }
+
+  @Test
+  void the_source_of_a_tmpfs_is_no_own_volume() {
+    var _ = ask("new", TreeExchange.COMPARE, Map.of(TreeExchange.VOLUME, "shop_data"));
+
+    assertThatThrownBy(
+            () -> ask("new", TreeExchange.COMPARE, Map.of(TreeExchange.VOLUME, "blog_data")))
+        .hasMessage("the volume blog_data belongs to no stack of ci");
+  }
+
+  @Test
+  void a_pull_gets_the_scope_that_the_leader_knows() {
+    var forged = Map.of(ImageScope.PARAMETER, ModelJson.write(new ImageScope("ci", List.of("*"))));
+
+    var scope =
+        ModelJson.read(
+            ImageScope.class, ask("new", MountSources.PULL, forged).param(ImageScope.PARAMETER));
+
+    assertThat(scope.refusal("reg.local/shop/web:1")).isEmpty();
+    assertThat(scope.refusal("postgres:18")).isEmpty();
+    assertThat(scope.refusal("127.0.0.1:9900/a/b:1")).isPresent();
+  }
+
+  @Test
+  void a_pull_keeps_its_request_for_progress_and_no_other_parameter() {
+    var asked = ask("new", MountSources.PULL, Map.of(MountSources.WITH_PROGRESS, "1", "x", "y"));
+
+    assertThat(asked.params()).containsOnlyKeys(MountSources.WITH_PROGRESS, ImageScope.PARAMETER);
+  }
+
+  @Test
+  void a_node_that_would_ignore_the_scope_gets_no_pull() {
+    assertThatThrownBy(() -> ask("old", MountSources.PULL, Map.of()))
+        .hasMessageContaining("needs a newer version of skep");
+  }
+}

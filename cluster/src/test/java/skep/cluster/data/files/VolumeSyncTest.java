@@ -1,0 +1,243 @@
+package skep.cluster.data.files;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import skep.base.Directories;
+import skep.tree.FileTree;
+import skep.tree.Utf8Paths;
+
+@EnabledOnOs(OS.LINUX)
+final class VolumeSyncTest {
+  private static final List<String> PATHS = List.of("a", "b", "d", "d/a", "d/e", "d/e/a", "f/a");
+
+  @TempDir Path directory;
+
+  private final SampleTrees trees = new SampleTrees();
+  private final TreeWriter writer = new TreeWriter(trees, 0);
+  private Path data;
+  private VolumeSync volume;
+
+  @BeforeEach
+  void createVolume() throws IOException {
+    data = Files.createDirectory(Files.createTempDirectory(directory, "v").resolve("_data"));
+    volume = new VolumeSync(data);
+  }
+
+  /// `-` deletes.
+  private void serviceWrites(Map<String, String> files) throws IOException {
+    for (var file : files.entrySet()) {
+      var path = data.resolve(Utf8Paths.of(file.getKey()));
+      for (var up = FileTree.parent(file.getKey()); !up.isEmpty(); up = FileTree.parent(up)) {
+        if (Files.isRegularFile(data.resolve(up), NOFOLLOW_LINKS)) {
+          Files.delete(data.resolve(up));
+        }
+      }
+      Directories.deleteTree(path);
+      Files.createDirectories(path.getParent());
+      if (file.getValue().startsWith("@")) {
+        Files.createSymbolicLink(path, Path.of(file.getValue().substring(1)));
+      } else if (!file.getValue().equals("-")) {
+        Files.writeString(path, file.getValue());
+      }
+    }
+  }
+
+  private Map<String, String> content() throws IOException {
+    var files = new TreeMap<String, String>();
+    try (var paths = Files.walk(data)) {
+      for (var path : paths.filter(each -> !Files.isDirectory(each, NOFOLLOW_LINKS)).toList()) {
+        files.put(
+            Utf8Paths.text(data.relativize(path)),
+            Files.isSymbolicLink(path)
+                ? "@" + Files.readSymbolicLink(path)
+                : Files.readString(path));
+      }
+    }
+    return files;
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # filled with | service writes | next tree     | result        | conflicts
+          a=1 b=1       | ''             | a=2 c/d=1     | a=2 c/d=1     | ''
+          a=1           | a=x db=x       | a=1           | a=x db=x      | ''
+          a=1           | a=x            | a=2           | a=x           | a
+          a=1           | a=2            | a=2           | a=2           | ''
+          a=1           | a=x            | ''            | a=x           | a
+          a=1           | a=-            | a=1           | ''            | ''
+          a=1           | a=-            | a=2           | a=2           | ''
+          ''            | a=x            | a=1           | a=x           | a
+          a=1           | ''             | a=?           | a=1           | ''
+          a=~1          | ''             | ''            | a=1           | ''
+          a=~1          | ''             | a=2           | a=2           | ''
+          a=~1          | a=x            | a=1           | a=x           | ''
+          d/a=1         | d/b=x          | ''            | d/b=x         | ''
+          d/a=1         | ''             | d=1           | d=1           | ''
+          d/a=1         | d/b=x          | d=1           | d/b=x         | d
+          d=1           | ''             | d/a=1         | d/a=1         | ''
+          d=1           | d=x            | d/a=1         | d=x           | d/a
+          a=@b          | ''             | a=@c          | a=@c          | ''
+          a=@b          | ''             | a/b=1         | a/b=1         | ''
+          d/a=1 e/z=1   | d=@e           | d/a=2 e/z=1   | d=@e e/z=1    | d/a
+          ä/ö=1         | ''             | ä/ö=2 ü=1     | ä/ö=2 ü=1     | ''
+          """)
+  void only_what_no_service_wrote_is_replaced(
+      String first, String written, String next, String result, String conflicts)
+      throws IOException {
+    volume.fill(1, trees.of(first), writer);
+    serviceWrites(SampleTrees.parse(written));
+
+    var report = volume.compare(trees.of(next));
+    var left = volume.update(2, trees.of(next), "", writer);
+
+    assertThat(String.join(" ", report.conflicts())).isEqualTo(conflicts);
+    assertThat(left).isEqualTo(report.conflicts());
+    assertThat(content()).isEqualTo(SampleTrees.parse(result));
+    assertThat(volume.compare(trees.of(next)).changed()).isEqualTo(left);
+  }
+
+  @Test
+  void a_write_during_the_update_is_kept() throws IOException {
+    volume.fill(1, trees.of("a=1"), writer);
+    var racing =
+        new TreeWriter(
+            (digest, size, out) -> {
+              serviceWrites(Map.of("a", "x"));
+              trees.copy(digest, size, out);
+            },
+            0);
+
+    assertThat(volume.update(2, trees.of("a=2"), "", racing)).containsExactly("a");
+    assertThat(data.resolve("a")).hasContent("x");
+  }
+
+  @Test
+  void a_mounted_file_keeps_its_inode_and_the_mode_that_the_service_gave_it() throws IOException {
+    volume.fill(1, trees.of("a=long"), writer);
+    var file = Files.setAttribute(data.resolve("a"), "unix:mode", 0600);
+    var before = Files.readAttributes(file, "unix:ino,mode");
+
+    volume.update(2, trees.of("a=2"), "a", writer);
+
+    assertThat(file).hasContent("2");
+    assertThat(Files.readAttributes(file, "unix:ino,mode")).isEqualTo(before);
+  }
+
+  @Test
+  void a_volume_that_was_copied_without_its_record_loses_nothing() throws IOException {
+    serviceWrites(SampleTrees.parse("a=1 b=x"));
+
+    assertThat(volume.isFilled()).isTrue();
+    assertThat(volume.update(1, trees.of("a=1 b=1 c=1"), "", writer)).containsExactly("b");
+    assertThat(content()).isEqualTo(SampleTrees.parse("a=1 b=x c=1"));
+  }
+
+  @Test
+  void a_missing_mount_source_is_created_and_a_link_is_refused() throws IOException {
+    volume.fill(1, trees.of("link=@elsewhere"), writer);
+
+    volume.provide("var/data", writer);
+
+    assertThat(data.resolve("var/data")).isEmptyDirectory();
+    assertThatThrownBy(() -> volume.provide("link/data", writer)).hasMessageContaining("link is a");
+  }
+
+  @Test
+  void random_edits_and_interruptions_never_lose_a_services_write() throws IOException {
+    runSeeds(8);
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("long")
+  void the_same_with_many_seeds() throws IOException {
+    runSeeds(1_000);
+  }
+
+  private void runSeeds(int count) throws IOException {
+    for (int seed = 0; seed < count; seed++) {
+      createVolume();
+      var random = new Random(seed);
+      var local = randomFiles(random, "0");
+      assertInterruptedFillLeavesNothing(trees.of(local), random);
+      volume.fill(1, trees.of(local), writer);
+      boolean isPristine = true;
+      for (int version = 2; version < 7; version++) {
+        if (random.nextInt(3) == 0) {
+          serviceWrites(Map.of(PATHS.get(random.nextInt(PATHS.size())), "service" + version));
+          isPristine = false;
+        }
+        var written = content();
+        written.values().removeIf(text -> !text.startsWith("service"));
+        local = randomFiles(random, String.valueOf(version));
+        var tree = trees.of(local);
+        try {
+          volume.update(version, tree, "", failingAfter(random.nextInt(4)));
+        } catch (IOException interrupted) {
+          assertThat(volume.version()).isEqualTo(version - 1);
+        }
+        var conflicts = volume.update(version, tree, "", writer);
+
+        assertThat(content()).as("seed %d", seed).containsAllEntriesOf(written);
+        assertThat(volume.compare(tree).changed()).as("seed %d", seed).isEqualTo(conflicts);
+        if (isPristine) {
+          assertThat(content()).as("seed %d", seed).isEqualTo(local);
+        }
+      }
+    }
+  }
+
+  private void assertInterruptedFillLeavesNothing(FileTree tree, Random random) throws IOException {
+    int files = (int) tree.entries().values().stream().filter(entry -> entry.size() > 0).count();
+    if (files > 0) {
+      var failing = failingAfter(random.nextInt(files));
+      assertThatThrownBy(() -> volume.fill(1, tree, failing)).hasMessage("interrupted");
+      assertThat(volume.isFilled()).isFalse();
+      assertThat(data).isEmptyDirectory();
+    }
+  }
+
+  private TreeWriter failingAfter(int files) {
+    var left = new AtomicInteger(files);
+    return new TreeWriter(
+        (digest, size, out) -> {
+          if (left.getAndDecrement() == 0) {
+            throw new IOException("interrupted");
+          }
+          trees.copy(digest, size, out);
+        },
+        0);
+  }
+
+  private static Map<String, String> randomFiles(Random random, String version) {
+    var files = new TreeMap<String, String>();
+    for (var path : PATHS) {
+      if (random.nextBoolean()
+          && files.keySet().stream().noneMatch(p -> path.startsWith(p + "/"))) {
+        files.put(path, random.nextBoolean() ? "same" : version);
+      }
+    }
+    return files;
+  }
+}

@@ -1,0 +1,122 @@
+package skep.cluster.engine.docker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import skep.base.Directories;
+import skep.base.Subprocess;
+import skep.base.testing.Await;
+import skep.client.BackupCalls.BackupOrder;
+import skep.client.BackupCalls.RepositoryAccess;
+import skep.cluster.Programs;
+import skep.cluster.data.backups.NodeBackups;
+import skep.cluster.data.copier.TestCopier;
+import skep.model.BackupVerification.RestoredMount;
+import skep.model.BackupVerification.VerifyJob;
+import skep.model.BackupVerification.VerifyPlan;
+import skep.model.VolumeBackup.BackupRun;
+import skep.model.VolumeBackup.BackupSource;
+import skep.spec.BackupOptions;
+
+/// The command of a verification, with a real Engine and real restic.
+@Tag("slow")
+@Timeout(180)
+@SuppressWarnings("NullAway.Init") // set before each test needs them
+class VerifyCommandTest {
+  private static final String SWARM = "verify-test";
+
+  @TempDir Path directory;
+  @AutoClose private NodeBackups backups;
+  @AutoClose private DockerEngine engine;
+  @AutoClose private TestCopier node;
+
+  /// @return its error
+  private String run(Optional<VerifyJob> job) {
+    var plan =
+        BackupOptions.ofFlags(Map.of("repo", directory + "/repo", "password-secret", "pw")).plan();
+    var source = new BackupSource("n1", "n1", List.of("data"), new TreeMap<>(), "");
+    var run =
+        new BackupRun(UUID.randomUUID().toString(), plan, false, source, Instant.EPOCH, "", job);
+    var access = new RepositoryAccess(plan.repository(), new TreeMap<>(Map.of("pw", "hush")));
+    var order = new BackupOrder("data", run, access, SWARM, true);
+    var result = backups.run(order).result();
+    while (result.isEmpty()) {
+      result = backups.run(order).result();
+    }
+    return result.get().error();
+  }
+
+  private String verify(String command, String subpath, long timeoutMillis) {
+    var plan = new VerifyPlan(Optional.empty(), command, timeoutMillis);
+    var mounts = List.of(new RestoredMount("data", subpath, "/data"));
+    return run(Optional.of(new VerifyJob(plan, "gone", "db", mounts, List.of("/secret"))));
+  }
+
+  @Test
+  void the_command_sees_only_the_restored_data_and_leaves_nothing() throws Exception {
+    assumeTrue(
+        "root".equals(System.getProperty("user.name")) && DockerHost.missing().isEmpty(),
+        "needs root, dockerd and busybox");
+    TestCopier.requireProgram("restic");
+    var host = DockerHost.startPrivate();
+    engine = DockerEngine.at(host.socket(), SWARM);
+    node = new TestCopier("n1", directory.resolve("node"));
+    backups =
+        new NodeBackups(
+            node.copier(),
+            engine.streams(),
+            InstantSource.system(),
+            (_, _) -> {},
+            CompletableFuture::new);
+    var live = node.volume("data");
+    Files.setAttribute(live, "unix:uid", 999);
+    Files.writeString(live.resolve("before"), "rows");
+    Files.createSymbolicLink(live.resolve("link"), live);
+    var secret = Files.writeString(directory.resolve("secret"), "hush");
+    host.docker(
+        ("create --label %s=%s --label %s=db --user 999 --group-add 77 -e MODE=prod --network host"
+                + " -v %s:/data -v %s:/secret:ro -v %s:/other:ro %s busybox true")
+            .formatted(
+                Labels.SWARM_ID, SWARM, Labels.SERVICE_ID, live, secret, live, DockerHost.IMAGE));
+    assertThat(run(Optional.empty())).isEmpty();
+    Files.writeString(live.resolve("after"), "rows");
+
+    var check =
+        """
+        set -ex; test "$(busybox id -G) $(busybox id -u) $MODE $(busybox cat /secret)" = '0 77 999 prod hush'
+        test -e /data/before; test ! -e /data/after; test ! -e /other; echo >/data/trial
+        test -z "$(busybox ip route)"
+        """;
+    assertThat(verify(check, "", 60_000)).isEmpty();
+    assertThat(live.resolve("trial")).doesNotExist();
+    assertThat(verify("echo no rows >&2; exit 3", "", 60_000))
+        .endsWith("exited with code 3: no rows");
+    assertThat(verify("busybox sleep 600", "", 1_000)).endsWith("did not end within 1s");
+    assertThat(verify("true", "link", 60_000)).endsWith("data/link is missing, or a symbolic link");
+
+    host.docker(
+        "create --label %s=%s %s busybox true"
+            .formatted(Labels.SCRATCH_OF, SWARM, DockerHost.IMAGE));
+    var list = Subprocess.of("docker", "-H", host.socket().toString(), "ps", "-aq");
+    assertThat(Programs.output(list).lines()).hasSize(2);
+    backups.start();
+    Await.await("the leftover is removed", () -> Programs.output(list).lines().count() == 1);
+    node.close();
+    assertThat(Directories.list(directory.resolve("node/skep-copies/tmp"))).isEmpty();
+  }
+}

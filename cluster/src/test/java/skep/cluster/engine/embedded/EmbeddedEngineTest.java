@@ -1,0 +1,120 @@
+package skep.cluster.engine.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import skep.cluster.engine.Engine;
+import skep.cluster.engine.EngineContract;
+import skep.cluster.engine.TaskNetworks;
+import skep.cluster.engine.TaskStreamsContract;
+import skep.core.overlay.table.OverlayTable;
+import skep.model.ContainerSpec;
+import skep.model.ModelJson;
+import skep.model.Task;
+import skep.model.Task.NetworkAttachment;
+
+class EmbeddedEngineTest implements TaskStreamsContract {
+  private static final String TABLE =
+      """
+      {"Version":1,"Networks":[{"ID":"net1","Settings":{"Name":"app","VXLAN":4097,
+        "Subnets":[{"Subnet":"10.0.1.0/24","Gateway":"10.0.1.1"}]},
+       "Services":[{"ID":"s2","Name":"api","VirtualIPs":["10.0.1.3"],
+         "Tasks":[{"ID":"api","Slot":"1","IPs":["10.0.1.8"]}]}]}]}""";
+
+  @AutoClose private final EmbeddedEngine engine = new EmbeddedEngine("host1", "0.1");
+
+  @Override
+  public Engine engine() {
+    return engine;
+  }
+
+  @Override
+  public ContainerSpec lasting() {
+    return ContainerSpec.ofImage("nginx:1");
+  }
+
+  @Override
+  public ContainerSpec crashing() {
+    return ContainerSpec.ofImage("crash");
+  }
+
+  @Override
+  public ContainerSpec missing() {
+    return ContainerSpec.ofImage("nosuch:1");
+  }
+
+  @Override
+  public ContainerSpec talking() {
+    return lasting();
+  }
+
+  @Override
+  public List<String> echo(String text) {
+    return List.of("echo", text);
+  }
+
+  @Override
+  public List<String> exiting(int code) {
+    return List.of("exit", String.valueOf(code));
+  }
+
+  @Override
+  public List<String> copying() {
+    return List.of("cat");
+  }
+
+  @Test
+  void a_task_answers_on_the_port_it_was_given() throws Exception {
+    var id = run(EngineContract.task("t1", lasting()));
+    var port = EngineContract.get(engine.inspect(id)).ports().getFirst();
+    var request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:%d/".formatted(port.publishedPort())))
+            .timeout(Duration.ofSeconds(5))
+            .build();
+
+    try (var client = HttpClient.newHttpClient()) {
+      assertThat(client.send(request, BodyHandlers.ofString()).body())
+          .isEqualTo("this is %s (web.1) on host1\n".formatted(id.substring(0, 12)));
+    }
+  }
+
+  @Test
+  void containers_of_two_nodes_reach_each_other_by_name() throws Exception {
+    var ports = new ConcurrentHashMap<String, Integer>();
+    try (var one = new EmbeddedEngine("host1", "test", ports);
+        var other = new EmbeddedEngine("host2", "test", ports)) {
+      var web = inNetwork("web", "10.0.1.7");
+      var api = inNetwork("api", "10.0.1.8");
+      for (var started : List.of(Map.entry(one, web), Map.entry(other, api))) {
+        var made =
+            EngineContract.get(started.getKey().create(started.getValue(), TaskNetworks.NONE));
+        EngineContract.get(started.getKey().start(made.containerId()));
+        EngineContract.get(
+            started.getKey().overlay().serve(ModelJson.read(OverlayTable.class, TABLE)));
+      }
+
+      assertThat(TaskStreamsContract.output(one, "web", "nslookup", "API"))
+          .contains("Address: 10.0.1.3\n");
+      assertThat(TaskStreamsContract.output(one, "web", "getent", "hosts", "tasks.api"))
+          .startsWith("10.0.1.8 ");
+      assertThat(TaskStreamsContract.output(one, "web", "wget", "-qO-", "http://api:8080/x"))
+          .contains("on host2");
+      assertThat(TaskStreamsContract.output(one, "web", "nslookup", "nobody")).contains("NXDOMAIN");
+      assertThat(TaskStreamsContract.output(one, "web", "reboot")).isEqualTo("reboot: not found\n");
+    }
+  }
+
+  private static Task inNetwork(String id, String address) {
+    return EngineContract.task(id, ContainerSpec.ofImage("nginx:1"))
+        .withNetworks(List.of(NetworkAttachment.of("net1", List.of(address + "/24"))));
+  }
+}

@@ -1,0 +1,81 @@
+package skep.cluster.manager;
+
+import java.util.List;
+import java.util.Optional;
+import skep.core.store.Draft;
+import skep.core.volumes.CopyFacts;
+import skep.core.volumes.CopyJobs;
+import skep.core.volumes.VolumeFacts;
+import skep.model.CopyJob;
+import skep.model.CopyJob.CopyAction;
+import skep.model.CopyJob.CopyOutcome;
+import skep.model.CopyJob.ReplacedData;
+
+/// The copy jobs of a {@link DataWorld}, which end only when a test says so.
+record CopyingNodes(DataWorld swarm) {
+  CopyFacts facts() {
+    return new CopyFacts(swarm.facts());
+  }
+
+  /// Of the nodes that are ready, without the pulls that accompany standby rounds.
+  List<CopyJob> jobs() {
+    return allJobs().stream()
+        .filter(
+            job ->
+                facts().standbys().stream()
+                    .noneMatch(s -> job.id().equals(s.roundId() + "-images")))
+        .toList();
+  }
+
+  List<CopyJob> allJobs() {
+    var state = swarm.world.state();
+    return state.nodes().values().stream()
+        .filter(VolumeFacts::isReady)
+        .flatMap(node -> CopyJobs.of(state, node.id()).stream())
+        .toList();
+  }
+
+  /// Changes the target's disk, and tells nobody.
+  List<ReplacedData> install(CopyJob job) {
+    var disk = swarm.disk(job.copy().nodeId());
+    var replaced = job.volumes().keySet().stream().filter(name -> disk.containsKey(name)).toList();
+    job.volumes()
+        .forEach(
+            (name, marker) -> disk.put(name, DataWorld.marked(marker.id(), marker.generation())));
+    return replaced.isEmpty()
+        ? List.of()
+        : List.of(new ReplacedData("aside-" + job.id(), replaced));
+  }
+
+  /// @param error empty: it succeeds
+  void end(CopyJob job, String error) {
+    var nodeId = job.action().isRound() ? job.sourceId() : job.copy().nodeId();
+    var draft = new Draft(swarm.world.state());
+    var now = swarm.world.now();
+    List<ReplacedData> replaced = List.of();
+    if (job.action() == CopyAction.INSTALL && error.isEmpty()) {
+      replaced = install(job);
+      new Observations(draft, now).volumes(nodeId, swarm.disk(nodeId), Optional.empty());
+    }
+    CopyJobs.record(
+        draft, nodeId, new CopyOutcome(job.id(), error, Optional.of(now), replaced), now);
+    swarm.world.commit(draft);
+  }
+
+  /// Ends all jobs, and lets everybody act.
+  ///
+  /// @return whether there were any
+  boolean succeed() {
+    var jobs = jobs();
+    jobs.forEach(job -> end(job, ""));
+    swarm.run();
+    return !jobs.isEmpty();
+  }
+
+  /// Until only standby rounds are left.
+  void finishAll() {
+    do {
+      succeed();
+    } while (jobs().stream().anyMatch(job -> job.action() != CopyAction.FROZEN_ROUND));
+  }
+}

@@ -1,0 +1,348 @@
+package skep.cluster.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static skep.cluster.manager.DataWorld.on;
+import static skep.cluster.manager.DataWorld.spec;
+import static skep.cluster.manager.DataWorld.where;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import skep.cluster.api.view.VolumeView;
+import skep.core.requests.ControlRequest;
+import skep.core.volumes.CopyJobs;
+import skep.model.BackupResult;
+import skep.model.CopyJob;
+import skep.model.CopyJob.CopyAction;
+import skep.model.Feature;
+import skep.model.Node.Availability;
+import skep.model.Node.NodeState;
+import skep.model.ServiceSpec;
+import skep.model.Standby;
+import skep.model.StandbyPolicy;
+import skep.model.Task;
+import skep.model.VolumeBackup;
+import skep.model.VolumeInfo;
+import skep.view.Problem;
+import skep.watch.ProblemList;
+import skep.watch.SwarmData;
+import skep.watch.SwarmReports;
+
+/// Standby copies and promotions on the pure pass.
+class StandbyCopiesTest {
+  private static final ServiceSpec DB = spec("db", 1, "data", "wal");
+  private static final ControlRequest PROMOTE =
+      new ControlRequest.PromoteVolume("wal", Optional.empty());
+  private final DataWorld swarm = new DataWorld();
+  private final CopyingNodes nodes = new CopyingNodes(swarm);
+
+  /// The home is n2, the copy on n1.
+  private void start() {
+    swarm.deploy(on("n2", DB));
+    swarm.deploy(DB);
+    set("5m");
+    nodes.succeed();
+  }
+
+  private void set(String interval) {
+    var labels = new TreeMap<>(Map.of(StandbyPolicy.INTERVAL_LABEL, interval));
+    swarm.ask(new ControlRequest.UpdateVolume("data", labels, List.of()));
+  }
+
+  private Standby standby() {
+    assertThat(nodes.facts().standbys()).hasSize(1);
+    return nodes.facts().standbys().iterator().next();
+  }
+
+  private String copyNode() {
+    return standby().copy().map(copy -> copy.location().nodeId()).orElse("none");
+  }
+
+  /// `frozen-round n1`
+  private List<String> jobs() {
+    return nodes.jobs().stream()
+        .map(job -> job.action().wire() + " " + job.copy().nodeId())
+        .toList();
+  }
+
+  private void after(Duration time) {
+    swarm.world.pass(time);
+    swarm.run();
+  }
+
+  private List<String> problems() {
+    var state = swarm.world.state();
+    List<VolumeInfo> volumes = new VolumeView(state).all();
+    var reports =
+        new SwarmReports(
+            List.of(), List.of(), List.of(), List.of(), new SwarmData(volumes, List.of()));
+    return ProblemList.of(List.of(), state.nodes().values(), List.of(), reports, swarm.world.now())
+        .stream()
+        .map(Problem::text)
+        .toList();
+  }
+
+  @Test
+  void the_node_of_a_copy_gets_missing_images_and_a_failed_pull_changes_nothing() {
+    swarm.deploy(on("n2", DB));
+    swarm.deploy(DB);
+    set("5m");
+    var before = standby();
+
+    var pull = CopyJobs.of(swarm.world.state(), "n1").getFirst();
+    nodes.end(pull, "no such image");
+
+    assertThat(pull.action()).isEqualTo(CopyAction.PULL);
+    assertThat(pull.images()).extracting(CopyJob.JobImage::pullPolicy).containsExactly("missing");
+    assertThat(standby()).isEqualTo(before);
+    nodes.succeed();
+    assertThat(nodes.allJobs()).isEmpty();
+  }
+
+  @Test
+  void a_group_is_copied_as_one_in_each_interval() {
+    start();
+    assertThat(standby().copy().orElseThrow().volumes()).containsExactly("data", "wal");
+    assertThat(jobs()).isEmpty();
+    assertThat(problems()).isEmpty();
+
+    after(Duration.ofMinutes(5));
+
+    assertThat(jobs()).containsExactly("frozen-round n1");
+    assertThat(nodes.jobs().getFirst().maxPause()).hasSeconds(5);
+  }
+
+  @Test
+  void a_failed_or_late_round_is_one_problem_until_a_round_succeeds() {
+    start();
+    after(Duration.ofMinutes(12));
+    assertThat(problems())
+        .containsExactly(
+            "the standby copy of volume data, wal on n1 is 13m old, and is due every 5m0s");
+
+    nodes.end(nodes.jobs().getFirst(), "the pause would exceed 5s");
+    swarm.run();
+    assertThat(problems()).singleElement().asString().endsWith("old: the pause would exceed 5s");
+    assertThat(jobs()).as("no second freeze at once").isEmpty();
+
+    after(Duration.ofMinutes(1));
+    nodes.succeed();
+    assertThat(problems()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"drained", "down", "excluded"})
+  void the_old_copy_is_dropped_only_when_the_new_one_is_whole(String why) {
+    start();
+    switch (why) {
+      case "drained" -> swarm.set("n1", Availability.DRAIN);
+      case "excluded" -> swarm.deploy(where("node.hostname!=n1", DB));
+      default -> {
+        swarm.set("n1", NodeState.DOWN);
+        after(Duration.ofMinutes(5));
+        assertThat(jobs()).as("it may only reboot").isEmpty();
+        after(Duration.ofMinutes(5));
+        assertThat(jobs()).containsExactly("frozen-round n3");
+        nodes.succeed();
+        swarm.set("n1", NodeState.READY);
+      }
+    }
+    if (!why.equals("down")) {
+      assertThat(jobs()).containsExactly("frozen-round n3");
+      assertThat(copyNode()).isEqualTo("n1");
+      nodes.succeed();
+    }
+
+    assertThat(copyNode()).isEqualTo("n3");
+    assertThat(jobs()).containsExactly("drop n1");
+  }
+
+  @Test
+  void a_round_waits_for_a_starting_task_but_not_for_long() {
+    start();
+    swarm.world.pass(Duration.ofMinutes(5));
+    swarm.world.remove(Task.KIND, swarm.live("db").getFirst().id());
+    swarm.world.settle();
+    assertThat(jobs()).isEmpty();
+
+    swarm.world.pass(Duration.ofMinutes(1));
+    swarm.world.settle();
+
+    assertThat(jobs()).containsExactly("frozen-round n1");
+  }
+
+  @Test
+  void older_nodes_get_no_copy() {
+    swarm.level(Feature.VOLUME_COPIES.level() - 1, "n1", "n3");
+    start();
+    assertThat(problems())
+        .singleElement()
+        .asString()
+        .contains("no standby copy yet: no other node");
+
+    swarm.level(Feature.LEVEL, "n3");
+    swarm.run();
+    assertThat(jobs()).containsExactly("frozen-round n3");
+  }
+
+  @Test
+  void a_service_that_waits_for_lost_data_is_advised_a_newer_backup() {
+    start();
+    var taken = Optional.of(swarm.world.now().plus(Duration.ofMinutes(1)));
+    var last =
+        new BackupResult(
+            "run", "s3:store/shop", "n2", List.of("data"), taken, "1a2b", 9, false, "");
+    swarm.world.put(VolumeBackup.of("data").withLastBackup(Optional.of(last)));
+    swarm.set("n2", NodeState.DOWN);
+    after(Duration.ofHours(3));
+
+    assertThat(swarm.places("db")).contains("last backup is newer").doesNotContain("promote");
+    assertThat(problems())
+        .singleElement()
+        .asString()
+        .endsWith(
+            "the last backup is 3h old (the standby copy on n1: 3h old): `skep volume restore --node n1 data`");
+  }
+
+  @Test
+  void a_copy_that_is_late_because_its_node_is_down_is_part_of_that_problem() {
+    start();
+    swarm.set("n1", NodeState.DOWN);
+    after(Duration.ofMinutes(12));
+
+    assertThat(problems())
+        .singleElement()
+        .asString()
+        .startsWith("n1 is down")
+        .endsWith("it has the standby copy of data");
+  }
+
+  @Test
+  void a_lost_home_waits_for_a_person_and_never_runs_on_its_older_data() {
+    start();
+    var old = swarm.live("db").getFirst();
+    swarm.set("n2", NodeState.DOWN);
+    after(Duration.ofHours(3));
+    assertThat(swarm.places("db")).contains("`skep volume promote data`");
+    assertThat(problems())
+        .singleElement()
+        .asString()
+        .endsWith("the standby copy on n1 is 3h old: `skep volume promote data`");
+    assertThat(jobs()).isEmpty();
+
+    swarm.ask(PROMOTE);
+    assertThat(nodes.jobs()).extracting(CopyJob::action).containsExactly(CopyAction.INSTALL);
+    nodes.finishAll();
+    assertThat(swarm.places("db")).isEqualTo("n1");
+    assertThat(swarm.world.state().task(old.id()).orElseThrow().isLive()).isFalse();
+
+    swarm.set("n2", NodeState.READY);
+    nodes.finishAll();
+    assertThat(swarm.places("db")).isEqualTo("n1");
+    assertThat(swarm.facts().volume("wal").orElseThrow().isSetAsideOn("n2")).isTrue();
+    assertThat(copyNode()).isEqualTo("n3");
+  }
+
+  @Test
+  void a_promotion_waits_for_its_node_and_can_be_repeated_after_an_error() {
+    start();
+    swarm.set("n2", NodeState.DOWN);
+    swarm.ask(PROMOTE);
+    swarm.set("n1", NodeState.DOWN);
+    after(Duration.ofHours(1));
+    swarm.set("n1", NodeState.READY);
+    nodes.end(nodes.jobs().getFirst(), "no space left on device");
+    swarm.run();
+    assertThat(jobs()).isEmpty();
+
+    swarm.ask(PROMOTE);
+    nodes.finishAll();
+
+    assertThat(swarm.places("db")).isEqualTo("n1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"n1", "n3"})
+  void a_backup_is_restored_beside_the_copy_or_elsewhere_and_copies_resume(String target) {
+    start();
+    swarm.set("n2", NodeState.DOWN);
+
+    swarm.ask(new ControlRequest.InstallVolumes(List.of("data", "wal"), target, "upload"));
+    nodes.finishAll();
+    after(Duration.ofMinutes(5));
+    nodes.finishAll();
+
+    assertThat(swarm.places("db")).isEqualTo(target);
+    assertThat(copyNode()).isEqualTo(target.equals("n1") ? "n3" : "n1");
+  }
+
+  @Test
+  void a_home_that_has_its_data_is_not_replaced() {
+    start();
+
+    assertThatThrownBy(() -> swarm.ask(PROMOTE))
+        .hasMessageContaining("n2 is up and has volume wal");
+  }
+
+  @Test
+  void nothing_replaces_or_drops_the_copy_of_data_that_has_vanished() {
+    start();
+    swarm.disk("n2").put("data", DataWorld.UNMARKED);
+    after(Duration.ofMinutes(20));
+    set(StandbyPolicy.OFF);
+
+    assertThat(jobs()).isEmpty();
+    assertThat(problems())
+        .singleElement()
+        .asString()
+        .contains("was replaced", "skep volume promote data");
+    assertThatThrownBy(() -> swarm.home("data", "n3", true))
+        .hasMessageContaining("standby copy on n1");
+    swarm.ask(PROMOTE);
+    nodes.finishAll();
+    assertThat(swarm.places("db")).isEqualTo("n1");
+  }
+
+  @Test
+  void a_move_builds_on_the_standby_copy_and_gets_a_new_one() {
+    start();
+    var base = standby().target().orElseThrow();
+
+    swarm.ask(new ControlRequest.MoveVolume("data", Optional.empty(), Optional.empty(), List.of()));
+    assertThat(nodes.jobs()).extracting(CopyJob::copy).containsExactly(base);
+    nodes.finishAll();
+    nodes.succeed();
+
+    assertThat(swarm.places("db")).isEqualTo("n1");
+    assertThat(copyNode()).isIn("n2", "n3");
+  }
+
+  @Test
+  void labels_of_mounts_keep_a_copy_until_they_are_taken_off_or_the_volume_is_removed() {
+    var mount =
+        """
+        {"Type":"volume","Source":"data","Target":"/d","VolumeOptions":{"Labels":{"skep.standby":"1h","skep.max-pause":"2s"}}}
+        """;
+    swarm.deploy(spec("db", 1, mount));
+    nodes.succeed();
+    assertThat(standby().policy())
+        .isEqualTo(new StandbyPolicy(Duration.ofHours(1), Duration.ofSeconds(2)));
+    swarm.deploy(spec("db", 1, "data"));
+    assertThat(nodes.facts().standbys()).isEmpty();
+
+    swarm.deploy(spec("db", 1, mount));
+    nodes.finishAll();
+    swarm.deploy();
+    assertThat(copyNode()).isNotEqualTo("none");
+    swarm.ask(new ControlRequest.RemoveVolume("data"));
+    assertThat(nodes.jobs()).extracting(CopyJob::action).containsExactly(CopyAction.DROP);
+    assertThatThrownBy(() -> swarm.deploy(spec("db", 1, mount.replace("1h", "daily"))))
+        .hasMessageContaining("invalid value \"daily\" for skep.standby");
+  }
+}

@@ -1,0 +1,76 @@
+package skep.cluster.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import skep.base.Directories;
+import skep.base.testing.Await;
+import skep.client.ApiClient;
+import skep.client.Incident;
+import skep.client.PastMinute;
+import skep.client.PastProblem;
+import skep.client.StatsHistory;
+import skep.model.SeriesKind;
+
+/// Recording in a whole swarm in this process. It waits for two real minutes to end.
+@Tag("slow")
+final class RecordedNumbersTest {
+  private static final String SERVICE =
+      """
+      {"Name":"%s","Labels":{"com.docker.stack.namespace":"shop"},
+       "TaskTemplate":{"ContainerSpec":{"Image":"%s"},"RestartPolicy":{"Delay":1000000000},
+         "Placement":{"Constraints":["node.hostname==node4"]}}}
+      """;
+
+  private static ApiClient api(Demo demo, int number) {
+    return ApiClient.unix(demo.socket(number)).withTimeout(Await.LIMIT);
+  }
+
+  private static void sleepUntil(Instant time) throws InterruptedException {
+    Thread.sleep(Duration.between(Instant.now(), time));
+  }
+
+  @Test
+  void all_managers_come_to_have_the_same_past() throws IOException, InterruptedException {
+    try (var demo = DemoTest.openToWorkers()) {
+      api(demo, 1).post("/services/create", SERVICE.formatted("web", "nginx"), "web");
+      api(demo, 1).post("/services/create", SERVICE.formatted("loop", "crash"), "loop");
+      var minute = Instant.now().truncatedTo(ChronoUnit.MINUTES).plusSeconds(60);
+      sleepUntil(minute.plusSeconds(20));
+      demo.kill("node3");
+      Directories.deleteTree(demo.directory().resolve("node3").resolve("stats"));
+      sleepUntil(minute.plusSeconds(68));
+
+      var past = PastMinute.read(api(demo, 5), minute);
+      assertThat(past.silentNodes()).containsExactly("node3");
+      assertThat(past.problems()).map(PastProblem::name).contains("loop", "node3");
+      var web = past.numbers(SeriesKind.SERVICE, "web").orElseThrow();
+      assertThat(web.isPartial()).isTrue();
+      assertThat(web.memoryBytes()).isPresent();
+      assertThat(web.cpuPercent()).isPresent();
+      assertThat(past.numbers(SeriesKind.STACK, "shop").orElseThrow().restarts().orElseThrow())
+          .isPositive();
+      assertThat(past.numbers(SeriesKind.NODE, "node4").orElseThrow().isPartial()).isFalse();
+      assertThat(Incident.read(api(demo, 2), minute, minute.plusSeconds(60)))
+          .map(incident -> incident.problem().name())
+          .contains("loop", "node3");
+
+      var _ = demo.revive();
+      sleepUntil(minute.plusSeconds(92));
+      var since = minute.minusSeconds(60);
+      var until = minute.plusSeconds(60);
+      var expected = StatsHistory.read(api(demo, 1), "", since, until, 500);
+      for (int number : List.of(2, 3)) {
+        Await.await(
+            "node" + number + " has the same",
+            () -> StatsHistory.read(api(demo, number), "", since, until, 500).equals(expected));
+      }
+    }
+  }
+}

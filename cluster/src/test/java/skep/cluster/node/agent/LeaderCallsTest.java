@@ -1,0 +1,33 @@
+package skep.cluster.node.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import skep.client.ApiException;
+
+class LeaderCallsTest {
+  @ParameterizedTest
+  @CsvSource({"NO_MANAGER, 2, 3, granted", "NO_MANAGER, 9, 5, refused", "NO_QUORUM, 2, 1, refused"})
+  void a_grant_is_asked_for_again_only_while_no_manager_answers(
+      String kind, int failures, int expectedCalls, String expected) {
+    var calls = new AtomicInteger();
+    String result;
+    try {
+      result =
+          LeaderCalls.retried(
+              () -> {
+                if (calls.incrementAndGet() <= failures) {
+                  throw new ApiException(503, "refused", kind, "");
+                }
+                return "granted";
+              });
+    } catch (ApiException e) {
+      result = e.getMessage();
+    }
+
+    assertThat(result).isEqualTo(expected);
+    assertThat(calls).hasValue(expectedCalls);
+  }
+}

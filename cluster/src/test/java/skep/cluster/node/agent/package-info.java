@@ -1,0 +1,4 @@
+@NullMarked
+package skep.cluster.node.agent;
+
+import org.jspecify.annotations.NullMarked;

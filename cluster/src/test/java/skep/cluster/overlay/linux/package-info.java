@@ -1,0 +1,4 @@
+@NullMarked
+package skep.cluster.overlay.linux;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,207 @@
+package skep.cluster.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import skep.cluster.sim.SimScheduler;
+
+/// Whole groups of managers on one thread, from a seed: safety under faults first, then everything
+/// is repaired and progress is demanded. `-Dskep.seed=N` runs one seed, `-Dskep.seeds=N` that many.
+class RaftSimulationTest {
+  private static final int DEFAULT_SEEDS = 4;
+  private static final int MORE_SEEDS = 20;
+  private static final int THOROUGH_SEEDS = 1000;
+  private static final int DAMAGE_SEEDS = 30;
+  private static final int MORE_DAMAGE_SEEDS = 150;
+  private static final int MANY_DAMAGE_SEEDS = 10_000;
+
+  /// Each of them found a defect.
+  private static final long[] FAILED_BEFORE = {
+    46, 72, 95, 100, 138, 206, 240, 312, 578, 1109, 1589, 1784, 1905
+  };
+
+  private static final Duration TORMENT = Duration.ofSeconds(60);
+
+  /// Many short runs find more than few long ones: a disk that was damaged is soon replaced.
+  private static final Duration TORMENT_OF_DISKS = Duration.ofSeconds(10);
+
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(20);
+
+  private final List<Throwable> bugs = new ArrayList<>();
+  private int lostLogs;
+  private final Logger libraryLogger = Logger.getLogger("io.microraft");
+  private final Logger ownLogger = Logger.getLogger("skep.cluster.raft");
+  private Optional<Level> levelBefore = Optional.empty();
+  private final Handler bugHandler = new BugHandler();
+
+  static LongStream seeds() {
+    var seed = Long.getLong("skep.seed");
+    return seed != null
+        ? LongStream.of(seed)
+        : LongStream.concat(
+            LongStream.rangeClosed(1, Integer.getInteger("skep.seeds", DEFAULT_SEEDS)),
+            LongStream.of(FAILED_BEFORE));
+  }
+
+  @BeforeEach
+  void watch_for_exceptions_that_the_library_only_logs() {
+    levelBefore = Optional.ofNullable(libraryLogger.getLevel());
+    libraryLogger.setLevel(Level.SEVERE);
+    libraryLogger.addHandler(bugHandler);
+    libraryLogger.setUseParentHandlers(Boolean.getBoolean("skep.verbose"));
+    ownLogger.setUseParentHandlers(Boolean.getBoolean("skep.verbose"));
+  }
+
+  @AfterEach
+  void stop_watching() {
+    libraryLogger.removeHandler(bugHandler);
+    libraryLogger.setLevel(levelBefore.orElse(null));
+    libraryLogger.setUseParentHandlers(true);
+    ownLogger.setUseParentHandlers(true);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void nothing_acknowledged_is_lost_and_the_group_recovers(long seed) {
+    run(seed, false);
+  }
+
+  /// Logs, and the record of what was acknowledged, are cut off, emptied and damaged at every place
+  /// while a majority of the disks stays whole.
+  @Test
+  void damaged_disks_lose_nothing_that_was_acknowledged() {
+    runAll(1, Integer.getInteger("skep.seeds", DAMAGE_SEEDS), true);
+    assertThat(lostLogs).as("logs that were found to be damaged").isPositive();
+  }
+
+  @Test
+  @Tag("slow")
+  void further_seeds_lose_nothing_and_recover() {
+    runAll(DEFAULT_SEEDS + 1, MORE_SEEDS, false);
+    runAll(DAMAGE_SEEDS + 1, MORE_DAMAGE_SEEDS, true);
+  }
+
+  /// In parts: `-Dskep.first=2001 -Dskep.seeds=4000`.
+  @Test
+  @Tag("slow")
+  @Tag("long")
+  void ten_thousand_seeds_of_damaged_disks_lose_nothing_that_was_acknowledged() {
+    runAll(
+        Integer.getInteger("skep.first", 1),
+        Integer.getInteger("skep.seeds", MANY_DAMAGE_SEEDS),
+        true);
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("long")
+  void a_thousand_seeds_lose_nothing_and_recover() {
+    runAll(1, Integer.getInteger("skep.seeds", THOROUGH_SEEDS), false);
+  }
+
+  private void runAll(long first, long last, boolean isHardOnDisks) {
+    var failures = new ArrayList<String>();
+    for (long seed = first; seed <= last; seed++) {
+      try {
+        run(seed, isHardOnDisks);
+      } catch (AssertionError e) {
+        bugs.clear();
+        failures.add("-Dskep.first=%d -Dskep.seeds=%d: %s".formatted(seed, seed, e));
+      }
+    }
+    assertThat(failures).isEmpty();
+  }
+
+  /// Of two managers the leader leaves, and the cable is out: what it knows may be old.
+  @Test
+  void a_leader_that_is_leaving_answers_no_reads_alone() {
+    var scheduler = new SimScheduler(578);
+    var world = new RaftWorld(scheduler, 2);
+    assertThat(scheduler.runUntil(() -> world.leader().isPresent(), RECOVERY_TIMEOUT)).isTrue();
+    world.quiet();
+    scheduler.runFor(Duration.ofSeconds(1));
+    var leader = world.leader().orElseThrow();
+    for (var other : world.managers()) {
+      world.network().cut(leader.id, other.id);
+      world.network().cut(other.id, leader.id);
+    }
+
+    var _ = leader.group().remove(leader.id);
+    var read = leader.group().readBarrier();
+    scheduler.runFor(RECOVERY_TIMEOUT);
+
+    assertThat(read).isCompletedExceptionally();
+  }
+
+  @Test
+  void equal_seeds_give_equal_runs() {
+    assertThat(run(7, true)).isEqualTo(run(7, true));
+  }
+
+  /// Returns a fingerprint of the run.
+  private String run(long seed, boolean isHardOnDisks) {
+    var scheduler = new SimScheduler(seed);
+    scheduler.afterEveryEvent(
+        () -> {
+          if (!bugs.isEmpty()) {
+            throw new AssertionError("logged by the library", bugs.removeFirst());
+          }
+        });
+    var world = new RaftWorld(scheduler, List.of(1, 3, 4, 5).get((int) (seed % 4)));
+    var nemesis = new Nemesis(scheduler, world, isHardOnDisks);
+    scheduler.runFor(isHardOnDisks ? TORMENT_OF_DISKS : TORMENT);
+    nemesis.stop();
+    int before = world.history().acknowledgedCount();
+    boolean isWriting =
+        scheduler.runUntil(
+            () -> world.history().acknowledgedCount() > before + 10, RECOVERY_TIMEOUT);
+    assertThat(isWriting).as("seed %d: writes after healing, %s", seed, world).isTrue();
+    world.quiet();
+    assertThat(scheduler.runUntil(world::isSettled, RECOVERY_TIMEOUT))
+        .as("seed %d: all members up to date after healing, %s", seed, world)
+        .isTrue();
+    lostLogs += world.lostLogs();
+    return "%d events, %d leaders, %d writes, %d lost logs"
+        .formatted(
+            scheduler.eventCount(),
+            world.history().leaderCount(),
+            world.history().acknowledgedCount(),
+            world.lostLogs());
+  }
+
+  private final class BugHandler extends Handler {
+    @Override
+    public void publish(LogRecord record) {
+      var thrown = record.getThrown();
+      boolean isError = record.getLevel().equals(Level.SEVERE);
+      if (isError && thrown != null && !isDiskFailure(thrown)) {
+        bugs.add(thrown);
+      }
+    }
+
+    private static boolean isDiskFailure(Throwable thrown) {
+      return thrown.getCause() instanceof IOException;
+    }
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void close() {}
+  }
+}

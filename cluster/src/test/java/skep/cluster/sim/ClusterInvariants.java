@@ -1,0 +1,138 @@
+package skep.cluster.sim;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import skep.core.orchestrator.TaskTransitions;
+import skep.core.orchestrator.UpdateOrder;
+import skep.core.reconcile.CauseChecks;
+import skep.core.routing.IngressRouter;
+import skep.core.store.Batch;
+import skep.core.store.ClusterState;
+import skep.core.store.StoreAction;
+import skep.model.ComposeLabels;
+import skep.model.Feature;
+import skep.model.Node;
+import skep.model.Node.Availability;
+import skep.model.Node.NodeState;
+import skep.model.Service;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+
+/// What must hold after every commit, whatever failed before. Checks only what the commit touched.
+final class ClusterInvariants {
+
+  private ClusterInvariants() {}
+
+  static void check(ClusterState before, ClusterState after, Batch batch) {
+    var services = new TreeSet<String>();
+    for (var action : batch.actions()) {
+      if (action instanceof StoreAction.Put(Task task)) {
+        services.add(task.serviceId());
+        none(TaskTransitions.violations(task));
+        if (after.managersWithout(Feature.TASK_CAUSES).isEmpty()) {
+          CauseChecks.checkProduced(task.status());
+        }
+        before.task(task.id()).ifPresent(old -> none(TaskTransitions.violations(old, task)));
+        before.task(task.id()).ifPresent(old -> noOutageFromDeploy(after, old, task));
+      }
+    }
+    services.forEach(service -> oneWantedTaskPerSlot(after, service));
+    if (batch.isAbout(Task.KIND)) {
+      oneTaskPerAddress(after);
+    }
+  }
+
+  /// A deploy of `skep up` stops a serving task only when another serves in its slot, or in
+  /// stop-first order when its successor has a container.
+  private static void noOutageFromDeploy(ClusterState state, Task old, Task task) {
+    var service = state.service(task.serviceId()).filter(ClusterInvariants::isOfUp);
+    boolean isStopped =
+        old.isLive()
+            && task.state() == TaskState.RUNNING
+            && task.desiredState() == TaskState.SHUTDOWN;
+    if (service.isEmpty()
+        || !isStopped
+        || task.nodeId().flatMap(state::node).filter(ClusterInvariants::keepsTasks).isEmpty()) {
+      return;
+    }
+    boolean isStartFirst = UpdateOrder.planned(state, service.get(), task).isStartFirst();
+    var tasks = state.tasksOfService(task.serviceId()).values();
+    boolean isCovered =
+        tasks.stream()
+            .filter(other -> other.name().equals(task.name()))
+            .anyMatch(
+                other ->
+                    IngressRouter.isServing(state, other)
+                        || (!isStartFirst && other.isLive() && other.state() == TaskState.READY));
+    if (!isCovered) {
+      throw new AssertionError(
+          "a deploy leaves %s empty%s".formatted(task.name(), ClusterRun.lines(tasks)));
+    }
+  }
+
+  private static boolean isOfUp(Service service) {
+    return ComposeLabels.isMarked(service.labels());
+  }
+
+  private static boolean keepsTasks(Node node) {
+    return node.status().state() != NodeState.DOWN
+        && node.spec().availability() != Availability.DRAIN;
+  }
+
+  /// Whatever a node does that nobody hears of: its containers keep their addresses.
+  private static void oneTaskPerAddress(ClusterState state) {
+    var owners = new TreeMap<String, String>();
+    for (var service : state.services().values()) {
+      service.endpoint().stream()
+          .flatMap(endpoint -> endpoint.virtualIps().stream())
+          .forEach(ip -> own(owners, ip.networkId() + " " + ip.address(), service.name()));
+    }
+    for (var task : state.tasks().values()) {
+      if (!task.state().isTerminal()) {
+        for (var attachment : task.networks()) {
+          attachment
+              .addresses()
+              .forEach(ip -> own(owners, attachment.network().id() + " " + ip, task.id()));
+        }
+      }
+    }
+  }
+
+  private static void own(Map<String, String> owners, String address, String owner) {
+    var other = owners.put(address, owner);
+    if (other != null) {
+      throw new AssertionError(
+          "address %s belongs to %s and to %s".formatted(address, other, owner));
+    }
+  }
+
+  /// Only a field's owner moves it, and only forward.
+  private static void none(List<String> violations) {
+    if (!violations.isEmpty()) {
+      throw new AssertionError(String.join("; ", violations));
+    }
+  }
+
+  /// Two tasks of a slot are never both meant to run, but for updates that are start-first.
+  private static void oneWantedTaskPerSlot(ClusterState state, String serviceId) {
+    var service = state.service(serviceId);
+    if (service.filter(s -> !isOfUp(s) && s.updateRules().isStartFirst()).isPresent()) {
+      return;
+    }
+    var live = new TreeMap<Integer, Task>();
+    for (var task : state.tasksOfService(serviceId).values()) {
+      if (task.slot() > 0 && task.isLive() && task.desiredState() == TaskState.RUNNING) {
+        var other = live.put(task.slot(), task);
+        if (other != null
+            && service
+                .filter(s -> isOfUp(s) && UpdateOrder.planned(state, s, other).isStartFirst())
+                .isEmpty()) {
+          throw new AssertionError(
+              "slot " + task.name() + " has two live tasks: " + other.id() + " and " + task.id());
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package skep.cluster.sim;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import skep.cluster.agent.CopyWorker;
+import skep.model.CopyJob;
+import skep.model.CopyJob.CopyAction;
+import skep.model.CopyJob.CopyOutcome;
+import skep.model.NodeVolumes.VolumeCopy;
+import skep.model.Volume.Storage;
+
+/// The copier of one daemon. Each job has two steps, between which its host may die. Unlike the
+/// real one it does not refuse while containers run, so that the leader's and the agent's own
+/// checks are tested.
+record SimCopier(SimCluster cluster, SimCluster.Host host, SimLoop loop, Random random)
+    implements CopyWorker {
+
+  @Override
+  public CopyAttempt start(CopyJob job) {
+    var outcome = new CompletableFuture<CopyOutcome>();
+    var isCancelled = new AtomicBoolean();
+    later(
+        () -> {
+          var error = refusal(job);
+          if (error.isPresent()) {
+            outcome.complete(CopyOutcome.failed(job, error.get()));
+            return;
+          }
+          var instant = loop.now();
+          var read = begin(job);
+          later(
+              () -> {
+                var late = isCancelled.get() ? Optional.of("cancelled") : refusal(job);
+                if (late.isEmpty()) {
+                  finish(job, read);
+                }
+                outcome.complete(
+                    new CopyOutcome(job.id(), late.orElse(""), Optional.of(instant), List.of()));
+              });
+        });
+    return new CopyAttempt(outcome, () -> isCancelled.set(true));
+  }
+
+  private void later(Runnable step) {
+    loop.schedule(Duration.ofMillis(random.nextInt(random.nextInt(6) == 0 ? 15_000 : 1_500)), step);
+  }
+
+  private SimCluster.Host target(CopyJob job) {
+    return cluster.hosts().values().stream()
+        .filter(each -> SimCluster.nodeId(each.name).equals(job.copy().nodeId()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private Optional<String> refusal(CopyJob job) {
+    var target = target(job);
+    if (random.nextInt(6) == 0) {
+      return Optional.of("input/output error");
+    }
+    if (job.action() == CopyAction.INSTALL) {
+      return host.copyStore.containsKey(job.copy().id()) || hasMarkers(job)
+          ? Optional.empty()
+          : Optional.of("no such copy");
+    }
+    if (job.action().isRound() && !hasMarkers(job)) {
+      return Optional.of("not the current data");
+    }
+    return target.isRunning() && cluster.network().areConnected(host.name, target.name)
+        ? Optional.empty()
+        : Optional.of("connection lost");
+  }
+
+  private boolean hasMarkers(CopyJob job) {
+    return job.volumes().entrySet().stream()
+        .allMatch(
+            each ->
+                Optional.ofNullable(host.engine.disk.get(each.getKey()))
+                    .flatMap(VolumeCopy::marker)
+                    .equals(Optional.of(each.getValue())));
+  }
+
+  /// @return what a round has read
+  private SortedMap<String, Long> begin(CopyJob job) {
+    var read = new TreeMap<String, Long>();
+    for (var name : job.volumes().keySet()) {
+      read.put(name, host.content.getOrDefault(name, 0L));
+      if (job.action() == CopyAction.INSTALL && host.copyStore.containsKey(job.copy().id())) {
+        host.engine.disk.put(name, new VolumeCopy(Storage.LOCAL, Optional.empty()));
+        host.content.remove(name);
+      }
+    }
+    return read;
+  }
+
+  private void finish(CopyJob job, SortedMap<String, Long> read) {
+    var id = job.copy().id();
+    switch (job.action()) {
+      case LIVE_ROUND, PULL -> {}
+      case FROZEN_ROUND, FINAL_ROUND -> target(job).copyStore.put(id, read);
+      case DROP -> host.copyStore.remove(id);
+      case INSTALL ->
+          Objects.<Map<String, Long>>requireNonNullElse(host.copyStore.remove(id), Map.of())
+              .forEach(
+                  (name, value) -> {
+                    var marker = Objects.requireNonNull(job.volumes().get(name));
+                    host.content.put(name, value);
+                    host.engine.disk.put(name, new VolumeCopy(Storage.LOCAL, Optional.of(marker)));
+                  });
+    }
+  }
+}

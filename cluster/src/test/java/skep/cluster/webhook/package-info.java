@@ -1,0 +1,4 @@
+@NullMarked
+package skep.cluster.webhook;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,150 @@
+package skep.core.images;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import skep.client.PushedImages;
+import skep.client.TransferRequest;
+import skep.cluster.api.SampleSwarm;
+import skep.cluster.transfer.TransferRules;
+import skep.core.store.ClusterState;
+import skep.core.store.Draft;
+import skep.model.Feature;
+import skep.model.ImageSync.ImageOrders;
+import skep.model.ImageSync.ImageReport;
+import skep.model.Node;
+import skep.model.Node.NodeState;
+import skep.model.NodeDescription.Platform;
+import skep.model.PushedImage;
+import skep.model.PushedImage.ImageVariant;
+import skep.model.Task.TaskState;
+import skep.model.Task.TaskStatus;
+import skep.model.TaskSpec;
+
+class ImageCopiesTest {
+  private static final List<String> NODES = List.of("a", "b", "c", "d", "e");
+
+  private final Draft draft = new Draft(ClusterState.EMPTY);
+
+  ImageCopiesTest() {
+    NODES.forEach(id -> draft.put(node(id, NodeState.READY)));
+  }
+
+  private static Node node(String id, NodeState state) {
+    var node = SampleSwarm.node(id, id, "worker", false);
+    return node.withDescription(node.description().withLevel(Feature.LEVEL))
+        .withStatus(node.status().withState(state));
+  }
+
+  private static PushedImage image(List<String> holders) {
+    var variant =
+        new ImageVariant(
+            new Platform("amd64", "linux"), "sha256:" + "1".repeat(64), List.of(), 0, holders);
+    return PushedImage.of("app:1", List.of(variant));
+  }
+
+  private static TaskSpec running(String image) {
+    var spec = SampleSwarm.service("s", "web", 1).spec().taskTemplate();
+    return spec.withContainerSpec(spec.containerSpec().withImage(image));
+  }
+
+  private ImageOrders orders(String nodeId, List<String> pushed, List<String> pulled) {
+    var state = draft.state();
+    return ImageCopies.orders(
+        state, state.node(nodeId).orElseThrow(), new ImageReport(pushed, pulled));
+  }
+
+  @Test
+  void a_lost_copy_is_replaced_by_a_node_that_can_run_the_image() {
+    var image = image(List.of("a", "b"));
+    draft.put(image);
+    assertThat(ImageCopies.fetchers(draft.state())).isEmpty();
+
+    draft.put(node("b", NodeState.DOWN));
+    var arm = node("c", NodeState.READY);
+    draft.put(
+        arm.withDescription(arm.description().withPlatform(new Platform("aarch64", "linux"))));
+    var old = node("d", NodeState.READY);
+    draft.put(old.withDescription(old.description().withLevel(1)));
+
+    assertThat(ImageCopies.fetchers(draft.state())).containsExactly("e");
+    assertThat(orders("e", List.of(), List.of()).fetch()).containsExactly(image.reference());
+  }
+
+  @Test
+  void a_worker_may_fetch_only_what_it_needs() {
+    var image = image(List.of("a", "b"));
+    draft.put(image);
+    draft.put(SampleSwarm.task("t", "s", 1, "c").withSpec(running(image.reference())));
+    var params = Map.of(PushedImages.IMAGE, image.reference());
+    var send = new TransferRequest("a", PushedImages.SEND, params);
+    var receive = new TransferRequest("a", PushedImages.RECEIVE, params);
+
+    assertThat(TransferRules.isOwnNeed(draft.state(), "c", send)).isTrue();
+    assertThat(TransferRules.isOwnNeed(draft.state(), "d", send)).isFalse();
+    assertThat(TransferRules.isOwnNeed(draft.state(), "c", receive)).isFalse();
+  }
+
+  @Test
+  void pulled_images_are_named_by_specs_earlier_specs_and_tasks_in_any_spelling() {
+    var digest = "@sha256:" + "2".repeat(64);
+    var service = SampleSwarm.service("s", "web", 1);
+    var earlier = service.spec().withTaskTemplate(running("redis:7" + digest));
+    draft.put(service.withPreviousSpec(Optional.of(earlier)));
+    draft.put(SampleSwarm.task("t", "s", 1, "c").withSpec(running("docker.io/library/alpine")));
+    var pulled = List.of("nginx:1.27", "redis" + digest, "alpine:latest", "nginx:1.26", "redis:7");
+
+    assertThat(orders("a", List.of(), pulled).unnamed()).containsExactly("nginx:1.26", "redis:7");
+  }
+
+  @Test
+  void the_image_of_an_ended_task_is_merely_retained() {
+    draft.put(SampleSwarm.service("s", "web", 1));
+    for (var state : List.of(TaskState.READY, TaskState.RUNNING, TaskState.FAILED)) {
+      var task = SampleSwarm.task(state.wire(), "s", 1, "c").withSpec(running(state.wire()));
+      draft.put(task.withStatus(TaskStatus.of(Instant.EPOCH, state, "")));
+    }
+    var pulled = List.of("nginx:1.27", "ready", "running", "failed", "other");
+
+    assertThat(orders("a", List.of(), pulled).retained()).containsExactly("failed");
+  }
+
+  /// Each node acts on the orders of a different moment, at which other nodes were Down.
+  @Test
+  void nodes_never_remove_a_named_image_or_the_last_copies_of_a_tagged_one() {
+    for (int seed = 0; seed < 1_000; seed++) {
+      var random = new Random(seed);
+      var holders = NODES.stream().filter(_ -> random.nextBoolean()).toList();
+      boolean isTagged = random.nextBoolean();
+      boolean isNamed = random.nextInt(3) == 0;
+      var image = image(holders).withTags(isTagged ? List.of("app:1") : List.of());
+      draft.put(image);
+      draft.put(
+          SampleSwarm.task("t", "s", 1, "a").withSpec(running(isNamed ? image.reference() : "x")));
+
+      var left = new ArrayList<>(holders);
+      for (var holder : holders) {
+        NODES.forEach(
+            id -> draft.put(node(id, random.nextInt(4) == 0 ? NodeState.DOWN : NodeState.READY)));
+        if (!orders(holder, List.of(image.id()), List.of()).remove().isEmpty()) {
+          left.remove(holder);
+        }
+      }
+
+      var described = assertThat(left).as("seed %d", seed);
+      if (isNamed) {
+        described.isEqualTo(holders);
+      } else if (isTagged) {
+        described.hasSizeGreaterThanOrEqualTo(Math.min(2, holders.size()));
+      } else {
+        described.isEmpty();
+      }
+    }
+  }
+}

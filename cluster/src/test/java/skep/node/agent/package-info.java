@@ -1,4 +1,0 @@
-@NullMarked
-package skep.node.agent;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package skep.overlay.linux;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package skep.webhook;
-
-import org.jspecify.annotations.NullMarked;

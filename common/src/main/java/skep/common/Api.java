@@ -1,0 +1,83 @@
+package skep.common;
+
+import java.time.Duration;
+import java.util.Optional;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.TransferRequest;
+import skep.client.TransferStream;
+
+/// Docker's Engine API as a command sees it: JSON in, JSON out. Each call throws
+/// [skep.client.ApiException] when refused and [skep.client.UnreachableException] when nobody
+/// answers.
+public interface Api {
+  String get(ApiPath path);
+
+  /// Announces reads that are about to follow, so that a distant daemon gets them in one round
+  /// trip. Each response serves one [#get] in the next moments, unless a write comes first.
+  default void prefetch(ApiPath... paths) {}
+
+  /// @param json the body; empty: none
+  String post(ApiPath path, String json);
+
+  /// @param requestId the same for each attempt of a request, so that it is carried out once. Only
+  ///   a connection to a daemon uses it
+  default String post(ApiPath path, String json, String requestId) {
+    return post(path, json);
+  }
+
+  String delete(ApiPath path);
+
+  /// @param requestId as for a post
+  default String delete(ApiPath path, String requestId) {
+    return delete(path);
+  }
+
+  /// How many reads a leader has confirmed so far.
+  default long leaderResponses() {
+    return 0;
+  }
+
+  /// Whether a request that is not a GET changes nothing.
+  static boolean isQuestion(ApiPath path) {
+    return path.toString()
+        .matches(
+            "/skep/(mount-sources|registry-pull|images/resolve|stacks/[^/?]+/access)(\\?.*)?|.*[?&]dryRun=1(&.*)?");
+  }
+
+  /// Lines that come as time goes by.
+  LineFeed stream(ApiPath path);
+
+  /// Opens a stream of bulk data to a handler on a node.
+  default TransferStream transfer(TransferRequest request) {
+    throw new ApiException(501, "this connection carries no transfers", "", "");
+  }
+
+  /// Whether the daemon is this machine's.
+  default boolean isLocal() {
+    return false;
+  }
+
+  /// Where the daemon is, for people.
+  default String place() {
+    return "its socket";
+  }
+
+  /// The swarm's name in the prompt; empty for a local socket without a context.
+  default String title() {
+    return "";
+  }
+
+  /// An open stream of lines, read by one thread.
+  interface LineFeed extends AutoCloseable {
+
+    /// The next line; empty when none came within `atMost` or there will be no more.
+    Optional<String> next(Duration atMost) throws InterruptedException;
+
+    /// Why there will be no more; empty: there may be.
+    Optional<String> ended();
+
+    @Override
+    void close();
+  }
+}

@@ -1,0 +1,52 @@
+package skep.common;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import skep.client.VolumeBackups.BackupSnapshot;
+
+/// How work on a project reports to the user and asks questions. Questions come only if [#canAsk].
+public interface UserInterface {
+  /// Reports progress.
+  void line(String text);
+
+  /// Reports a warning, a note or the reason for a question, at once.
+  void warn(String text);
+
+  /// Whether the user watches a terminal, which the builder may then use too.
+  boolean isTerminal();
+
+  /// Writes what is buffered, before another program prints.
+  void flush();
+
+  boolean canAsk();
+
+  /// Whether the command may change a stack that came from elsewhere, or last went to another
+  /// swarm.
+  boolean confirmsOrigin(String command, String stack, String swarm);
+
+  /// Whether an unusual amount of files may be sent.
+  boolean confirmsUpload();
+
+  /// Whether a new project is to run in its directory on this node.
+  boolean choosesInPlace();
+
+  /// What becomes of data that a rename would leave behind.
+  DataDecision decideOnData(boolean canKeep);
+
+  /// The beginning of the ID of the swarm whose backups are to be restored.
+  Optional<String> chooseSwarm();
+
+  /// Lists snapshots, and asks for one if it [#canAsk].
+  ///
+  /// @return empty unless the user names exactly one of them
+  Optional<BackupSnapshot> chooseSnapshot(
+      List<BackupSnapshot> offered, Function<BackupSnapshot, String> describe);
+
+  /// Whether a renamed project, service or volume goes on with its data.
+  enum DataDecision {
+    KEEP,
+    START_EMPTY,
+    UNDECIDED
+  }
+}

@@ -1,5 +1,0 @@
-/// Users with limited rights: who sent a request, and what they may do. Pure.
-@NullMarked
-package skep.access;
-
-import org.jspecify.annotations.NullMarked;

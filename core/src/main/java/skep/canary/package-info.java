@@ -1,5 +1,0 @@
-/// Which tasks are canaries, and what their requests say about a new version.
-@NullMarked
-package skep.canary;
-
-import org.jspecify.annotations.NullMarked;

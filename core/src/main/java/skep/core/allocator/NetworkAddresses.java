@@ -1,0 +1,333 @@
+package skep.core.allocator;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import skep.core.orchestrator.UpdateOrder;
+import skep.core.overlay.table.ReachedNetworks;
+import skep.core.store.ClusterState;
+import skep.model.ClusterObject.Version;
+import skep.model.ComposeLabels;
+import skep.model.Feature;
+import skep.model.IpRange;
+import skep.model.Network;
+import skep.model.Network.IpamConfig;
+import skep.model.Network.NetworkMember;
+import skep.model.RemovedService;
+import skep.model.Service;
+import skep.model.Service.VirtualIp;
+import skep.model.Task;
+import skep.model.Task.NetworkAttachment;
+
+/// Allocator of addresses in overlay networks during one pass: none is given twice.
+///
+/// An address is taken until the node of its task has reported the task's end, because an
+/// unreachable node keeps its containers. The search for a free address begins after that of the
+/// youngest task and wraps around, so no address is used again soon: hosts remember for minutes
+/// where an address was.
+public final class NetworkAddresses {
+
+  /// Minimum addresses per node for standalone containers in an attachable network.
+  private static final int NODE_RANGE = 8;
+
+  private final ClusterState state;
+  private final TreeMap<String, List<Pool>> pools = new TreeMap<>();
+
+  /// By network id; empty until it is needed.
+  private final Map<String, Users> users = new LinkedHashMap<>();
+
+  NetworkAddresses(ClusterState state) {
+    this.state = state;
+  }
+
+  /// How many addresses the network has for tasks, virtual addresses and nodes.
+  public static long capacity(Network network) {
+    return network.ipam().configs().stream()
+        .map(config -> new Pool(config, network.spec().isAttachable()))
+        .mapToLong(
+            pool ->
+                pool.last
+                    - pool.first
+                    + 1
+                    - pool.taken
+                        .subSet(pool.first, true, Math.max(pool.first, pool.last), true)
+                        .size())
+        .min()
+        .orElse(0);
+  }
+
+  /// The free and the taken addresses of one subnet, as numbers within it.
+  private static final class Pool {
+    private final IpRange subnet;
+
+    /// First and last number for tasks and virtual addresses. Nodes' own addresses are taken from
+    /// the top.
+    private final long first;
+
+    private final long last;
+    private final TreeSet<Long> taken = new TreeSet<>();
+    private long latest;
+
+    Pool(IpamConfig config, boolean isShared) {
+      subnet = IpRange.parse(config.subnet()).orElseThrow();
+      var range = IpRange.parse(config.range());
+      long from = range.map(part -> subnet.offset(part.address(0))).orElse(0L);
+      long size = range.map(IpRange::size).orElse(subnet.size());
+      first = Math.max(1, from);
+      // The upper half of an attachable network belongs to the nodes.
+      last = Math.min(from + (isShared ? size / 2 : size) - 1, subnet.size() - 2);
+      latest = first - 1;
+      take(config.gateway());
+    }
+
+    void take(String address) {
+      subnet.offsetIfInside(IpRange.withoutLength(address)).ifPresent(taken::add);
+    }
+
+    Optional<String> next() {
+      var found = free(latest + 1, last).or(() -> free(first, latest));
+      found.ifPresent(
+          number -> {
+            taken.add(number);
+            latest = number;
+          });
+      return found.map(number -> subnet.address(number) + "/" + subnet.prefixLength());
+    }
+
+    private Optional<Long> free(long from, long to) {
+      long number = from;
+      for (long each : taken.tailSet(from)) {
+        if (each > number) {
+          break;
+        }
+        number++;
+      }
+      return number <= to ? Optional.of(number) : Optional.empty();
+    }
+
+    /// Takes the highest free address, for a node.
+    Optional<String> leg() {
+      long number = last;
+      while (number >= first && taken.contains(number)) {
+        number--;
+      }
+      if (number < first) {
+        return Optional.empty();
+      }
+      taken.add(number);
+      return Optional.of(subnet.address(number));
+    }
+
+    /// The lowest range of the upper half that no member has; empty if there is none.
+    String range(List<String> used) {
+      long size = Math.min(2 * NODE_RANGE, Math.max(NODE_RANGE, subnet.size() >> 8));
+      for (long from = subnet.size() / 2; from + size <= subnet.size(); from += size) {
+        int bits = subnet.isV4() ? 32 : 128;
+        var range = subnet.address(from) + "/" + (bits - Long.numberOfTrailingZeros(size));
+        if (!used.contains(range)) {
+          return range;
+        }
+      }
+      return "";
+    }
+  }
+
+  /// One virtual address for each network of the service; existing ones are kept, also in the
+  /// [ReachedNetworks] of an earlier version.
+  ///
+  /// An address never changes between being a task's own and being balanced, because the ARP caches
+  /// of clients would lead to the wrong interface for up to a minute. So a balanced one stays
+  /// balanced, and a service that outgrows its task's address gets a new one.
+  ///
+  /// @throws NoneFree when a network is full
+  List<VirtualIp> virtualIps(Service service) throws NoneFree {
+    var ips = new ArrayList<VirtualIp>();
+    if (!service.spec().endpointSpec().mode().equals("vip")) {
+      return ips;
+    }
+    boolean isSingle = isSingle(service);
+    var known =
+        service.endpoint().map(Service.Endpoint::virtualIps).orElse(List.of()).stream()
+            .filter(ip -> isSingle || !ip.isOfTask())
+            .toList();
+    Optional<Boolean> ofTask =
+        isSingle && state.managersWithout(Feature.OWN_ADDRESSES).isEmpty()
+            ? Optional.of(true)
+            : Optional.empty();
+    for (var id : service.spec().taskTemplate().networkIds()) {
+      var old = known.stream().filter(ip -> ip.networkId().equals(id)).findFirst();
+      ips.add(
+          old.isPresent()
+              ? old.get()
+              : new VirtualIp(id, next(id, Optional.empty()).getFirst(), ofTask));
+    }
+    var reached = ReachedNetworks.of(state, service).ids();
+    for (var ip : known) {
+      if (reached.contains(ip.networkId()) && !ips.contains(ip)) {
+        ips.add(ip);
+      }
+    }
+    return ips;
+  }
+
+  /// Whether the service never runs two containers at once. In place it also stays on one node,
+  /// whose Engine would refuse to start a second container with the same address.
+  private static boolean isSingle(Service service) {
+    var mode = service.spec().mode();
+    return ComposeLabels.isInPlace(service.labels())
+        && !service.labels().containsKey(ComposeLabels.ASKS_VIP)
+        && mode.isReplicated()
+        && !mode.isJob()
+        && mode.replicas() <= 1
+        && UpdateOrder.alwaysStopsFirst(service);
+  }
+
+  /// @param service of the task, with the addresses that this pass has given it
+  /// @throws NoneFree when a network is full
+  List<NetworkAttachment> attachments(Task task, Optional<Service> service) throws NoneFree {
+    var lent = service.filter(NetworkAddresses::isSingle).map(Service::taskAddresses);
+    var attachments = new ArrayList<NetworkAttachment>();
+    for (var id : task.spec().networkIds()) {
+      var own =
+          lent.orElse(List.of()).stream()
+              .filter(ip -> task.slot() == 1 && ip.networkId().equals(id))
+              .map(VirtualIp::address)
+              .findFirst();
+      attachments.add(NetworkAttachment.of(id, next(id, own)));
+    }
+    return attachments;
+  }
+
+  /// The addresses of a new member of the network; empty when the network is full.
+  Optional<NetworkMember> member(Network network) {
+    var legs = new ArrayList<String>();
+    var ranges = new ArrayList<String>();
+    var used = network.members().values().stream().flatMap(m -> m.ranges().stream()).toList();
+    for (var pool : pools(network.id())) {
+      pool.leg().ifPresent(legs::add);
+      if (network.spec().isAttachable()) {
+        ranges.add(pool.range(used));
+      }
+    }
+    return legs.isEmpty() ? Optional.empty() : Optional.of(new NetworkMember(legs, ranges));
+  }
+
+  /// One address in each subnet of the network.
+  ///
+  /// @param first the address in the first subnet, if that is given
+  private List<String> next(String networkId, Optional<String> first) throws NoneFree {
+    var network = state.object(Network.KIND, networkId);
+    if (network.isEmpty()) {
+      throw new NoneFree("network " + networkId + " does not exist any more");
+    }
+    var addresses = new ArrayList<String>();
+    for (var pool : pools(networkId)) {
+      var next = addresses.isEmpty() ? first.or(pool::next) : pool.next();
+      if (next.isEmpty()) {
+        throw new NoneFree(
+            "network %s has no free address in %s"
+                .formatted(network.get().name(), pool.subnet.toString()));
+      }
+      addresses.add(next.get());
+    }
+    return addresses;
+  }
+
+  private List<Pool> pools(String networkId) {
+    return pools.computeIfAbsent(networkId, this::read);
+  }
+
+  private List<Pool> read(String networkId) {
+    var network = state.object(Network.KIND, networkId).orElseThrow();
+    var found =
+        network.ipam().configs().stream()
+            .map(config -> new Pool(config, network.spec().isAttachable()))
+            .toList();
+    network.members().values().stream()
+        .flatMap(member -> member.legs().stream())
+        .forEach(leg -> found.forEach(pool -> pool.take(leg)));
+    var own = users().getOrDefault(networkId, new Users());
+    own.addresses.forEach(address -> found.forEach(pool -> pool.take(address)));
+    own.tasks.sort(
+        Comparator.comparing(Task::createdAt)
+            .thenComparing(Task::version, Comparator.comparingLong(Version::index)));
+    own.tasks.forEach(task -> take(task, networkId, found, own.lent));
+    return found;
+  }
+
+  /// What has addresses in one network.
+  private static final class Users {
+    /// The addresses of services, and of containers that are not tasks.
+    private final List<String> addresses = new ArrayList<>();
+
+    /// Those of services that their tasks have. They say nothing about where the search stands.
+    private final Set<String> lent = new TreeSet<>();
+
+    private final List<Task> tasks = new ArrayList<>();
+  }
+
+  /// Reads the state once for all networks: the failure of a node concerns many in one pass.
+  private Map<String, Users> users() {
+    if (!users.isEmpty()) {
+      return users;
+    }
+    for (var node : state.nodes().values()) {
+      for (var container : node.attachedContainers()) {
+        usersOf(container.networkId()).addresses.addAll(container.ips());
+      }
+    }
+    for (var service : state.services().values()) {
+      for (var ip : service.endpoint().map(Service.Endpoint::virtualIps).orElse(List.of())) {
+        usersOf(ip.networkId()).addresses.add(ip.address());
+      }
+      service.taskAddresses().forEach(ip -> usersOf(ip.networkId()).lent.add(ip.address()));
+    }
+    for (var removed : state.all(RemovedService.KIND).values()) {
+      removed.virtualIps().forEach(ip -> usersOf(ip.networkId()).addresses.add(ip.address()));
+    }
+    for (var task : state.tasks().values()) {
+      for (var attachment : task.networks()) {
+        usersOf(attachment.network().id()).tasks.add(task);
+      }
+    }
+    return users;
+  }
+
+  private Users usersOf(String networkId) {
+    return users.computeIfAbsent(networkId, _ -> new Users());
+  }
+
+  private static void take(Task task, String networkId, List<Pool> pools, Set<String> lent) {
+    for (var attachment : task.networks()) {
+      if (!attachment.network().id().equals(networkId)) {
+        continue;
+      }
+      for (var address : attachment.addresses()) {
+        for (var pool : pools) {
+          var number = pool.subnet.offsetIfInside(IpRange.withoutLength(address));
+          if (number.isPresent() && !lent.contains(address)) {
+            pool.latest = number.getAsLong();
+            if (!task.state().isTerminal()) {
+              pool.taken.add(pool.latest);
+            }
+          }
+        }
+      }
+    }
+  }
+
+  /// A network has no address left.
+  static final class NoneFree extends Exception {
+    private static final long serialVersionUID = 1;
+
+    NoneFree(String message) {
+      super(message);
+    }
+  }
+}

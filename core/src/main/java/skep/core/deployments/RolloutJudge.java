@@ -1,0 +1,354 @@
+package skep.core.deployments;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import skep.core.orchestrator.EarlierRuns;
+import skep.model.CanaryProgress.CanaryOutcome;
+import skep.model.ComposeLabels;
+import skep.model.ComposeOrder;
+import skep.model.DeployHold;
+import skep.model.Deployment.RolloutPhase;
+import skep.model.Deployment.ServiceRollout;
+import skep.model.Node;
+import skep.model.ScheduleStatus.RunState;
+import skep.model.Service;
+import skep.model.Service.UpdateStatus;
+import skep.model.ServiceSpec.UpdateConfig;
+import skep.model.StatusTexts;
+import skep.model.Task;
+import skep.model.TaskSpec.RestartCondition;
+import skep.spec.StartTimeout;
+import skep.view.CauseText;
+import skep.view.ServiceHealth;
+import skep.view.ServiceHealth.ServiceState;
+import skep.view.TaskHealth;
+
+/// Decides how far the current version of one service has come. Only the tasks count, because the
+/// status of an update may be left over from an earlier one.
+public final class RolloutJudge {
+  /// How long tasks must keep running when the spec has no update monitor (Docker: 5 s).
+  private static final Duration DEFAULT_MONITOR = Duration.ofSeconds(1);
+
+  /// The update of a global service never completes while a node is paused.
+  private static final Duration HANDOVER_MARGIN = Duration.ofSeconds(10);
+
+  /// What counts as a success.
+  public enum RolloutGoal {
+    /// The current version runs wherever a version ran before.
+    VERSION,
+    /// The same, or the version that serves during a hold has its replicas.
+    REPLICAS,
+    /// All tasks of the current version run, and the run of a scheduled job has ended.
+    ALL_TASKS
+  }
+
+  private final Service service;
+  private final Collection<Task> tasks;
+  private final Function<String, Optional<Node>> nodes;
+  private final Instant now;
+  private final ServiceHealth health;
+
+  /// @param tasks all of the service
+  /// @param nodes finds a node by its id
+  public RolloutJudge(
+      Service service,
+      Collection<Task> tasks,
+      Function<String, Optional<Node>> nodes,
+      Instant now) {
+    this.service = service;
+    this.tasks = tasks;
+    this.nodes = nodes;
+    this.now = now;
+    var counted =
+        isOneShot(service) || service.hold().isPresent()
+            ? tasks
+            : tasks.stream().filter(task -> !service.isOutdated(task, nodes)).toList();
+    this.health = ServiceHealth.of(service, TaskHealth.of(counted, nodes), nodes, now);
+  }
+
+  /// Of the tasks of the current version; of a one-shot or a held service, of all tasks.
+  public ServiceHealth health() {
+    return health;
+  }
+
+  /// Of all versions.
+  public Collection<Task> tasks() {
+    return tasks;
+  }
+
+  public static boolean isOneShot(Service service) {
+    return ComposeOrder.of(service.spec()).isOneShot() && service.schedule().isEmpty();
+  }
+
+  /// How long all tasks of the service have to run.
+  public static Duration monitor(Service service) {
+    return service
+        .spec()
+        .updateConfig()
+        .map(UpdateConfig::monitorOrDefault)
+        .orElse(DEFAULT_MONITOR);
+  }
+
+  /// The next state of a rollout. One that is over stays as it is.
+  public ServiceRollout judge(ServiceRollout rollout, RolloutGoal goal) {
+    if (rollout.phase().isOver()) {
+      return rollout;
+    }
+    var next = step(rollout.withIsUpdate(rollout.isUpdate() || isUpdating()), goal);
+    if (rollout.phase() != RolloutPhase.ROLLING_BACK || next.phase().isFailure()) {
+      return next;
+    }
+    return next.phase() == RolloutPhase.SUCCEEDED
+        ? ended(
+            next,
+            RolloutPhase.ROLLED_BACK,
+            "the service is what it was before: " + rollout.reason(),
+            rollout.canary().filter(it -> it.outcome() == CanaryOutcome.FAILED).isPresent()
+                ? "see `skep service logs %s`".formatted(service.name())
+                : "see why: skep service ps --no-trunc " + service.id())
+        : next.withPhase(RolloutPhase.ROLLING_BACK).withReason(rollout.reason());
+  }
+
+  /// When time alone changes the judgement of `rollout`.
+  public Optional<Instant> wakeAt(ServiceRollout rollout) {
+    return rollout.phase().isOver()
+        ? Optional.empty()
+        : rollout
+            .stableSince()
+            .map(
+                since -> {
+                  var lasted = since.plus(monitor(service));
+                  return lasted.isAfter(now) ? lasted : handedOver(since);
+                });
+  }
+
+  private ServiceRollout step(ServiceRollout rollout, RolloutGoal goal) {
+    if (ComposeLabels.isCreated(service.labels())) {
+      return at(rollout, RolloutPhase.SUCCEEDED);
+    }
+    if (service.hold().isPresent()) {
+      return held(rollout, service.hold().get(), goal);
+    }
+    var earlierRun = tasks.stream().filter(task -> EarlierRuns.isLeftToEnd(service, task, nodes));
+    if (earlierRun.findAny().isPresent()) {
+      return at(rollout, RolloutPhase.WAITING)
+          .withReason("waits for its earlier run to end; `skep up --interrupt` stops that");
+    }
+    if (isOneShot(service)) {
+      return oneShot(rollout);
+    }
+    var paused = service.updateStatus().filter(UpdateStatus::isPaused);
+    if (paused.isPresent()) {
+      return failed(rollout, pauseReason(paused.get()), waysOn(health));
+    }
+    return overdue(rollout).orElseGet(() -> converging(rollout, goal));
+  }
+
+  /// A command that left the held template as it was, such as `scale`, does not wait for it.
+  private ServiceRollout held(ServiceRollout rollout, DeployHold hold, RolloutGoal goal) {
+    if (goal == RolloutGoal.REPLICAS
+        && (hold.serving().isPresent() || Rollouts.isStopped(service))) {
+      return converging(rollout, goal);
+    }
+    if (!hold.hasFailed()) {
+      return at(rollout, RolloutPhase.WAITING).withReason(hold.message());
+    }
+    var what =
+        health.running() > 0
+            ? "the previous version keeps running; the update "
+            : "not started: it ";
+    return ended(rollout, RolloutPhase.BLOCKED, what + hold.message(), waysOutOfHold(service));
+  }
+
+  public static String waysOutOfHold(Service service) {
+    var again = "run `skep up` to try again";
+    return service.hold().filter(hold -> hold.stackRevision() > 0).isPresent()
+        ? again + ", or `skep stack rollback %s` to go back".formatted(service.stack())
+        : again;
+  }
+
+  /// The next steps for a service that does not converge.
+  public static String waysOn(ServiceHealth health) {
+    var why = "`skep service why %s` tells more".formatted(health.name());
+    return health.service().previousSpec().isPresent()
+            && !health.isHeld()
+            && !health.isInitializing()
+            && health.service().schedule().isEmpty()
+        ? why + ", `skep service rollback %s` undoes the last change".formatted(health.name())
+        : why;
+  }
+
+  public OneShotProgress oneShotProgress() {
+    return OneShotProgress.of(health, nodes);
+  }
+
+  private ServiceRollout oneShot(ServiceRollout rollout) {
+    var progress = oneShotProgress();
+    if (progress.hasGivenUp()) {
+      return failed(
+          rollout,
+          progress.failed().map(RolloutJudge::error).orElse("its task was stopped"),
+          "see `skep service logs %s`".formatted(service.name()));
+    }
+    return at(rollout, progress.isComplete() ? RolloutPhase.SUCCEEDED : RolloutPhase.STARTING);
+  }
+
+  private String pauseReason(UpdateStatus update) {
+    var cause =
+        health.tasks().stream()
+            .filter(row -> row.isFailed() && !row.error().isEmpty())
+            .findFirst()
+            .map(row -> row.name() + " failed: " + error(row))
+            .orElse(update.message().replaceFirst("^\\w+ paused: ", ""));
+    return "service %s paused: %s".formatted(update.isRollback() ? "rollback" : "update", cause);
+  }
+
+  private static String error(TaskHealth row) {
+    return row.error().replaceFirst("^task: ", "");
+  }
+
+  /// Fails the rollout if a task exceeds its [StartTimeout]. The successor of a task that had
+  /// failed before the rollout gets its own time.
+  private Optional<ServiceRollout> overdue(ServiceRollout rollout) {
+    return health.tasks().stream()
+        .filter(
+            row ->
+                row.awaitsHealth()
+                    || (row.isFailed() && row.task().version().index() > rollout.since().index()))
+        .filter(row -> StartTimeout.isExceeded(service, row.task()) && !willRollBack(row))
+        .findFirst()
+        .map(
+            row ->
+                failed(
+                    rollout,
+                    row.name() + ": " + (row.isFailed() ? row.error() : CauseText.of(health, row)),
+                    "see `skep service logs %s`; for more time, set the label %s"
+                        .formatted(service.name(), StartTimeout.LABEL)));
+  }
+
+  private boolean willRollBack(TaskHealth row) {
+    return !StartTimeout.hasData(row.task().spec())
+        && service.updateRules().failureAction().equals("rollback")
+        && isUpdating();
+  }
+
+  private boolean isUpdating() {
+    return service.updateStatus().filter(UpdateStatus::isActive).isPresent();
+  }
+
+  private ServiceRollout converging(ServiceRollout rollout, RolloutGoal goal) {
+    var mode = service.spec().mode();
+    if (mode.isJob()) {
+      return job(rollout, goal);
+    }
+    if (health.state() == ServiceState.COMPLETE || hasEndedShort(rollout, goal)) {
+      return at(rollout, RolloutPhase.SUCCEEDED);
+    }
+    if (isGivenUp()) {
+      return failed(
+          rollout,
+          "the service failed and is not restarted: " + health.reason(),
+          "see `skep service why %s`".formatted(service.name()));
+    }
+    var message = service.updateStatus().map(UpdateStatus::message).filter(StatusTexts::isCanary);
+    if (message.isPresent()) {
+      return at(rollout, RolloutPhase.CANARY).withReason(message.get());
+    }
+    if (health.running() != health.desired() || (!mode.isReplicated() && health.desired() == 0)) {
+      return at(rollout, RolloutPhase.STARTING);
+    }
+    // A time ahead was written by a leader with a wrong clock.
+    var since = rollout.stableSince().filter(time -> !time.isAfter(now)).orElse(now);
+    // The update of a `skep up` service can still fail, or has old tasks that serve.
+    boolean isHandingOver =
+        ComposeLabels.isMarked(service.labels()) && isUpdating() && now.isBefore(handedOver(since));
+    return now.isBefore(since.plus(monitor(service))) || isHandingOver
+        ? at(rollout, RolloutPhase.VERIFYING).withStableSince(Optional.of(since))
+        : at(rollout, RolloutPhase.SUCCEEDED);
+  }
+
+  private Instant handedOver(Instant stableSince) {
+    return stableSince.plus(service.updateRules().monitorOrDefault()).plus(HANDOVER_MARGIN);
+  }
+
+  /// An update that is under way may still bring tasks, by a rollback for example.
+  private boolean isGivenUp() {
+    return health.state() == ServiceState.FAILING
+        && health.tasks().stream().noneMatch(row -> row.task().isLive())
+        && !isUpdating()
+        && service.spec().taskTemplate().restartPolicy().condition() == RestartCondition.NONE;
+  }
+
+  /// Whether the update has ended, and the tasks that do not run had no node before it either.
+  private boolean hasEndedShort(ServiceRollout rollout, RolloutGoal goal) {
+    var mode = service.spec().mode();
+    boolean hasGrown =
+        mode.isReplicated()
+            && service
+                .previousSpec()
+                .filter(before -> before.mode().replicas() < mode.replicas())
+                .isPresent();
+    return rollout.isUpdate()
+        && goal != RolloutGoal.ALL_TASKS
+        && !hasGrown
+        && service.updateStatus().flatMap(UpdateStatus::completedAt).isPresent()
+        && health.state() == ServiceState.PENDING
+        && health.running() > 0
+        && currentTasks(health).stream()
+            .allMatch(row -> row.isRunning() || (row.isWaiting() && !row.error().isEmpty()));
+  }
+
+  /// The task of each slot that counts.
+  public static List<TaskHealth> currentTasks(ServiceHealth health) {
+    boolean isReplicated = health.service().spec().mode().isReplicated();
+    return health.tasks().stream()
+        .filter(row -> row.isCurrent() && (!row.isLost() || (isReplicated && row.isStranded())))
+        .toList();
+  }
+
+  /// A change of a scheduled job starts no run, so it waits for none and does not fail with one.
+  private ServiceRollout job(ServiceRollout rollout, RolloutGoal goal) {
+    var schedule = service.scheduleStatus();
+    if (schedule.isEmpty()) {
+      if (health.hasGivenUp()) {
+        return failed(
+            rollout,
+            "the job failed: " + health.reason(),
+            "see `skep service ps %s`".formatted(service.id()));
+      }
+      boolean isComplete = health.state() == ServiceState.COMPLETE || Rollouts.isStopped(service);
+      return at(rollout, isComplete ? RolloutPhase.SUCCEEDED : RolloutPhase.STARTING);
+    }
+    var status = schedule.get();
+    if (goal == RolloutGoal.ALL_TASKS && status.isRunning()) {
+      return at(rollout, RolloutPhase.STARTING);
+    }
+    if (goal != RolloutGoal.ALL_TASKS
+        || status.lastRun().isEmpty()
+        || status.state() == RunState.COMPLETE) {
+      return at(rollout, RolloutPhase.SUCCEEDED);
+    }
+    return failed(
+        rollout,
+        (status.state() == RunState.STOPPED ? "the job was stopped" : "the job failed")
+            + (health.reason().isEmpty() ? "" : ": " + health.reason()),
+        "see `skep service why %s`".formatted(service.name()));
+  }
+
+  private static ServiceRollout at(ServiceRollout rollout, RolloutPhase phase) {
+    return rollout.withPhase(phase).withStableSince(Optional.empty()).withReason("");
+  }
+
+  private static ServiceRollout failed(ServiceRollout rollout, String reason, String hint) {
+    return ended(rollout, RolloutPhase.FAILED, reason, hint);
+  }
+
+  private static ServiceRollout ended(
+      ServiceRollout rollout, RolloutPhase phase, String reason, String hint) {
+    return at(rollout, phase).withReason(reason).withHint(hint);
+  }
+}

@@ -1,0 +1,68 @@
+package skep.core.firewall;
+
+import java.util.List;
+import java.util.Optional;
+import skep.ingress.table.IngressFacts.PortFault;
+import skep.ingress.table.IngressTable.PublishedPort;
+
+/// The rules of an active firewall at one moment.
+public sealed interface Ruleset permits Ufw, Firewalld {
+
+  /// Name of the program.
+  String name();
+
+  /// The rules for clients that arrive on the interface of the default route, in order.
+  List<Rule> rules();
+
+  boolean isOpenByDefault();
+
+  /// Commands that add the rules which are missing for `wanted`. They change no rule of the owner.
+  List<List<String>> additions(List<Opening> wanted);
+
+  /// Commands that delete skep's rules for anything but `wanted`.
+  List<List<String>> removals(List<Opening> wanted);
+
+  /// The command line with which an operator opens a port for good.
+  String openCommand(PublishedPort port);
+
+  /// The command line with which an operator lets another node in for good.
+  String trustCommand(String address);
+
+  /// The command line that lists the rules.
+  String listCommand();
+
+  default PortAccess access(PublishedPort port) {
+    return PortAccess.of(PortRange.of(port), rules(), isOpenByDefault());
+  }
+
+  /// Whether the host's owner has neither opened, restricted nor denied the port.
+  default boolean isLeftToSkep(PublishedPort port) {
+    var owners = rules().stream().filter(rule -> !rule.isOwn()).toList();
+    return PortAccess.of(PortRange.of(port), owners, isOpenByDefault()).kind()
+        == PortAccess.Kind.CLOSED;
+  }
+
+  /// What users must know about a port that a node listens on; empty if it is open.
+  default Optional<PortFault> fault(PublishedPort port) {
+    var access = access(port);
+    var text =
+        switch (access.kind()) {
+          case OPEN, FILTERED -> "";
+          case RESTRICTED -> "allows %s only %s".formatted(port, clients(access.clients()));
+          case CLOSED -> "blocks %s: %s".formatted(port, openCommand(port));
+          case DENIED ->
+              "has a rule that denies %s: delete it (see `%s`), then %s"
+                  .formatted(port, listCommand(), openCommand(port));
+        };
+    var kind = access.kind() == PortAccess.Kind.RESTRICTED ? PortFault.DEGRADED : PortFault.BLOCKED;
+    return text.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new PortFault(port, kind, name() + " " + text));
+  }
+
+  private static String clients(List<String> all) {
+    return all.size() <= 3
+        ? String.join(", ", all)
+        : "%s and %d more".formatted(all.getFirst(), all.size() - 1);
+  }
+}

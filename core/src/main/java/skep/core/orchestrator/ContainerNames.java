@@ -1,0 +1,105 @@
+package skep.core.orchestrator;
+
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import skep.core.store.ClusterState;
+import skep.model.ComposeLabels;
+import skep.model.ComposeOrder;
+import skep.model.Feature;
+import skep.model.Service;
+import skep.model.Task;
+import skep.model.User;
+import skep.model.User.UserRole;
+
+/// The names that Docker Compose gives containers: `shop-db-1`, or the service's `container_name`.
+/// The leader adds the name to a task on the way to its node, so it makes no task outdated.
+public final class ContainerNames {
+  /// Not stored: a service label that the leader adds to a task.
+  public static final String WANTED = "skep.wanted-name";
+
+  private static final Pattern VALID = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{1,254}");
+
+  /// The names of skep's helper containers, and those that containers of tasks are created with.
+  private static final Pattern RESERVED =
+      Pattern.compile("skep-(scratch|image-check)-.*|.*\\.[a-z0-9]{25}");
+
+  private ContainerNames() {}
+
+  /// `task`, which has the labels of its service, with the name that its container should have.
+  public static Task applied(ClusterState state, Service service, Task task) {
+    var name = of(state, service, task);
+    if (name.isEmpty() && wanted(task).isEmpty()) {
+      return task;
+    }
+    var labels = new TreeMap<>(task.serviceLabels());
+    labels.remove(WANTED);
+    name.ifPresent(given -> labels.put(WANTED, given));
+    return task.withServiceLabels(labels);
+  }
+
+  /// What [#applied] has added.
+  public static Optional<String> wanted(Task task) {
+    return Optional.ofNullable(task.serviceLabels().get(WANTED));
+  }
+
+  /// Empty if two containers of the service may run at once.
+  static Optional<String> of(ClusterState state, Service service, Task task) {
+    if (!Handover.appliesTo(service)
+        || !isInProject(service)
+        || !hasOneReplica(service)
+        || !state.managersWithout(Feature.CONTAINER_NAMES).isEmpty()
+        || (!ComposeOrder.of(service.spec()).isOneShot()
+            && UpdateOrder.planned(state, service, task).isStartFirst())) {
+      return Optional.empty();
+    }
+    return given(service)
+        .filter(name -> VALID.matcher(name).matches() && !RESERVED.matcher(name).matches())
+        .filter(name -> !isForeign(state, service, name))
+        .or(() -> Optional.of(prefix(service) + 1));
+  }
+
+  public static boolean hasOneReplica(Service service) {
+    return service.spec().mode().isReplicated() && service.spec().mode().replicas() == 1;
+  }
+
+  /// The service's `container_name`.
+  public static Optional<String> given(Service service) {
+    return Optional.ofNullable(service.labels().get(ComposeLabels.CONTAINER_NAME));
+  }
+
+  /// The number of the replica that Compose would call `name`.
+  public static OptionalInt replica(Service service, String name) {
+    if (!isInProject(service)) {
+      return OptionalInt.empty();
+    }
+    if (given(service).equals(Optional.of(name))) {
+      return OptionalInt.of(1);
+    }
+    var prefix = prefix(service);
+    return name.startsWith(prefix) && name.substring(prefix.length()).matches("[1-9]\\d{0,8}")
+        ? OptionalInt.of(Integer.parseInt(name.substring(prefix.length())))
+        : OptionalInt.empty();
+  }
+
+  private static boolean isInProject(Service service) {
+    return !service.stack().isEmpty() && service.name().startsWith(service.stack() + "_");
+  }
+
+  private static String prefix(Service service) {
+    return service.stack() + "-" + service.name().substring(service.stack().length() + 1) + "-";
+  }
+
+  /// Whether the name also means a service that one of this stack's deployers has no right to. An
+  /// administrator's script could otherwise send its data into the deployer's container.
+  private static boolean isForeign(ClusterState state, Service service, String name) {
+    return state.all(User.KIND).values().stream()
+        .filter(user -> user.role() == UserRole.DEPLOY && user.grants().hasStack(service.stack()))
+        .anyMatch(
+            user ->
+                state.services().values().stream()
+                    .filter(other -> replica(other, name).isPresent())
+                    .anyMatch(other -> !user.grants().hasStack(other.stack())));
+  }
+}

@@ -1,0 +1,174 @@
+package skep.core.orchestrator;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import skep.core.orchestrator.Plan.PlanBuilder;
+import skep.core.orchestrator.Reconciler.Inputs;
+import skep.core.routing.AuthServices;
+import skep.core.store.ClusterState;
+import skep.model.ClusterObject.Version;
+import skep.model.ComposeLabels;
+import skep.model.ComposeOrder;
+import skep.model.ComposeOrder.Dependency;
+import skep.model.DeployHold;
+import skep.model.DeployHold.Awaited;
+import skep.model.Service;
+import skep.model.Service.UpdateStatus;
+import skep.model.ServiceMode;
+import skep.model.ServiceSpec.EndpointSpec;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.model.TaskSpec;
+import skep.spec.ServiceSetting;
+import skep.spec.ServiceSetting.SettingKind;
+import skep.text.Value;
+
+/// Removes each [DeployHold] when the current versions of the service's dependencies are ready, and
+/// until then records which one is awaited.
+public final class DeployHolds implements Reconciler {
+  private static final String REPLICAS =
+      new ServiceSetting(SettingKind.REPLICAS, "", Value.nothing()).name();
+
+  @Override
+  public Plan reconcile(Inputs inputs) {
+    var plan = new PlanBuilder();
+    for (var service : inputs.dirtyServices()) {
+      service.hold().ifPresent(hold -> check(inputs, service, hold, plan));
+    }
+    return plan.plan();
+  }
+
+  private static void check(Inputs inputs, Service service, DeployHold hold, PlanBuilder plan) {
+    var awaited =
+        ComposeLabels.isMarked(service.labels()) && !isTakenBack(service, hold)
+            ? awaited(inputs.state(), service, inputs.now())
+            : Optional.<Awaited>empty();
+    var changed = service.withUpdatedAt(inputs.now());
+    if (awaited.isEmpty()) {
+      plan.put(
+          service.name() + " -> released", changed.withHold(Optional.empty()).withIsReleased(true));
+    } else if (!awaited.equals(hold.awaited())) {
+      plan.put(
+          service.name() + " -> held   " + awaited.get().message(),
+          changed.withHold(Optional.of(hold.withAwaited(awaited))));
+    }
+  }
+
+  /// Whether the service has the template again that serves. A rollback keeps the number of
+  /// restarts.
+  private static boolean isTakenBack(Service service, DeployHold hold) {
+    var template = service.spec().taskTemplate();
+    return hold.serving()
+        .map(spec -> spec.taskTemplate())
+        .map(old -> isRollback(service) ? old.withForceUpdate(template.forceUpdate()) : old)
+        .filter(template::isEquivalent)
+        .isPresent();
+  }
+
+  private static boolean isRollback(Service service) {
+    return service.updateStatus().filter(UpdateStatus::isRollback).isPresent();
+  }
+
+  /// Whether a command has taken the replicas of `other`. Nothing waits for a service that was
+  /// deployed without any, as in Compose.
+  private static boolean isStopped(Service other, DeployHold hold) {
+    var mode = other.spec().mode();
+    return mode.isReplicated()
+        && mode.replicas() == 0
+        && (other.labels().containsKey(ServiceMode.STOPPED_LABEL)
+            || other.spec().setByCommand().contains(REPLICAS)
+            || hold.awaited().map(Awaited::service).equals(Optional.of(other.name())));
+  }
+
+  /// What keeps the current template of `service` from starting; a failure comes first.
+  static Optional<Awaited> awaited(ClusterState state, Service service, Instant now) {
+    return new Search(state, service, now, new TreeMap<>()).behind(service);
+  }
+
+  /// Follows dependencies through services that did not change, as Compose does.
+  ///
+  /// @param known results by service, which also end a circle
+  private record Search(
+      ClusterState state, Service held, Instant now, SortedMap<String, Optional<Awaited>> known) {
+
+    Optional<Awaited> behind(Service service) {
+      var result = known.get(service.id());
+      if (result == null) {
+        known.put(service.id(), Optional.empty());
+        var all = new ArrayList<Awaited>();
+        ComposeOrder.of(service.spec())
+            .dependencies()
+            .forEach(
+                (name, dependency) ->
+                    Dependencies.find(state, name)
+                        .flatMap(other -> unmet(other, dependency))
+                        .ifPresent(all::add));
+        result = all.stream().min(Comparator.comparing(each -> !each.hasFailed()));
+        known.put(service.id(), result);
+      }
+      return result;
+    }
+
+    private Optional<Awaited> unmet(Service other, Dependency dependency) {
+      var earlier = behind(other);
+      if (earlier.isPresent()) {
+        return earlier.filter(first -> dependency.isRequired() || !first.hasFailed());
+      }
+      var withdrawal = withdrawal(other);
+      var readiness =
+          withdrawal.isPresent()
+              ? Readiness.FAILED
+              : Readiness.of(state, other, dependency.condition(), true, now);
+      if (readiness == Readiness.MET
+          || (readiness != Readiness.PENDING && !dependency.isRequired())) {
+        return Optional.empty();
+      }
+      boolean hasFailed = readiness == Readiness.FAILED;
+      var message =
+          hasFailed
+              ? "waits for %s, which %s".formatted(other.name(), withdrawal.orElse("failed"))
+              : Dependencies.text(other.name(), dependency.condition());
+      return Optional.of(new Awaited(other.name(), message, hasFailed));
+    }
+
+    /// How the version of `other` that was deployed with the held one was taken away, if it was.
+    private Optional<String> withdrawal(Service other) {
+      if (held.hold().isEmpty()) {
+        return Optional.empty();
+      }
+      var hold = held.hold().get();
+      if (!hold.awaits(other.specVersion())) {
+        return Optional.of(
+            isRollback(other) ? "was rolled back" : "no longer has the version that was deployed");
+      }
+      return isStopped(other, hold) ? Optional.of("is stopped") : Optional.empty();
+    }
+  }
+
+  /// What a new task is made from.
+  record Blueprint(TaskSpec spec, EndpointSpec endpoint, Version version) {}
+
+  /// While a service is held, that is the version that serves. A running task comes before the
+  /// stored spec, whose own update may have failed.
+  static Blueprint blueprint(ClusterState state, Service service) {
+    var hold = service.hold().filter(found -> found.serving().isPresent());
+    if (hold.isEmpty()) {
+      return ofSpec(state, service);
+    }
+    var serving = service.withSpec(hold.get().serving().get());
+    return state.tasksOfService(service.id()).values().stream()
+        .filter(task -> task.state() == TaskState.RUNNING && hold.get().allows(task))
+        .max(Comparator.comparing(Task::createdAt))
+        .map(task -> new Blueprint(task.spec(), task.endpoint(), task.specVersion()))
+        .orElseGet(() -> ofSpec(state, serving.withSpecVersion(hold.get().released())));
+  }
+
+  private static Blueprint ofSpec(ClusterState state, Service service) {
+    return new Blueprint(
+        service.taskSpec(), AuthServices.taskEndpoint(state, service), service.specVersion());
+  }
+}

@@ -1,0 +1,82 @@
+package skep.core.orchestrator;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import skep.core.orchestrator.Plan.PlanBuilder;
+import skep.core.orchestrator.Reconciler.Inputs;
+import skep.model.Node;
+import skep.model.Service;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+
+/// Keeps one task of each dirty global service on every node that is ready, active and meets the
+/// constraints. Such a task never moves: when its node is drained or Down it is shut down; when its
+/// node is paused it stays.
+public final class GlobalReconciler implements Reconciler {
+  private final Room room;
+
+  public GlobalReconciler(Room room) {
+    this.room = room;
+  }
+
+  @Override
+  public Plan reconcile(Inputs inputs) {
+    var plan = new PlanBuilder();
+    for (var service : inputs.dirtyServices()) {
+      if (service.spec().mode().global().isPresent()) {
+        reconcile(inputs, service, plan);
+      }
+    }
+    return plan.plan();
+  }
+
+  private void reconcile(Inputs inputs, Service before, PlanBuilder plan) {
+    var slots = Slot.byNode(inputs.state().tasksOfService(before.id()).values());
+    slots.replaceAll((_, slot) -> slot.in(inputs.state(), before));
+    var held = slots.values().stream().filter(GlobalReconciler::isHeld).toList();
+    var service = new UpdateProgress(inputs, plan).advance(before, held);
+    if (!service.equals(before)) {
+      slots.replaceAll((_, slot) -> slot.in(inputs.state(), service));
+    }
+    var keeper = new SlotKeeper(inputs, service, plan);
+    var wanted = new ArrayList<Slot>();
+    for (var slot : slots.values()) {
+      var node = slot.nodeId().flatMap(inputs.state()::node);
+      if (node.isEmpty()) {
+        keeper.remove(slot, "its node was removed");
+      } else if (isHeld(slot)) {
+        if (mayStay(service, node.get())) {
+          wanted.add(slot);
+        } else if (!keeper.isPassFull()) {
+          slot.tasks().forEach(task -> keeper.stop(task, ConstraintEnforcer.REASON));
+        }
+      }
+    }
+    new Rollout(inputs, service, plan, room).keep(wanted);
+    for (var node : inputs.state().nodes().values()) {
+      var slot = slots.getOrDefault(node.id(), new Slot(0, Optional.of(node.id()), List.of()));
+      if (!isHeld(slot) && NodeFitness.isEligible(service, node)) {
+        keeper.fill(slot, "node " + node.name() + " has no task");
+      }
+    }
+  }
+
+  /// Whether the slot has a task that should run, or one that ended by itself and was handled by
+  /// the restart policy. A task that was shut down because of its node leaves the slot free.
+  static boolean isHeld(Slot slot) {
+    return slot.newest()
+        .filter(
+            (Task task) ->
+                task.desiredState().compareTo(TaskState.RUNNING) <= 0
+                    || Restarts.endedByItself(task))
+        .isPresent();
+  }
+
+  private static boolean mayStay(Service service, Node node) {
+    return switch (node.spec().availability()) {
+      case ACTIVE -> service.hold().isPresent() || NodeFitness.meetsConstraints(service, node);
+      case PAUSE, DRAIN -> true;
+    };
+  }
+}

@@ -1,0 +1,180 @@
+package skep.core.orchestrator;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import skep.core.store.ClusterState;
+import skep.core.volumes.VolumeFacts;
+import skep.model.ComposeLabels;
+import skep.model.Feature;
+import skep.model.Service;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.spec.DataMounts;
+
+/// A slot of a `skep up` service whose old task serves while its successor gets ready:
+///
+/// 1. The successor gets a node, its image, files and container, and waits at READY.
+/// 2. The node of the old task probes its ports and memory.
+/// 3. In stop-first order the old task stops, which ends the handover. In start-first order the
+///    successor starts.
+/// 4. The old task stops when the successor has been RUNNING for the monitor time.
+///
+/// Nothing of this is stored: each step follows from the two tasks.
+public record Handover(ClusterState state, Service service, Task old, Task successor) {
+
+  /// How long a successor may report the same obstacle to its preparation.
+  private static final Duration OBSTACLE_TIMEOUT = Duration.ofMinutes(1);
+
+  /// Whether the service's tasks are replaced in this way.
+  static boolean appliesTo(Service service) {
+    return ComposeLabels.isMarked(service.labels()) && !service.spec().mode().isJob();
+  }
+
+  /// All handovers of a service.
+  public static List<Handover> of(ClusterState state, Service service) {
+    if (!appliesTo(service)) {
+      return List.of();
+    }
+    var tasks = state.tasksOfService(service.id()).values();
+    var slots =
+        service.spec().mode().isReplicated()
+            ? Slot.byNumber(tasks).values()
+            : Slot.byNode(tasks).values();
+    return slots.stream()
+        .flatMap(slot -> of(state, service, slot.in(state, service)).stream())
+        .toList();
+  }
+
+  static Optional<Handover> of(ClusterState state, Service service, Slot slot) {
+    return serving(state, service, slot)
+        .flatMap(
+            old ->
+                slot.newest()
+                    .filter(newest -> !newest.id().equals(old.id()))
+                    .map(newest -> new Handover(state, service, old, newest)));
+  }
+
+  /// The task of an earlier version that a successor has to leave running: of several the oldest,
+  /// because the others have not lasted yet.
+  static Optional<Task> serving(ClusterState state, Service service, Slot slot) {
+    if (!appliesTo(service)) {
+      return Optional.empty();
+    }
+    return slot.tasks().stream()
+        .filter(task -> !task.specVersion().equals(service.specVersion()))
+        .filter(task -> staysRunning(state, task))
+        .min(Comparator.comparing(Task::createdAt));
+  }
+
+  /// Whether the old task has ended or lost its node while the successor finds none. Only the old
+  /// version can fill the slot then.
+  static boolean isLostBeforePlacement(ClusterState state, Service service, Slot slot) {
+    return appliesTo(service)
+        && slot.newest().filter(Slot::lacksNode).isPresent()
+        && serving(state, service, slot).isEmpty()
+        && slot.tasks().stream()
+            .filter(task -> !task.specVersion().equals(service.specVersion()))
+            .filter(task -> task.desiredState() == TaskState.RUNNING)
+            .anyMatch(task -> Restarts.endedByItself(task) || hasLostNode(state, task));
+  }
+
+  /// Not for a task with volumes or after a change of labels: a move of the data or of the label
+  /// may be what the successor waits for.
+  private static boolean hasLostNode(ClusterState state, Task task) {
+    return !DataMounts.hasVolumes(task.spec())
+        && NodeFitness.evictionReason(state, task).isPresent()
+        && task.nodeId().flatMap(state::node).filter(NodeFitness::isOpen).isEmpty();
+  }
+
+  private static boolean staysRunning(ClusterState state, Task task) {
+    return NodeFitness.isRunning(state, task) && NodeFitness.evictionReason(state, task).isEmpty();
+  }
+
+  /// Whether the old task's node is to probe it, or has done so for this successor.
+  public boolean needsProbe() {
+    return isWaitingToStart()
+        && state.managersWithout(Feature.TASK_PROBES).isEmpty()
+        && old.nodeId()
+            .flatMap(state::node)
+            .filter(node -> node.description().level() >= Feature.TASK_PROBES.level())
+            .isPresent();
+  }
+
+  private boolean isWaitingToStart() {
+    return successor.state() == TaskState.READY && successor.desiredState() == TaskState.READY;
+  }
+
+  /// Whether the first two steps are done.
+  boolean isPrepared() {
+    return isWaitingToStart()
+        && isSuccessorConnected()
+        && (!needsProbe()
+            || old.probe().filter(probe -> probe.successorId().equals(successor.id())).isPresent());
+  }
+
+  private boolean isSuccessorConnected() {
+    return successor.nodeId().flatMap(state::node).filter(VolumeFacts::isReady).isPresent();
+  }
+
+  /// The order that the specs call for.
+  public UpdateOrder planned() {
+    return UpdateOrder.planned(state, service, old);
+  }
+
+  /// Why the old task stops first although start-first was planned; empty if it does not.
+  ///
+  /// @param placed the successor with a node
+  public Optional<String> lackOfRoom(Task placed) {
+    return planned().isStartFirst()
+        ? UpdateOrder.lackOfRoom(state, service, old, placed)
+        : Optional.empty();
+  }
+
+  /// The order for a successor that is prepared.
+  UpdateOrder order() {
+    return lackOfRoom(successor).map(why -> new UpdateOrder(false, why)).orElseGet(this::planned);
+  }
+
+  /// When the successor will have been RUNNING for `time`; empty while it is not.
+  Optional<Instant> lastedAt(Duration time, Instant now) {
+    return staysRunning(state, successor)
+            && successor.unhealthy().isEmpty()
+            && isSuccessorConnected()
+        ? Optional.of(afterLastChange(time, now))
+        : Optional.empty();
+  }
+
+  /// When the old task may stop; empty until the successor runs.
+  Optional<Instant> endsAt(Instant now) {
+    return successor.state() == TaskState.COMPLETE
+            && !hasServerExited()
+            && !UpdateProgress.hasFailed(successor)
+        ? Optional.of(now)
+        : lastedAt(service.updateRules().monitorOrDefault(), now);
+  }
+
+  /// Whether the successor of a server has exited with 0, which is no success.
+  boolean hasServerExited() {
+    return successor.state() == TaskState.COMPLETE
+        && !AwaitedPorts.of(state, service, successor).isEmpty();
+  }
+
+  /// When the successor counts as failed, if its node says why it cannot prepare it. The node
+  /// retries without an end, for example when the files are nowhere.
+  Optional<Instant> givesUpAt(Instant now) {
+    return successor.isLive()
+            && successor.state() == TaskState.PREPARING
+            && !successor.status().err().isEmpty()
+        ? Optional.of(afterLastChange(OBSTACLE_TIMEOUT, now))
+        : Optional.empty();
+  }
+
+  /// By the leader's clock, unlike the time in a status. A time far ahead was written with a wrong
+  /// clock.
+  private Instant afterLastChange(Duration time, Instant now) {
+    return successor.updatedAt().isAfter(now.plus(time)) ? now : successor.updatedAt().plus(time);
+  }
+}

@@ -1,0 +1,119 @@
+package skep.core.orchestrator;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import skep.core.store.Batch;
+import skep.core.store.ClusterState;
+import skep.core.volumes.VolumeFacts;
+import skep.model.ComposeLabels;
+import skep.model.ComposeOrder;
+import skep.model.Feature;
+import skep.model.Node;
+import skep.model.Service;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+
+/// What a node does with a running task of `skep up` that turns unhealthy. The order travels among
+/// the task's service labels, which are not stored. Without one, the node stops the task at once.
+public enum HealthOrder {
+  /// Report it. The task is never replaced, or a service that it depends on is away.
+  KEEP,
+  /// Report it, and wait for the leader's order.
+  REPORT,
+  /// Stop it, unless it is in use or still has time to recover.
+  REPLACE;
+
+  private static final String LABEL = "skep.health-order";
+
+  /// The order that a node has got.
+  public static Optional<HealthOrder> of(Task task) {
+    var given = task.serviceLabels().get(LABEL);
+    return Stream.of(values()).filter(order -> order.name().equals(given)).findFirst();
+  }
+
+  /// `task` with this order.
+  public Task in(Task task) {
+    var labels = new TreeMap<>(task.serviceLabels());
+    labels.put(LABEL, name());
+    return task.withServiceLabels(labels);
+  }
+
+  /// `task` with the order that the state calls for. Only a report that is in the log leads to
+  /// [#REPLACE], so a node that has no leader stops nothing.
+  public static Task applied(ClusterState state, Service service, Task task) {
+    var order = ofService(state, service);
+    if (order.isPresent()) {
+      return (order.get() == REPORT && task.unhealthy().isPresent() ? REPLACE : order.get())
+          .in(task);
+    }
+    if (!task.serviceLabels().containsKey(LABEL)) {
+      return task;
+    }
+    var labels = new TreeMap<>(task.serviceLabels());
+    labels.remove(LABEL);
+    return task.withServiceLabels(labels);
+  }
+
+  /// The services whose order `batch` has changed.
+  public static List<Service> changed(ClusterState before, ClusterState after, Batch batch) {
+    var stacks = new TreeSet<String>();
+    for (var action : batch.actions()) {
+      var subject = after.subject(action, before).orElse(null);
+      if (subject instanceof Task task) {
+        after.service(task.serviceId()).ifPresent(service -> stacks.add(service.stack()));
+      } else if (subject instanceof Service service) {
+        stacks.add(service.stack());
+      }
+    }
+    boolean isAboutNodes = batch.isAbout(Node.KIND);
+    return after.services().values().stream()
+        .filter(service -> isAboutNodes || stacks.contains(service.stack()))
+        .filter(service -> !ofService(before, service).equals(ofService(after, service)))
+        .toList();
+  }
+
+  private static Optional<HealthOrder> ofService(ClusterState state, Service service) {
+    if (!ComposeLabels.isMarked(service.labels())
+        || !state.managersWithout(Feature.UNHEALTHY_TASKS).isEmpty()) {
+      return Optional.empty();
+    }
+    boolean isKept =
+        ComposeLabels.keepsUnhealthy(service.labels()) || lacksDependency(state, service);
+    return Optional.of(isKept ? KEEP : REPORT);
+  }
+
+  private static boolean lacksDependency(ClusterState state, Service service) {
+    if (!ComposeOrder.hasDependencies(service.spec())) {
+      return false;
+    }
+    var dependencies = Dependencies.allOf(state, service);
+    return dependencies.stream().anyMatch(other -> isAway(state, other))
+        || Stream.concat(Stream.of(service), dependencies.stream())
+            .flatMap(each -> ComposeOrder.of(each.spec()).dependencies().entrySet().stream())
+            .anyMatch(
+                need ->
+                    need.getValue().isRequired() && !state.serviceIds().containsKey(need.getKey()));
+  }
+
+  /// A service that has done its work is not missed. A node whose session broke counts as away
+  /// before it is Down, because the checks of its clients fail sooner.
+  private static boolean isAway(ClusterState state, Service dependency) {
+    var tasks = state.tasksOfService(dependency.id()).values();
+    boolean isDone =
+        tasks.stream().noneMatch(Task::isLive)
+            && tasks.stream()
+                .max(Comparator.comparing(Task::createdAt))
+                .filter(last -> last.state() == TaskState.COMPLETE)
+                .filter(last -> last.desiredState() != TaskState.REMOVE)
+                .isPresent();
+    return !isDone
+        && tasks.stream()
+            .filter(task -> NodeFitness.isHealthy(state, task))
+            .flatMap(task -> task.nodeId().flatMap(state::node).stream())
+            .noneMatch(VolumeFacts::isReady);
+  }
+}

@@ -1,0 +1,185 @@
+package skep.core.orchestrator;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import skep.core.canary.Canaries;
+import skep.core.orchestrator.Plan.PlanBuilder;
+import skep.core.orchestrator.Reconciler.Inputs;
+import skep.model.Service;
+import skep.model.Service.UpdateStatus;
+import skep.model.ServiceSpec.UpdateConfig;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.model.TaskCause.CauseKind;
+import skep.spec.DataMounts;
+
+/// Updates a service's slots to its current template, stop-first or start-first. A slot without a
+/// running task is replaced at once. The others are replaced in groups of the update's parallelism,
+/// each after the previous group is running. {@link UpdateProgress} handles failures; a paused
+/// update replaces nothing.
+///
+/// A new task without a node holds the update back, since the template may fit nowhere. That does
+/// not apply to an old task whose node would accept the new template: replacing it loses no
+/// replica.
+record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
+  private static final String CAUSE = "new template";
+
+  /// @param slots in the order of the update, all needed and none free
+  void keep(List<Slot> slots) {
+    var keeper = new SlotKeeper(inputs, service, plan);
+    if (service.hold().isPresent()
+        || service.updateStatus().filter(UpdateStatus::isPaused).isPresent()) {
+      slots.forEach(keeper::keep);
+      return;
+    }
+    if (Canaries.of(inputs.state(), service).isPresent()) {
+      keepCanary(keeper, slots);
+      return;
+    }
+    long inFlight = 0;
+    var unplaced = new ArrayList<Task>();
+    for (var slot : slots) {
+      var task = slot.newest().orElseThrow();
+      if (!isUpdatable(slot, task)) {
+        var kept = keeper.keep(slot);
+        boolean isStuck = Slot.lacksNode(kept) && !makeRoom(keeper, slot, kept);
+        if (isInFlight(slot, kept)) {
+          if (isStuck) {
+            unplaced.add(kept);
+          } else {
+            inFlight++;
+          }
+        }
+      } else if (!isRunning(task)) {
+        inFlight += isInFlight(slot, keeper.replace(slot, CAUSE)) ? 1 : 0;
+      } else {
+        // It waits for its turn. A cancelled start-first update leaves two tasks in the slot.
+        keeper.stopOlder(slot, task);
+      }
+    }
+    long parallelism = service.updateRules().parallelism();
+    for (var slot : slots) {
+      var task = slot.newest().orElseThrow();
+      boolean isNext = parallelism == 0 || inFlight < parallelism;
+      if (isNext && isRunning(task) && isUpdatable(slot, task)) {
+        boolean isHeldBack = parallelism > 0 && inFlight + unplaced.size() >= parallelism;
+        if (!isHeldBack || losesNoReplica(task, unplaced)) {
+          keeper.replace(slot, CAUSE);
+          inFlight++;
+        }
+      }
+    }
+  }
+
+  /// Gives one slot a successor, and keeps the others at their version. A slot that still has the
+  /// canary of an earlier deployment goes first, or that would count as an old task.
+  private void keepCanary(SlotKeeper keeper, List<Slot> slots) {
+    var state = inputs.state();
+    boolean hasCanary =
+        slots.stream()
+            .flatMap(slot -> slot.newest().stream())
+            .anyMatch(task -> !service.isOutdated(task, state::node));
+    var chosen =
+        slots.stream()
+            .filter(slot -> !hasCanary && Handover.serving(state, service, slot).isPresent())
+            .filter(slot -> isUpdatable(slot, slot.newest().orElseThrow()))
+            .min(Comparator.comparing(slot -> Handover.of(state, service, slot).isEmpty()));
+    for (var slot : slots) {
+      if (chosen.filter(slot::equals).isPresent()) {
+        keeper.replace(slot, "canary");
+      } else {
+        keeper.keep(slot);
+      }
+    }
+  }
+
+  /// In a start-first update, stops the old task if it is all that keeps `waiting` from a node: by
+  /// its host port, its reservations or the limit of replicas per node. The successor in a {@link
+  /// Handover} gets that room while the old task runs.
+  ///
+  /// @return whether it did
+  private boolean makeRoom(SlotKeeper keeper, Slot slot, Task waiting) {
+    var old =
+        slot.tasks().stream()
+            .filter(_ -> !Handover.appliesTo(service))
+            .filter(task -> isRunning(task) && !isHeldByVolume(waiting))
+            .filter(task -> room.fitsInPlaceOf(inputs.state(), waiting, task))
+            .findFirst();
+    old.ifPresent(task -> keeper.stop(task, "its replacement needs its place"));
+    return old.isPresent();
+  }
+
+  /// Whether the replacement of `old` gets a node, although `unplaced` of the same template have
+  /// none.
+  private boolean losesNoReplica(Task old, List<Task> unplaced) {
+    return room.fitsInPlaceOf(inputs.state(), unplaced.getFirst(), old)
+        && (unplaced.stream().noneMatch(Rollout::isHeldByVolume) || keepsOwnVolumes(old));
+  }
+
+  private static boolean isHeldByVolume(Task task) {
+    return task.status().cause().kind() == CauseKind.VOLUME_BLOCKED;
+  }
+
+  /// Whether `old` has the template's volumes already, and shares none with other slots.
+  private boolean keepsOwnVolumes(Task old) {
+    var mounts = service.spec().taskTemplate().containerSpec().mounts();
+    return mounts.equals(old.spec().containerSpec().mounts())
+        && (old.slot() == 0
+            || mounts.stream()
+                .filter(DataMounts::isNamedVolume)
+                .allMatch(mount -> mount.source().contains(".Task.Slot")));
+  }
+
+  /// Whether `task` needs the current template and can be replaced in its slot. A task that loses
+  /// its node moves anyway, and the node of a global service's task must accept new tasks.
+  private boolean isUpdatable(Slot slot, Task task) {
+    var state = inputs.state();
+    if (!service.isOutdated(task, state::node) || EarlierRuns.isKept(state, service, task)) {
+      return false;
+    }
+    if (task.isLive() && NodeFitness.evictionReason(state, task).isPresent()) {
+      return false;
+    }
+    return slot.nodeId().isEmpty()
+        || slot.nodeId().flatMap(state::node).filter(NodeFitness::isOpen).isPresent();
+  }
+
+  private static boolean isRunning(Task task) {
+    return task.isLive() && task.state() == TaskState.RUNNING;
+  }
+
+  /// Whether the update must wait for `task`, which is up to date. It does not wait for failed
+  /// tasks: too many of them pause the update.
+  private boolean isInFlight(Slot slot, Task task) {
+    if (UpdateProgress.failure(inputs.state(), service, slot).isPresent()) {
+      return false;
+    }
+    if (!task.isLive()) {
+      return task.desiredState().compareTo(TaskState.RUNNING) <= 0;
+    }
+    if (task.state() != TaskState.RUNNING) {
+      return true;
+    }
+    var delay = service.updateRules().delay().orElse(Duration.ZERO);
+    var settledAt = task.status().timestamp().plus(delay);
+    var handover = Handover.of(inputs.state(), service, slot);
+    if (handover.isPresent()) {
+      // A long monitor time keeps the old task, but must not add up over the slots.
+      var monitor = service.updateRules().monitorOrDefault();
+      var limit = UpdateConfig.DEFAULT_MONITOR;
+      var lasted =
+          handover.get().lastedAt(monitor.compareTo(limit) < 0 ? monitor : limit, inputs.now());
+      if (lasted.isEmpty()) {
+        return true;
+      }
+      settledAt = lasted.get().isAfter(settledAt) ? lasted.get() : settledAt;
+    }
+    if (settledAt.isAfter(inputs.now())) {
+      plan.wakeAt(service.id(), settledAt);
+      return true;
+    }
+    return false;
+  }
+}

@@ -1,0 +1,180 @@
+package skep.core.orchestrator;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+import skep.core.store.ClusterState;
+import skep.core.volumes.UpdateRoom;
+import skep.core.volumes.VolumeFacts;
+import skep.model.ComposeLabels;
+import skep.model.PortConfig;
+import skep.model.RolloutLabels;
+import skep.model.RouteLabels;
+import skep.model.Service;
+import skep.model.Service.UpdateStatus;
+import skep.model.ServiceSpec.UpdateConfig;
+import skep.model.SharedNetwork;
+import skep.model.Task;
+import skep.model.TaskProbe;
+import skep.model.TaskSpec;
+import skep.spec.DataMounts;
+import skep.text.ByteSize;
+
+/// Whether a service of `skep up` starts a new task before it stops the old one, and why.
+///
+/// @param reason for people
+public record UpdateOrder(boolean isStartFirst, String reason) {
+
+  /// `start-first: it has a route`.
+  public String text() {
+    return (isStartFirst ? "start-first: " : "stop-first: ") + reason;
+  }
+
+  /// The order for replacing `old`, as far as it is known before the new task has a node.
+  public static UpdateOrder planned(ClusterState state, Service service, Task old) {
+    return planned(state, service, Optional.of(old));
+  }
+
+  /// The order for replacing a task of the service's current version.
+  public static UpdateOrder planned(ClusterState state, Service service) {
+    return planned(state, service, Optional.empty());
+  }
+
+  private static UpdateOrder planned(ClusterState state, Service service, Optional<Task> old) {
+    var oldSpec = old.map(Task::spec).orElse(service.taskSpec());
+    if (sharesNetwork(state, service, oldSpec)) {
+      return stopFirst("it shares a network namespace with another service");
+    }
+    var asked = asked(service);
+    if (asked.filter(config -> !config.isStartFirst()).isPresent()) {
+      return stopFirst("its file says so");
+    }
+    var facts = new VolumeFacts(state);
+    var obstacle =
+        asked.isPresent()
+            ? Optional.of("it has a writable volume").filter(_ -> facts.isSingleWriter(service))
+            : exclusive(service.taskSpec())
+                .or(() -> exclusive(oldSpec))
+                .or(() -> Optional.of("it has a host port").filter(_ -> hasHostPort(service)));
+    if (obstacle.isPresent()) {
+      return stopFirst(obstacle.get());
+    }
+    if (old.isPresent() && UpdateRoom.isLacking(facts, service, old.get())) {
+      return stopFirst("the node with its data has no room for two tasks");
+    }
+    return asked.isPresent() ? new UpdateOrder(true, "its file says so") : byClients(service);
+  }
+
+  /// Whether the service's spec alone makes its tasks stop first, whatever they replace.
+  public static boolean alwaysStopsFirst(Service service) {
+    return asked(service)
+        .map(config -> !config.isStartFirst())
+        .orElseGet(
+            () ->
+                exclusive(service.taskSpec()).isPresent()
+                    || hasHostPort(service)
+                    || !byClients(service).isStartFirst());
+  }
+
+  /// Why `successor`, which has a node, cannot start beside `old`; empty if it can.
+  static Optional<String> lackOfRoom(
+      ClusterState state, Service service, Task old, Task successor) {
+    var shared = old.nodeId().filter(_ -> old.nodeId().equals(successor.nodeId()));
+    var node = shared.flatMap(state::node);
+    if (node.isEmpty()) {
+      return Optional.empty();
+    }
+    var name = node.get().name();
+    if (UpdateRoom.isFull(new VolumeFacts(state), service, old, node.get())) {
+      return Optional.of(
+          "its reservations, host ports or limit of replicas leave no room on " + name);
+    }
+    return old.probe()
+        .filter(probe -> asked(service).isEmpty() && lacksMemory(probe))
+        .map(
+            probe ->
+                "%s has %s of memory available, and the task uses %s"
+                    .formatted(
+                        name,
+                        ByteSize.format(probe.availableBytes()),
+                        ByteSize.format(probe.memoryBytes())));
+  }
+
+  /// A new task is expected to need what the old one uses, and a quarter more while it starts.
+  private static boolean lacksMemory(TaskProbe probe) {
+    return probe.availableBytes() > 0
+        && probe.availableBytes() < probe.memoryBytes() + probe.memoryBytes() / 4;
+  }
+
+  /// The settings that name an order. A rollback without its own takes that of updates.
+  private static Optional<UpdateConfig> asked(Service service) {
+    var labels = RolloutLabels.of(service.labels());
+    var spec = service.spec();
+    return spec.rollbackConfig()
+        .filter(_ -> service.updateStatus().filter(UpdateStatus::isRollback).isPresent())
+        .filter(config -> config.isStartFirst() || !labels.isRollbackOrderOpen())
+        .or(
+            () ->
+                spec.updateConfig()
+                    .filter(config -> config.isStartFirst() || !labels.isUpdateOrderOpen()));
+  }
+
+  /// What a task has that two tasks may be unable to share.
+  private static Optional<String> exclusive(TaskSpec spec) {
+    var container = spec.containerSpec();
+    if (!DataMounts.writableBinds(container).isEmpty()
+        || container.mounts().stream()
+            .anyMatch(mount -> DataMounts.isNamedVolume(mount) && !mount.readOnly())) {
+      return Optional.of("it has a writable volume");
+    }
+    if (isInHostNetwork(spec)) {
+      return Optional.of("it is in the host's network");
+    }
+    return Optional.of("it has a device")
+        .filter(
+            _ ->
+                container.options().get("Devices").isPresent()
+                    || container.options().get("DeviceRequests").isPresent());
+  }
+
+  /// Two tasks in one namespace would need the same ports. A new owner would get requests before
+  /// the tasks that serve them have joined it.
+  static boolean sharesNetwork(ClusterState state, Service service, TaskSpec ofTask) {
+    return Stream.of(service.taskSpec(), ofTask)
+            .anyMatch(spec -> SharedNetwork.owner(spec.containerSpec()).isPresent())
+        || state.referrers().values().stream()
+            .flatMap(
+                other -> SharedNetwork.owner(other.spec().taskTemplate().containerSpec()).stream())
+            .anyMatch(service.name()::equals);
+  }
+
+  static boolean isInHostNetwork(TaskSpec spec) {
+    return spec.networks().stream().anyMatch(network -> network.target().equals("host"));
+  }
+
+  private static boolean hasHostPort(Service service) {
+    return service.spec().endpointSpec().ports().stream().anyMatch(PortConfig::isHostMode);
+  }
+
+  private static UpdateOrder byClients(Service service) {
+    var spec = service.spec();
+    if (RouteLabels.areIn(spec.labels())
+        && service.taskEndpoint().ports().size() > spec.endpointSpec().ports().size()) {
+      return new UpdateOrder(true, "it has a route");
+    }
+    if (ComposeLabels.isInPlace(spec.labels())
+        && spec.mode().isReplicated()
+        && spec.mode().replicas() <= 1) {
+      return stopFirst("it runs in place");
+    }
+    if (!spec.endpointSpec().ports().isEmpty()) {
+      return new UpdateOrder(true, "it has a published port");
+    }
+    return spec.mode().isReplicated() && spec.mode().replicas() > 1
+        ? new UpdateOrder(true, "it has several replicas")
+        : stopFirst("it has no route, published port or second replica");
+  }
+
+  private static UpdateOrder stopFirst(String reason) {
+    return new UpdateOrder(false, reason);
+  }
+}

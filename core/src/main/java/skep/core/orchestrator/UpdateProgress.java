@@ -1,0 +1,270 @@
+package skep.core.orchestrator;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import skep.core.canary.Canaries;
+import skep.core.orchestrator.Plan.PlanBuilder;
+import skep.core.orchestrator.Reconciler.Inputs;
+import skep.core.store.ClusterState;
+import skep.model.ClusterObject.Version;
+import skep.model.ComposeLabels;
+import skep.model.ComposeOrder;
+import skep.model.Service;
+import skep.model.Service.UpdateStatus;
+import skep.model.ServiceSpec.UpdateConfig;
+import skep.model.StatusTexts;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.model.TaskSpec.RestartCondition;
+import skep.spec.StartTimeout;
+
+/// Tracks the update of a service's template, and handles failing tasks: pause, rollback or
+/// continue. Everything is computed from the tasks and the service's update status, so a new leader
+/// continues where the old one stopped.
+///
+/// Unlike in Swarm, a new task that ends by itself during the update is a failure, however long it
+/// ran before: its start time is not stored.
+final class UpdateProgress {
+  private final Inputs inputs;
+  private final PlanBuilder plan;
+
+  UpdateProgress(Inputs inputs, PlanBuilder plan) {
+    this.inputs = inputs;
+    this.plan = plan;
+  }
+
+  /// @param slots all needed and none free
+  /// @return the service with its update begun, paused or completed, or with its previous template
+  Service advance(Service service, List<Slot> slots) {
+    var next = next(service, slots);
+    if (!next.equals(service)) {
+      var status = next.updateStatus().orElseThrow().withRevision(inputs.state().revision() + 1);
+      plan.put(
+          service.spec().name() + " -> " + status.state() + "   " + status.message(),
+          next.withUpdateStatus(Optional.of(status)).withUpdatedAt(inputs.now()));
+    }
+    return next;
+  }
+
+  private Service next(Service service, List<Slot> slots) {
+    var status = service.updateStatus();
+    if (service.hold().isPresent()
+        || status.filter(UpdateStatus::isPaused).isPresent()
+        || ComposeLabels.isCreated(service.labels())) {
+      return service;
+    }
+    long outdated = slots.stream().filter(slot -> isOutdated(service, slot)).count();
+    var canary = Canaries.of(inputs.state(), service);
+    if (status.filter(UpdateStatus::isActive).isEmpty()) {
+      var begun = UpdateStatus.updating(inputs.now(), placed(service, slots));
+      return outdated == 0 && canary.isEmpty()
+          ? service
+          : service.withUpdateStatus(Optional.of(withCanary(service, begun)));
+    }
+    var active = withCanary(service, status.get());
+    if (canary.filter(Canaries::hasFailed).isPresent()) {
+      return failed(service, active, ": " + canary.get().progress().text(), slots, true);
+    }
+    if (active.slots() == 0 && outdated > 0) {
+      return service.withUpdateStatus(Optional.of(active.withSlots(placed(service, slots))));
+    }
+    var failed = slots.stream().flatMap(slot -> whyFailed(service, slot).stream()).toList();
+    // A one-shot that was rolled back by itself would pass for the version that others await.
+    if (!failed.isEmpty()
+        && !ComposeOrder.of(service.spec()).isOneShot()
+        && (canary.isPresent() || isTooMany(failed.size(), active, service.updateRules()))) {
+      boolean rollsBack = service.updateRules().failureAction().equals("rollback");
+      return failed(service, active, failed.getFirst(), slots, rollsBack);
+    }
+    boolean isDone = outdated == 0 && canary.isEmpty() && areSettled(service, active, slots);
+    return service.withUpdateStatus(
+        Optional.of(isDone ? active.completed(inputs.now()) : withOrder(service, active, slots)));
+  }
+
+  /// The message tells clients, which cannot read the canary, why the update waits.
+  private UpdateStatus withCanary(Service service, UpdateStatus status) {
+    var canary = Canaries.of(inputs.state(), service);
+    if (canary.isPresent()) {
+      return status.withMessage(StatusTexts.canary(canary.get().progress().rule()));
+    }
+    return StatusTexts.isCanary(status.message())
+        ? status.withMessage(UpdateStatus.updating(inputs.now(), 0).message())
+        : status;
+  }
+
+  /// The end of the message about a slot whose update has failed; empty if it has not.
+  private Optional<String> whyFailed(Service service, Slot slot) {
+    var failure = failure(inputs.state(), service, slot);
+    if (failure
+        .filter(task -> task.state() == TaskState.COMPLETE && !hasFailed(task))
+        .isPresent()) {
+      return Optional.of(": %s exited with 0 instead of serving".formatted(failure.get().name()));
+    }
+    if (failure.flatMap(Task::unhealthy).isPresent()) {
+      // Unlike a task, this message is also shown to users who may not read the check's output.
+      return Optional.of(": %s turned unhealthy".formatted(failure.get().name()));
+    }
+    if (failure.isPresent()) {
+      return Optional.of(" due to failure or early termination of task " + failure.get().id());
+    }
+    if (Handover.isLostBeforePlacement(inputs.state(), service, slot)) {
+      var successor = slot.newest().orElseThrow();
+      return Optional.of(
+          ": %s finds no node, and its old task has to be replaced: %s"
+              .formatted(successor.name(), successor.status().err()));
+    }
+    var handover = Handover.of(inputs.state(), service, slot);
+    if (Canaries.of(inputs.state(), service).isPresent()) {
+      var order = handover.filter(Handover::isPrepared).map(Handover::order);
+      if (order.filter(it -> !it.isStartFirst()).isPresent()) {
+        return Optional.of(": the canary cannot run beside its old task: " + order.get().reason());
+      }
+    }
+    var limit = handover.flatMap(each -> each.givesUpAt(inputs.now()));
+    if (limit.filter(inputs.now()::isBefore).isPresent()) {
+      plan.wakeAt(service.id(), limit.get());
+      return Optional.empty();
+    }
+    return handover
+        .filter(_ -> limit.isPresent())
+        .map(Handover::successor)
+        .map(task -> ": %s cannot be prepared: %s".formatted(task.name(), task.status().err()));
+  }
+
+  /// Says when a task stops first against the plan. An automatic rollback keeps its cause.
+  private UpdateStatus withOrder(Service service, UpdateStatus status, List<Slot> slots) {
+    return slots.stream()
+        .filter(_ -> !StatusTexts.isAutomaticRollback(status.message()))
+        .flatMap(slot -> Handover.of(inputs.state(), service, slot).stream())
+        .filter(Handover::isPrepared)
+        .flatMap(
+            each ->
+                each
+                    .lackOfRoom(each.successor())
+                    .map(why -> StatusTexts.stopsFirst(each.old().name(), why))
+                    .stream())
+        .findFirst()
+        .map(status::withMessage)
+        .orElse(status);
+  }
+
+  /// The number of outdated slots that have a node, and at least one: so many must have one after
+  /// the update.
+  private long placed(Service service, List<Slot> slots) {
+    return Math.max(
+        1,
+        slots.stream()
+            .filter(slot -> isOutdated(service, slot) && !slot.isUnplaced() && !isStranded(slot))
+            .count());
+  }
+
+  private boolean isStranded(Slot slot) {
+    return slot.isRunning()
+        && slot.newest().filter(task -> NodeFitness.isRunning(inputs.state(), task)).isEmpty();
+  }
+
+  private static boolean isTooMany(int failed, UpdateStatus status, UpdateConfig rules) {
+    return !rules.failureAction().equals("continue")
+        && (double) failed / Math.max(1, status.slots()) > rules.maxFailureRatio();
+  }
+
+  private Service failed(
+      Service service, UpdateStatus status, String why, List<Slot> slots, boolean rollsBack) {
+    boolean isTakenBack =
+        rollsBack
+            && !status.isRollback()
+            && service
+                .previousSpec()
+                .filter(previous -> !previous.equals(service.spec()))
+                .isPresent()
+            && slots.stream()
+                .flatMap(slot -> slot.newest().stream())
+                .noneMatch(newest -> StartTimeout.protects(service, newest));
+    if (!isTakenBack) {
+      var what = status.isRollback() ? "rollback" : "update";
+      return service.withUpdateStatus(Optional.of(status.paused(what + " paused" + why)));
+    }
+    return service
+        .withSpec(service.previousSpec().get())
+        .withPreviousSpec(Optional.empty())
+        .withSpecVersion(new Version(inputs.state().revision() + 1))
+        .withUpdateStatus(
+            Optional.of(UpdateStatus.rollingBack(inputs.now(), StatusTexts.ROLLED_BACK + why)));
+  }
+
+  private boolean isOutdated(Service service, Slot slot) {
+    return slot.newest().filter(task -> service.isOutdated(task, inputs.state()::node)).isPresent();
+  }
+
+  /// A failed or unhealthy task of the new template; empty if the slot has none.
+  static Optional<Task> failure(ClusterState state, Service service, Slot slot) {
+    for (var task : slot.tasks()) {
+      boolean isBad = (hasFailed(task) && !isRetried(task)) || task.unhealthy().isPresent();
+      if (task.specVersion().equals(service.specVersion()) && isBad) {
+        return Optional.of(task);
+      }
+    }
+    return Handover.of(state, service, slot)
+        .filter(Handover::hasServerExited)
+        .map(Handover::successor)
+        .filter(task -> task.specVersion().equals(service.specVersion()));
+  }
+
+  /// A task that ended with its host says nothing about the update. Its successor will.
+  private static boolean isRetried(Task task) {
+    return Restarts.isInterrupted(task)
+        && task.spec().restartPolicy().condition() == RestartCondition.ANY;
+  }
+
+  static boolean hasFailed(Task task) {
+    boolean isMeantToLast = task.spec().restartPolicy().condition() == RestartCondition.ANY;
+    return Restarts.endedByItself(task) && (task.state() != TaskState.COMPLETE || isMeantToLast);
+  }
+
+  /// Whether every slot has run for the monitor time, or has a tolerated failure. Slots without a
+  /// node do not count, unless fewer have one than before the update.
+  private boolean areSettled(Service service, UpdateStatus status, List<Slot> slots) {
+    long replaced =
+        slots.stream()
+            .filter(
+                slot ->
+                    slot.newest()
+                        .filter(
+                            task ->
+                                task.specVersion().equals(service.specVersion())
+                                    && !Slot.lacksNode(task))
+                        .isPresent())
+            .count();
+    boolean hasLostNone = replaced >= Math.max(1, status.slots());
+    var monitor = service.updateRules().monitorOrDefault();
+    // A rollback that keeps all tasks would end before a waiting client has seen its cause.
+    var latest =
+        status
+            .startedAt()
+            .filter(
+                start ->
+                    StatusTexts.isAutomaticRollback(status.message())
+                        && !start.isAfter(inputs.now()))
+            .map(start -> start.plus(monitor))
+            .orElse(Instant.EPOCH);
+    for (var slot : slots) {
+      var task = slot.newest().orElseThrow();
+      if (task.desiredState().compareTo(TaskState.RUNNING) > 0
+          || failure(inputs.state(), service, slot).isPresent()
+          || (hasLostNone && slot.isUnplaced())) {
+        continue;
+      }
+      if (!slot.isRunning() || Handover.of(inputs.state(), service, slot).isPresent()) {
+        return false;
+      }
+      var settledAt = task.status().timestamp().plus(monitor);
+      latest = settledAt.isAfter(latest) ? settledAt : latest;
+    }
+    if (latest.isAfter(inputs.now())) {
+      plan.wakeAt(service.id(), latest);
+      return false;
+    }
+    return true;
+  }
+}

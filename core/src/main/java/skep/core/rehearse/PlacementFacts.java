@@ -1,0 +1,220 @@
+package skep.core.rehearse;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import skep.core.devices.DeviceNeeds;
+import skep.core.store.ClusterState;
+import skep.model.Cluster;
+import skep.model.ClusterObject;
+import skep.model.ClusterSpec;
+import skep.model.ComposeLabels;
+import skep.model.ContainerSpec;
+import skep.model.ContainerSpec.Mount;
+import skep.model.DevicePaths;
+import skep.model.DiscoveryRole;
+import skep.model.Feature;
+import skep.model.JobSchedule;
+import skep.model.Network;
+import skep.model.NodeVolumes;
+import skep.model.ProjectMount;
+import skep.model.PushedImage;
+import skep.model.Service;
+import skep.model.SharedNetwork;
+import skep.model.SlotNodes;
+import skep.model.SoftMemoryLimit;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.model.Task.TaskStatus;
+import skep.model.TaskSpec;
+import skep.model.TaskSpec.NetworkTarget;
+import skep.model.Volume;
+import skep.model.Volume.VolumeSpec;
+import skep.spec.DataMounts;
+import skep.text.Value;
+
+/// Reduces a state to what decides where tasks run. Kinds and container settings are listed by what
+/// is kept, so that new ones stay on the managers. Passwords are common in environments, arguments,
+/// labels, health checks, driver options and tasks' errors.
+final class PlacementFacts {
+  private static final ContainerSpec BLANK = ContainerSpec.ofImage("");
+  private static final List<String> SERVICE_LABELS =
+      List.of(
+          ClusterObject.STACK_LABEL,
+          ComposeLabels.MARK,
+          DiscoveryRole.LABEL,
+          DevicePaths.LACKING_LABEL,
+          SoftMemoryLimit.LABEL,
+          Volume.WRITERS_LABEL,
+          JobSchedule.LABEL,
+          JobSchedule.ZONE_LABEL);
+  private static final List<String> VOLUME_LABELS =
+      List.of(Volume.SCRATCH_LABEL, ProjectMount.PATH_LABEL);
+
+  private PlacementFacts() {}
+
+  static Stream<ClusterObject> of(ClusterState state) {
+    return Stream.<Stream<? extends ClusterObject>>of(
+            state.cluster().stream().map(PlacementFacts::cluster),
+            state.nodes().values().stream(),
+            state.all(Network.KIND).values().stream(),
+            state.all(Volume.KIND).values().stream().map(PlacementFacts::volume),
+            state.all(NodeVolumes.KIND).values().stream(),
+            state.all(SlotNodes.KIND).values().stream(),
+            state.all(PushedImage.KIND).values().stream(),
+            state.services().values().stream().map(PlacementFacts::service))
+        .<Stream<ClusterObject>>map(objects -> objects.map(Function.<ClusterObject>identity()))
+        .reduce(tasks(state), (rest, objects) -> Stream.concat(objects, rest));
+  }
+
+  private static Cluster cluster(Cluster cluster) {
+    return cluster
+        .redacted()
+        .withSpec(
+            ClusterSpec.defaults()
+                .withOrchestration(cluster.spec().orchestration())
+                .withEncryptPorts(cluster.spec().encryptPorts()));
+  }
+
+  private static Volume volume(Volume volume) {
+    return Volume.named(volume.name(), volume.createdAt())
+        .withSpec(volumeSpec(volume.spec()))
+        .withHomes(volume.homes())
+        .withSetAside(volume.setAside());
+  }
+
+  private static VolumeSpec volumeSpec(VolumeSpec spec) {
+    var options = new TreeMap<>(spec.options());
+    options.replaceAll((key, value) -> key.equals("type") ? value : "***");
+    return new VolumeSpec(spec.driver(), options, only(spec.labels(), VOLUME_LABELS::contains));
+  }
+
+  private static Service service(Service service) {
+    var spec = service.spec();
+    var templates =
+        spec.taskTemplate().containerSpec().mounts().stream()
+            .map(Mount::source)
+            .filter(source -> source.contains(".Service.Labels"))
+            .toList();
+    Predicate<String> isNeeded =
+        key ->
+            SERVICE_LABELS.contains(key)
+                || templates.stream().anyMatch(source -> source.contains(key));
+    return service
+        .withSpec(
+            spec.withLabels(only(spec.labels(), isNeeded))
+                .withTaskTemplate(taskSpec(spec.taskTemplate()))
+                .withForm(List.of()))
+        .withPreviousSpec(Optional.empty())
+        .withUpdateStatus(service.updateStatus().map(status -> status.withMessage("")));
+  }
+
+  /// Without the tasks that were replaced in good order: they are most of a long history, and every
+  /// pass would read them.
+  private static Stream<ClusterObject> tasks(ClusterState state) {
+    boolean hasHomes = state.managersWithout(Feature.VOLUMES).isEmpty();
+    var liveSlots = new TreeSet<String>();
+    state.tasks().values().stream().filter(Task::isLive).map(Task::name).forEach(liveSlots::add);
+    return state.tasks().values().stream()
+        .filter(
+            task ->
+                !hasHomes || task.state() != TaskState.SHUTDOWN || !liveSlots.contains(task.name()))
+        .map(task -> task(state, task));
+  }
+
+  /// Specs that differed may be equal once reduced, so whether the task is outdated is decided
+  /// here.
+  private static Task task(ClusterState state, Task task) {
+    var status = task.status();
+    boolean isSchedulers = task.state().compareTo(TaskState.ASSIGNED) < 0;
+    var reduced =
+        task.withSpec(taskSpec(task.spec()))
+            .withStatus(
+                TaskStatus.of(status.timestamp(), status.state(), status.message())
+                    .withErr(isSchedulers ? status.err() : "")
+                    .withStoredCause(status.storedCause()));
+    return state
+        .service(task.serviceId())
+        .map(
+            service ->
+                service.isOutdated(task, state::node)
+                    ? reduced.withSpec(reduced.spec().withForceUpdate(1))
+                    : reduced.withSpecVersion(service.runVersion()))
+        .orElse(reduced);
+  }
+
+  private static TaskSpec taskSpec(TaskSpec spec) {
+    var container = spec.containerSpec();
+    var reduced =
+        TaskSpec.of(
+                BLANK
+                    .withImage(container.image())
+                    .withLabels(only(container.labels(), SharedNetwork.LABEL::equals))
+                    .withOptions(deviceOptions(container.options()))
+                    .withMounts(container.mounts().stream().map(PlacementFacts::mount).toList())
+                    .withStopGracePeriod(container.stopGracePeriod())
+                    .withSecrets(container.secrets())
+                    .withConfigs(container.configs()))
+            .withResources(spec.resources())
+            .withRestartPolicy(spec.restartPolicy())
+            .withPlacement(spec.placement())
+            .withNetworks(
+                spec.networks().stream()
+                    .map(each -> new NetworkTarget(each.target(), List.of(), new TreeMap<>()))
+                    .toList());
+    // Stands in for the dropped options that keep the task from nodes with an older version.
+    return reduced.feature().equals(spec.feature())
+        ? reduced
+        : reduced.withContainerSpec(reduced.containerSpec().withOpenStdin(true));
+  }
+
+  private static Value deviceOptions(Value options) {
+    var kept = new TreeMap<>(options.fields());
+    kept.keySet().retainAll(DeviceNeeds.OPTIONS);
+    kept.computeIfPresent(
+        "DeviceRequests",
+        (_, requests) ->
+            Value.list(
+                requests.items(),
+                each -> Value.noFields().with("Driver", each.get("Driver").text())));
+    return new Value.Fields(kept);
+  }
+
+  private static Mount mount(Mount mount) {
+    var options = Value.nothing();
+    if (mount.volumeOptions().isPresent()) {
+      var spec = volumeSpec(DataMounts.spec(mount));
+      var driver =
+          Value.noFields().with("Name", spec.driver()).with("Options", fields(spec.options()));
+      options = Value.noFields().with("DriverConfig", driver).with("Labels", fields(spec.labels()));
+    }
+    return new Mount(
+        mount.type(),
+        mount.source(),
+        mount.target(),
+        mount.readOnly(),
+        options,
+        Value.nothing(),
+        mount.tmpfsOptions(),
+        Value.nothing());
+  }
+
+  private static Value fields(Map<String, String> texts) {
+    var fields = new TreeMap<String, Value>();
+    texts.forEach((key, text) -> fields.put(key, Value.of(text)));
+    return new Value.Fields(fields);
+  }
+
+  private static SortedMap<String, String> only(
+      SortedMap<String, String> labels, Predicate<String> isKept) {
+    var kept = new TreeMap<>(labels);
+    kept.keySet().removeIf(isKept.negate());
+    return kept;
+  }
+}

@@ -1,0 +1,114 @@
+package skep.core.rehearse;
+
+import io.avaje.jsonb.Json;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import skep.core.store.ClusterState;
+import skep.model.ClusterObject;
+import skep.model.Feature;
+import skep.model.Fields;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.Task;
+import skep.model.TaskSpec;
+import skep.view.GroupView;
+import skep.view.Quorum;
+
+/// The state that rehearsals work on, as a manager exported it.
+public record StateCopy(CopyHeader header, ClusterState state) {
+
+  /// What is not in the stored objects.
+  ///
+  /// @param level feature level of the state
+  /// @param managerLevel feature level of the manager that made the copy
+  /// @param managers that have a vote
+  /// @param reachable node ids of those that answer
+  /// @param fallbacks of all volumes
+  @Json
+  public record CopyHeader(
+      @Json.Property("Revision") long revision,
+      @Json.Property("Level") int level,
+      @Json.Property("ManagerLevel") int managerLevel,
+      @Json.Property("Time") Instant time,
+      @Json.Property("Managers") int managers,
+      @Json.Property("Reachable") List<String> reachable,
+      @Json.Property("Fallbacks") List<VolumeFallback> fallbacks) {
+
+    public CopyHeader {
+      reachable = Fields.list(reachable);
+      fallbacks = Fields.list(fallbacks);
+    }
+
+    public static CopyHeader of(ClusterState state, GroupView group, Instant now) {
+      var reachable =
+          group.members().stream()
+              .filter(member -> member.voter() && group.answers(member))
+              .map(member -> state.manager(member.id()).map(Node::id).orElse(member.id()))
+              .toList();
+      return of(state, now, group.quorum().voters(), reachable);
+    }
+
+    public static CopyHeader of(
+        ClusterState state, Instant now, int managers, List<String> reachable) {
+      return new CopyHeader(
+          state.revision(),
+          state.level(),
+          Feature.LEVEL,
+          now,
+          managers,
+          reachable,
+          VolumeFallback.of(state));
+    }
+
+    Quorum quorumWithout(List<String> nodeIds) {
+      return new Quorum(
+          managers, (int) reachable.stream().filter(id -> !nodeIds.contains(id)).count());
+    }
+  }
+
+  /// An element of the exported JSON array: first the header, then one object each.
+  @Json
+  public record CopyItem(
+      @Json.Property("Header") Optional<CopyHeader> header,
+      @Json.Property("Object") Optional<ClusterObject> object) {
+
+    public CopyItem {
+      header = Fields.option(header);
+      object = Fields.option(object);
+    }
+  }
+
+  /// The elements of the array as JSON, without secrets. Each is made when it is read.
+  public static Stream<String> export(CopyHeader header, ClusterState state) {
+    return Stream.concat(
+            Stream.of(new CopyItem(Optional.of(header), Optional.empty())),
+            PlacementFacts.of(state)
+                .map(object -> new CopyItem(Optional.empty(), Optional.of(object))))
+        .map(ModelJson::write);
+  }
+
+  /// @throws IllegalArgumentException if `json` is not an array that this version can read
+  public static StateCopy read(byte[] json) {
+    var specs = new LinkedHashMap<TaskSpec, TaskSpec>();
+    var items =
+        ModelJson.readList(
+            CopyItem.class,
+            json,
+            item ->
+                item.object().orElse(null) instanceof Task task
+                    ? new CopyItem(
+                        Optional.empty(),
+                        Optional.of(task.withSpec(specs.computeIfAbsent(task.spec(), own -> own))))
+                    : item);
+    var header =
+        items.stream()
+            .findFirst()
+            .flatMap(CopyItem::header)
+            .orElseThrow(() -> new IllegalArgumentException("the state has no header"));
+    var objects = items.stream().flatMap(item -> item.object().stream()).toList();
+    return new StateCopy(header, ClusterState.of(header.revision(), header.level(), objects));
+  }
+}

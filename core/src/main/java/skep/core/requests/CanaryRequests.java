@@ -1,0 +1,185 @@
+package skep.core.requests;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import skep.client.StackDocument.StackChange;
+import skep.client.StackDocument.StackChanges;
+import skep.core.canary.Canaries;
+import skep.core.deployments.Rollouts;
+import skep.core.orchestrator.UpdateOrder;
+import skep.core.requests.ControlException.Kind;
+import skep.core.routing.IngressRouter;
+import skep.core.store.ClusterState;
+import skep.core.store.Draft;
+import skep.model.Canary;
+import skep.model.CanaryRule;
+import skep.model.ComposeLabels;
+import skep.model.ComposeOrder;
+import skep.model.Feature;
+import skep.model.Node;
+import skep.model.Node.NodeState;
+import skep.model.RouteLabels;
+import skep.model.Service;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+
+/// Begins the canaries that a deployment asks for, by its flag or by the labels of its services.
+/// Used for one deployment.
+final class CanaryRequests {
+  private final ClusterState before;
+  private final Draft draft;
+  private final Optional<CanaryRule> asked;
+  private final Instant now;
+  private final List<String> notes = new ArrayList<>();
+
+  /// Why changed services get no canary.
+  private final List<String> obstacles = new ArrayList<>();
+
+  private boolean hasCandidate;
+
+  /// @param draft has the deployment's changes
+  /// @param asked for all services, in place of their labels
+  CanaryRequests(ClusterState before, Draft draft, Optional<CanaryRule> asked, Instant now) {
+    this.before = before;
+    this.draft = draft;
+    this.asked = asked;
+    this.now = now;
+  }
+
+  /// @return `changes` with the canaries, and with warnings about services that get none
+  StackChanges begin(StackChanges changes) {
+    var rows = changes.changes().stream().map(this::withCanary).toList();
+    if (!obstacles.isEmpty() && !hasCandidate) {
+      throw new ControlException(
+          Kind.PRECONDITION,
+          String.join("\n", obstacles),
+          "deploy without --canary; nothing was changed");
+    }
+    var warnings = new ArrayList<>(changes.warnings());
+    warnings.addAll(obstacles);
+    warnings.addAll(notes);
+    return new StackChanges(rows, changes.unchanged(), warnings);
+  }
+
+  private StackChange withCanary(StackChange change) {
+    var rule = draft.state().service(change.id()).flatMap(this::begin);
+    if (rule.isEmpty()) {
+      return change;
+    }
+    var details = new ArrayList<>(change.details());
+    details.add("canary with " + rule.get().text());
+    return new StackChange(change.action(), change.kind(), change.id(), change.name(), details);
+  }
+
+  /// @return the rule of the canary that has begun
+  private Optional<CanaryRule> begin(Service service) {
+    var own = CanaryRule.of(service.labels()).filter(rule -> !rule.isOff());
+    var rule = asked.or(() -> own).filter(it -> !it.isOff());
+    if (rule.isEmpty() || Rollouts.isStopped(service)) {
+      return Optional.empty();
+    }
+    var old = oldTask(service);
+    var obstacle =
+        obstacle(service, old)
+            .map(why -> "%s cannot have a canary: %s".formatted(service.name(), why));
+    if (obstacle.isPresent() && own.isPresent()) {
+      throw new ControlException(
+          Kind.PRECONDITION,
+          obstacle.get(),
+          "remove its %s, or deploy once with --canary 0; nothing was changed"
+              .formatted(CanaryRule.KEY));
+    }
+    if (!hasNewVersion(service, old)) {
+      return Optional.empty();
+    }
+    if (obstacle.isPresent()) {
+      obstacles.add(obstacle.get());
+      return Optional.empty();
+    }
+    hasCandidate = true;
+    if (old.isEmpty()) {
+      notes.add(
+          "%s gets no canary: no old task runs, so there is nothing to compare with"
+              .formatted(service.name()));
+      return Optional.empty();
+    }
+    requireNewNodes();
+    draft.put(Canary.begun(service, rule.get(), now));
+    return rule;
+  }
+
+  /// A restart brings no new version, unless it tries a failed update again.
+  private boolean hasNewVersion(Service service, Optional<Task> old) {
+    var earlier = before.service(service.id());
+    if (earlier.filter(it -> it.specVersion().equals(service.specVersion())).isPresent()) {
+      return false;
+    }
+    return old.isPresent() || earlier.filter(it -> Rollouts.isRestart(it, service)).isEmpty();
+  }
+
+  /// A running task that differs from the service in more than the number of restarts.
+  private Optional<Task> oldTask(Service service) {
+    var state = draft.state();
+    var spec = service.spec();
+    return state.tasksOfService(service.id()).values().stream()
+        .filter(task -> task.isLive() && task.state() == TaskState.RUNNING)
+        .filter(
+            task -> {
+              var template = spec.taskTemplate().withForceUpdate(task.spec().forceUpdate());
+              return service
+                  .withSpec(spec.withTaskTemplate(template))
+                  .isOutdated(task, state::node);
+            })
+        .findFirst();
+  }
+
+  private Optional<String> obstacle(Service service, Optional<Task> old) {
+    var state = draft.state();
+    if (!ComposeLabels.isMarked(service.labels())) {
+      return Optional.of("it is not a service of `skep up`");
+    }
+    if (service.spec().mode().isJob() || ComposeOrder.of(service.spec()).isOneShot()) {
+      return Optional.of("it runs to completion");
+    }
+    if (RouteLabels.read(service.labels(), IngressRouter.sharedLabels(state)).routes().stream()
+        .allMatch(route -> route.targetPort() == 0)) {
+      return Optional.of("it has no route, so no requests are counted");
+    }
+    var order =
+        old.map(task -> UpdateOrder.planned(state, service, task))
+            .orElseGet(() -> UpdateOrder.planned(state, service));
+    return order.isStartFirst()
+        ? Optional.empty()
+        : Optional.of("its old task stops first, because " + order.reason());
+  }
+
+  /// An older node would send the canary nothing, and count nothing.
+  private void requireNewNodes() {
+    var state = draft.state();
+    var managers = state.managersWithout(Feature.CANARIES);
+    var older =
+        state.nodes().values().stream()
+            .filter(node -> node.description().level() < Feature.CANARIES.level())
+            .filter(node -> node.status().state() != NodeState.DOWN || managers.contains(node))
+            .map(Node::name)
+            .sorted()
+            .toList();
+    if (!older.isEmpty()) {
+      throw new ControlException(
+          Kind.PRECONDITION,
+          "a canary needs a newer version of skep on " + String.join(", ", older),
+          "upgrade with `skep bootstrap apply`, or deploy with --canary 0; nothing was changed");
+    }
+  }
+
+  /// Begins the canary of `old` again if `next` is only its restart. Otherwise a restart would roll
+  /// out a version that has not been judged.
+  static void followRestart(Draft draft, Service old, Service next, Instant now) {
+    if (!old.specVersion().equals(next.specVersion()) && Rollouts.isRestart(old, next)) {
+      Canaries.of(draft.state(), old)
+          .ifPresent(canary -> draft.put(Canary.begun(next, canary.progress().rule(), now)));
+    }
+  }
+}

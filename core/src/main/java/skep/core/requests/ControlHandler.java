@@ -1,0 +1,452 @@
+package skep.core.requests;
+
+import static java.util.stream.Collectors.joining;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import skep.client.ProjectChange;
+import skep.client.StackDocument;
+import skep.client.StackDocument.StackChange;
+import skep.client.StackDocument.StackChanges;
+import skep.core.deployments.Deployments;
+import skep.core.deployments.Deployments.DeploymentRequest;
+import skep.core.history.AccessRecorder;
+import skep.core.orchestrator.EarlierRuns;
+import skep.core.orchestrator.StopOrder;
+import skep.core.requests.ControlException.Kind;
+import skep.core.revisions.RevisionHistory;
+import skep.core.revisions.Revisions;
+import skep.core.store.Draft;
+import skep.model.Certificate;
+import skep.model.Cluster;
+import skep.model.ClusterObject;
+import skep.model.ClusterObject.ObjectKind;
+import skep.model.ClusterObject.Version;
+import skep.model.Deployment.DeploymentCause;
+import skep.model.Feature;
+import skep.model.HostList;
+import skep.model.Limits;
+import skep.model.ModelJson;
+import skep.model.Network;
+import skep.model.Network.NetworkSpec;
+import skep.model.Node;
+import skep.model.NodeDescription.AttachedContainer;
+import skep.model.PushedImage;
+import skep.model.RevisionSource;
+import skep.model.Service;
+import skep.model.ServiceSpec;
+import skep.model.StackOrigin;
+import skep.model.StoredFile;
+import skep.model.StoredFile.FileReference;
+import skep.model.StoredFile.FileSpec;
+import skep.model.Task;
+import skep.view.GroupView;
+
+/// Turns a request into changes of the draft, or refuses it with Docker's message. Depends only on
+/// the draft and its arguments; a refused request leaves the draft unchanged.
+public final class ControlHandler {
+  private final Draft draft;
+  private final Instant now;
+  private final Supplier<String> ids;
+  private final GroupView group;
+
+  /// A deployment checks the volumes of its services together, when all are in the draft.
+  private final boolean isInDeployment;
+
+  /// @param group the leader's view of the managers, to refuse changes that lose the quorum
+  public ControlHandler(Draft draft, Instant now, Supplier<String> ids, GroupView group) {
+    this(draft, now, ids, group, false);
+  }
+
+  private ControlHandler(
+      Draft draft, Instant now, Supplier<String> ids, GroupView group, boolean isInDeployment) {
+    this.isInDeployment = isInDeployment;
+    this.draft = draft;
+    this.now = now;
+    this.ids = ids;
+    this.group = group;
+  }
+
+  /// The id of the object that the request named.
+  ///
+  /// @throws ControlException when the request is refused
+  public String handle(ControlRequest request) {
+    return switch (request) {
+      // CheckedRequests stores the timeout, once the request is allowed.
+      case ControlRequest.WithStopTimeout(var inner, _) -> handle(inner);
+      case ControlRequest.InitCluster init -> clusterRequests().init(init);
+      case ControlRequest.UpdateCluster update -> clusterRequests().updateCluster(update);
+      case ControlRequest.CreateService(var spec) -> services().createService(spec);
+      case ControlRequest.UpdateService update -> services().updateService(update);
+      case ControlRequest.RestartTask(var id) -> services().restartTask(id);
+      case ControlRequest.CreateNetwork(var spec) -> createNetwork(spec, List.of());
+      case ControlRequest.CreateFile(var kind, var spec) -> createFile(kind, spec);
+      case ControlRequest.UpdateFile update -> updateFile(update);
+      case ControlRequest.PutCertificate(var certificate) -> putCertificate(certificate);
+      case ControlRequest.PutMiddlewares(var all) -> middlewares().put(all);
+      case ControlRequest.RemoveMiddleware(var name) -> middlewares().remove(name);
+      case ControlRequest.StartMaintenance start -> startMaintenance(start);
+      case ControlRequest.EndMaintenance(var name) -> new MaintenanceRequests(draft, now).end(name);
+      case ControlRequest.StoreResult(var objects) -> storeResult(objects);
+      case ControlRequest.DeployStack stack -> deploy(stack);
+      case ControlRequest.RollBack rollback -> rollBack(rollback);
+      case ControlRequest.PutLogin(var login) -> logins().put(login);
+      case ControlRequest.RemoveLogin(var registry) -> logins().remove(registry);
+      case ControlRequest.PutHosts(var hosts) -> putHosts(hosts);
+      case ControlRequest.PutUser(var user) -> users().put(user);
+      case ControlRequest.RemoveUser(var name) -> new UserRules(draft, now).remove(name);
+      case ControlRequest.RecordAccess(var entry) -> AccessRecorder.record(draft, entry);
+      case ControlRequest.CreateVolume create -> volumes().create(create);
+      case ControlRequest.UpdateVolume update -> volumes().update(update);
+      case ControlRequest.SetVolumeHome home -> volumes().setHome(home);
+      case ControlRequest.MoveVolume move -> moves().move(move);
+      case ControlRequest.PromoteVolume promote -> moves().promote(promote);
+      case ControlRequest.InstallVolumes install -> moves().install(install);
+      case ControlRequest.CancelMove(var name) -> moves().cancel(name);
+      case ControlRequest.PruneCopy(var id, var mayBeDiverged) -> moves().prune(id, mayBeDiverged);
+      case ControlRequest.RemoveVolume(var name) -> volumes().remove(name);
+      case ControlRequest.ChangeBackup(var name, var change) -> backups().handle(name, change);
+      case ControlRequest.PushImage(var image, _) -> pushImage(image);
+      case ControlRequest.UntagImage(var name, var force) ->
+          new ImageRules(draft, now).untag(name, force);
+      case ControlRequest.ReportImages(var node, var held) ->
+          new ImageRules(draft, now).report(node, held);
+      case ControlRequest.ForgetImages(var stack, var services) ->
+          new KeptImageRules(draft, now).forget(stack, services);
+      case ControlRequest.Remove(var kind, var name) -> remove(kind, name);
+      case ControlRequest.AddNode(var node) -> clusterRequests().addNode(node);
+      case ControlRequest.AppointManager(var id, var manager) -> roles().appoint(id, manager, now);
+      case ControlRequest.MoveManager(var id, var manager) -> roles().move(id, manager, now);
+      case ControlRequest.DismissManager(var id, var raftId) -> roles().dismiss(id, raftId, now);
+      case ControlRequest.RetireManager(var id, var raftId) -> roles().retire(id, raftId, now);
+      case ControlRequest.ForgetManager(var id, var raftId) -> roles().forget(id, raftId, now);
+      case ControlRequest.UpdateNode(var name, var version, var spec) ->
+          clusterRequests().updateNode(name, version, spec);
+      case ControlRequest.AwaitNode(var name, var timeout) ->
+          clusterRequests().awaitNode(name, timeout);
+      case ControlRequest.RemoveNode(var name, var force) ->
+          clusterRequests().removeNode(name, force);
+    };
+  }
+
+  private String pushImage(PushedImage image) {
+    cluster();
+    allManagersKnow(image.feature());
+    return new ImageRules(draft, now).push(image);
+  }
+
+  /// @param services that are about to join the network
+  String createNetwork(NetworkSpec asked, List<ServiceSpec> services) {
+    cluster();
+    // An older leader would put an attachable network on all nodes.
+    var spec =
+        draft.state().managersWithout(Feature.LOCAL_ATTACHMENT).isEmpty()
+            ? asked.withLabelApplied()
+            : asked;
+    allManagersKnow(Network.FEATURE);
+    ServiceSpecCheck.size("network", spec, Limits.SPEC_BYTES_MAX);
+    var network = new NetworkRules(draft.state()).created(ids.get(), now, spec, services);
+    draft.put(network);
+    return network.id();
+  }
+
+  private String createFile(ObjectKind<? extends StoredFile> kind, FileSpec spec) {
+    cluster();
+    allManagersKnow(StoredFile.FEATURE);
+    var file = new FileRules(draft.state(), kind).created(ids.get(), now, spec);
+    draft.put(file);
+    return file.id();
+  }
+
+  private String updateFile(ControlRequest.UpdateFile update) {
+    var before = Lookup.find(draft.state(), update.kind(), update.name());
+    inSequence(update.version(), before.version());
+    new FileRules(draft.state(), update.kind())
+        .updated(before, now, update.spec(), ids)
+        .forEach(draft::add);
+    if (update.isRolled()) {
+      for (var service : draft.state().services().values()) {
+        var spec =
+            FileRules.referenced(
+                draft.state(),
+                service.spec(),
+                (use, file) -> file.id().equals(before.id()) ? FileReference.NEWEST : use.dataId());
+        if (!spec.equals(service.spec())) {
+          var unchanged = draft.state();
+          services().changeService(service, spec, false);
+          new DeployOrder(unchanged, draft, this).followChanges(service.stack(), true);
+        }
+      }
+    }
+    return before.id();
+  }
+
+  private String putCertificate(Certificate given) {
+    cluster();
+    allManagersKnow(Certificate.FEATURE);
+    var known = certificate(given.name());
+    var certificate =
+        given
+            .withId(known.map(Certificate::id).orElseGet(ids))
+            .withVersion(Version.NONE)
+            .withCreatedAt(known.map(Certificate::createdAt).orElse(now))
+            .withUpdatedAt(now)
+            .withOrder(Optional.empty())
+            .withProblem("")
+            .withFailures(0)
+            .withNextTry(Optional.empty());
+    draft.put(certificate);
+    return certificate.id();
+  }
+
+  private Optional<Certificate> certificate(String name) {
+    return draft.state().all(Certificate.KIND).values().stream()
+        .filter(known -> known.name().equals(name))
+        .findFirst();
+  }
+
+  /// Refuses all of them if one has changed since it was read, unless it is the same key again.
+  private String storeResult(List<ClusterObject> objects) {
+    cluster();
+    for (var object : objects) {
+      allManagersKnow(object.feature());
+      var stored = draft.state().object(object.kind(), object.id());
+      inSequence(object.version().index(), stored.map(ClusterObject::version).orElse(Version.NONE));
+      if (object instanceof Certificate given
+          && certificate(given.name())
+              .filter(known -> !known.id().equals(given.id()))
+              .isPresent()) {
+        throw ControlException.rpc(
+            Kind.EXISTS, "certificate %s already exists".formatted(given.name()));
+      }
+    }
+    objects.forEach(draft::put);
+    return objects.isEmpty() ? "" : objects.getLast().id();
+  }
+
+  /// Makes all changes on a draft of their own, because a later one may be refused.
+  private String deploy(ControlRequest.DeployStack stack) {
+    cluster();
+    allManagersKnow(StackDocument.FEATURE);
+    var basis = stack.terms().basis();
+    if (basis.isPresent() && !basis.get().equals(Deployments.basis(draft.state(), stack.stack()))) {
+      throw new ControlException(
+          Kind.OUT_OF_SEQUENCE,
+          "stack %s has changed while this command ran".formatted(stack.stack()),
+          "run it again; nothing was changed");
+    }
+    if (stack.origin().flatMap(StackOrigin::inPlace).isPresent()) {
+      allManagersKnow(Feature.IN_PLACE);
+    }
+    InPlaceRules.checkSource(draft.state(), stack);
+    var own = new Draft(draft.state());
+    if (stack.project().filter(ProjectChange::changesVariables).isPresent()) {
+      allManagersKnow(Feature.PROJECT_VARIABLES);
+    }
+    var project = stack.project().map(it -> new ProjectRequests(stack.stack(), it, own, now));
+    project.ifPresent(it -> it.store(ids));
+    var changes =
+        new StackDeployment(stack, project, own, new ControlHandler(own, now, ids, group, true))
+            .run();
+    StackOrigins.deployed(draft.state(), own, stack, now);
+    var names = stack.services().stream().map(ServiceSpec::name).toList();
+    if (stack.terms().interrupts()) {
+      Revisions.servicesOf(own.state(), stack.stack()).stream()
+          .filter(service -> names.contains(service.name()))
+          .forEach(service -> EarlierRuns.interrupt(own, service, now));
+    }
+    var request =
+        new DeploymentRequest(
+            stack.stack(),
+            stack.project().filter(ProjectChange::changesVariables).isPresent()
+                ? DeploymentCause.VARIABLES
+                : DeploymentCause.FILES,
+            stack.origin().flatMap(StackOrigin::source).orElse(RevisionSource.NONE));
+    var canaries = new CanaryRequests(draft.state(), own, stack.terms().canary(), now);
+    var result = begin(own, request, names, canaries.begin(changes));
+    own.batch().actions().forEach(draft::add);
+    return ModelJson.write(result);
+  }
+
+  private String rollBack(ControlRequest.RollBack request) {
+    allManagersKnow(Feature.REVISIONS);
+    var own = new Draft(draft.state());
+    var changes = Rollbacks.run(request, own, new ControlHandler(own, now, ids, group, true));
+    if (request.isStack()) {
+      var source = RevisionHistory.ofStack(draft.state(), request.name()).source(request.number());
+      var rollback =
+          new DeploymentRequest(
+              request.name(), DeploymentCause.ROLLBACK, source.withRollback(true));
+      changes = begin(own, rollback, List.of(), changes);
+    }
+    own.batch().actions().forEach(draft::add);
+    return ModelJson.write(changes);
+  }
+
+  /// Stores the request's deployment in `own`, and tells the client what to wait for.
+  private StackChanges begin(
+      Draft own, DeploymentRequest request, List<String> named, StackChanges changes) {
+    if (!own.state().managersWithout(Feature.DEPLOYMENTS).isEmpty()) {
+      return changes;
+    }
+    var changed =
+        changes.changes().stream()
+            .filter(change -> change.kind().equals(Service.KIND.word()))
+            .filter(change -> !change.action().equals(StackChange.KEEP))
+            .map(StackChange::id)
+            .toList();
+    return Deployments.begin(
+            draft.state(), own, request, new TreeSet<>(named), new TreeSet<>(changed), now)
+        .map(changes::withDeployment)
+        .orElseGet(changes::settled);
+  }
+
+  private BackupRequests backups() {
+    cluster();
+    allManagersKnow(Feature.VOLUME_BACKUPS);
+    return new BackupRequests(draft, now, ids);
+  }
+
+  private String putHosts(HostList list) {
+    cluster();
+    allManagersKnow(Feature.STORED_HOSTS);
+    var error = list.error();
+    if (error.isPresent()) {
+      throw ControlException.invalid(error.get());
+    }
+    var stored = draft.state().object(HostList.KIND, HostList.ID).orElse(HostList.EMPTY);
+    inSequence(list.version().index(), stored.version());
+    draft.put(
+        new HostList(
+            stored.version(), now, list.cidr(), list.raftPort(), list.hosts(), list.removed()));
+    return HostList.ID;
+  }
+
+  private UserRules users() {
+    cluster();
+    allManagersKnow(Feature.USERS);
+    return new UserRules(draft, now);
+  }
+
+  private LoginRequests logins() {
+    cluster();
+    allManagersKnow(Feature.REGISTRY_LOGINS);
+    return new LoginRequests(draft, now);
+  }
+
+  private String remove(ObjectKind<?> kind, String name) {
+    var object = Lookup.find(draft.state(), kind, name);
+    if (object instanceof StoredFile file) {
+      new FileRules(draft.state(), file.kind()).removed(file, now).forEach(draft::add);
+      return file.id();
+    }
+    boolean isLeaving = false;
+    for (var users : draft.state().objects().values()) {
+      for (var user : users.values()) {
+        if (!user.uses().contains(object.id())) {
+          continue;
+        }
+        // No service wants it any more, so these tasks are to stop.
+        isLeaving = object instanceof Network && user instanceof Task;
+        if (!isLeaving) {
+          throw ControlException.rpc(
+              Kind.PRECONDITION,
+              "%s %s is in use by %s%s %s"
+                  .formatted(
+                      kind.word(),
+                      object.name(),
+                      user instanceof Node node ? containers(node, object.id()) : "",
+                      user.kind().word(),
+                      user.name()));
+        }
+      }
+    }
+    if (object instanceof Service service) {
+      // First, because a large batch is written in pieces.
+      StopOrder.remainder(draft.state(), service, !isInDeployment, now).ifPresent(draft::put);
+    }
+    if (isLeaving && object instanceof Network network) {
+      draft.put(network.withIsLeaving(true).withUpdatedAt(now));
+    } else {
+      draft.remove(kind, object.id());
+    }
+    if (object instanceof Service service) {
+      new KeptImageRules(draft, now).removed(service);
+    }
+    return object.id();
+  }
+
+  private static String containers(Node node, String networkId) {
+    var names =
+        node.attachedContainers().stream()
+            .filter(container -> container.networkId().equals(networkId))
+            .map(AttachedContainer::name)
+            .toList();
+    return "container%s %s on ".formatted(names.size() > 1 ? "s" : "", String.join(", ", names));
+  }
+
+  /// @throws ControlException naming the managers whose version of skep does not know `feature`
+  void allManagersKnow(Feature feature) {
+    var without = draft.state().managersWithout(feature);
+    if (!without.isEmpty()) {
+      throw ControlException.rpc(
+              Kind.PRECONDITION,
+              "%s needs a newer version of skep on %s"
+                  .formatted(
+                      feature.name(), without.stream().map(Node::name).collect(joining(", "))))
+          .withHint("upgrade these managers first; demote one that will not come back");
+    }
+  }
+
+  private MiddlewareRequests middlewares() {
+    cluster();
+    allManagersKnow(Feature.ROUTE_GUARDS);
+    return new MiddlewareRequests(draft, now);
+  }
+
+  private String startMaintenance(ControlRequest.StartMaintenance request) {
+    cluster();
+    allManagersKnow(Feature.MAINTENANCE);
+    return new MaintenanceRequests(draft, now).start(request);
+  }
+
+  private MoveRequests moves() {
+    cluster();
+    allManagersKnow(Feature.VOLUME_COPIES);
+    return new MoveRequests(draft, now, ids);
+  }
+
+  private VolumeRequests volumes() {
+    cluster();
+    allManagersKnow(Feature.VOLUMES);
+    return new VolumeRequests(draft, now, ids);
+  }
+
+  ServiceRequests services() {
+    return new ServiceRequests(draft, now, ids, this, isInDeployment);
+  }
+
+  private ClusterRequests clusterRequests() {
+    return new ClusterRequests(draft, now, ids, this);
+  }
+
+  RoleRules roles() {
+    return new RoleRules(draft, group);
+  }
+
+  Cluster cluster() {
+    return draft
+        .state()
+        .cluster()
+        .orElseThrow(() -> new ControlException(Kind.NOT_IN_SWARM, "this swarm is being formed"));
+  }
+
+  static void inSequence(long seen, Version stored) {
+    if (seen != stored.index()) {
+      throw ControlException.rpc(Kind.OUT_OF_SEQUENCE, "update out of sequence");
+    }
+  }
+}

@@ -1,0 +1,194 @@
+package skep.core.requests;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import skep.core.images.BuiltTags;
+import skep.core.images.ImageCopies;
+import skep.core.images.NamedImages;
+import skep.core.requests.ControlException.Kind;
+import skep.core.store.ClusterState;
+import skep.core.store.Draft;
+import skep.model.Feature;
+import skep.model.PushedImage;
+import skep.model.PushedImage.ImageVariant;
+import skep.model.Service;
+import skep.model.ServiceSpec;
+import skep.text.ImageName;
+import skep.text.Sha256;
+
+/// Changes of pushed images, and their use in services' specs.
+public final class ImageRules {
+  /// An Engine allows about 125.
+  private static final int LAYERS_MAX = 256;
+
+  private static final int VARIANTS_MAX = 16;
+  private static final int NAME_CHARS_MAX = 255;
+
+  private final Draft draft;
+  private final Instant now;
+
+  ImageRules(Draft draft, Instant now) {
+    this.draft = draft;
+    this.now = now;
+  }
+
+  /// Stores an image and moves its name to it.
+  String push(PushedImage given) {
+    check(given);
+    var state = draft.state();
+    var name = ImageName.complete(given.name());
+    var image = PushedImage.of(name, given.variants()).withUpdatedAt(now);
+    var known = state.object(PushedImage.KIND, image.id());
+    tagged(state, name)
+        .filter(other -> !other.id().equals(image.id()))
+        .ifPresent(other -> draft.put(without(other, List.of(name))));
+    var merged = known.map(before -> merged(before, image)).orElse(image);
+    boolean isBuilt =
+        !given.builtTags().isEmpty() && state.managersWithout(Feature.BUILT_TAGS).isEmpty();
+    draft.put(BuiltTags.pushed(merged, known, isBuilt, !services(state, image).isEmpty(), now));
+    return image.id();
+  }
+
+  /// A service has got this spec, so its image needs no hold any more.
+  void deployed(ServiceSpec spec) {
+    PushedImage.idIn(imageOf(spec))
+        .flatMap(id -> draft.state().object(PushedImage.KIND, id))
+        .filter(image -> image.heldUntil().isPresent())
+        .ifPresent(image -> draft.put(image.withHeldUntil(Optional.empty())));
+  }
+
+  private static void check(PushedImage image) {
+    var name = image.name();
+    if (!ImageName.isValid(name) || name.contains("@") || name.length() > NAME_CHARS_MAX) {
+      throw new ControlException(Kind.INVALID, "invalid image name \"%s\"".formatted(name));
+    }
+    var variants = image.variants();
+    if (variants.isEmpty()
+        || variants.size() > VARIANTS_MAX
+        || variants.stream().map(ImageVariant::platform).distinct().count() < variants.size()
+        || !variants.stream().allMatch(ImageRules::isValid)) {
+      throw new ControlException(
+          Kind.INVALID,
+          "an image needs 1 to %d different platforms, each with valid digests and at most %d layers"
+              .formatted(VARIANTS_MAX, LAYERS_MAX));
+    }
+  }
+
+  private static boolean isValid(ImageVariant variant) {
+    return Sha256.isDigest(variant.config())
+        && variant.platformName().matches("[a-z0-9]{1,20}/[a-z0-9_]{1,20}")
+        && variant.layers().size() <= LAYERS_MAX
+        && variant.layers().stream().allMatch(Sha256::isDigest);
+  }
+
+  private static PushedImage merged(PushedImage before, PushedImage pushed) {
+    if (!before.digest().equals(pushed.digest())) {
+      throw new ControlException(Kind.EXISTS, "another image has the id " + before.id());
+    }
+    var variants = new ArrayList<ImageVariant>();
+    for (int i = 0; i < before.variants().size(); i++) {
+      var variant = before.variants().get(i);
+      variants.add(variant.withNodes(union(variant.nodes(), pushed.variants().get(i).nodes())));
+    }
+    return pushed.withTags(union(before.tags(), pushed.tags())).withVariants(variants);
+  }
+
+  private static List<String> union(List<String> some, List<String> others) {
+    return Stream.concat(some.stream(), others.stream()).distinct().sorted().toList();
+  }
+
+  private static PushedImage without(PushedImage image, List<String> tags) {
+    return image.withTags(image.tags().stream().filter(tag -> !tags.contains(tag)).toList());
+  }
+
+  /// Removes one name of an image, or all of them if `name` is its id.
+  String untag(String name, boolean isForced) {
+    var state = draft.state();
+    var byTag = tagged(state, name);
+    var image =
+        byTag
+            .or(() -> state.object(PushedImage.KIND, name))
+            .orElseThrow(
+                () ->
+                    new ControlException(
+                        Kind.NOT_FOUND,
+                        "No such pushed image: " + name,
+                        "`skep image ls` lists them"));
+    var rest = without(image, byTag.isPresent() ? List.of(ImageName.complete(name)) : image.tags());
+    var users = services(state, image);
+    if (rest.tags().isEmpty() && !users.isEmpty() && !isForced) {
+      throw new ControlException(
+          Kind.EXISTS,
+          "image %s is in use by service %s".formatted(name, String.join(", ", users)),
+          "--force removes the name; the image stays while a service needs it");
+    }
+    if (ImageCopies.isGarbage(rest, NamedImages.of(state))) {
+      draft.remove(PushedImage.KIND, image.id());
+    } else {
+      draft.put(rest);
+    }
+    return image.id();
+  }
+
+  /// Records which images a node has, and forgets those that nothing needs.
+  String report(String nodeId, List<String> heldIds) {
+    var state = draft.state();
+    var node = Lookup.node(state, nodeId);
+    var named = NamedImages.of(state);
+    for (var image : state.all(PushedImage.KIND).values()) {
+      var reported =
+          ImageCopies.reported(state, BuiltTags.expired(image, named, now), node, heldIds);
+      if (ImageCopies.isGarbage(reported, named)) {
+        draft.remove(PushedImage.KIND, image.id());
+      } else if (!reported.equals(image)) {
+        draft.put(reported);
+      }
+    }
+    return nodeId;
+  }
+
+  /// Names of the services that run an image.
+  public static List<String> services(ClusterState state, PushedImage image) {
+    return state.services().values().stream()
+        .filter(
+            service -> PushedImage.idIn(imageOf(service.spec())).equals(Optional.of(image.id())))
+        .map(Service::name)
+        .sorted()
+        .toList();
+  }
+
+  private static Optional<PushedImage> tagged(ClusterState state, String name) {
+    return state.all(PushedImage.KIND).values().stream()
+        .filter(image -> image.hasTag(name))
+        .findFirst();
+  }
+
+  private static String imageOf(ServiceSpec spec) {
+    return spec.taskTemplate().containerSpec().image();
+  }
+
+  /// The spec with the digest and platforms of the pushed image that it names, if any.
+  static ServiceSpec pinned(ClusterState state, ServiceSpec spec) {
+    var name = imageOf(spec);
+    var id = PushedImage.idIn(name);
+    var found = id.isPresent() ? state.object(PushedImage.KIND, id.get()) : tagged(state, name);
+    if (found.isEmpty()) {
+      if (id.isPresent()) {
+        throw new ControlException(
+            Kind.NOT_FOUND,
+            "No such pushed image: " + name,
+            "push it again with `skep image push`");
+      }
+      return spec;
+    }
+    var template = spec.taskTemplate();
+    var reference = id.isPresent() ? name : name + "@" + found.get().digest();
+    return spec.withTaskTemplate(
+        template
+            .withContainerSpec(template.containerSpec().withImage(reference))
+            .withPlacement(template.placement().withPlatforms(found.get().platforms())));
+  }
+}

@@ -1,0 +1,340 @@
+package skep.core.requests;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import skep.core.requests.ControlException.Kind;
+import skep.core.scheduler.Scheduler;
+import skep.core.store.ClusterState;
+import skep.core.store.Draft;
+import skep.core.volumes.CopyFacts;
+import skep.core.volumes.CopyImages;
+import skep.core.volumes.MoveRules;
+import skep.core.volumes.VolumeFacts;
+import skep.model.ClusterObject.Version;
+import skep.model.CopyLocation;
+import skep.model.Limits;
+import skep.model.Node;
+import skep.model.RetiredCopy;
+import skep.model.Standby;
+import skep.model.Task;
+import skep.model.Volume.Home;
+import skep.model.Volume.HomeState;
+import skep.model.Volume.Marker;
+import skep.model.VolumeMove;
+import skep.model.VolumeMove.MoveCause;
+import skep.model.VolumeMove.MovePhase;
+
+/// Begins and cancels moves. Each request answers with the id of its move; one that is repeated
+/// while its move runs gets the same id.
+final class MoveRequests {
+  private final Draft draft;
+  private final ClusterState state;
+  private final CopyFacts facts;
+  private final MoveRules rules;
+  private final VolumeRequests volumes;
+  private final Instant now;
+  private final Supplier<String> ids;
+
+  MoveRequests(Draft draft, Instant now, Supplier<String> ids) {
+    this.draft = draft;
+    this.state = draft.state();
+    this.facts = new CopyFacts(state);
+    this.rules = new MoveRules(facts, Scheduler::refusal);
+    this.volumes = new VolumeRequests(draft, now, ids);
+    this.now = now;
+    this.ids = ids;
+  }
+
+  String move(ControlRequest.MoveVolume request) {
+    var name = volumes.find(request.name()).name();
+    var wanted = request.node().map(reference -> Lookup.connectedNode(state, reference));
+    var running =
+        facts
+            .runningMove(name)
+            .filter(move -> move.cause() == MoveCause.MOVE)
+            .filter(
+                move -> wanted.map(node -> node.id().equals(move.target().nodeId())).orElse(true));
+    if (running.isPresent()) {
+      return running.get().id();
+    }
+    var home = home(name, request.from());
+    var group = facts.group(name, home);
+    group.keySet().forEach(each -> VolumeGuards.checkNotMoving(state, each));
+    if (wanted.filter(node -> node.id().equals(home.nodeId())).isPresent()) {
+      throw new ControlException(
+          Kind.EXISTS, "volume %s is on %s already".formatted(name, home.nodeName()));
+    }
+    if (home.state() == HomeState.NEW) {
+      throw new ControlException(
+          Kind.PRECONDITION,
+          "volume %s has no data yet".formatted(name),
+          "choose its node with `skep volume home %s NODE --empty`".formatted(name));
+    }
+    if (!facts.isReady(home.nodeId())) {
+      throw new ControlException(
+          Kind.PRECONDITION,
+          "volume %s is on %s, which does not answer".formatted(name, home.nodeName()),
+          facts.standby(name, home).flatMap(Standby::copy).isPresent()
+              ? "wait for it, or continue from the standby copy: `skep volume promote %s`"
+                  .formatted(name)
+              : "a move reads the data there; see `skep volume inspect --pretty %s`"
+                  .formatted(name));
+    }
+    return begin(
+        wanted
+            .map(node -> moveTo(group, home, node))
+            .orElseGet(() -> bestMove(name, group, home, request.avoid())));
+  }
+
+  /// A standby copy on the target is the base of the move, so that only the changes are sent.
+  private VolumeMove moveTo(SortedMap<String, Home> group, Home home, Node node) {
+    var base =
+        facts
+            .standby(group.firstKey(), group.values().iterator().next())
+            .filter(standby -> standby.volumes().keySet().equals(group.keySet()))
+            .flatMap(Standby::target)
+            .filter(copy -> copy.nodeId().equals(node.id()));
+    var move =
+        created(
+                MoveCause.MOVE,
+                CopyFacts.markers(group),
+                base.orElseGet(() -> CopyLocation.on(node, "move-" + ids.get())))
+            .withSourceId(home.nodeId())
+            .withSourceName(home.nodeName())
+            .withOwnsCopy(base.isEmpty())
+            .enter(MovePhase.COPYING, now);
+    return CopyImages.comeFirst(state, move) ? move.withRound(0) : move;
+  }
+
+  /// To the node of the standby copy, or else to the one with the fewest tasks.
+  private VolumeMove bestMove(
+      String name, SortedMap<String, Home> group, Home home, List<String> avoid) {
+    var moves =
+        state.nodes().values().stream()
+            .filter(node -> VolumeFacts.isReady(node) && !node.id().equals(home.nodeId()))
+            .filter(node -> !avoid.contains(node.id()))
+            .sorted(
+                Comparator.comparing((Node node) -> node.description().fullDisk().isPresent())
+                    .thenComparingLong(this::liveTasks)
+                    .thenComparing(Node::name))
+            .map(node -> moveTo(group, home, node))
+            .sorted(Comparator.comparing(VolumeMove::ownsCopy))
+            .toList();
+    var reasons = new ArrayList<String>();
+    for (var move : moves) {
+      var obstacle = rules.obstacle(move);
+      if (obstacle.isEmpty()) {
+        return move;
+      }
+      reasons.add(obstacle.get());
+    }
+    throw refusal(
+        "no node can take volume %s: ".formatted(name)
+            + reasons.stream().findFirst().orElse("no other node is ready"));
+  }
+
+  private long liveTasks(Node node) {
+    return state.tasksOfNode(node.id()).values().stream().filter(Task::isLive).count();
+  }
+
+  String promote(ControlRequest.PromoteVolume request) {
+    var name = volumes.find(request.name()).name();
+    var running = facts.runningMove(name).filter(move -> move.cause() == MoveCause.PROMOTION);
+    if (running.isPresent()) {
+      return running.get().id();
+    }
+    var home = home(name, request.from());
+    var standby = facts.standby(name, home);
+    var copy =
+        standby
+            .flatMap(Standby::copy)
+            .filter(whole -> whole.volumes().contains(name))
+            .orElseThrow(
+                () ->
+                    new ControlException(
+                        Kind.PRECONDITION,
+                        "volume %s has no standby copy".formatted(name),
+                        "see `skep volume inspect --pretty %s`".formatted(name)));
+    var homes = new TreeMap<>(facts.homes(standby.orElseThrow().volumes()));
+    homes.keySet().retainAll(copy.volumes());
+    for (var each : copy.volumes()) {
+      VolumeGuards.checkNotMoving(state, each);
+      if (!homes.containsKey(each)) {
+        facts.volumes().homes(each).stream()
+            .filter(other -> other.nodeId().equals(home.nodeId()))
+            .forEach(other -> homes.put(each, other));
+      }
+      if (!Optional.ofNullable(homes.get(each))
+          .map(Home::nodeId)
+          .orElse("")
+          .equals(home.nodeId())) {
+        throw refusal(
+            "the standby copy includes volume %s, which no longer has its home on %s"
+                .formatted(each, home.nodeName()));
+      }
+    }
+    requireLoss(name, homes, home, copy.location());
+    return begin(
+        created(MoveCause.PROMOTION, CopyFacts.markers(homes), copy.location())
+            .withSourceId(home.nodeId())
+            .withSourceName(home.nodeName())
+            .enter(MovePhase.STOPPING, now));
+  }
+
+  /// A promotion loses writes, so it is only for data that cannot be had.
+  private void requireLoss(
+      String name, SortedMap<String, Home> homes, Home home, CopyLocation copy) {
+    if (facts.isLost(home.nodeId())) {
+      return;
+    }
+    if (!facts.isReady(home.nodeId())) {
+      throw refusal(
+          "%s is not known to be down yet; try again in a few seconds".formatted(home.nodeName()));
+    }
+    if (homes.entrySet().stream()
+        .allMatch(each -> facts.isIntact(each.getKey(), each.getValue()))) {
+      throw refusal(
+          "%1$s is up and has volume %2$s; `skep volume mv %2$s %3$s` loses nothing"
+              .formatted(home.nodeName(), name, copy.nodeName()));
+    }
+  }
+
+  String install(ControlRequest.InstallVolumes request) {
+    var node = Lookup.connectedNode(state, request.node());
+    if (request.names().isEmpty()
+        || request.names().size() > Limits.ENTRIES_MAX
+        || !VolumeRequests.NAME.matcher(request.copyId()).matches()) {
+      throw new ControlException(Kind.INVALID, "the volumes and the id of a copy are required");
+    }
+    var copy = CopyLocation.on(node, request.copyId());
+    var running = facts.runningMoves().filter(move -> move.target().equals(copy)).findFirst();
+    if (running.isPresent()) {
+      return running.get().id();
+    }
+    var markers = new TreeMap<String, Marker>();
+    for (var name : request.names()) {
+      VolumeRequests.requireName(name);
+      VolumeRequests.requireLocal(name, facts.volumes().storage(name));
+      VolumeGuards.checkNotMoving(state, name);
+      var homes = facts.volumes().homes(name);
+      markers.put(
+          name,
+          homes.isEmpty()
+              ? new Marker(ids.get(), facts.volumes().nextGeneration(name))
+              : home(name, Optional.of(node.id()).filter(_ -> homes.size() > 1)).marker());
+    }
+    boolean isKnown =
+        state.object(RetiredCopy.KIND, copy.id()).isPresent()
+            || facts.standbys().stream()
+                .flatMap(standby -> standby.copy().stream())
+                .anyMatch(whole -> whole.location().equals(copy));
+    return begin(created(MoveCause.RESTORE, markers, copy).withOwnsCopy(!isKnown));
+  }
+
+  String cancel(String name) {
+    var move =
+        facts
+            .runningMove(volumes.find(name).name())
+            .orElseThrow(() -> refusal("volume %s is not being moved".formatted(name)));
+    if (move.phase().isInstalling()) {
+      throw refusal(
+          "%1$s is installing the data, which cannot be cancelled; if that node is gone for good: `skep node rm --force %1$s`"
+              .formatted(move.target().nodeName()));
+    }
+    draft.put(move.abandon("it was cancelled", now));
+    return move.id();
+  }
+
+  /// Makes the node delete data that an installed copy replaced.
+  ///
+  /// @param mayBeDiverged whether the user has asked for diverged data to be deleted
+  String prune(String copyId, boolean mayBeDiverged) {
+    var copy =
+        state
+            .object(RetiredCopy.KIND, copyId)
+            .orElseThrow(
+                () ->
+                    new ControlException(
+                        Kind.NOT_FOUND, "copy %s not found".formatted(Limits.shortened(copyId))));
+    if (copy.divergedAt().isPresent() && !mayBeDiverged) {
+      throw refusal(
+          "copy %s has diverged data; `skep volume prune --diverged %s` deletes it"
+              .formatted(copyId, String.join(" ", copy.volumes())));
+    }
+    for (var name : copy.volumes()) {
+      VolumeGuards.checkNotMoving(state, name);
+      for (var home : facts.volumes().homes(name)) {
+        if (!facts.isReady(home.nodeId()) || home.isInDoubt() || !facts.isIntact(name, home)) {
+          throw refusal(
+              "the copy is kept while the data of volume %1$s is not available; see `skep volume inspect --pretty %1$s`"
+                  .formatted(name));
+        }
+      }
+    }
+    draft.put(RetiredCopy.obsolete(copy.location(), now));
+    return copyId;
+  }
+
+  private Home home(String name, Optional<String> from) {
+    VolumeRequests.requireLocal(name, facts.volumes().storage(name));
+    var all = facts.volumes().homes(name);
+    var homes =
+        all.stream()
+            .filter(
+                home ->
+                    from.map(node -> List.of(home.nodeId(), home.nodeName()).contains(node))
+                        .orElse(true))
+            .toList();
+    if (homes.size() == 1) {
+      return homes.getFirst();
+    }
+    var nodes = String.join(", ", all.stream().map(Home::nodeName).toList());
+    throw refusal(
+        all.isEmpty()
+            ? "volume %1$s has no home; see `skep volume inspect --pretty %1$s`".formatted(name)
+            : "volume %s has its home on %s; name one with --from".formatted(name, nodes));
+  }
+
+  private VolumeMove created(MoveCause cause, SortedMap<String, Marker> markers, CopyLocation to) {
+    return new VolumeMove(
+        ids.get(),
+        Version.NONE,
+        now,
+        now,
+        cause,
+        markers,
+        "",
+        "",
+        to,
+        MovePhase.WAITING,
+        now,
+        1,
+        Optional.empty(),
+        "",
+        false);
+  }
+
+  private String begin(VolumeMove move) {
+    var obstacle = rules.obstacle(move);
+    if (obstacle.isPresent()) {
+      throw refusal(obstacle.get());
+    }
+    if (!facts.isReady(move.target().nodeId())) {
+      throw refusal(move.target().nodeName() + " does not answer; try again when it is back");
+    }
+    draft.put(move);
+    return move.id();
+  }
+
+  /// @param text the cause and, after a semicolon, the way out
+  private static ControlException refusal(String text) {
+    var parts = text.split("; ", 2);
+    return new ControlException(Kind.PRECONDITION, parts[0], parts.length > 1 ? parts[1] : "");
+  }
+}

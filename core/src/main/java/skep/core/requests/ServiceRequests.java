@@ -1,0 +1,281 @@
+package skep.core.requests;
+
+import static skep.core.requests.ControlHandler.inSequence;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import skep.core.orchestrator.Capacity;
+import skep.core.orchestrator.EarlierRuns;
+import skep.core.requests.ControlException.Kind;
+import skep.core.requests.FileRules.VersionChoice;
+import skep.core.routing.SourceAddresses;
+import skep.core.store.Draft;
+import skep.core.volumes.FirstHomeDelay;
+import skep.core.volumes.VolumeFacts;
+import skep.model.ComposeLabels;
+import skep.model.ComposeOrder;
+import skep.model.Feature;
+import skep.model.Network;
+import skep.model.Service;
+import skep.model.Service.UpdateStatus;
+import skep.model.ServiceSpec;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.spec.CommandChanges;
+import skep.text.ImageName;
+
+/// Carries out requests that create and change services or restart their tasks.
+final class ServiceRequests {
+  private final Draft draft;
+  private final Instant now;
+  private final Supplier<String> ids;
+  private final ControlHandler handler;
+
+  /// A deployment checks the volumes of its services together, when all are in the draft.
+  private final boolean isInDeployment;
+
+  /// @param handler of the same draft
+  ServiceRequests(
+      Draft draft,
+      Instant now,
+      Supplier<String> ids,
+      ControlHandler handler,
+      boolean isInDeployment) {
+    this.draft = draft;
+    this.now = now;
+    this.ids = ids;
+    this.handler = handler;
+    this.isInDeployment = isInDeployment;
+  }
+
+  String createService(ServiceSpec asked) {
+    handler.cluster();
+    var given =
+        withReferences(ImageRules.pinned(draft.state(), asked), VersionChoice.CREATED)
+            .withSetByCommand(List.of());
+    ServiceSpecCheck.check(given);
+    if (draft.state().serviceIds().containsKey(given.name())) {
+      throw ControlException.rpc(
+          Kind.EXISTS,
+          "name conflicts with an existing object: service %s already exists"
+              .formatted(given.name()));
+    }
+    var id = ids.get();
+    var service = Service.created(id, now, given, draft.nextVersion());
+    PortRules.check(draft.state(), service);
+    RouteRules.check(draft.state(), service);
+    handler.allManagersKnow(service.feature());
+    fits(service);
+    checkData(service);
+    draft.put(SourceAddresses.created(draft.state(), service));
+    new ImageRules(draft, now).deployed(given);
+    announceVolumes(id);
+    return id;
+  }
+
+  String updateService(ControlRequest.UpdateService update) {
+    var service = Lookup.service(draft.state(), update.service());
+    inSequence(update.version(), service.version());
+    var given =
+        update.isRollback()
+            ? replacing(service, update.spec(), VersionChoice.UNCHANGED)
+            : recorded(service, replacing(service, update.spec()));
+    ServiceSpecCheck.check(given);
+    if (!given.name().equals(service.spec().name())) {
+      throw ControlException.rpc(Kind.UNIMPLEMENTED, "renaming services is not supported");
+    }
+    if (!given.mode().word().equals(service.spec().mode().word())) {
+      throw ControlException.rpc(Kind.UNIMPLEMENTED, "service mode change is not allowed");
+    }
+    PortRules.check(draft.state(), service.withSpec(given));
+    RouteRules.check(draft.state(), service.withSpec(given));
+    handler.allManagersKnow(service.withSpec(given).feature());
+    fits(service.withSpec(given));
+    checkData(service.withSpec(given));
+    var before = draft.state();
+    changeService(
+        update.isRollback() ? service : ScheduleRules.requested(service, given),
+        given,
+        update.isRollback());
+    if (!isInDeployment && ComposeLabels.isMarked(service.labels())) {
+      new DeployOrder(before, draft, handler).updated(service.stack());
+      boolean isRestart =
+          given.taskTemplate().forceUpdate() > service.spec().taskTemplate().forceUpdate();
+      if (isRestart && !update.isRollback()) {
+        EarlierRuns.interrupt(draft, Lookup.service(draft.state(), service.id()), now);
+      }
+    }
+    return service.id();
+  }
+
+  /// The spec with the names of what commands have set, for `skep up`. A deployment brings its own.
+  /// An older manager would drop them.
+  private ServiceSpec recorded(Service service, ServiceSpec given) {
+    var state = draft.state();
+    if (service.stack().isEmpty() || !state.managersWithout(Feature.COMMAND_CHANGES).isEmpty()) {
+      return given.withSetByCommand(List.of());
+    }
+    UnaryOperator<String> names =
+        id -> state.object(Network.KIND, id).map(Network::name).orElse(id);
+    return isInDeployment
+        ? CommandChanges.deployed(service.spec(), given, names)
+        : CommandChanges.recorded(service.spec(), given, names);
+  }
+
+  void changeService(Service service, ServiceSpec given, boolean isRollback) {
+    boolean isTemplateChanged =
+        !given.taskTemplate().isEquivalent(service.spec().taskTemplate())
+            || !service.withSpec(given).taskEndpoint().equals(service.taskEndpoint());
+    var surviving =
+        UpdatePlan.survivingSpec(draft.state(), service)
+            .filter(spec -> !spec.taskTemplate().isEquivalent(given.taskTemplate()));
+    var changed =
+        begun(service, isRollback)
+            .withPreviousSpec(
+                service
+                    .servingSpec()
+                    .or(() -> beforeHold(service, given))
+                    .or(() -> surviving)
+                    .or(() -> Optional.of(rollbackTarget(service, given)))
+                    .map(ComposeLabels::withoutCreated))
+            .withSpec(given)
+            .withHold(service.hold().map(hold -> hold.withAwaited(Optional.empty())))
+            .withUpdatedAt(now);
+    var next = isTemplateChanged ? changed.withSpecVersion(draft.nextVersion()) : changed;
+    draft.put(SourceAddresses.changed(draft.state(), service, next));
+    CanaryRequests.followRestart(draft, service, next, now);
+    new ImageRules(draft, now).deployed(given);
+  }
+
+  /// The previous spec for a held service of which nothing runs. Its held spec was never released,
+  /// so no rollback may lead to it; a service that has never run gets `given` itself.
+  private static Optional<ServiceSpec> beforeHold(Service service, ServiceSpec given) {
+    if (service.spec().mode().isJob() || ComposeOrder.of(service.spec()).isOneShot()) {
+      return Optional.empty();
+    }
+    return service
+        .hold()
+        .flatMap(
+            hold -> hold.released().index() == 0 ? Optional.of(given) : service.previousSpec());
+  }
+
+  /// Begins a paused update again. With a new version, its failed tasks count no more.
+  void retryUpdate(String serviceId) {
+    var service = begun(Lookup.service(draft.state(), serviceId), false);
+    draft.put(service.withSpecVersion(draft.nextVersion()).withUpdatedAt(now));
+  }
+
+  /// The service's spec. When `given` pins its tag, the tag may have moved, so a rollback needs the
+  /// digest that the tasks run.
+  private ServiceSpec rollbackTarget(Service service, ServiceSpec given) {
+    var template = service.spec().taskTemplate();
+    var tagged = template.containerSpec().image();
+    if (!ImageName.isPinned(given.taskTemplate().containerSpec().image(), tagged)) {
+      return service.spec();
+    }
+    return draft.state().tasksOfService(service.id()).values().stream()
+        .filter(task -> task.isLive() && task.spec().containerSpec().image().equals(tagged))
+        .flatMap(task -> task.image().stream())
+        .flatMap(image -> image.digests().stream())
+        .findFirst()
+        .map(digest -> service.spec().withTaskTemplate(template.withImage(tagged + "@" + digest)))
+        .orElse(service.spec());
+  }
+
+  /// The spec as it is to be stored in place of the service's own.
+  ServiceSpec replacing(Service service, ServiceSpec asked) {
+    return replacing(
+        service, ImageRules.pinned(draft.state(), asked), VersionChoice.updated(service.spec()));
+  }
+
+  private ServiceSpec replacing(Service service, ServiceSpec asked, VersionChoice choice) {
+    var given = withKnownCredentials(asked, service.spec());
+    return withReferences(pinnedLike(service.spec(), given), choice);
+  }
+
+  /// `spec` with the digest that `known` has for the same tag. A registry that does not answer now
+  /// is not a reason to replace tasks.
+  private static ServiceSpec pinnedLike(ServiceSpec known, ServiceSpec spec) {
+    var image = known.taskTemplate().containerSpec().image();
+    var template = spec.taskTemplate();
+    return ImageName.isPinned(image, template.containerSpec().image())
+        ? spec.withTaskTemplate(
+            template
+                .withContainerSpec(template.containerSpec().withImage(image))
+                .withPlacement(
+                    template
+                        .placement()
+                        .withPlatforms(known.taskTemplate().placement().platforms())))
+        : spec;
+  }
+
+  /// The spec with the ids of its networks, and the ids and versions of its secrets and configs.
+  private ServiceSpec withReferences(ServiceSpec asked, VersionChoice choice) {
+    var state = draft.state();
+    return FileRules.referenced(state, new NetworkRules(state).attached(asked), choice);
+  }
+
+  private void fits(Service service) {
+    var state = draft.state();
+    CapacityCheck.requireTasks(state, service);
+    if (!state.managersWithout(Feature.LARGE_SWARMS).isEmpty()
+        && Capacity.needsLargeSwarms(state, service)) {
+      handler.allManagersKnow(Feature.LARGE_SWARMS);
+    }
+  }
+
+  /// A new update replaces any previous one. A job has none: it runs again.
+  private Service begun(Service service, boolean isRollback) {
+    return isRollback && !service.spec().mode().isJob()
+        ? service.withUpdateStatus(
+            Optional.of(UpdateStatus.rollingBack(now, "manually requested rollback")))
+        : service.withUpdateStatus(Optional.empty());
+  }
+
+  /// Registry credentials are never shown, so a spec that was read and sent back has none. Then the
+  /// stored credentials are kept.
+  private static ServiceSpec withKnownCredentials(ServiceSpec asked, ServiceSpec before) {
+    var container = asked.taskTemplate().containerSpec();
+    var known = before.taskTemplate().containerSpec().pullOptions();
+    return container.pullOptions().isPresent() || known.isEmpty()
+        ? asked
+        : asked.withTaskTemplate(
+            asked
+                .taskTemplate()
+                .withContainerSpec(container.withPullOptions(Optional.of(known.get()))));
+  }
+
+  /// Its node stops the task, and the orchestrator fills the slot again.
+  String restartTask(String id) {
+    var task = Lookup.find(draft.state(), Task.KIND, id);
+    boolean isOfJob =
+        draft.state().service(task.serviceId()).filter(s -> s.spec().mode().isJob()).isPresent();
+    if (!task.isLive() || isOfJob) {
+      throw ControlException.rpc(
+          Kind.PRECONDITION,
+          isOfJob
+              ? "tasks of jobs run once and are not restarted"
+              : "task %s is stopped already".formatted(task.id()));
+    }
+    draft.put(task.withDesiredState(TaskState.SHUTDOWN).withUpdatedAt(now));
+    return task.id();
+  }
+
+  private void announceVolumes(String serviceId) {
+    if (!isInDeployment) {
+      var state = draft.state();
+      FirstHomeDelay.newVolumes(new VolumeFacts(state), Lookup.service(state, serviceId))
+          .forEach(draft::put);
+    }
+  }
+
+  private void checkData(Service service) {
+    VolumeGuards.checkLabels(service.spec());
+    if (!isInDeployment) {
+      VolumeGuards.checkService(draft.state(), service);
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package skep.core.requests;
+
+import java.util.ArrayList;
+import java.util.Optional;
+import skep.client.StackDocument.StackChange;
+import skep.core.orchestrator.UpdateOrder;
+import skep.core.store.ClusterState;
+import skep.model.ComposeLabels;
+import skep.model.Service;
+import skep.model.Service.UpdateStatus;
+import skep.model.ServiceSpec;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+
+/// What a deployment by `skep up` means for the tasks that run.
+final class UpdatePlan {
+  private UpdatePlan() {}
+
+  /// The change with the order of its update, if it replaces running tasks.
+  ///
+  /// @param state has the change
+  static StackChange withOrder(ClusterState state, StackChange change) {
+    var details = new ArrayList<>(change.details());
+    state
+        .service(change.id())
+        .flatMap(
+            service ->
+                replaced(state, service).map(old -> UpdateOrder.planned(state, service, old)))
+        .ifPresent(order -> details.add("order " + order.text()));
+    return new StackChange(change.action(), change.kind(), change.id(), change.name(), details);
+  }
+
+  /// Whether the service's update has failed and has left tasks of the old version running.
+  static boolean isUnfinished(ClusterState state, Service service) {
+    return service.updateStatus().filter(UpdateStatus::isPaused).isPresent()
+        && replaced(state, service).isPresent();
+  }
+
+  /// The previous spec, if its tasks still run because the update has failed or has not ended. The
+  /// current spec is then not known to work, so holds and rollbacks lead to this one.
+  static Optional<ServiceSpec> survivingSpec(ClusterState state, Service service) {
+    return replaced(state, service)
+        .flatMap(
+            old ->
+                service
+                    .previousSpec()
+                    .filter(spec -> !service.withSpec(spec).isOutdated(old, state::node)));
+  }
+
+  private static Optional<Task> replaced(ClusterState state, Service service) {
+    if (!ComposeLabels.isMarked(service.labels()) || service.spec().mode().isJob()) {
+      return Optional.empty();
+    }
+    return state.tasksOfService(service.id()).values().stream()
+        .filter(task -> task.isLive() && task.state() == TaskState.RUNNING)
+        .filter(task -> service.isOutdated(task, state::node))
+        .findFirst();
+  }
+}

@@ -1,0 +1,39 @@
+package skep.core.revisions;
+
+import java.util.Optional;
+import java.util.function.Predicate;
+import skep.core.store.ClusterState;
+import skep.model.Feature;
+import skep.model.RevisionSource;
+import skep.model.Service;
+import skep.model.Service.UpdateStatus;
+import skep.model.StackOrigin;
+
+/// Tells what made the revisions of one pass.
+///
+/// @param isAskedBack whether a request of the pass rolled a service back; a job has no status that
+///   says so
+record RevisionSources(ClusterState before, ClusterState after, Predicate<Service> isAskedBack) {
+
+  /// For a service whose spec has changed in the pass.
+  Optional<RevisionSource> of(Service service) {
+    if (!after.managersWithout(Feature.STACK_ORIGINS).isEmpty()) {
+      return Optional.empty();
+    }
+    if (isAskedBack.test(service)
+        || service.updateStatus().filter(UpdateStatus::isRollback).isPresent()) {
+      return Optional.of(RevisionSource.NONE.withRollback(true));
+    }
+    // A deployment has a pass of its own, and writes the origin if it changes a service.
+    var earlier = before.object(StackOrigin.KIND, service.stack());
+    return after
+        .object(StackOrigin.KIND, service.stack())
+        .filter(origin -> !earlier.equals(Optional.of(origin)))
+        .flatMap(StackOrigin::source);
+  }
+
+  /// For a service without stored revisions: nothing has changed since its stack was deployed.
+  static Optional<RevisionSource> ofFirst(ClusterState state, Service service) {
+    return state.object(StackOrigin.KIND, service.stack()).flatMap(StackOrigin::source);
+  }
+}

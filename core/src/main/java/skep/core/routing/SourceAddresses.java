@@ -1,0 +1,133 @@
+package skep.core.routing;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import skep.core.store.ClusterState;
+import skep.model.ClientAddress;
+import skep.model.ClusterObject.Version;
+import skep.model.Feature;
+import skep.model.PortConfig;
+import skep.model.PortConfig.IngressOptions;
+import skep.model.RouteLabels;
+import skep.model.Service;
+import skep.model.ServiceSpec.EndpointSpec;
+import skep.model.Task;
+
+/// Decides the source address of connections from a node to its own tasks, and when a service of an
+/// earlier release leaves {@link ClientAddress#GATEWAY}. Pure.
+public final class SourceAddresses {
+  /// Not stored: a service label that the leader adds to a task on its way to the node.
+  private static final String MASKED_PORTS = "skep.masked-ports";
+
+  /// Earlier than the spec of any task.
+  private static final Version ALL_TASKS = new Version(1);
+
+  private SourceAddresses() {}
+
+  /// A new service, as it is to be stored.
+  public static Service created(ClusterState state, Service service) {
+    return since(state, service, ALL_TASKS);
+  }
+
+  /// A service after a change, as it is to be stored. Applications may trust the gateway as their
+  /// proxy, so only a change that replaces tasks or concerns ports switches it. Old tasks keep the
+  /// gateway, because they serve on if the update fails.
+  public static Service changed(ClusterState state, Service before, Service after) {
+    if (after.addressesSince().isPresent() || after.specVersion().equals(before.specVersion())) {
+      return after;
+    }
+    var live = state.tasksOfService(after.id()).values().stream().filter(Task::isLive).toList();
+    if (live.isEmpty() || live.stream().anyMatch(task -> after.isOutdated(task, state::node))) {
+      return since(state, after, after.specVersion());
+    }
+    return onBothFamilies(after).equals(onBothFamilies(before))
+        ? after
+        : since(state, after, ALL_TASKS);
+  }
+
+  /// The first `up` after an upgrade may narrow a port to one family, with unchanged files.
+  private static EndpointSpec onBothFamilies(Service service) {
+    var endpoint = service.taskEndpoint();
+    return new EndpointSpec(
+        endpoint.mode(),
+        endpoint.ports().stream()
+            .map(port -> port.hasWildcard() ? port.withHostIps(List.of()) : port)
+            .toList());
+  }
+
+  private static Service since(ClusterState state, Service service, Version version) {
+    return state.managersWithout(Feature.CLIENT_ADDRESSES).isEmpty()
+        ? service.withAddressesSince(Optional.of(version))
+        : service;
+  }
+
+  /// For connections through a published port. Only the node itself reaches a loopback port, and a
+  /// task that gets a PROXY header must know that the node sent it.
+  static ClientAddress ofPort(Service service, Task task, PortConfig port) {
+    if (port.isLoopback()) {
+      return ClientAddress.GATEWAY;
+    }
+    return port.ingress().flatMap(IngressOptions::proxyProtocol).isPresent()
+        ? ofRoute(service, task)
+        : ClientAddress.of(service, task);
+  }
+
+  /// For connections that carry HTTP requests, which clients share.
+  static ClientAddress ofRoute(Service service, Task task) {
+    var wanted = ClientAddress.of(service, task);
+    return wanted == ClientAddress.KEEP ? ClientAddress.NODE : wanted;
+  }
+
+  /// `task` with what its node needs for {@link #maskedPorts}.
+  ///
+  /// @param task with its service's labels
+  public static Task forNode(Service service, Task task) {
+    if (task.endpoint().ports().isEmpty()
+        || ClientAddress.of(service, task) == ClientAddress.GATEWAY) {
+      return task;
+    }
+    var targets =
+        task.endpoint().ports().stream()
+            .map(PortConfig::target)
+            .filter(target -> !isOnlyOnLoopback(service, target))
+            .distinct()
+            .toList();
+    var labels = new TreeMap<>(task.serviceLabels());
+    labels.put(MASKED_PORTS, String.join(",", targets));
+    return task.withServiceLabels(labels);
+  }
+
+  /// Whether {@link #forNode} may differ for tasks that their nodes have already.
+  public static boolean differ(Service before, Service after) {
+    return !before.addressesSince().equals(after.addressesSince())
+        || !ClientAddress.asked(before.spec()).equals(ClientAddress.asked(after.spec()))
+        || !before.spec().endpointSpec().equals(after.spec().endpointSpec())
+        || RouteLabels.areIn(before.labels()) != RouteLabels.areIn(after.labels());
+  }
+
+  /// The ports of a task on which no connection of its node may come from the gateway.
+  ///
+  /// @param task as its node got it
+  public static List<PortConfig> maskedPorts(Task task) {
+    var label = task.serviceLabels().get(MASKED_PORTS);
+    if (label == null) {
+      return List.of();
+    }
+    var targets = List.of(label.split(","));
+    return task.endpoint().ports().stream()
+        .filter(port -> targets.contains(port.target()))
+        .toList();
+  }
+
+  /// By the service's ports, because a port's addresses change without a new task.
+  private static boolean isOnlyOnLoopback(Service service, String target) {
+    var ports =
+        service.spec().endpointSpec().ports().stream()
+            .filter(port -> port.target().equals(target))
+            .toList();
+    return !ports.isEmpty()
+        && ports.stream().allMatch(PortConfig::isLoopback)
+        && !RouteLabels.areIn(service.labels());
+  }
+}

@@ -1,0 +1,118 @@
+package skep.core.scheduler;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import skep.core.store.NodeReservations;
+import skep.core.store.TaskSize;
+import skep.model.GenericResource;
+import skep.model.Node;
+import skep.model.Node.Availability;
+import skep.model.Node.NodeState;
+import skep.model.Task;
+
+/// A node with its tasks and reservations, including placements of the current pass. Mutable; used
+/// for one pass.
+final class NodeLoad {
+  private final Node node;
+  private final NodeReservations stored;
+  private final boolean isOpen;
+  private final long freeNanoCpusBefore;
+  private final long freeMemoryBytesBefore;
+  private final Set<String> placedPorts = new TreeSet<>();
+  private int placed;
+  private long placedBytes;
+  private long placedNanoCpus;
+  private long placedMemoryBytes;
+  private List<GenericResource> freeGeneric;
+  private int serviceTasks;
+
+  NodeLoad(Node node, NodeReservations stored) {
+    this.node = node;
+    this.stored = stored;
+    var all = node.description().resources();
+    isOpen =
+        node.status().state() == NodeState.READY
+            && node.spec().availability() == Availability.ACTIVE;
+    freeNanoCpusBefore = all.nanoCpus() - stored.reservedNanoCpus();
+    freeMemoryBytesBefore = all.memoryBytes() - stored.reservedMemoryBytes();
+    freeGeneric =
+        GenericResource.without(
+            all.generic(), stored.generic().values().stream().flatMap(List::stream).toList());
+  }
+
+  Node node() {
+    return node;
+  }
+
+  /// Whether the node is ready and active.
+  boolean isOpen() {
+    return isOpen;
+  }
+
+  /// Number of live tasks of all services.
+  int tasks() {
+    return stored.tasks() + placed;
+  }
+
+  /// Size of the live tasks of all services.
+  long taskBytes() {
+    return stored.taskBytes() + placedBytes;
+  }
+
+  /// Number of live tasks of the service being placed.
+  int serviceTasks() {
+    return serviceTasks;
+  }
+
+  void resetServiceTasks() {
+    serviceTasks = 0;
+  }
+
+  void addServiceTask() {
+    serviceTasks++;
+  }
+
+  long freeNanoCpus() {
+    return freeNanoCpusBefore - placedNanoCpus;
+  }
+
+  long freeMemoryBytes() {
+    return freeMemoryBytesBefore - placedMemoryBytes;
+  }
+
+  List<GenericResource> freeGeneric() {
+    return freeGeneric;
+  }
+
+  boolean isPortUsed(String hostPort) {
+    return stored.hostPorts().containsKey(hostPort) || placedPorts.contains(hostPort);
+  }
+
+  /// Places `task` on this node.
+  ///
+  /// @return the task with its share of the node's generic resources
+  Task place(Task task) {
+    placed++;
+    placedBytes += TaskSize.bytes(task.spec());
+    serviceTasks++;
+    var reserved = task.spec().resources().reservations();
+    placedNanoCpus += reserved.nanoCpus();
+    placedMemoryBytes += reserved.memoryBytes();
+    for (var port : task.endpoint().ports()) {
+      if (port.isHostMode() && port.publishedPort() != 0) {
+        placedPorts.add(NodeReservations.hostPort(port));
+      }
+    }
+    if (reserved.generic().isEmpty()) {
+      return task;
+    }
+    var taken = GenericResource.take(freeGeneric, reserved.generic()).orElse(List.of());
+    take(taken);
+    return task.withGenericResources(taken);
+  }
+
+  void take(List<GenericResource> taken) {
+    freeGeneric = GenericResource.without(freeGeneric, taken);
+  }
+}

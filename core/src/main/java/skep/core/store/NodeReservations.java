@@ -1,0 +1,79 @@
+package skep.core.store;
+
+import java.util.List;
+import org.pcollections.PSortedMap;
+import org.pcollections.TreePMap;
+import skep.model.GenericResource;
+import skep.model.PortConfig;
+import skep.model.Task;
+
+/// Resources used by the live tasks on one node. Updated with each task, so the scheduler never has
+/// to count.
+///
+/// @param tasks live tasks on the node
+/// @param taskBytes their {@link TaskSize}
+/// @param byService number of live tasks of each service
+/// @param reservedNanoCpus sum of reservations
+/// @param reservedMemoryBytes sum of reservations
+/// @param generic other resources, by the id of the task that has them
+/// @param hostPorts number of tasks with each host-mode port, as `port/protocol`; a successor that
+///   is being prepared has the port of the task that it replaces
+public record NodeReservations(
+    int tasks,
+    long taskBytes,
+    PSortedMap<String, Integer> byService,
+    long reservedNanoCpus,
+    long reservedMemoryBytes,
+    PSortedMap<String, List<GenericResource>> generic,
+    PSortedMap<String, Integer> hostPorts) {
+
+  public static final NodeReservations NONE =
+      new NodeReservations(0, 0, TreePMap.empty(), 0, 0, TreePMap.empty(), TreePMap.empty());
+
+  public int tasksOf(String serviceId) {
+    return byService.getOrDefault(serviceId, 0);
+  }
+
+  /// With one more live task.
+  public NodeReservations plus(Task task) {
+    return changed(task, 1);
+  }
+
+  /// With one live task less.
+  public NodeReservations minus(Task task) {
+    return changed(task, -1);
+  }
+
+  private NodeReservations changed(Task task, int sign) {
+    var reserved = task.spec().resources().reservations();
+    int ofService = tasksOf(task.serviceId()) + sign;
+    var ports = hostPorts;
+    for (var port : task.endpoint().ports()) {
+      if (port.isHostMode() && port.publishedPort() != 0) {
+        int users = ports.getOrDefault(hostPort(port), 0) + sign;
+        ports = users == 0 ? ports.minus(hostPort(port)) : ports.plus(hostPort(port), users);
+      }
+    }
+    var resources = generic;
+    if (!task.genericResources().isEmpty()) {
+      resources =
+          sign > 0
+              ? resources.plus(task.id(), task.genericResources())
+              : resources.minus(task.id());
+    }
+    return new NodeReservations(
+        tasks + sign,
+        taskBytes + sign * TaskSize.bytes(task.spec()),
+        ofService == 0
+            ? byService.minus(task.serviceId())
+            : byService.plus(task.serviceId(), ofService),
+        reservedNanoCpus + sign * reserved.nanoCpus(),
+        reservedMemoryBytes + sign * reserved.memoryBytes(),
+        resources,
+        ports);
+  }
+
+  public static String hostPort(PortConfig port) {
+    return port.publishedPort() + "/" + port.protocol();
+  }
+}

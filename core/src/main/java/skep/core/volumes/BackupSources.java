@@ -1,0 +1,187 @@
+package skep.core.volumes;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import skep.model.Feature;
+import skep.model.Node;
+import skep.model.Service;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.model.Volume.Home;
+import skep.model.Volume.HomeState;
+import skep.model.Volume.Marker;
+import skep.model.Volume.Storage;
+import skep.model.VolumeBackup;
+import skep.model.VolumeBackup.BackupSource;
+
+/// Finds the node, the volumes and the task of a backup. It never chooses a copy that is not known
+/// to be the current data.
+public record BackupSources(VolumeFacts facts) {
+
+  /// Why a backup or restore cannot begin; the message has the cause and the fix.
+  public static final class BackupObstacle extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    public BackupObstacle(String message) {
+      super(message, null, false, false);
+    }
+  }
+
+  /// @param service whose data is meant; empty: the only data
+  /// @param isDump whether a running task is needed
+  public BackupSource find(String name, String service, boolean isDump) throws BackupObstacle {
+    if (name.equals(VolumeBackup.OF_SWARM)) {
+      return manager();
+    }
+    var users =
+        facts.usersIncludingStopped(name).stream()
+            .filter(user -> service.isEmpty() || user.name().equals(service))
+            .toList();
+    if (!service.isEmpty() && users.isEmpty()) {
+      throw new BackupObstacle("service %s does not mount volume %s".formatted(service, name));
+    }
+    var node = node(name, service);
+    var volumes = isDump ? List.of(name) : group(name, node, users);
+    var markers = new TreeMap<String, Marker>();
+    for (var volume : volumes) {
+      facts
+          .volume(volume)
+          .flatMap(stored -> stored.homeOn(node.id()))
+          .filter(home -> home.state() == HomeState.MARKED)
+          .ifPresent(home -> markers.put(volume, home.marker()));
+    }
+    var taskId = isDump ? task(name, node, users).id() : "";
+    return new BackupSource(node.id(), node.name(), volumes, markers, taskId);
+  }
+
+  /// The same one while it is ready, because a directory repository is on its disk.
+  private BackupSource manager() throws BackupObstacle {
+    var node =
+        facts.state().nodes().values().stream()
+            .filter(each -> each.managerStatus().isPresent() && VolumeFacts.isReady(each))
+            .filter(each -> each.description().level() >= Feature.STATE_BACKUPS.level())
+            .min(Comparator.comparing(Node::name))
+            .orElseThrow(() -> new BackupObstacle("no manager is ready"));
+    return new BackupSource(
+        node.id(), node.name(), List.of(VolumeBackup.OF_SWARM), new TreeMap<>(), "");
+  }
+
+  private Node node(String name, String service) throws BackupObstacle {
+    if (facts.storage(name) == Storage.SHARED) {
+      throw new BackupObstacle(
+          "volume %s is on shared storage; back it up on its server".formatted(name));
+    }
+    var homes =
+        facts.homes(name).stream()
+            .filter(home -> service.isEmpty() || home.services().contains(service))
+            .toList();
+    if (homes.size() > 1) {
+      throw new BackupObstacle(
+          "volume %s has several homes; name the service whose data is meant".formatted(name));
+    }
+    if (homes.size() == 1) {
+      return current(name, homes.getFirst());
+    }
+    var copies = facts.copies(name).keySet();
+    if (copies.size() != 1) {
+      throw new BackupObstacle(
+          copies.isEmpty()
+              ? "volume %s has no data yet".formatted(name)
+              : "volume %s has no home, and %d nodes have their own data under this name"
+                  .formatted(name, copies.size()));
+    }
+    var id = copies.iterator().next();
+    return able(id, facts.nodeName(id));
+  }
+
+  private Node current(String name, Home home) throws BackupObstacle {
+    var node = able(home.nodeId(), home.nodeName());
+    boolean exists = facts.copy(node.id(), name).isPresent();
+    if (!exists && home.state() == HomeState.NEW) {
+      throw new BackupObstacle("volume %s has no data yet".formatted(name));
+    }
+    if (!exists
+        || home.isInDoubt()
+        || (home.state() == HomeState.MARKED
+            && !facts.marker(node.id(), name).equals(Optional.of(home.marker())))) {
+      throw new BackupObstacle(
+          "%s may not have the current data; see `skep volume inspect --pretty %s`"
+              .formatted(node.name(), name));
+    }
+    return node;
+  }
+
+  /// The node, if it can run backups and restores now.
+  public Node able(String nodeId, String nodeName) throws BackupObstacle {
+    var node = facts.state().node(nodeId);
+    if (node.filter(VolumeFacts::isReady).isEmpty()) {
+      var state = node.map(known -> known.status().state().wire()).orElse("removed");
+      throw new BackupObstacle("node %s is %s".formatted(nodeName, state));
+    }
+    if (node.get().description().level() < Feature.VOLUME_BACKUPS.level()) {
+      throw new BackupObstacle("node %s needs a newer version of skep".formatted(nodeName));
+    }
+    return node.get();
+  }
+
+  /// The volume, and the local volumes that its writers also write.
+  private List<String> group(String name, Node node, List<Service> users) {
+    var names = new TreeSet<>(List.of(name));
+    for (var service : users) {
+      for (int slot : slots(name, service)) {
+        var written =
+            facts.mounts(service, slot).stream()
+                .filter(user -> user.use().isWritable() && facts.storage(user) == Storage.LOCAL)
+                .filter(user -> user.volume().equals(name) || !ProjectPlans.isExcluded(user))
+                .map(VolumeUser::volume)
+                .filter(volume -> facts.copy(node.id(), volume).isPresent())
+                .filter(volume -> isHomeOrFree(volume, service, node))
+                .toList();
+        if (written.contains(name)) {
+          names.addAll(written);
+        }
+      }
+    }
+    return List.copyOf(names);
+  }
+
+  private boolean isHomeOrFree(String volume, Service service, Node node) {
+    return facts
+        .volume(volume)
+        .flatMap(stored -> stored.homeOf(service.name()))
+        .map(home -> home.nodeId().equals(node.id()))
+        .orElse(true);
+  }
+
+  /// A stopped service has no slots, but would have those that the name contains.
+  private static TreeSet<Integer> slots(String name, Service service) {
+    var slots = new TreeSet<>(List.of(1));
+    if (service.spec().mode().isReplicated()) {
+      slots.addAll(VolumeFacts.numbersIn(name));
+    }
+    return slots;
+  }
+
+  private Task task(String name, Node node, List<Service> users) throws BackupObstacle {
+    var ids = users.stream().map(Service::id).toList();
+    var tasks =
+        facts
+            .tasksOn(node.id(), name)
+            .filter(task -> task.isLive() && task.state() == TaskState.RUNNING)
+            .filter(task -> ids.contains(task.serviceId()))
+            .toList();
+    var services = tasks.stream().map(Task::serviceName).distinct().sorted().toList();
+    if (services.size() != 1) {
+      throw new BackupObstacle(
+          services.isEmpty()
+              ? "no task that mounts volume %s is running, so the command cannot run"
+                  .formatted(name)
+              : "%s mount volume %s; name the service that is to run the command"
+                  .formatted(String.join(", ", services), name));
+    }
+    return tasks.getFirst();
+  }
+}

@@ -1,0 +1,86 @@
+package skep.core.volumes;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import skep.core.images.RegistryLogins;
+import skep.core.store.ClusterState;
+import skep.model.ContainerOption;
+import skep.model.ContainerSpec;
+import skep.model.CopyJob;
+import skep.model.CopyJob.CopyAction;
+import skep.model.CopyJob.JobImage;
+import skep.model.CopyLocation;
+import skep.model.Feature;
+import skep.model.PushedImage;
+import skep.model.Standby;
+import skep.model.Task.TaskState;
+import skep.model.Volume.Marker;
+import skep.model.VolumeMove;
+
+/// The images that the node of a copy gets in advance, so that no stopped service waits for a pull.
+public final class CopyImages {
+  private CopyImages() {}
+
+  /// Whether a move begins with round 0, in which its target pulls.
+  public static boolean comeFirst(ClusterState state, VolumeMove move) {
+    return canPull(state, move.target()) && !images(state, move.volumes(), false).isEmpty();
+  }
+
+  /// Whether a node may fetch this pushed image for a copy.
+  public static boolean isNeededOn(ClusterState state, String nodeId, String imageId) {
+    return CopyJobs.of(state, nodeId).stream()
+        .flatMap(job -> job.images().stream())
+        .anyMatch(image -> PushedImage.idIn(image.name()).equals(Optional.of(imageId)));
+  }
+
+  static Optional<CopyJob> job(ClusterState state, VolumeMove move) {
+    return Optional.of(move.target())
+        .filter(target -> canPull(state, target))
+        .map(target -> job(move.id(), target, images(state, move.volumes(), false)));
+  }
+
+  /// Runs beside each round, and its outcome changes nothing: the data matters more.
+  static Optional<CopyJob> job(ClusterState state, Standby standby) {
+    return standby
+        .target()
+        .filter(target -> !standby.roundId().isEmpty() && canPull(state, target))
+        .map(target -> job(standby.roundId(), target, images(state, standby.volumes(), true)))
+        .filter(job -> !job.images().isEmpty());
+  }
+
+  private static CopyJob job(String owner, CopyLocation target, List<JobImage> images) {
+    return new CopyJob(
+        owner + "-images", CopyAction.PULL, target, new TreeMap<>(), "", Duration.ZERO, images);
+  }
+
+  private static boolean canPull(ClusterState state, CopyLocation target) {
+    return state
+        .node(target.nodeId())
+        .filter(node -> node.description().level() >= Feature.COPY_IMAGES.level())
+        .isPresent();
+  }
+
+  /// Only those of running tasks, so that a broken service does not hold its data back.
+  ///
+  /// @param isRepeated whether an image that the node has will do, without a request to a registry
+  private static List<JobImage> images(
+      ClusterState state, SortedMap<String, Marker> volumes, boolean isRepeated) {
+    var facts = new CopyFacts(state);
+    return facts.tasks(facts.homes(volumes)).stream()
+        .filter(task -> task.isLive() && task.state() == TaskState.RUNNING)
+        .map(task -> RegistryLogins.forNode(state, task).spec().containerSpec())
+        .map(container -> forPull(container, isRepeated))
+        .distinct()
+        .toList();
+  }
+
+  private static JobImage forPull(ContainerSpec container, boolean isRepeated) {
+    var own = container.options().get(ContainerOption.PULL_POLICY).text();
+    var policy = isRepeated && !own.equals("never") ? "missing" : own;
+    var login = container.pullOptions().map(options -> options.registryAuth()).orElse("");
+    return new JobImage(container.image(), login, policy);
+  }
+}

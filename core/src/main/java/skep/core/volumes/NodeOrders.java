@@ -1,0 +1,78 @@
+package skep.core.volumes;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import skep.core.store.ClusterState;
+import skep.model.ContainerSpec.Mount;
+import skep.model.Task;
+import skep.model.Volume;
+import skep.model.Volume.VolumeSpec;
+import skep.model.VolumeClaim;
+import skep.spec.DataMounts;
+import skep.text.Value;
+
+/// The orders about volumes that are sent to nodes.
+public final class NodeOrders {
+  private NodeOrders() {}
+
+  /// The volumes whose home is this node.
+  public static List<VolumeClaim> claims(ClusterState state, String nodeId) {
+    return state.all(Volume.KIND).values().stream()
+        .flatMap(
+            volume ->
+                volume.homeOn(nodeId).stream()
+                    .map(home -> new VolumeClaim(volume.name(), home.marker(), home.state())))
+        .toList();
+  }
+
+  /// The task with the settings of `skep volume create` in its mounts, so that any Engine creates
+  /// the volume with them. A mount's own settings win.
+  public static Task withVolumeSettings(ClusterState state, Task task) {
+    if (!DataMounts.hasVolumes(task.spec())) {
+      return task;
+    }
+    var container = task.spec().containerSpec();
+    var mounts = new ArrayList<Mount>();
+    for (var mount : container.mounts()) {
+      mounts.add(
+          Optional.of(mount)
+              .filter(DataMounts::isNamedVolume)
+              .map(named -> DataMounts.use(named, task, state.service(task.serviceId())).name())
+              .flatMap(name -> state.object(Volume.KIND, name))
+              .map(volume -> withSettings(mount, volume.spec()))
+              .orElse(mount));
+    }
+    return task.withSpec(task.spec().withContainerSpec(container.withMounts(mounts)));
+  }
+
+  private static Mount withSettings(Mount mount, VolumeSpec spec) {
+    var own = DataMounts.spec(mount);
+    var labels = new TreeMap<>(spec.labels());
+    labels.putAll(own.labels());
+    var options = mount.volumeOptions().with("Labels", object(labels));
+    if (spec.hasDriverConfig() && !own.hasDriverConfig()) {
+      options =
+          options
+              .with("DriverConfig.Name", spec.driver().isEmpty() ? "local" : spec.driver())
+              .with("DriverConfig.Options", object(spec.options()));
+    }
+    return new Mount(
+        mount.type(),
+        mount.source(),
+        mount.target(),
+        mount.readOnly(),
+        options,
+        mount.bindOptions(),
+        mount.tmpfsOptions(),
+        mount.imageOptions());
+  }
+
+  private static Value object(Map<String, String> texts) {
+    var fields = new TreeMap<String, Value>();
+    texts.forEach((key, text) -> fields.put(key, Value.of(text)));
+    return new Value.Fields(fields);
+  }
+}

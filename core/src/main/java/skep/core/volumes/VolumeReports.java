@@ -1,0 +1,105 @@
+package skep.core.volumes;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import skep.core.store.ClusterState;
+import skep.core.store.Draft;
+import skep.model.ClusterObject.Version;
+import skep.model.Feature;
+import skep.model.Limits;
+import skep.model.NodeVolumes;
+import skep.model.NodeVolumes.VolumeCopy;
+import skep.model.Task.TaskState;
+import skep.model.Volume;
+import skep.spec.DataMounts;
+
+/// When the nodes' lists of volumes are written to the log.
+public final class VolumeReports {
+  private VolumeReports() {}
+
+  /// Whether a node's list has to be written. A swarm without any volume writes none, so that its
+  /// log stays readable for earlier versions.
+  public static boolean isNews(
+      ClusterState state,
+      String nodeId,
+      SortedMap<String, VolumeCopy> copies,
+      Optional<String> engineId) {
+    return state.node(nodeId).isPresent()
+        && state
+            .object(NodeVolumes.KIND, nodeId)
+            .map(
+                stored ->
+                    stored.isOutdated()
+                        || !stored.copies().equals(bounded(state, copies))
+                        || !stored.engineId().equals(storable(state, engineId)))
+            .orElseGet(
+                () -> (!copies.isEmpty() || areNeeded(state)) && new VolumeFacts(state).canStore());
+  }
+
+  /// A node's report as it is written.
+  public static NodeVolumes stored(
+      ClusterState state,
+      String nodeId,
+      SortedMap<String, VolumeCopy> copies,
+      Optional<String> engineId,
+      Instant now) {
+    var id = storable(state, engineId);
+    var deleted = DeletedVolumes.noted(new VolumeFacts(state), nodeId, copies.keySet(), id, now);
+    return new NodeVolumes(nodeId, Version.NONE, now, bounded(state, copies), false, id, deleted);
+  }
+
+  private static Optional<String> storable(ClusterState state, Optional<String> engineId) {
+    return state.managersWithout(Feature.DELETED_VOLUMES).isEmpty()
+        ? engineId.map(Limits::shortened)
+        : Optional.empty();
+  }
+
+  /// What is stored of a list. A long one would not fit into an entry of the log, and is reduced to
+  /// the volumes that the swarm uses.
+  public static SortedMap<String, VolumeCopy> bounded(
+      ClusterState state, SortedMap<String, VolumeCopy> copies) {
+    var stored = new TreeMap<>(copies);
+    if (!state.managersWithout(Feature.HOST_VOLUMES).isEmpty()) {
+      stored.replaceAll((_, copy) -> new VolumeCopy(copy.storage(), copy.marker()));
+    }
+    if (stored.size() > Limits.ENTRIES_MAX) {
+      var facts = new VolumeFacts(state);
+      stored
+          .keySet()
+          .removeIf(name -> facts.volume(name).isEmpty() && facts.usersOf(name).isEmpty());
+    }
+    return stored;
+  }
+
+  private static boolean areNeeded(ClusterState state) {
+    return state.level() >= Feature.VOLUMES.level()
+        || state.services().values().stream()
+            .anyMatch(service -> DataMounts.hasVolumes(service.spec().taskTemplate()));
+  }
+
+  /// After the log went back, any home may have moved since. Marks all lists as outdated and all
+  /// homes as in doubt, and withdraws the tasks that were about to start on them.
+  public static void distrust(Draft draft, Instant now) {
+    var state = draft.state();
+    var facts = new VolumeFacts(state);
+    if (!facts.canStore() || !areNeeded(state)) {
+      return;
+    }
+    CopyJobs.withdraw(draft, now);
+    for (var nodeId : state.nodes().keySet()) {
+      var copies =
+          state.object(NodeVolumes.KIND, nodeId).map(NodeVolumes::copies).orElseGet(TreeMap::new);
+      draft.put(new NodeVolumes(nodeId, Version.NONE, now, copies, true));
+      facts.heldOn(nodeId).stream()
+          .filter(task -> task.state() != TaskState.RUNNING)
+          .forEach(task -> draft.put(task.withDesiredState(TaskState.SHUTDOWN).withUpdatedAt(now)));
+    }
+    for (var volume : state.all(Volume.KIND).values()) {
+      var homes =
+          volume.homes().stream().map(home -> home.withIsInDoubt(true).withIsFixed(true)).toList();
+      draft.put(volume.withHomes(homes).withUpdatedAt(now));
+    }
+  }
+}

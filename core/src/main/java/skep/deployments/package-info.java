@@ -1,6 +1,0 @@
-/// Deployments of stacks: when one begins, how far its services are, and its verdict. Pure. Clients
-/// use the same judgement for changes of single services.
-@NullMarked
-package skep.deployments;
-
-import org.jspecify.annotations.NullMarked;

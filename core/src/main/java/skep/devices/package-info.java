@@ -1,5 +1,0 @@
-/// Which nodes have the devices that a service needs. Pure.
-@NullMarked
-package skep.devices;
-
-import org.jspecify.annotations.NullMarked;

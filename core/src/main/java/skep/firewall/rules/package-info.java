@@ -1,6 +1,0 @@
-/// The rules of a host's firewall (ufw, firewalld): what they allow, and the commands that make
-/// them allow what a node needs. Pure; `firewall.linux` reads the rules and runs the commands.
-@NullMarked
-package skep.firewall.rules;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The history of changes and failures: what is recorded, and what is kept. Pure.
-@NullMarked
-package skep.history;
-
-import org.jspecify.annotations.NullMarked;

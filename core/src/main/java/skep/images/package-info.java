@@ -1,5 +1,0 @@
-/// The leader's decisions about pushed images: which are needed, and on which nodes. Pure.
-@NullMarked
-package skep.images;
-
-import org.jspecify.annotations.NullMarked;

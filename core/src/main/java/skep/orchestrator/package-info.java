@@ -1,9 +1,0 @@
-/// The orchestrator: decides which tasks should exist. Handles slots, restarts, updates, tasks on
-/// dead and drained nodes, and the task history.
-///
-/// What belongs here: pure reconcilers, their inputs and plans, and the rules for changing a task.
-/// What does not: where a task runs (scheduler), and effects of any kind. Imports model and store.
-@NullMarked
-package skep.orchestrator;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/// What the failure or drain of nodes would cost, by running the real pass on a copy of the state.
-/// Pure; it runs in the operator's process.
-@NullMarked
-package skep.rehearse;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Which earlier specs of services are kept, and what a rollback returns to. Pure.
-@NullMarked
-package skep.revisions;
-
-import org.jspecify.annotations.NullMarked;

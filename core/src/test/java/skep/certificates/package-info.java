@@ -1,4 +1,0 @@
-@NullMarked
-package skep.certificates;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,398 @@
+package skep.core.canary;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import skep.client.StackDocument.StackChanges;
+import skep.core.overlay.table.OverlayRouter;
+import skep.core.reconcile.World;
+import skep.core.requests.ControlRequest;
+import skep.core.requests.ControlRequest.DeployTerms;
+import skep.core.routing.IngressRouter;
+import skep.core.store.Draft;
+import skep.core.store.StoredObjects;
+import skep.ingress.table.IngressTable.Backend;
+import skep.model.Canary;
+import skep.model.CanaryCounts;
+import skep.model.CanaryRule;
+import skep.model.ClusterObject;
+import skep.model.ComposeLabels;
+import skep.model.Deployment;
+import skep.model.Deployment.DeploymentVerdict;
+import skep.model.Deployment.RolloutPhase;
+import skep.model.Deployment.ServiceRollout;
+import skep.model.Feature;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.PortConfig;
+import skep.model.PortConfig.IngressAddress;
+import skep.model.Service;
+import skep.model.ServiceMode;
+import skep.model.ServiceSpec;
+import skep.model.ServiceSpec.DependencyCondition;
+import skep.model.ServiceSpec.EndpointSpec;
+import skep.model.ServiceSpec.UpdateConfig;
+import skep.model.Task;
+import skep.model.Task.PortStatus;
+import skep.model.Task.TaskState;
+import skep.model.TaskProbe;
+
+/// What a canary does to a deployment, to the tasks and to the tables.
+final class CanariesTest {
+  private static final CanaryCounts BAD = new CanaryCounts(12, 6, 100, 0);
+  private static final CanaryCounts GOOD = new CanaryCounts(100, 1, 900, 7);
+
+  private final World world = new World().nodes("n1", "n2");
+  private ServiceMode mode = ServiceMode.replicated(2);
+
+  @BeforeEach
+  void formSwarm() {
+    world.put(StoredObjects.cluster());
+  }
+
+  private ServiceSpec plain(String name, int version) {
+    var spec = World.spec(name, mode);
+    spec = spec.withTaskTemplate(spec.taskTemplate().withImage(name + ":" + version));
+    return label(label(spec, ClusterObject.STACK_LABEL, "shop"), ComposeLabels.MARK, "true");
+  }
+
+  private ServiceSpec web(int version) {
+    return label(plain("web", version), "skep.route.shop.test", "80/http");
+  }
+
+  private static ServiceSpec label(ServiceSpec spec, String key, String value) {
+    var labels = new TreeMap<>(spec.labels());
+    labels.put(key, value);
+    return spec.withLabels(labels);
+  }
+
+  private static ServiceSpec updated(ServiceSpec spec, String config) {
+    return spec.withUpdateConfig(Optional.of(ModelJson.read(UpdateConfig.class, config)));
+  }
+
+  /// @param flag the value of `--canary`; empty: none
+  private StackChanges up(String flag, ServiceSpec... specs) {
+    var rule = flag.isEmpty() ? Optional.<CanaryRule>empty() : Optional.of(CanaryRule.parse(flag));
+    var request =
+        new ControlRequest.DeployStack(
+            "shop",
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(specs),
+            false,
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            new DeployTerms(Optional.empty(), false, false, rule));
+    var changes = ModelJson.read(StackChanges.class, world.ask(request));
+    after(40);
+    return changes;
+  }
+
+  private StackChanges canary() {
+    up("", web(1));
+    return up("5m", web(2));
+  }
+
+  /// Each step also has a new leader.
+  private void after(int seconds) {
+    for (int i = 0; i < seconds; i += 10) {
+      world.run().pass(Duration.ofSeconds(10));
+      world.run().reconcileAll();
+    }
+  }
+
+  private void count(CanaryCounts counts) {
+    var draft = new Draft(world.state());
+    var service = service("web");
+    Canaries.record(draft, service.id(), service.specVersion(), counts, world.now());
+    world.commit(draft);
+    after(10);
+  }
+
+  private void update(UnaryOperator<ServiceSpec> change) {
+    var service = service("web");
+    world.ask(
+        new ControlRequest.UpdateService(
+            service.id(), service.version().index(), change.apply(service.spec())));
+    after(40);
+  }
+
+  private Service service(String name) {
+    return world.state().service(world.state().serviceIds().getOrDefault(name, "")).orElseThrow();
+  }
+
+  private List<Task> live(String name) {
+    return world.state().tasksOfService(service(name).id()).values().stream()
+        .filter(Task::isLive)
+        .toList();
+  }
+
+  private static String image(Task task) {
+    return task.spec().containerSpec().image();
+  }
+
+  private List<String> images(String name) {
+    return live(name).stream().map(CanariesTest::image).sorted().toList();
+  }
+
+  private List<String> imagesOf(List<String> taskIds) {
+    return taskIds.stream().map(id -> image(world.state().task(id).orElseThrow())).toList();
+  }
+
+  private List<String> behind(List<Backend> backends) {
+    return imagesOf(backends.stream().map(Backend::taskId).toList());
+  }
+
+  private void crash(String image) {
+    var task = live("web").stream().filter(it -> image(it).equals(image)).toList().getLast();
+    world.report(task.id(), TaskState.FAILED, "task: non-zero exit (1)");
+    after(40);
+  }
+
+  private Deployment of(StackChanges changes) {
+    return world.state().object(Deployment.KIND, changes.deployment().orElseThrow()).orElseThrow();
+  }
+
+  private ServiceRollout rollout(StackChanges changes) {
+    return of(changes).services().getLast();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 3})
+  void a_bad_version_is_taken_back_and_no_old_task_stops(int replicas) {
+    mode = replicas == 0 ? World.global() : ServiceMode.replicated(replicas);
+    up("", web(1));
+    var old = live("web");
+    var changes = up("5m", updated(web(2), "{\"Order\":\"start-first\",\"Parallelism\":0}"));
+    assertThat(changes.changes().getFirst().details())
+        .contains("canary with 10% of the requests for 5m0s");
+    assertThat(images("web")).hasSize(old.size() + 1).containsOnlyOnce("web:2");
+    assertThat(rollout(changes).phase()).isEqualTo(RolloutPhase.CANARY);
+    assertThat(of(changes).outcome()).isEqualTo("running (canary)");
+
+    count(BAD);
+
+    assertThat(live("web")).map(Task::id).isEqualTo(old.stream().map(Task::id).toList());
+    assertThat(of(changes).verdict()).isEqualTo(DeploymentVerdict.ROLLED_BACK);
+    assertThat(of(changes).reason())
+        .endsWith("the canary failed 6 of 12 requests, the old tasks 0 of 100");
+    assertThat(rollout(changes).canary().orElseThrow().counts()).isEqualTo(BAD);
+    assertThat(world.state().all(Canary.KIND)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"100, no worse than before", "3, nothing was learnt"})
+  void after_its_time_the_rollout_goes_on(long requests, String outcome) {
+    var changes = canary();
+    count(new CanaryCounts(requests, 1, 9 * requests, 0));
+    after(200);
+    assertThat(images("web")).containsExactly("web:1", "web:1", "web:2");
+
+    after(100);
+
+    assertThat(images("web")).containsExactly("web:2", "web:2");
+    assertThat(of(changes).verdict()).isEqualTo(DeploymentVerdict.SUCCEEDED);
+    assertThat(rollout(changes).canary().orElseThrow().text()).startsWith(outcome);
+    assertThat(world.state().all(Canary.KIND)).isEmpty();
+  }
+
+  @Test
+  void the_partial_counts_of_a_new_leader_do_not_replace_the_stored_ones() {
+    var changes = canary();
+    count(GOOD);
+    count(new CanaryCounts(1, 0, 9, 0));
+
+    assertThat(rollout(changes).canary().orElseThrow().counts()).isEqualTo(GOOD);
+  }
+
+  @Test
+  void it_gets_a_share_of_the_route_and_neither_ports_nor_the_name() {
+    world.network("back", "10.0.9.0/24", false);
+    UnaryOperator<ServiceSpec> reached =
+        spec ->
+            spec.withEndpointSpec(
+                    ModelJson.read(
+                        EndpointSpec.class,
+                        "{\"Ports\":[{\"TargetPort\":80,\"PublishedPort\":8080}]}"))
+                .withTaskTemplate(
+                    spec.taskTemplate()
+                        .withNetworks(World.in("back", "web", 1).taskTemplate().networks()));
+    up("", reached.apply(web(1)));
+    up("5m 20", reached.apply(web(2)));
+    var ports = new IngressAddress("172.17.0.2", List.of(PortConfig.of("tcp", 80, 1, "ingress")));
+    var status = Optional.of(new PortStatus(List.of(), Optional.of(ports)));
+    live("web").forEach(task -> world.put(task.withStatus(task.status().withPortStatus(status))));
+
+    var table = IngressRouter.table(world.state(), 1);
+    var route = table.httpRoutes().getFirst();
+    assertThat(behind(route.backends())).containsExactly("web:1", "web:1");
+    assertThat(behind(route.canary().orElseThrow().backends())).containsExactly("web:2");
+    assertThat(route.canary().orElseThrow().percent()).isEqualTo(20);
+    assertThat(behind(table.routes().getFirst().backends())).containsExactly("web:1", "web:1");
+    var named = OverlayRouter.places(world.state(), service("web").id()).firstEntry().getValue();
+    assertThat(imagesOf(named.backends().stream().map(task -> task.id()).toList()))
+        .containsExactly("web:1", "web:1");
+  }
+
+  @Test
+  void crashes_new_replicas_and_restarts_spread_no_untested_version() {
+    var changes = canary();
+    var other = live("web").stream().filter(task -> task.slot() == 2).findFirst().orElseThrow();
+    world.report(other.id(), TaskState.FAILED, "task: non-zero exit (1)");
+    after(20);
+    update(spec -> spec.withMode(ServiceMode.replicated(3)));
+    update(spec -> spec.withTaskTemplate(spec.taskTemplate().withForceUpdate(1)));
+    assertThat(images("web")).containsExactly("web:1", "web:1", "web:1", "web:2");
+
+    count(BAD);
+
+    assertThat(images("web")).containsOnly("web:1");
+    assertThat(of(changes).verdict()).isEqualTo(DeploymentVerdict.ROLLED_BACK);
+  }
+
+  @Test
+  void it_outlasts_its_deployment() {
+    up("", web(1), plain("db", 1));
+    var changes = up("5m", web(2), plain("db", 2));
+    assertThat(changes.warnings())
+        .containsExactly("db cannot have a canary: it has no route, so no requests are counted");
+    var next = up("", web(2), plain("db", 3));
+    var ended = of(changes);
+    assertThat(ended.verdict()).isEqualTo(DeploymentVerdict.REPLACED);
+    assertThat(rollout(next).phase()).isEqualTo(RolloutPhase.CANARY);
+
+    count(BAD);
+
+    assertThat(images("web")).containsExactly("web:1", "web:1");
+    assertThat(of(next).verdict()).isEqualTo(DeploymentVerdict.ROLLED_BACK);
+    assertThat(of(changes)).isEqualTo(ended);
+  }
+
+  @Test
+  void a_later_canary_takes_the_place_of_an_earlier_one() {
+    canary();
+    up("5m", web(3));
+    assertThat(images("web")).containsExactly("web:1", "web:1", "web:3");
+
+    count(BAD);
+
+    assertThat(images("web")).containsExactly("web:1", "web:1");
+    assertThat(service("web").spec().taskTemplate().containerSpec().image()).isEqualTo("web:1");
+  }
+
+  @Test
+  void a_later_version_without_one_takes_its_place_and_not_the_old_task() {
+    mode = ServiceMode.replicated(1);
+    canary();
+    var service = service("web");
+
+    world.ask(new ControlRequest.UpdateService(service.id(), service.version().index(), web(3)));
+
+    assertThat(images("web")).containsExactly("web:1", "web:3");
+  }
+
+  @Test
+  void dependents_wait_for_its_verdict() {
+    mode = ServiceMode.replicated(1);
+    var needs = new TreeMap<>(Map.of("web", DependencyCondition.SERVICE_HEALTHY));
+    up("", web(1), plain("bot", 1).withDependsOn(needs));
+    up("5m", web(2), plain("bot", 2).withDependsOn(needs));
+
+    count(BAD);
+
+    assertThat(images("bot")).containsExactly("bot:1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"pause, FAILED", "continue, FAILED", "rollback, ROLLED_BACK"})
+  void one_that_crashes_fails_the_update(String action, DeploymentVerdict verdict) {
+    up("", web(1));
+    var config = "{\"Order\":\"start-first\",\"FailureAction\":\"%s\"}".formatted(action);
+    var changes = up("5m", updated(web(2), config));
+
+    crash("web:2");
+
+    assertThat(images("web")).containsExactly("web:1", "web:1");
+    assertThat(of(changes).verdict()).isEqualTo(verdict);
+  }
+
+  @Test
+  void one_that_does_not_fit_beside_its_old_task_fails_the_update() {
+    world.remove(Node.KIND, "n2");
+    world.measured(new TaskProbe("", List.of(), 800 << 20, 100 << 20));
+    var changes = canary();
+
+    assertThat(images("web")).containsExactly("web:1", "web:1");
+    assertThat(of(changes).reason()).contains("the canary cannot run beside its old task: n1 has");
+  }
+
+  @Test
+  void without_old_tasks_it_has_nothing_to_compare_with() {
+    mode = ServiceMode.replicated(1);
+    assertThat(up("5m", web(1)).warnings())
+        .containsExactly(
+            "web gets no canary: no old task runs, so there is nothing to compare with");
+    var changes = up("5m", web(2));
+
+    crash("web:1");
+
+    assertThat(of(changes).verdict()).isEqualTo(DeploymentVerdict.SUCCEEDED);
+    assertThat(rollout(changes).canary().orElseThrow().text()).contains("nothing to compare with");
+  }
+
+  @Test
+  void the_label_asks_for_one_unless_the_flag_says_none() {
+    up("", web(1));
+    up("", label(web(2), CanaryRule.LABEL, "5m0s 10%"));
+    assertThat(images("web")).containsExactly("web:1", "web:1", "web:2");
+
+    up("0", label(web(3), CanaryRule.LABEL, "5m0s 10%"));
+    assertThat(images("web")).containsExactly("web:3", "web:3");
+  }
+
+  @Test
+  void a_service_that_is_not_to_run_gets_none() {
+    up("", web(1));
+    mode = ServiceMode.replicated(0);
+
+    var changes = up("5m", web(2));
+
+    assertThat(changes.changes().getFirst().details()).noneMatch(it -> it.contains("canary"));
+    assertThat(of(changes).verdict()).isEqualTo(DeploymentVerdict.SUCCEEDED);
+  }
+
+  @Test
+  void it_is_refused_with_the_reason() {
+    up("", web(1), plain("db", 1));
+    var stopFirst = updated(web(2), "{\"Order\":\"stop-first\"}");
+
+    assertThatThrownBy(() -> up("5m", stopFirst, plain("db", 2)))
+        .hasMessageContaining(
+            "web cannot have a canary: its old task stops first, because its file")
+        .hasMessageContaining("db cannot have a canary: it has no route");
+    assertThatThrownBy(() -> up("", web(2), label(plain("db", 1), CanaryRule.LABEL, "5m")))
+        .hasMessageContaining("db cannot have a canary");
+    assertThatThrownBy(() -> up("", label(web(2), CanaryRule.LABEL, "5m 90%")))
+        .hasMessageContaining("from 1 to 50");
+    assertThat(up("5m", web(1), plain("db", 1)).isSettled()).isTrue();
+
+    var node = World.node("n2");
+    world.put(node.withDescription(node.description().withLevel(Feature.CANARIES.level() - 1)));
+    assertThatThrownBy(() -> up("5m", web(2)))
+        .hasMessage("a canary needs a newer version of skep on n2");
+    assertThat(images("web")).containsExactly("web:1", "web:1");
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package skep.core.certificates;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package skep.core.notices;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package skep.core.overlay.plan;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,115 @@
+package skep.core.reconcile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import skep.core.volumes.UsedTrees;
+import skep.model.ClusterObject.Version;
+import skep.model.ContainerSpec.Mount;
+import skep.model.NodeVolumes;
+import skep.model.ProjectMount;
+import skep.model.ProjectMount.Content;
+import skep.model.ServiceMode;
+import skep.model.ServiceSpec;
+import skep.model.Task;
+import skep.model.Task.ContainerStatus;
+import skep.text.Value;
+
+/// What the leader makes of mounts of project files.
+final class ProjectMountsTest {
+  private final World world = new World().nodes("n1", "n2", "n3");
+
+  private static String tree(int digit) {
+    return "tree-" + String.valueOf(digit).repeat(40);
+  }
+
+  private static ServiceSpec mounting(ServiceSpec spec, Mount mount) {
+    var task = spec.taskTemplate();
+    return spec.withTaskTemplate(
+        task.withContainerSpec(task.containerSpec().withMounts(List.of(mount))));
+  }
+
+  private static Mount shipped(int tree) {
+    return Mount.ofFile(ProjectMount.TREES + tree(tree) + "/a.conf", "/a.conf");
+  }
+
+  private static Mount writable() {
+    var labels =
+        new ProjectMount("./src", "", Optional.of(new Content(1, tree(1), tree(2)))).labels();
+    var none = Value.nothing();
+    var options = Value.noFields().with("Labels", labels);
+    return new Mount("volume", "shop__dir--src", "/app", false, options, none, none, none);
+  }
+
+  private List<Task> tasks() {
+    return List.copyOf(world.state().tasksOfService("web").values());
+  }
+
+  private void createContainers() {
+    var container = Optional.of(new ContainerStatus("c", 1, 0));
+    tasks().forEach(t -> world.put(t.withStatus(t.status().withContainerStatus(container))));
+  }
+
+  @Test
+  void a_tree_is_kept_while_a_spec_or_an_unfinished_task_names_it() {
+    world.service(mounting(World.spec("web", ServiceMode.replicated(1)), shipped(1))).run();
+    world.update("web", spec -> mounting(spec, shipped(2)));
+    world.update("web", spec -> mounting(spec, shipped(3)));
+    assertThat(UsedTrees.of(world.state())).containsExactly(tree(1), tree(2), tree(3));
+
+    world.run();
+    assertThat(UsedTrees.of(world.state())).containsExactly(tree(2), tree(3));
+  }
+
+  @Test
+  void only_a_node_with_the_task_may_fetch_a_tree() {
+    world.service(mounting(World.spec("web", ServiceMode.replicated(1)), shipped(1))).run();
+
+    assertThat(List.of("n1", "n2", "n3"))
+        .filteredOn(node -> UsedTrees.isNeededOn(world.state(), node, tree(1)))
+        .containsExactly(tasks().getFirst().nodeId().orElseThrow());
+  }
+
+  @Test
+  void replicas_share_the_home_and_the_seed_goes_when_it_is_filled() {
+    world.service(mounting(World.spec("web", ServiceMode.replicated(3)), writable())).run();
+    assertThat(tasks())
+        .hasSize(3)
+        .extracting(Task::nodeId)
+        .containsOnly(tasks().getFirst().nodeId());
+    assertThat(UsedTrees.of(world.state())).containsExactly(tree(1), tree(2));
+
+    createContainers();
+    assertThat(UsedTrees.of(world.state())).containsExactly(tree(1));
+  }
+
+  @Test
+  void a_guarded_directory_gets_no_node_that_would_create_it() {
+    var labels = new TreeMap<>(new ProjectMount("/srv", "", Optional.empty()).labels().fields());
+    labels.put(ProjectMount.REQUIRED_LABEL, Value.of("/srv"));
+    var none = Value.nothing();
+    var options = Value.noFields().with("Labels", new Value.Fields(labels));
+    var mount = new Mount("volume", "host--srv", "/data", false, options, none, none, none);
+    for (var node : List.copyOf(world.state().nodes().values())) {
+      world.put(node.withDescription(node.description().withLevel(44)));
+      world.put(new NodeVolumes(node.id(), Version.NONE, world.now(), new TreeMap<>(), false));
+    }
+
+    world.service(mounting(World.spec("web", ServiceMode.replicated(1)), mount)).run();
+
+    assertThat(tasks().getFirst().nodeId()).isEmpty();
+    assertThat(tasks().getFirst().status().err())
+        .contains("`create_host_path: false` needs a newer");
+  }
+
+  @Test
+  void a_global_service_keeps_the_seed_for_nodes_that_join_later() {
+    world.service(mounting(World.spec("web", World.global()), writable())).run();
+    createContainers();
+
+    assertThat(UsedTrees.of(world.state())).containsExactly(tree(1), tree(2));
+  }
+}

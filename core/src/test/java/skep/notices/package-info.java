@@ -1,4 +1,0 @@
-@NullMarked
-package skep.notices;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package skep.overlay.plan;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// PEM text, which the proxy shares with the daemon. The CA itself is in the module `cluster`.
-@NullMarked
-package skep.pem;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,196 @@
+package skep.cluster.engine.scripted;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
+import skep.cluster.engine.TaskContainer;
+import skep.cluster.engine.TaskContainer.Health;
+import skep.cluster.engine.TaskContainer.Phase;
+import skep.cluster.engine.TaskMounts;
+import skep.model.ContainerSpec;
+import skep.model.NodeDescription;
+import skep.model.PortConfig;
+import skep.model.StoredFile.FileSpec;
+import skep.model.Task;
+
+/// A container whose behaviour a test decides. It runs its `command` when it starts, and whatever
+/// the test passes to [#run] later. Thread-safe.
+///
+/// | command | effect |
+/// |---|---|
+/// | `http PORT STATUS BODY` | responds to HTTP requests |
+/// | `smtp PORT` | sends a mail server's greeting |
+/// | `healthy` | its health check passes from now on |
+/// | `unhealthy` | its health check has failed too often |
+/// | `exit CODE` | exits |
+/// | `linger` | a stop does not end it: it works on until `exit` |
+/// | `idle`, or none | runs without listening |
+public final class ScriptedContainer {
+  private final Task task;
+  private final Map<String, FileSpec> files;
+  private final DirectoryVolumes volumes;
+  private final IntConsumer exit;
+  private final Runnable changed;
+
+  /// By the port inside the container.
+  private final Map<Integer, ScriptedPort> ports = new TreeMap<>();
+
+  private volatile Health health = Health.STARTING;
+  private volatile boolean isProbed;
+  private volatile Optional<Duration> stopGrace = Optional.empty();
+  private volatile CompletableFuture<Void> work = CompletableFuture.completedFuture(null);
+
+  /// @param files secrets and configs, by version id
+  /// @param exit ends the container in its engine
+  /// @param changed tells the engine's listeners
+  ScriptedContainer(
+      Task task,
+      Map<String, FileSpec> files,
+      DirectoryVolumes volumes,
+      IntConsumer exit,
+      Runnable changed) {
+    this.task = task;
+    this.files = files;
+    this.volumes = volumes;
+    this.exit = exit;
+    this.changed = changed;
+  }
+
+  public Task task() {
+    return task;
+  }
+
+  private ContainerSpec spec() {
+    return task.spec().containerSpec();
+  }
+
+  public Optional<String> variable(String name) {
+    return spec().env().stream()
+        .filter(entry -> entry.startsWith(name + "="))
+        .map(entry -> entry.substring(name.length() + 1))
+        .findFirst();
+  }
+
+  /// The content of `/run/secrets/NAME`.
+  public String secret(String name) {
+    return spec().secrets().stream()
+        .filter(reference -> reference.file().name().equals(name))
+        .map(reference -> files.get(reference.versionId()).data())
+        .map(data -> new String(Base64.getDecoder().decode(data), UTF_8))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /// Where this machine has a path that is inside one of the container's mounts.
+  public Path file(String path) {
+    var inside = Path.of(path);
+    var mount =
+        spec().mounts().stream()
+            .filter(each -> inside.startsWith(each.target()))
+            .findFirst()
+            .orElseThrow();
+    var source =
+        mount.type().equals("volume")
+            ? volumes
+                .directory(mount.source().replace("{{.Task.Slot}}", String.valueOf(task.slot())))
+                .orElseThrow()
+            : Path.of(mount.source());
+    return source.resolve(Path.of(mount.target()).relativize(inside));
+  }
+
+  public List<String> volumes() {
+    return List.copyOf(TaskMounts.of(task, NodeDescription.UNKNOWN).volumes().keySet());
+  }
+
+  /// Whether the agent has asked which ports it listens on.
+  public boolean isProbed() {
+    return isProbed;
+  }
+
+  public void run(String command) {
+    var words = command.split(" ", 4);
+    switch (words[0]) {
+      case "http" -> port(Integer.parseInt(words[1])).serveHttp(words[2], words[3]);
+      case "smtp" -> port(Integer.parseInt(words[1])).greet("220 hello\r\n");
+      case "healthy", "unhealthy" -> {
+        health = words[0].equals("healthy") ? Health.HEALTHY : Health.UNHEALTHY;
+        changed.run();
+      }
+      case "exit" -> {
+        closePorts();
+        exit.accept(Integer.parseInt(words[1]));
+        work.complete(null);
+      }
+      case "linger" -> work = new CompletableFuture<>();
+      case "idle", "" -> {}
+      default -> throw new IllegalArgumentException("unknown command: " + command);
+    }
+  }
+
+  public boolean isToldToStop() {
+    return stopGrace.isPresent();
+  }
+
+  /// The grace period of the last stop that the engine was asked for.
+  public Optional<Duration> stopGrace() {
+    return stopGrace;
+  }
+
+  public void forgetStop() {
+    stopGrace = Optional.empty();
+  }
+
+  /// @return completes when the container may end
+  CompletableFuture<Void> stop(Duration grace) {
+    stopGrace = Optional.of(grace);
+    closePorts();
+    return work;
+  }
+
+  void start() {
+    run(String.join(" ", spec().args()));
+  }
+
+  private synchronized ScriptedPort port(int number) {
+    return ports.computeIfAbsent(number, _ -> new ScriptedPort());
+  }
+
+  synchronized void closePorts() {
+    ports.values().forEach(ScriptedPort::close);
+  }
+
+  synchronized List<String> probePorts() {
+    isProbed = true;
+    return ports.entrySet().stream()
+        .filter(port -> port.getValue().isListening())
+        .map(port -> port.getKey() + "/tcp")
+        .toList();
+  }
+
+  /// The embedded engine's report, with this container's ports and health.
+  TaskContainer describe(TaskContainer embedded) {
+    var published =
+        embedded.ports().stream()
+            .map(
+                each ->
+                    PortConfig.of(
+                        each.protocol(),
+                        each.targetPort(),
+                        port(each.targetPort()).number(),
+                        each.publishMode()))
+            .toList();
+    var described = embedded.withPorts(published);
+    if (embedded.phase() != Phase.RUNNING || spec().healthcheck().isEmpty()) {
+      return described;
+    }
+    return described.withHealth(health);
+  }
+}

@@ -1,0 +1,233 @@
+package skep.cluster.engine.scripted;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import skep.cluster.engine.Engine;
+import skep.cluster.engine.Engine.EngineException;
+import skep.cluster.engine.Engine.EngineListener;
+import skep.cluster.engine.EngineData;
+import skep.cluster.engine.EngineImages;
+import skep.cluster.engine.EngineMounts;
+import skep.cluster.engine.EngineVolumes;
+import skep.cluster.engine.TaskContainer;
+import skep.cluster.engine.TaskContainer.Phase;
+import skep.cluster.engine.TaskNetworks;
+import skep.cluster.engine.TaskStreams;
+import skep.cluster.engine.embedded.EmbeddedEngine;
+import skep.cluster.overlay.Overlay;
+import skep.core.overlay.plan.BridgeNetwork;
+import skep.model.NodeDescription;
+import skep.model.StoredFile.FileSpec;
+import skep.model.Task;
+import skep.model.TaskProbe;
+
+/// The embedded engine with [ScriptedContainer]s and volumes that have files. It refuses any
+/// `runtime`. Like a Docker Engine, it outlives the node's daemon.
+public final class ScriptedEngine implements Engine {
+  private final EmbeddedEngine embedded;
+  private final DirectoryVolumes volumes;
+  private final List<EngineListener> listeners = new CopyOnWriteArrayList<>();
+
+  /// By task id. Removed ones stay, because a list that was taken earlier may still name them.
+  private final Map<String, ScriptedContainer> scripted = new ConcurrentHashMap<>();
+
+  private volatile Optional<String> fullDisk = Optional.empty();
+
+  public ScriptedEngine(String node, Path dataRoot) {
+    this.embedded = new EmbeddedEngine(node, "test");
+    this.volumes = new DirectoryVolumes(node, dataRoot, this::isMounted);
+  }
+
+  public List<ScriptedContainer> running() {
+    return embedded.containers().join().stream()
+        .filter(container -> container.phase() == Phase.RUNNING)
+        .map(container -> scripted.get(container.taskId()))
+        .toList();
+  }
+
+  private boolean isMounted(String volume) {
+    return running().stream().anyMatch(each -> each.volumes().contains(volume));
+  }
+
+  /// From now on, its host has the files of this machine.
+  public void shareFiles() {
+    volumes.shareFiles();
+  }
+
+  /// The action gets each image that is inspected, and may block as a busy Engine does.
+  public void beforeInspection(Consumer<String> action) {
+    volumes.beforeInspection(action);
+  }
+
+  public void fillDisk(boolean isFull) {
+    fullDisk = isFull ? Optional.of("/var/lib/docker") : Optional.empty();
+    // The agent then describes its node again, without waiting for its timer.
+    listeners.forEach(listener -> listener.reachable(false));
+    listeners.forEach(listener -> listener.reachable(true));
+  }
+
+  /// Ends a container as the kernel does at its memory limit.
+  public void killForMemory(ScriptedContainer container) {
+    listeners.forEach(listener -> listener.oomKilled(container.task().id()));
+    container.run("exit 137");
+  }
+
+  public Overlay overlay() {
+    return embedded.overlay();
+  }
+
+  /// Not `close`, which the daemon would call when it stops.
+  public void powerOff() {
+    embedded.close();
+    scripted.values().forEach(ScriptedContainer::closePorts);
+  }
+
+  @Override
+  public CompletableFuture<TaskContainer> create(Task task, TaskNetworks networks) {
+    return create(task, networks, new TreeMap<>());
+  }
+
+  @Override
+  public CompletableFuture<TaskContainer> create(
+      Task task, TaskNetworks networks, SortedMap<String, FileSpec> files) {
+    var runtime = task.spec().containerSpec().options().get("Runtime").text();
+    if (!runtime.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          EngineException.refused("unknown or invalid runtime name: " + runtime));
+    }
+    Runnable changed = () -> listeners.forEach(listener -> listener.changed(task.id()));
+    var container =
+        scripted.computeIfAbsent(
+            task.id(),
+            _ -> new ScriptedContainer(task, files, volumes, code -> exit(task, code), changed));
+    container.volumes().forEach(name -> volumes.create(name, new TreeMap<>()));
+    return embedded.create(task, networks).thenApply(this::described);
+  }
+
+  private void exit(Task task, int code) {
+    var container = embedded.containerOf(task.id()).join().orElseThrow();
+    embedded.end(container.containerId(), code).join();
+  }
+
+  private TaskContainer described(TaskContainer container) {
+    return scripted.get(container.taskId()).describe(container);
+  }
+
+  private Optional<ScriptedContainer> find(String containerId) {
+    return embedded.containers().join().stream()
+        .filter(container -> container.containerId().equals(containerId))
+        .map(container -> scripted.get(container.taskId()))
+        .findFirst();
+  }
+
+  @Override
+  public CompletableFuture<Void> start(String containerId) {
+    return embedded
+        .start(containerId)
+        .thenRun(() -> find(containerId).ifPresent(ScriptedContainer::start));
+  }
+
+  @Override
+  public CompletableFuture<Void> stop(String containerId, Duration grace) {
+    return find(containerId)
+        .map(container -> container.stop(grace))
+        .orElse(CompletableFuture.completedFuture(null))
+        .thenCompose(_ -> embedded.stop(containerId, grace));
+  }
+
+  @Override
+  public CompletableFuture<Void> rename(String containerId, Optional<String> name) {
+    return embedded.rename(containerId, name);
+  }
+
+  @Override
+  public CompletableFuture<Void> remove(String containerId) {
+    find(containerId).ifPresent(ScriptedContainer::closePorts);
+    return embedded.remove(containerId);
+  }
+
+  @Override
+  public CompletableFuture<List<TaskContainer>> containers() {
+    return embedded.containers().thenApply(all -> all.stream().map(this::described).toList());
+  }
+
+  @Override
+  public CompletableFuture<TaskContainer> inspect(String containerId) {
+    return embedded.inspect(containerId).thenApply(this::described);
+  }
+
+  @Override
+  public CompletableFuture<TaskProbe> probe(TaskContainer container) {
+    var ports = scripted.get(container.taskId()).probePorts();
+    return CompletableFuture.completedFuture(new TaskProbe("", ports, 8 << 20, 1 << 30));
+  }
+
+  @Override
+  public AutoCloseable watch(EngineListener listener) {
+    listeners.add(listener);
+    var watch = embedded.watch(listener);
+    return () -> {
+      listeners.remove(listener);
+      watch.close();
+    };
+  }
+
+  @Override
+  public EngineVolumes volumes() {
+    return volumes.volumes();
+  }
+
+  @Override
+  public Optional<EngineMounts> mounts() {
+    return Optional.of(volumes);
+  }
+
+  @Override
+  public Optional<EngineData> data() {
+    return Optional.of(volumes);
+  }
+
+  @Override
+  public CompletableFuture<NodeDescription> describe() {
+    return embedded.describe().thenApply(description -> description.withFullDisk(fullDisk));
+  }
+
+  @Override
+  public CompletableFuture<Void> pull(Task task, Consumer<String> progress) {
+    return embedded.pull(task, progress);
+  }
+
+  @Override
+  public CompletableFuture<List<BridgeNetwork>> networks() {
+    return embedded.networks();
+  }
+
+  @Override
+  public CompletableFuture<Void> createNetwork(BridgeNetwork network) {
+    return embedded.createNetwork(network);
+  }
+
+  @Override
+  public CompletableFuture<Void> removeNetwork(BridgeNetwork network) {
+    return embedded.removeNetwork(network);
+  }
+
+  @Override
+  public Optional<EngineImages> images() {
+    return embedded.images();
+  }
+
+  @Override
+  public TaskStreams streams() {
+    return embedded.streams();
+  }
+}

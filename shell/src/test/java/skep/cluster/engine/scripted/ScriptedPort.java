@@ -1,0 +1,97 @@
+package skep.cluster.engine.scripted;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Optional;
+import skep.base.Closeables;
+
+/// A loopback port that stands for a port of a container. It refuses connections until it is told
+/// to serve. Thread-safe.
+final class ScriptedPort {
+  private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+
+  /// Bound without listening, which keeps the number from being given to anybody else.
+  private final Socket reservation = new Socket();
+
+  private final int number;
+  private Optional<ServerSocket> server = Optional.empty();
+
+  ScriptedPort() {
+    try {
+      reservation.bind(new InetSocketAddress(LOOPBACK, 0));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    number = reservation.getLocalPort();
+  }
+
+  int number() {
+    return number;
+  }
+
+  synchronized boolean isListening() {
+    return server.isPresent();
+  }
+
+  void serveHttp(String status, String body) {
+    listen(
+        true,
+        "HTTP/1.1 %s \r\nContent-Length: %d\r\nConnection: close\r\n\r\n%s"
+            .formatted(status, body.length(), body));
+  }
+
+  void greet(String greeting) {
+    listen(false, greeting);
+  }
+
+  private synchronized void listen(boolean awaitsRequest, String response) {
+    try {
+      reservation.close();
+      var socket = new ServerSocket(number, 0, LOOPBACK);
+      server = Optional.of(socket);
+      Thread.startVirtualThread(() -> accept(socket, awaitsRequest, response));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void accept(ServerSocket socket, boolean awaitsRequest, String response) {
+    try {
+      while (true) {
+        var client = socket.accept();
+        Thread.startVirtualThread(() -> respond(client, awaitsRequest, response));
+      }
+    } catch (IOException _) {
+      // The container has ended.
+    }
+  }
+
+  /// Reads until the client closes, because unread input would reset the connection.
+  private static void respond(Socket client, boolean awaitsRequest, String response) {
+    try (client) {
+      var in = new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8));
+      if (awaitsRequest && in.readLine() == null) {
+        return;
+      }
+      client.getOutputStream().write(response.getBytes(UTF_8));
+      client.shutdownOutput();
+      var _ = in.skip(Long.MAX_VALUE);
+    } catch (IOException _) {
+      // The client has gone.
+    }
+  }
+
+  synchronized void close() {
+    Closeables.closeQuietly(reservation);
+    server.ifPresent(Closeables::closeQuietly);
+    server = Optional.empty();
+  }
+}

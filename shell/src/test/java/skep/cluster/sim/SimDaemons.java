@@ -1,0 +1,187 @@
+package skep.cluster.sim;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import skep.cluster.api.ApiRequest;
+import skep.cluster.api.ApiResponse;
+import skep.cluster.api.EventLog;
+import skep.cluster.api.FakeNode;
+import skep.cluster.api.ManagerAccess;
+import skep.cluster.api.server.Endpoints;
+import skep.cluster.api.server.SwarmApi;
+import skep.cluster.containers.MountCalls;
+import skep.cluster.manager.LeaderLoop.Preview;
+import skep.cluster.manager.StoreException;
+import skep.core.requests.ControlException;
+import skep.core.requests.ControlRequest;
+import skep.core.store.ClusterState;
+import skep.ingress.table.IngressFacts;
+import skep.model.Cluster.JoinTokens;
+import skep.model.HistoryEntry.Author;
+import skep.view.GroupView;
+
+/// The real API of each manager of a simulated swarm, without sockets. Reads and dry runs are
+/// answered at once; only writes take virtual time.
+final class SimDaemons {
+  private final SimScheduler world;
+  private final SimCluster cluster;
+  private final Map<String, Daemon> daemons = new TreeMap<>();
+  private Instant writingUntil = Instant.MIN;
+
+  SimDaemons(SimScheduler world, SimCluster cluster) {
+    this.world = world;
+    this.cluster = cluster;
+    cluster.onManagerStart(manager -> daemons.put(manager.host(), new Daemon(manager)));
+  }
+
+  /// The managers that accept requests. One that replays its log does not listen yet.
+  List<Daemon> listening() {
+    return daemons.values().stream()
+        .filter(daemon -> daemon.isAlive() && daemon.state().revision() > 0)
+        .toList();
+  }
+
+  /// The manager that answers a request to `entry`: the leader if it can be reached.
+  Daemon answering(Daemon entry) {
+    return cluster
+        .group()
+        .leader()
+        .filter(leader -> cluster.network().areConnected(entry.manager.host(), leader))
+        .map(daemons::get)
+        .filter(Daemon::isAlive)
+        .orElse(entry);
+  }
+
+  long revision() {
+    return cluster.committed().revision();
+  }
+
+  /// Writes take turns, so that each entry of the log belongs to at most one command.
+  boolean isWriting() {
+    return world.now().isBefore(writingUntil);
+  }
+
+  void writeFor(Duration atMost) {
+    writingUntil = world.now().plus(atMost);
+  }
+
+  final class Daemon implements ManagerAccess {
+    private final SimCluster.Manager manager;
+    private final EventLog events;
+    private final SwarmApi api;
+
+    private Daemon(SimCluster.Manager manager) {
+      this.manager = manager;
+      this.events = new EventLog(manager.store().state(), world::now);
+      manager.store().addListener(events);
+      var node = new FakeNode();
+      node.manager = Optional.of(this);
+      this.api = Endpoints.alone(node, world::now);
+    }
+
+    boolean isAlive() {
+      return manager.loop().isAlive();
+    }
+
+    CompletableFuture<ApiResponse> handle(ApiRequest request) {
+      return api.handle(request);
+    }
+
+    @Override
+    public ClusterState state() {
+      return manager.store().state();
+    }
+
+    @Override
+    public Instant asOf() {
+      return world.now();
+    }
+
+    @Override
+    public GroupView group() {
+      return manager.store().group().withSinceWrite(manager.leader().sinceWrite());
+    }
+
+    @Override
+    public CertificateValidity certificate() {
+      return new CertificateValidity(world.now(), world.now().plus(Duration.ofDays(90)));
+    }
+
+    @Override
+    public CompletableFuture<String> submit(
+        String requestId, ControlRequest request, Optional<Author> author) {
+      return manager.leader().submit(requestId, request, author);
+    }
+
+    @Override
+    public CompletableFuture<Preview> preview(ControlRequest request, Optional<Author> author) {
+      return manager.loop().inline(() -> manager.leader().preview(request, author, Runnable::run));
+    }
+
+    @Override
+    public CompletableFuture<ClusterState> readBarrier() {
+      return cluster.group().leader().equals(Optional.of(manager.host()))
+          ? CompletableFuture.completedFuture(cluster.committed())
+          : CompletableFuture.failedFuture(new StoreException.NotLeader(manager.host()));
+    }
+
+    @Override
+    public EventLog events() {
+      return events;
+    }
+
+    @Override
+    public CompletableFuture<IngressFacts> ingress() {
+      return manager.loop().inline(manager.dispatcher()::ingress);
+    }
+
+    @Override
+    public CompletableFuture<SortedMap<String, SortedMap<String, String>>> networkProblems() {
+      return manager.loop().inline(manager.dispatcher()::networkProblems);
+    }
+
+    /// Simulated nodes answer questions about mounts. They have no logs or files.
+    @Override
+    public NodeCalls nodeCalls() {
+      return (nodeId, request, _) ->
+          cluster.hosts().values().stream()
+              .filter(host -> SimCluster.nodeId(host.name).equals(nodeId) && host.isRunning())
+              .filter(host -> cluster.network().areConnected(host.name, manager.host()))
+              .findFirst()
+              .map(host -> CompletableFuture.completedFuture(answer(host, request)))
+              .orElseGet(
+                  () ->
+                      CompletableFuture.failedFuture(
+                          new ControlException(
+                              ControlException.Kind.PRECONDITION,
+                              "the node is not connected to the leader")));
+    }
+
+    private static ApiResponse answer(SimCluster.Host host, ApiRequest request) {
+      return request.path().equals(MountCalls.PATH)
+          ? new MountCalls(host.engine).respond(request.body())
+          : ApiResponse.error(404, "page not found");
+    }
+
+    @Override
+    public CompletableFuture<Void> transferLeadership(String raftId) {
+      throw new UnsupportedOperationException("no simulated command transfers leadership");
+    }
+
+    @Override
+    public Optional<String> mostAdvancedFollower() {
+      return Optional.empty();
+    }
+
+    @Override
+    public JoinTokens newJoinTokens() {
+      throw new UnsupportedOperationException("no simulated command rotates tokens");
+    }
+  }
+}

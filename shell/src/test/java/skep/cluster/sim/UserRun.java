@@ -1,0 +1,433 @@
+package skep.cluster.sim;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static skep.cluster.sim.SimProject.API;
+import static skep.cluster.sim.SimProject.DB;
+import static skep.cluster.sim.SimProject.MIGRATE;
+import static skep.cluster.sim.SimProject.WEB;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import skep.cluster.loop.EventLoop.Timer;
+import skep.cluster.sim.SimContainers.Container;
+import skep.cluster.sim.SimProject.Release;
+import skep.cluster.sim.UserCommand.Kind;
+import skep.cluster.sim.UserInvariants.Check;
+import skep.cluster.sim.UserScript.Situation;
+import skep.shell.Commands;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.CommandContext.NodeEntry;
+import skep.shell.kit.CommandTable;
+import skep.shell.kit.Console;
+import skep.shell.kit.Shell;
+import skep.shell.names.ProjectFinder;
+import skep.shell.names.ShortNames;
+import skep.text.ShellWords;
+
+/// One seed: two users run random commands on one project, while hosts and connections fail. Then
+/// everything heals, and a good release has to deploy.
+final class UserRun {
+  private static final CommandTable TABLE = Commands.table();
+  private static final int COMMANDS = 14;
+  private static final int UP_PERCENT = 44;
+  private static final String UP = "up --pull never --timeout 4m";
+  private static final String COMPOSE_UP = "compose up -d --pull never";
+
+  /// Longer than any command's timeout, and than the slowest stop.
+  private static final Duration COMMAND_LIMIT = Duration.ofMinutes(20);
+
+  private final SimScheduler world;
+  private final Random random;
+  private final SimCluster cluster;
+  private final SimDaemons daemons;
+  private final SimProject project;
+  private final UserScript script;
+  private final SimContainers containers;
+  private final UserInvariants invariants;
+  private final MaintenanceOracle maintenance;
+  private final User ann = new User("ann");
+  private final User bob = new User("bob");
+  private final Set<String> drained = new TreeSet<>();
+  private int issued;
+
+  /// @param directory for the releases
+  UserRun(long seed, Path directory, Set<Check> checks) {
+    world = new SimScheduler(seed);
+    // The first draws from neighbouring seeds are alike.
+    random = new Random(world.random("users").nextLong());
+    cluster = new SimCluster(world, 3 + random.nextInt(2));
+    daemons = new SimDaemons(world, cluster);
+    project = new SimProject(directory, new Random(random.nextLong()), seed % 2 == 0);
+    script = new UserScript(world);
+    containers = new SimContainers(world, project, script);
+    invariants = new UserInvariants(world, cluster, project, containers, script, checks);
+    maintenance = new MaintenanceOracle(world, cluster, invariants, script);
+    containers.runIn(cluster, invariants);
+  }
+
+  String script() {
+    return project.describe() + script.text();
+  }
+
+  Set<Situation> seen() {
+    return script.seen();
+  }
+
+  void run() {
+    world.afterEveryEvent(
+        () -> {
+          invariants.afterEvent();
+          ann.poll();
+          bob.poll();
+        });
+    checkRegularly();
+    try {
+      world.runUntil(
+          () ->
+              cluster.committed().nodes().values().stream()
+                  .noneMatch(node -> node.hostname().isEmpty()),
+          Duration.ofMinutes(1));
+      world.runFor(Duration.ofSeconds(5));
+      alone(new Typed(Kind.UP, project.goodRelease(), UP));
+      if (random.nextInt(3) == 0) {
+        world.schedule(upTo(60), this::harmSwarm);
+      }
+      if (random.nextBoolean()) {
+        world.schedule(upTo(60), this::cutOffUser);
+      }
+      ann.think();
+      bob.think();
+      awaitUsers();
+      heal();
+    } finally {
+      ann.cancel();
+      bob.cancel();
+    }
+  }
+
+  private void checkRegularly() {
+    invariants.checkWaitingStarts();
+    maintenance.checkRegularly();
+    world.schedule(Duration.ofSeconds(5), this::checkRegularly);
+  }
+
+  private void awaitUsers() {
+    while (!world.runUntil(() -> ann.isIdle && bob.isIdle, Duration.ofMinutes(1))) {
+      ann.checkProgress();
+      bob.checkProgress();
+    }
+  }
+
+  private int alone(Typed typed) {
+    ann.isIdle = false;
+    world.schedule(Duration.ZERO, () -> ann.start(typed, () -> ann.isIdle = true));
+    awaitUsers();
+    return ann.lastExit;
+  }
+
+  private void heal() {
+    world.runFor(Duration.ofSeconds(90));
+    for (var host : drained) {
+      alone(new Typed(Kind.NODE, project.releases().getLast(), "node activate " + host));
+    }
+    var release = project.goodRelease();
+    int exit = alone(new Typed(Kind.UP, release, UP + " --reset"));
+    if (exit != 0) {
+      invariants.fail(Check.PROGRESS, "the last up exits with %d", exit);
+    }
+    world.runFor(Duration.ofSeconds(15));
+    for (var service : List.of(DB, API, WEB)) {
+      var serving =
+          containers.of(service).filter(Container::isServing).map(it -> it.code.image()).toList();
+      if (!Set.copyOf(serving).equals(Set.of(release.image(service)))) {
+        invariants.fail(Check.PROGRESS, "after the last up, %s runs %s", service, serving);
+      }
+    }
+  }
+
+  /// @param release in whose directory it is typed
+  /// @param named the services in `line`; none for the whole project
+  private record Typed(Kind kind, Release release, String line, List<String> named) {
+    Typed(Kind kind, Release release, String line) {
+      this(kind, release, line, List.of());
+    }
+  }
+
+  private Typed nextCommand() {
+    if (random.nextInt(8) == 0) {
+      var name = oneOf(List.of("", " shop"));
+      var line = random.nextInt(3) == 0 ? "off" + name : "on" + name + " -m note" + issued;
+      return new Typed(Kind.MAINTENANCE, project.releases().getLast(), "maintenance " + line);
+    }
+    int draw = random.nextInt(100);
+    return draw < UP_PERCENT
+        ? nextUp()
+        : commandFor(draw, oneOf(List.of(DB, MIGRATE, API, API, WEB)));
+  }
+
+  /// @param draw from [#UP_PERCENT] to 99
+  private Typed commandFor(int draw, String service) {
+    var last = project.releases().getLast();
+    var named = List.of(service);
+    var fullName = SimProject.fullName(service);
+    if (draw < 52) {
+      return new Typed(Kind.ENV_SET, last, "env set --timeout 4m LEVEL=" + issued);
+    } else if (draw < 59) {
+      return new Typed(Kind.STACK_ROLLBACK, last, "stack rollback --timeout 4m shop");
+    } else if (draw < 63) {
+      return new Typed(
+          Kind.SERVICE_ROLLBACK, last, "service rollback --timeout 4m " + fullName, named);
+    } else if (draw < 73) {
+      // Several replicas of a database or a migration would be the user's mistake.
+      int most = service.equals(DB) || service.equals(MIGRATE) ? 1 : 3;
+      int replicas = random.nextInt(8) == 0 ? 0 : 1 + random.nextInt(most);
+      return new Typed(
+          Kind.SCALE, last, "scale --timeout 1m %s=%d".formatted(service, replicas), named);
+    } else if (draw < 79) {
+      return new Typed(Kind.RESTART, last, "restart --timeout 1m " + service, named);
+    } else if (draw < 94) {
+      var kind = oneOf(List.of(Kind.STOP, Kind.START, Kind.START, Kind.RESTART, Kind.DOWN));
+      var line = "compose " + kind.name().toLowerCase(Locale.ROOT);
+      return random.nextBoolean()
+          ? new Typed(kind, last, line)
+          : new Typed(kind, last, line + " " + service, named);
+    }
+    return new Typed(Kind.NODE, last, nextNodeCommand());
+  }
+
+  private Typed nextUp() {
+    if (project.hasRoute() && random.nextBoolean()) {
+      return new Typed(Kind.UP, project.webRelease(random.nextBoolean()), UP + " --canary 30s");
+    }
+    var release = random.nextInt(6) == 0 ? oneOf(project.releases()) : project.nextRelease();
+    var line = oneOf(List.of(UP, UP, UP, COMPOSE_UP, COMPOSE_UP + " --wait"));
+    if (random.nextInt(10) == 0 && line.equals(UP)) {
+      line += " --interrupt";
+    }
+    if (random.nextInt(5) > 0) {
+      return new Typed(Kind.UP, release, line);
+    }
+    var service = oneOf(List.of(API, WEB));
+    line += random.nextBoolean() ? " --no-deps " : " ";
+    return new Typed(Kind.UP, release, line + service, List.of(service));
+  }
+
+  /// The nodes are activated again in the end, whatever became of these commands.
+  private String nextNodeCommand() {
+    if (!drained.isEmpty() && random.nextBoolean()) {
+      return "node activate " + oneOf(List.copyOf(drained));
+    }
+    var host = oneOf(List.copyOf(cluster.hosts().keySet()));
+    drained.add(host);
+    script.saw(Situation.NODE_DRAINED);
+    return "node drain " + host;
+  }
+
+  /// One fault at a time, so that a majority of managers is left.
+  private void harmSwarm() {
+    if (issued > COMMANDS) {
+      return;
+    }
+    var leader = cluster.group().leader();
+    var hosts = List.copyOf(cluster.hosts().values());
+    var host =
+        leader
+            .filter(_ -> random.nextBoolean())
+            .map(cluster.hosts()::get)
+            .orElseGet(() -> oneOf(hosts));
+    var length = upTo(40);
+    int fault = random.nextInt(4);
+    if (fault == 0) {
+      script.add("# the leader steps down");
+      cluster.group().depose();
+    } else if (fault == 1) {
+      script.add("# %s is cut off for %d s".formatted(host.name, length.toSeconds()));
+      for (var other : hosts) {
+        if (!other.equals(host)) {
+          cluster.network().cut(host.name, other.name);
+          cluster.network().cut(other.name, host.name);
+        }
+      }
+      world.schedule(length, cluster.network()::healAll);
+    } else {
+      boolean isPowerCut = fault == 2;
+      script.add(
+          "# %s loses its %s for %d s"
+              .formatted(host.name, isPowerCut ? "power" : "daemon", length.toSeconds()));
+      if (leader.equals(Optional.of(host.name))) {
+        script.saw(Situation.LEADER_DIED);
+      }
+      host.die(isPowerCut);
+      world.schedule(length, host::start);
+    }
+    invariants.troubled(length);
+    world.schedule(length.plus(upTo(120)), this::harmSwarm);
+  }
+
+  private void cutOffUser() {
+    if (issued > COMMANDS) {
+      return;
+    }
+    var user = oneOf(List.of(ann, bob));
+    var length = upTo(20);
+    script.add("# %s is cut off for %d s".formatted(user.name, length.toSeconds()));
+    user.cutOffUntil = world.now().plus(length);
+    world.schedule(length.plusSeconds(20).plus(upTo(120)), this::cutOffUser);
+  }
+
+  private Duration upTo(int seconds) {
+    return Duration.ofMillis(random.nextInt(seconds * 1_000));
+  }
+
+  private <T> T oneOf(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  private final class User {
+    private final String name;
+    private final List<UserCommand> commands = new ArrayList<>();
+    private @Nullable SimThread thread;
+    private Optional<Timer> next = Optional.empty();
+    private Instant cutOffUntil = Instant.EPOCH;
+    private boolean isIdle = true;
+    private int lastExit;
+
+    User(String name) {
+      this.name = name;
+    }
+
+    void think() {
+      isIdle = issued > COMMANDS;
+      if (!isIdle) {
+        plan(upTo(oneOf(List.of(3, 30, 90))), this::choose);
+      }
+    }
+
+    private void plan(Duration delay, Supplier<Typed> choice) {
+      next.ifPresent(Timer::cancel);
+      next =
+          Optional.of(
+              world.schedule(
+                  delay,
+                  () -> {
+                    next = Optional.empty();
+                    start(choice.get(), this::think);
+                  }));
+    }
+
+    /// Chance alone would rarely try to repair a failed release, or start two `up`s at once.
+    private Typed choose() {
+      if (!commands.isEmpty()
+          && commands.getLast().kind == Kind.UP
+          && lastExit == 1
+          && random.nextBoolean()) {
+        return commandFor(random.nextInt(UP_PERCENT, 80), API);
+      }
+      var typed = nextCommand();
+      var other = equals(ann) ? bob : ann;
+      if (typed.kind() == Kind.UP && other.next.isPresent() && random.nextInt(4) == 0) {
+        other.plan(upTo(oneOf(List.of(1, 15))), UserRun.this::nextUp);
+      }
+      return typed;
+    }
+
+    void start(Typed typed, Runnable then) {
+      var command =
+          new UserCommand(
+              name + ++issued,
+              typed.kind(),
+              typed.release(),
+              typed.line(),
+              typed.named(),
+              world.now());
+      commands.add(command);
+      script.add(
+          "(cd r%d; skep %s) &  # %s"
+              .formatted(typed.release().number(), typed.line(), command.id));
+      invariants.began(command);
+      maintenance.began(command);
+      var output = new ByteArrayOutputStream();
+      thread =
+          new SimThread(
+              world,
+              () -> {
+                lastExit = execute(command, new PrintStream(output, true, UTF_8));
+                world.schedule(Duration.ZERO, () -> end(command, output.toString(UTF_8), then));
+              });
+      thread.start();
+    }
+
+    private int execute(UserCommand command, PrintStream out) {
+      var connection =
+          new SimConnection(
+              world,
+              daemons,
+              Optional.ofNullable(thread).orElseThrow(),
+              command,
+              () -> world.now().isBefore(cutOffUntil));
+      var environment = Map.of("PWD", command.release.directory().toString(), "HOME", "/nowhere");
+      var console = new Console(out, out, false, environment, Console.Keyboard.NOBODY);
+      var context =
+          new CommandContext(console, connection, connection, () -> {}, NO_NODE, () -> "1.2.3");
+      return new Shell(TABLE, context, ShortNames.resolver(ProjectFinder.LOCAL))
+          .run(ShellWords.split(command.line));
+    }
+
+    private void end(UserCommand command, String output, Runnable then) {
+      thread = null;
+      script.detail(output);
+      var error = output.lines().filter(line -> line.startsWith("error")).findFirst();
+      script.add(
+          "# %s exits with %d%s"
+              .formatted(command.id, lastExit, error.map(" "::concat).orElse("")));
+      invariants.ended(command, lastExit);
+      maintenance.ended(command, lastExit);
+      then.run();
+    }
+
+    void poll() {
+      if (thread != null) {
+        thread.poll();
+      }
+    }
+
+    void checkProgress() {
+      if (thread != null
+          && commands.getLast().startedAt.plus(COMMAND_LIMIT).isBefore(world.now())) {
+        throw new AssertionError(commands.getLast() + " hangs");
+      }
+    }
+
+    void cancel() {
+      if (thread != null) {
+        thread.cancel();
+      }
+    }
+  }
+
+  private static final NodeEntry NO_NODE =
+      new NodeEntry() {
+        @Override
+        public int daemon(List<String> arguments) {
+          throw new UnsupportedOperationException("no simulated command starts a daemon");
+        }
+
+        @Override
+        public int demo(List<String> arguments) {
+          throw new UnsupportedOperationException("no simulated command starts a demo");
+        }
+      };
+}

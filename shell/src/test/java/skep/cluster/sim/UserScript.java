@@ -1,0 +1,60 @@
+package skep.cluster.sim;
+
+import java.util.Locale;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/// What happened in a run of users, with virtual times in seconds. `-Dskep.verbose=true` adds the
+/// commands' output and what the containers did.
+final class UserScript {
+  private static final boolean IS_VERBOSE = Boolean.getBoolean("skep.verbose");
+
+  private final SimScheduler world;
+  private final StringBuilder text = new StringBuilder();
+  private final SortedSet<Situation> seen = new TreeSet<>();
+
+  /// What a set of seeds has to reach, so that the invariants are put to the test.
+  enum Situation {
+    UP_SUCCEEDED,
+    UP_FAILED,
+    UP_DURING_MAINTENANCE,
+    REFUSED,
+    REPLACED_WHILE_WAITING,
+    UP_OVERTAKEN_BEFORE_ITS_WRITE,
+    DEPLOYED_DURING_MIGRATION,
+    AUTOMATIC_ROLLBACK,
+    DEPENDENCY_OF_FAILED_RELEASE_CHANGED,
+    STARTED_BESIDE_STOPPING_TASK,
+    CANARY_PASSED,
+    CANARY_TAKEN_BACK,
+    CUT_OFF_WHILE_WAITING,
+    LEADER_DIED,
+    NODE_DRAINED
+  }
+
+  UserScript(SimScheduler world) {
+    this.world = world;
+  }
+
+  void add(String line) {
+    text.append(String.format(Locale.ROOT, "%8.3f  %s\n", world.nanoTime() / 1e9, line));
+  }
+
+  void detail(String lines) {
+    if (IS_VERBOSE) {
+      lines.lines().forEach(line -> add("#     " + line));
+    }
+  }
+
+  void saw(Situation situation) {
+    seen.add(situation);
+  }
+
+  SortedSet<Situation> seen() {
+    return seen;
+  }
+
+  String text() {
+    return text.toString();
+  }
+}
