@@ -65,7 +65,13 @@ known_host() {
 address_of() { echo "$net.$((10 + ${1#h}))"; }
 hostname_of() { printf 'docker-node%02d\n' "${1#h}"; }
 is_up() { is_running "$dir/$1/pid" "$dir/$1"; }
-init_pid() { pgrep -P "$(<"$dir/$1/pid")"; }
+
+# Every command in a host needs it, so it starts no program. The parent proves that the id is not reused.
+init_pid() { # HOST
+  local init parent stat
+  { read -r init <"$dir/$1/init" && read -r parent <"$dir/$1/pid" && read -r stat <"/proc/$init/stat"; } 2>/dev/null &&
+    [[ ${stat##*) } == ?" $parent "* ]] && echo "$init"
+}
 
 in_switch() {
   is_running "$dir/switch.pid" "SKEP_LAB=$dir" || return
@@ -184,15 +190,16 @@ engine_configuration() { # HOST
   # The cgroup parent keeps a host's containers apart from those of its neighbours. With --cgroup2
   # its namespace does that, and the Engine chooses the systemd driver.
   has_option "$1" cgroup2 || more+=", \"cgroup-parent\": \"/$name/$1/docker\""
-  ! has_option "$1" new-engine || more+=', "features": {"containerd-snapshotter": true}'
+  ! has_option "$1" containerd-store || more+=', "features": {"containerd-snapshotter": true}'
   echo "{\"insecure-registries\": [\"$net.0/24\"]$more}"
 }
 
 link_engine() { # HOST
   local suites suite programs
-  read -ra suites <<<"${SKEP_LAB_ENGINES:--}"
+  read -ra suites <<<"${SKEP_LAB_ENGINES:-sid}"
   suite=${suites[(${1#h} - 1) % ${#suites[@]}]}
-  ! has_option "$1" new-engine || suite=sid
+  ! has_option "$1" containerd-store || suite=sid
+  ! has_option "$1" old-engine || suite=-
   if [[ $suite != - ]] && ! has_option "$1" no-docker; then
     programs=$("$here/engine-of" "$suite")
     ln -s "$programs" "$dir/$1/engine"
@@ -234,6 +241,7 @@ power_on() { # HOST: returns at once, await_ready waits
     "/$name/$host"
   pid=$(<"$dir/$host/pid")
   wait_for 10 has_child "$pid" || boot_failed "$host" "did not start"
+  pgrep -P "$pid" >"$dir/$host/init" || boot_failed "$host" "ended at its start"
   # A fixed hardware address: the neighbours' ARP entries stay right when the host comes back.
   ip link add eth0 netns "$pid" address "02:77:00:00:00:$(printf %02x "${host#h}")" \
     type veth peer name "$host" netns "$(<"$dir/switch.pid")"

@@ -1,12 +1,9 @@
 package skep.lab;
 
-import static org.awaitility.Awaitility.await;
-
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import org.awaitility.core.ConditionTimeoutException;
 
 /// Waiting for something outside this process to become true. It polls, because other processes and
 /// networks tell nobody when they change.
@@ -14,38 +11,31 @@ import org.awaitility.core.ConditionTimeoutException;
 /// A limit that only ends a hang is generous, a minute or more. A shorter one is a promise of the
 /// product. Neither depends on the load, because a slow product would then raise its own limit.
 final class Await {
-  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final Duration SHORTEST_PAUSE = Duration.ofMillis(50);
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
   private static final String FACTOR_VARIABLE = "SKEP_LAB_TIME_FACTOR";
   private static final int FACTOR = factor(Optional.ofNullable(System.getenv(FACTOR_VARIABLE)));
 
   private Await() {}
 
-  /// Returns as soon as `condition` holds. It is tried at once, then 50 ms after each failed try. A
-  /// try that began within the limit counts, however long its commands take.
+  /// Returns as soon as `condition` holds. A try that began within the limit counts, however long
+  /// its commands take. After a failed try it pauses as long as the try took, between 50 ms and one
+  /// second, because tries that start programs would otherwise keep a core busy.
   ///
   /// @param what completes the sentence "not within 5000 ms: ..."
   /// @throws AssertionError when it did not hold in time
   static void within(Duration limit, String what, BooleanSupplier condition) {
     var allowed = onThisMachine(limit);
-    var hasHeld = new AtomicBoolean();
-    try {
-      await()
-          .pollInSameThread()
-          .dontCatchUncaughtExceptions()
-          .pollDelay(Duration.ZERO)
-          .pollInterval(PAUSE)
-          // What is left of a deadline may be nothing, which Awaitility refuses.
-          .atMost(allowed.compareTo(PAUSE) < 0 ? PAUSE : allowed)
-          .until(
-              () -> {
-                hasHeld.set(condition.getAsBoolean());
-                return hasHeld.get();
-              });
-    } catch (ConditionTimeoutException timeout) {
-      if (!hasHeld.get()) {
-        throw new AssertionError(
-            "not within %d ms: %s".formatted(allowed.toMillis(), what), timeout);
+    long began = System.nanoTime();
+    long deadline = began + allowed.toNanos();
+    while (!condition.getAsBoolean()) {
+      long now = System.nanoTime();
+      if (now - deadline >= 0 || Thread.currentThread().isInterrupted()) {
+        throw new AssertionError("not within %d ms: %s".formatted(allowed.toMillis(), what));
       }
+      long pause = Math.clamp(now - began, SHORTEST_PAUSE.toNanos(), LONGEST_PAUSE.toNanos());
+      LockSupport.parkNanos(Math.min(pause, deadline - now));
+      began = System.nanoTime();
     }
   }
 

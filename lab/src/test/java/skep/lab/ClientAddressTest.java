@@ -286,7 +286,7 @@ final class ClientAddressTest {
   }
 
   private void prepareHosts() {
-    skep = Skep.onNewHosts(3, "--new-engine", "h1");
+    skep = Skep.onNewHosts(3, "--containerd-store", "h1");
     skep.shell(1, "sed -i 's|^{|{\"userland-proxy\": false, |' /etc/docker/daemon.json").ok();
     Lab.run(CONVERGED, List.of("engine", "h1", "stop")).ok();
     Lab.run(CONVERGED, List.of("engine", "h1", "start")).ok();

@@ -36,7 +36,7 @@ final class FreshImagesTest {
 
   @Test
   void images_are_fresh_and_whole() throws IOException {
-    skep = Skep.onNewHosts(3, "--new-engine", "h1,h3");
+    skep = Skep.onNewHosts(3, "--containerd-store", "h1,h3");
     try {
       BuildKit.installFor(home);
       skep.form("worker");

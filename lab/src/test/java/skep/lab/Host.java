@@ -24,7 +24,7 @@ record Host(String name, String address) {
       """;
 
   record Engine(int majorVersion, boolean usesCgroup2WithSystemd, boolean usesContainerdStore) {
-    /// As `lab up --new-engine` promises.
+    /// As `lab up --containerd-store` promises.
     boolean isNew() {
       return majorVersion >= 28 && usesContainerdStore;
     }

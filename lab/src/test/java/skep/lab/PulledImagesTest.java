@@ -47,7 +47,7 @@ final class PulledImagesTest {
 
   @Test
   void old_images_go_and_a_crash_or_a_rollback_needs_no_registry() throws IOException {
-    skep = Skep.onNewHosts(2, "--new-engine", "h1");
+    skep = Skep.onNewHosts(2, "--containerd-store", "h1");
     try {
       skep.form("worker");
       var names = "base=%s repository=%s\n".formatted(skep.image("nginx"), skep.image("rounds"));

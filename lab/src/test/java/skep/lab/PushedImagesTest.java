@@ -32,7 +32,7 @@ final class PushedImagesTest {
   @Test
   @Tag("slow")
   void buildkit_and_the_containerd_store_work_too() throws IOException {
-    var skep = Skep.onNewHosts(3, "--new-engine", "h1,h3");
+    var skep = Skep.onNewHosts(3, "--containerd-store", "h1,h3");
     try {
       assertThat(skep.lab().hosts())
           .extracting(host -> host.engine().isNew())

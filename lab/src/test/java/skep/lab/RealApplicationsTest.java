@@ -33,7 +33,7 @@ final class RealApplicationsTest {
 
   @BeforeAll
   void bootstrap(@TempDir Path scratch) {
-    swarm = ProjectSwarm.bootstrap(scratch, "--new-engine", "h1,h2,h3");
+    swarm = ProjectSwarm.bootstrap(scratch, "--containerd-store", "h1,h2,h3");
   }
 
   @Test

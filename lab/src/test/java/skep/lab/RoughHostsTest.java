@@ -35,7 +35,7 @@ final class RoughHostsTest {
 
   @BeforeEach
   void rent_hosts() throws IOException {
-    lab = Lab.recreate(4, "--rough", "--new-engine", "h1,h2,h4");
+    lab = Lab.recreate(4, "--rough", "--containerd-store", "h1,h2,h4");
     assertThat(lab.hosts())
         .extracting(Host::engine)
         .allMatch(Host.Engine::usesCgroup2WithSystemd)
