@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import skep.client.PushedImages;
 import skep.client.TransferRequest;
-import skep.cluster.data.copier.VolumeCopier;
 import skep.core.images.ImageCopies;
 import skep.core.store.ClusterState;
 import skep.core.volumes.CopyImages;
@@ -18,6 +17,12 @@ import skep.tree.TreeExchange;
 
 /// The leader's decisions about a transfer. Pure.
 public final class TransferRules {
+  /// The kind of transfer that copies volumes, and its parameters.
+  public static final String VOLUME_COPY = "volume.receive";
+
+  public static final String COPY_PARAM = "copy";
+  public static final String VOLUMES_PARAM = "volumes";
+
   private TransferRules() {}
 
   /// Whether a worker may open this transfer without an operator's access, because its tasks need
@@ -33,14 +38,14 @@ public final class TransferRules {
                       ImageCopies.isNeededOn(state, nodeId, id)
                           || CopyImages.isNeededOn(state, nodeId, id))
               .isPresent();
-      case VolumeCopier.TRANSFER ->
+      case VOLUME_COPY ->
           CopyJobs.of(state, nodeId).stream()
               .filter(job -> job.action().isRound() && job.copy().nodeId().equals(request.node()))
               .anyMatch(
                   job ->
-                      job.copy().id().equals(request.param(VolumeCopier.COPY_PARAM))
+                      job.copy().id().equals(request.param(COPY_PARAM))
                           && String.join(",", job.volumes().keySet())
-                              .equals(request.param(VolumeCopier.VOLUMES_PARAM)));
+                              .equals(request.param(VOLUMES_PARAM)));
       default -> false;
     };
   }

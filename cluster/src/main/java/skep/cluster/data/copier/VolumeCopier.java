@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.LongConsumer;
+import skep.cluster.transfer.TransferRules;
 import skep.model.Volume.Marker;
 
 /// Moves the bytes of this node's volumes. The node has a *store* of copies. Each has a name that
@@ -18,13 +19,13 @@ import skep.model.Volume.Marker;
 /// IOException} is one line for the operator. After any failure or crash a call may be repeated.
 public interface VolumeCopier extends AutoCloseable {
   /// The kind of transfer that a round opens to its target node.
-  String TRANSFER = "volume.receive";
+  String TRANSFER = TransferRules.VOLUME_COPY;
 
   /// Parameter of the transfer: the name of the copy.
-  String COPY_PARAM = "copy";
+  String COPY_PARAM = TransferRules.COPY_PARAM;
 
   /// Parameter of the transfer: the volumes, separated by commas. The target accepts no others.
-  String VOLUMES_PARAM = "volumes";
+  String VOLUMES_PARAM = TransferRules.VOLUMES_PARAM;
 
   /// False if the engine's volumes have no files. Copies are then manifests of 0 bytes, and no
   /// program runs.
