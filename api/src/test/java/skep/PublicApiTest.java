@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -31,6 +32,7 @@ class PublicApiTest {
   private static final Path ADDED = RELEASED.resolveSibling("added.txt");
   private static final Pattern JSON_ADAPTER =
       Pattern.compile(".*Json(Adapter|Component)(\\$.*)?|.*package-info");
+  private static final Pattern OWN_TYPE = Pattern.compile("skep\\.[\\w.]+");
 
   private static final SortedMap<String, SortedSet<String>> PRESENT = new TreeMap<>();
 
@@ -41,7 +43,7 @@ class PublicApiTest {
       for (var file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
         var name = root.relativize(file).toString().replace(".class", "").replace('/', '.');
         if (!JSON_ADAPTER.matcher(name).matches()) {
-          var type = Class.forName(name, false, ModelJson.class.getClassLoader());
+          var type = load(name);
           if (isPublic(type)) {
             PRESENT.put(name, signatures(type));
           }
@@ -79,6 +81,40 @@ class PublicApiTest {
     assertThat(added)
         .as("list a new type in %s if other programs need it; else move it out of `api`", ADDED)
         .containsExactlyInAnyOrderElementsOf(Files.readAllLines(ADDED));
+  }
+
+  /// Offered are the model, the client, Compose and the live view, with all that their signatures
+  /// reach. The other public types are internal, and stay only because they were released.
+  @Test
+  void exactly_the_types_that_are_not_offered_are_deprecated() throws ClassNotFoundException {
+    var offered = new TreeSet<String>();
+    PRESENT.keySet().stream()
+        .filter(name -> name.matches("skep\\.(model|client|compose|watch)\\..*"))
+        .forEach(name -> offer(topLevel(name), offered));
+
+    for (var name : PRESENT.keySet()) {
+      var type = load(name);
+      boolean isInternal = name.equals(topLevel(name)) && !offered.contains(name);
+      assertThat(type.isAnnotationPresent(Deprecated.class)).as(name).isEqualTo(isInternal);
+    }
+  }
+
+  private static void offer(String type, Set<String> offered) {
+    if (offered.add(type)) {
+      // The nested types follow a type, because `$` comes before all letters and digits.
+      PRESENT.subMap(type, type + "%").values().stream()
+          .flatMap(Set::stream)
+          .flatMap(signature -> OWN_TYPE.matcher(signature).results())
+          .forEach(named -> offer(named.group(), offered));
+    }
+  }
+
+  private static String topLevel(String name) {
+    return name.replaceFirst("\\$.*", "");
+  }
+
+  private static Class<?> load(String name) throws ClassNotFoundException {
+    return Class.forName(name, false, ModelJson.class.getClassLoader());
   }
 
   private static boolean isPublic(Class<?> type) {

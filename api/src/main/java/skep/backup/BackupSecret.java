@@ -11,6 +11,9 @@ import org.bouncycastle.crypto.generators.SCrypt;
 import skep.base.Hashes;
 
 /// Secret that seals a backup: a passphrase, or the content of a key file.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public sealed interface BackupSecret {
   /// Minimum length of a key file: as strong as the cipher.
   int MIN_KEY_FILE_BYTES = 32;

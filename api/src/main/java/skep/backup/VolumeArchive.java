@@ -20,6 +20,9 @@ import skep.text.Sha256;
 /// The tar archive of a volume backup. Its first entry is a manifest. Since tar has no checksum of
 /// its data, one block with the SHA-256 of everything before follows the end of the archive, where
 /// other programs ignore it.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class VolumeArchive {
   /// No volume has this name, which starts with a dot.
   public static final String MANIFEST = ".skep-backup.json";

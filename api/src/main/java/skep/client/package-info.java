@@ -3,7 +3,7 @@
 ///
 /// What belongs here: requests, responses and errors. What does not: interpreting a response
 /// (callers use {@link skep.model.ModelJson}), and anything of the daemon. Any package may import
-/// it; it imports only the model, `java.base` and the JSON library.
+/// it. Of skep it imports only `base`, `model`, `text` and `view`.
 @NullMarked
 package skep.client;
 

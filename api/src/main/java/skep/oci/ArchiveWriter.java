@@ -20,6 +20,9 @@ import skep.oci.OciJson.OciManifest;
 import skep.text.Sha256;
 
 /// Writes an archive for `docker load` that leaves out the layers which the Engine has.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class ArchiveWriter {
   static final String NAME_ANNOTATION = "io.containerd.image.name";
   private static final String OCI = "application/vnd.oci.image.";

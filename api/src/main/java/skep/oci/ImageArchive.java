@@ -23,6 +23,9 @@ import skep.text.Sha256;
 
 /// Reads a file of `docker save`, from either image store and any version, or an OCI archive. Not
 /// thread-safe.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class ImageArchive implements Closeable {
   private static final int DOCUMENT_BYTES_MAX = 4 << 20;
   private static final int DEPTH_MAX = 4;

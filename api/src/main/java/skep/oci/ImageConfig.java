@@ -11,6 +11,8 @@ import skep.text.Sha256;
 ///
 /// @param bytes exactly as built, since their digest identifies the image
 /// @param layers diff ids: digests of the uncompressed layers, base first
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 @SuppressWarnings("ArrayRecordComponent") // compared by digest
 public record ImageConfig(byte[] bytes, String digest, Platform platform, List<String> layers) {
 

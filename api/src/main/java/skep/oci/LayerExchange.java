@@ -27,6 +27,9 @@ import skep.text.Sha256;
 ///     receiver: the layers that it lacks
 ///     sender:   these layers, each in chunks, plain or gzip
 ///     receiver: the end of its output, once the image is loaded
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class LayerExchange {
   private static final int CHUNK_BYTES = 63 << 10;
   private static final byte[] GZIP = {0x1f, (byte) 0x8b};

@@ -32,6 +32,9 @@ import skep.base.Failures;
 ///
 /// Exception messages are written for users: they give the innermost cause, and never contain a
 /// URL's path or any credentials.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class OutgoingHttp implements AutoCloseable {
   private static final int PROXY_AUTHENTICATION_REQUIRED = 407;
 

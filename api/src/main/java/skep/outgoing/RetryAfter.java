@@ -8,6 +8,9 @@ import java.time.format.DateTimeParseException;
 import java.util.Optional;
 
 /// The `Retry-After` header: seconds or an HTTP date.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class RetryAfter {
   private RetryAfter() {}
 

@@ -24,6 +24,9 @@ import javax.net.ssl.TrustManagerFactory;
 import skep.base.Failures;
 
 /// The root certificates of outgoing TLS. Independent of `javax.net.ssl.trustStore`.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class TrustedRoots {
   /// The first readable one is the host's CA bundle.
   private static final List<String> BUNDLES =

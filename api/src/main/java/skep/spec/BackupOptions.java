@@ -21,6 +21,8 @@ import skep.text.GoDuration;
 ///
 /// @param prefix of the options' names in messages
 /// @param values by name, without the prefix
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public record BackupOptions(String prefix, SortedMap<String, String> values) {
   public static final String LABEL_PREFIX = "skep.backup.";
   public static final Duration DEFAULT_MAX_PAUSE = Duration.ofSeconds(5);

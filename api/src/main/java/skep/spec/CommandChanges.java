@@ -23,6 +23,8 @@ import skep.text.Value;
 /// @param spec the file's document with what is kept
 /// @param kept the settings that commands have set and the file does not
 /// @param overruled changes by command that end with this deployment
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public record CommandChanges(Value spec, List<ServiceSetting> kept, List<Overruled> overruled) {
   private static final String FIELD = "SkepSetByCommand";
   private static final String PORT_OPTIONS = "SkepIngress";

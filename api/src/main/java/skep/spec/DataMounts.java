@@ -27,6 +27,9 @@ import skep.template.Template.TemplateException;
 import skep.text.Value;
 
 /// Classifies the mounts that hold a service's data, as far as its spec tells.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class DataMounts {
   /// Parts of the host that every node has for itself, and that hold no data of a service.
   private static final List<String> SYSTEM_PATHS =

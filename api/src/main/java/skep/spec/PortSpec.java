@@ -21,6 +21,8 @@ import skep.text.Value;
 /// @param mode ingress or host; empty: ingress
 /// @param options skep's own, by the name they have in JSON
 /// @param hostIps the only addresses of a node on which it is open, as in {@link PortConfig}
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public record PortSpec(
     int target, int published, String protocol, String mode, Value options, List<String> hostIps) {
   /// The JSON field with the addresses.

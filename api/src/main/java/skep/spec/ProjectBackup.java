@@ -14,6 +14,8 @@ import skep.model.ProjectMount;
 /// project's services, where a change replaces no task.
 ///
 /// @param excluded sources of mounts, and paths of writable directories as in `./cache`
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public record ProjectBackup(BackupOptions options, List<String> excluded) {
   /// The top-level key of a Compose file.
   public static final String KEY = "x-skep-backup";

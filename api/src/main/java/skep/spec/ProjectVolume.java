@@ -14,6 +14,8 @@ import java.util.regex.Pattern;
 ///
 /// @param path relative to the project (empty: the project itself), or absolute on the host
 /// @param isFile whether the volume holds one file, under that file's name
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public record ProjectVolume(String path, boolean isFile) {
   /// Begins the name of a volume that stands for a directory of a project that runs in place.
   public static final String IN_PLACE_PREFIX = "in-place--";

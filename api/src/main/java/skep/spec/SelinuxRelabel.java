@@ -2,6 +2,9 @@ package skep.spec;
 
 /// The options `z` and `Z` of a bind mount. Docker's services have no field for them, so they are
 /// container labels, which every client keeps: `skep.selinux./data=Z`.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class SelinuxRelabel {
   private SelinuxRelabel() {}
 

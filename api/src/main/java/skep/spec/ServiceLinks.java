@@ -6,6 +6,9 @@ import java.util.TreeMap;
 
 /// Aliases that only one service uses, from Compose's `links`. Docker's services have no field for
 /// them, so they are container labels, which every client keeps: `skep.link.db=shop_postgres`.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class ServiceLinks {
   private static final String PREFIX = "skep.link.";
 

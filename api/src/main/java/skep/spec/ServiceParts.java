@@ -16,6 +16,9 @@ import skep.text.Value;
 
 /// Parts of service specs in Docker's JSON. Methods that take one text read the syntax of Docker's
 /// flags; what is empty is left out, as Go does.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class ServiceParts {
   private static final long CPU_MIN_NANOS = 1_000_000;
   private static final long MEMORY_MIN_BYTES = 4 << 20;

@@ -19,6 +19,8 @@ import skep.text.Value;
 ///
 /// @param key tells apart the settings of one kind: a variable's name, a mount's target
 /// @param value as in Docker's JSON, with names in place of ids
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public record ServiceSetting(SettingKind kind, String key, Value value) {
   private static final String CONTAINER = "TaskTemplate.ContainerSpec.";
 

@@ -13,6 +13,9 @@ import skep.text.GoDuration;
 
 /// How long a task of `skep up` may take to become healthy. Until then, failed health checks do not
 /// stop it. Afterwards it is stopped only if it has no data.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class StartTimeout {
   /// A label of the service, so changing it replaces no task.
   public static final String LABEL = "skep.compose.start-timeout";

@@ -30,6 +30,9 @@ import skep.text.Value;
 ///
 /// Templates work on bytes, like Go's strings: each character in them is one byte. So a file that
 /// is not text comes out as it was.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class TaskTemplate implements UnaryOperator<String> {
   /// Steps and bytes for all texts of a task, or for one file: some tens of milliseconds.
   private static final long WORK = 16_000_000;

@@ -11,6 +11,9 @@ import skep.text.Value;
 ///
 /// Supported: fields, `$`, variables, pipes, parentheses, `if`/`else if`/`else`, `range`, `with`,
 /// trimming `{{-`, comments, and functions.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class Template {
   /// Steps and characters for all that one `--format` shows, which may be a whole swarm. What stays
   /// in memory of them fits into the heap that a JVM takes on a host of 1 GB.

@@ -6,6 +6,9 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /// Sizes of memory as Docker reads and shows them: powers of 1024.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class ByteSize {
   private static final Pattern SIZE = Pattern.compile("(\\d+(?:\\.\\d+)?) ?([kmgtp]?)i?b?");
   private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB");

@@ -4,6 +4,9 @@ import java.util.Collection;
 import java.util.Optional;
 
 /// Finds what the user probably meant.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class ClosestWord {
   private ClosestWord() {}
 

@@ -3,6 +3,9 @@ package skep.text;
 import java.math.BigDecimal;
 
 /// Amounts of CPU: `0.5` is 500,000,000 billionths.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class Cpus {
   private Cpus() {}
 

@@ -5,6 +5,9 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 
 /// Durations as Go writes them: `1h2m3s`, `1.5s`, `200ms`.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class GoDuration {
   private static final Pattern PART = Pattern.compile("(\\d+\\.?\\d*|\\.\\d+)(ns|us|µs|ms|s|m|h)");
   private static final long SECOND = 1_000_000_000L;

@@ -4,6 +4,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// Names of images as Docker's client writes them.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class ImageName {
   private static final String DOMAIN =
       "(?:[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?(?:\\.[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?)*"

@@ -9,6 +9,9 @@ import java.util.TreeMap;
 ///
 /// It has its own parser because loading Jackson's adds about 25 ms to each command, even with an
 /// AOT cache.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class JsonText {
   private static final int MAX_DEPTH = 200;
 

@@ -7,6 +7,8 @@ import java.util.Locale;
 /// One part of `type=bind,source=/a,readonly`.
 ///
 /// @param value empty when there is no `=`
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public record KeyValue(String key, String value, boolean hasValue) {
   public static KeyValue of(String text) {
     int equals = text.indexOf('=');

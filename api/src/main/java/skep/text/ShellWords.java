@@ -4,6 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Words of a command line as a POSIX shell reads them: quotes and backslashes, no expansion.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class ShellWords {
   private ShellWords() {}
 

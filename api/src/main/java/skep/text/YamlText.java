@@ -8,6 +8,9 @@ import java.util.stream.Collectors;
 
 /// YAML of values, for people and for programs that like it better than JSON: block style, two
 /// spaces, strings quoted as JSON where YAML could take them for something else.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class YamlText {
   /// What no reader of YAML 1.1 or 1.2 takes for a number, a date, true, null or punctuation.
   private static final Pattern PLAIN =

@@ -23,6 +23,8 @@ import skep.base.Hashes;
 ///
 /// @param entries by path below the root, with `/` between names; the root itself has the empty
 ///   path. Each entry's parent is a directory of the tree, so no path leads through a link.
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public record FileTree(SortedMap<String, TreeEntry> entries) {
   /// A node holds two manifests in memory when it compares them.
   public static final int ENTRIES_MAX = 100_000;

@@ -19,6 +19,8 @@ import java.util.TreeSet;
 /// @param dropped tracked paths that the tree no longer has
 /// @param conflicts paths at which the tree would replace or delete what a service wrote
 /// @param seeded {@link #fingerprints} of the untracked files that the copy has received
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public record SyncReport(
     boolean isFilled,
     long version,

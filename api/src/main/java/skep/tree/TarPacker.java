@@ -15,6 +15,9 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
 
 /// Writes a file, link or directory as a tar archive. Entries belong to root, and keep their
 /// permissions and modification times.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class TarPacker {
   private TarPacker() {}
 

@@ -23,6 +23,9 @@ import skep.base.AtomicFile;
 ///
 /// Entries go to a new temporary directory, and only into directories that earlier entries created,
 /// so no name or link leads outside. They move to the target when the archive is complete.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class TarUnpacker implements AutoCloseable {
   private static final int OWNER_ALL = 0b111_000_000;
 

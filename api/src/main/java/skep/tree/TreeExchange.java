@@ -17,6 +17,9 @@ import java.util.TreeMap;
 /// 1. the sender names the id, and the receiver says whether it has the whole tree
 /// 2. the sender writes the manifest, and the receiver says for each blob whether it is missing
 /// 3. the sender writes the missing blobs, and the receiver confirms that all is on its disk
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class TreeExchange {
   /// Transfer kind: the node receives trees.
   public static final String PUT = "files.put";

@@ -8,6 +8,9 @@ import java.util.HexFormat;
 
 /// File names in UTF-8, whatever the locale. Java encodes paths in the locale's charset, which is
 /// ASCII under systemd; only its conversions from and to URIs keep the bytes.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class Utf8Paths {
   private Utf8Paths() {}
 

@@ -17,6 +17,9 @@ import skep.text.ByteSize;
 import skep.view.ProblemStep.StepKind;
 
 /// The backups of a volume in words, the same in every interface.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class BackupText {
   /// How long a due backup may wait, as behind another one to the same repository.
   public static final Duration LATE_AFTER = Duration.ofMinutes(30);

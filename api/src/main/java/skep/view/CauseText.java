@@ -5,6 +5,9 @@ import skep.model.TaskCause.CauseKind;
 import skep.spec.StartTimeout;
 
 /// Short cause of a service's state, for one line of a list. `skep service why` says the rest.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class CauseText {
   private static final Pattern EXIT = Pattern.compile("^task: non-zero exit \\((\\d+)\\)");
   private static final Pattern NO_NODE = Pattern.compile("^no suitable node \\((.*)\\)$");

@@ -2,6 +2,9 @@ package skep.view;
 
 /// Number of terminal columns of a text: 2 for East Asian wide characters and emoji, 0 for
 /// combining marks and control characters (after wcwidth).
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class DisplayWidth {
   /// Ascending.
   private static final int[][] WIDE = {

@@ -7,6 +7,9 @@ import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 
 /// Describes the data on a home that was given up while it was away, and how to settle it.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class DivergedText {
   private DivergedText() {}
 

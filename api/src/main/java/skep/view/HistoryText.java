@@ -6,6 +6,9 @@ import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.EntryType;
 
 /// An entry of the history in words, the same in every interface.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class HistoryText {
   private HistoryText() {}
 

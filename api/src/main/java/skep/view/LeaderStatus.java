@@ -6,6 +6,9 @@ import skep.view.GroupView.RaftRole;
 
 /// Ability of the manager group to make a change now, as one manager sees it. Only this type
 /// distinguishes an election from a lost quorum.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public sealed interface LeaderStatus {
 
   /// There is a leader.

@@ -4,6 +4,8 @@ package skep.view;
 ///
 /// @param before the current managers, with pending changes included
 /// @param after the managers after this change
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public record ManagerChange(Quorum before, Quorum after) {
 
   public static ManagerChange promotion(Quorum before, boolean isReachable) {

@@ -9,6 +9,9 @@ import skep.model.Node.Reachability;
 
 /// The managers of a swarm, computed from its nodes with leadership and reachability filled in.
 /// Pending role changes count as done.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class ManagerCount {
   private ManagerCount() {}
 

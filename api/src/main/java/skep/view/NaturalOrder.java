@@ -3,6 +3,9 @@ package skep.view;
 import java.util.Comparator;
 
 /// Text order that compares runs of digits as numbers: web.2 before web.10.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class NaturalOrder implements Comparator<String> {
   public static final NaturalOrder ORDER = new NaturalOrder();
 

@@ -14,6 +14,8 @@ import skep.model.TaskSpec.NetworkTarget;
 ///
 /// @param services in the network, by name
 /// @param tasks that have an address in the network, by name
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public record NetworkHealth(
     Network network, List<ServiceInNetwork> services, List<TaskInNetwork> tasks) {
 

@@ -13,6 +13,9 @@ import skep.model.Node;
 import skep.model.Node.NodeState;
 
 /// Finds where the swarm's networks and addresses do not match the links of its hosts.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class NetworkWarnings {
   private NetworkWarnings() {}
 

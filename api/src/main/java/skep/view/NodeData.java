@@ -16,6 +16,8 @@ import skep.spec.DataMounts;
 ///
 /// @param volumes of any nodes
 /// @param tasks of any nodes
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public record NodeData(String nodeId, String node, List<VolumeInfo> volumes, List<Task> tasks) {
   /// Names of the tasks that cannot leave, because the node is the home of their volumes.
   public List<String> heldTasks() {

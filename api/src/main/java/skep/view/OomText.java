@@ -11,6 +11,9 @@ import skep.model.TaskCause.CauseKind;
 import skep.text.ByteSize;
 
 /// Words for kills for lack of memory, the same in every interface.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class OomText {
   /// How long a kill is a problem although the service runs.
   private static final Duration RECENT = Duration.ofMinutes(10);

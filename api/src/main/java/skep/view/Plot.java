@@ -21,6 +21,8 @@ import java.util.stream.Collectors;
 /// @param limit drawn as a dotted line if the values come near it; 0: none
 /// @param marks times that get a `▲` on the axis, such as deploys
 /// @param cursor a time that gets a vertical line
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public record Plot(
     Instant from,
     Duration step,

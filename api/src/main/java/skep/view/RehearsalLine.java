@@ -18,6 +18,8 @@ import skep.model.RehearsalReport.SurvivingCopy;
 ///
 /// @param subject what it is about, such as `db` or `volume pgdata`
 /// @param reason may be empty
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public record RehearsalLine(Effect effect, String subject, String reason) {
 
   /// Kinds of consequences, the most urgent first.

@@ -12,6 +12,8 @@ import skep.model.TaskImage;
 ///
 /// @param lines one for each image and reason; none if the service has a digest
 /// @param isDoubtful whether a node could not pull the tag, or the tasks run different images
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public record RunningImages(List<String> lines, boolean isDoubtful) {
 
   public RunningImages {

@@ -7,6 +7,9 @@ import java.util.HexFormat;
 /// direction override could make one name look like another.
 ///
 /// Control characters become JSON escapes (`\u001b`), so JSON and quoted YAML keep their meaning.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class SafeText {
   private static final char ESCAPE = '\u001b';
 

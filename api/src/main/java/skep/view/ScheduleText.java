@@ -12,6 +12,9 @@ import skep.model.ScheduleStatus;
 import skep.text.GoDuration;
 
 /// The runs of a scheduled job in words. Times are in the job's time zone, like its cron line.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class ScheduleText {
   /// A minute of each hour, or a time of each day or of one day of the week.
   private static final Pattern USUAL =

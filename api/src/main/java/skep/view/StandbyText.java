@@ -17,6 +17,9 @@ import skep.model.VolumeMove;
 import skep.text.GoDuration;
 
 /// Descriptions of standby copies and moves, the same in every interface.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class StandbyText {
   private StandbyText() {}
 

@@ -7,6 +7,9 @@ import skep.view.ServiceHealth.ServiceState;
 
 /// Decides whether a service's last update is the likely cause of its trouble. Only then does any
 /// interface suggest a rollback.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class UpdateBlame {
   /// Failures that begin later than this after an update has completed have another cause.
   private static final Duration PROBATION = Duration.ofMinutes(10);

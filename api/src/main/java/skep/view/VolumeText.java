@@ -17,6 +17,9 @@ import skep.model.VolumeInfo.VolumeType;
 import skep.text.ByteSize;
 
 /// Descriptions of a volume, the same in every interface.
+///
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
 public final class VolumeText {
   private static final int NODES_SHOWN = 3;
 
