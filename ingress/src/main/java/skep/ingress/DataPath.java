@@ -4,6 +4,7 @@ import io.avaje.jsonb.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import skep.ingress.DataPath.PortProblem;
 import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressFacts.RouteCounters;
@@ -70,6 +71,7 @@ public interface DataPath extends AutoCloseable {
   /// @param requests where requests for routes are written down
   /// @param connectionsPerClient that an address may have at once to the HTTP routes; 0: a quarter
   ///   of those that this node can have
+  /// @param nanoClock the time of the epoll loops, by which their timeouts end
   record DataPathSettings(
       String nodeId,
       Duration connectTimeout,
@@ -79,7 +81,8 @@ public interface DataPath extends AutoCloseable {
       HostCertificates certificates,
       RequestLog requests,
       int connectionsPerClient,
-      HttpTimeouts httpTimeouts) {
+      HttpTimeouts httpTimeouts,
+      LongSupplier nanoClock) {
 
     /// Without HTTPS.
     public DataPathSettings(
@@ -97,7 +100,8 @@ public interface DataPath extends AutoCloseable {
           HostCertificates.none(),
           new RequestLog(),
           0,
-          HttpTimeouts.DEFAULT);
+          HttpTimeouts.DEFAULT,
+          System::nanoTime);
     }
 
     public DataPathSettings withCertificates(HostCertificates given) {
@@ -110,7 +114,8 @@ public interface DataPath extends AutoCloseable {
           given,
           requests,
           connectionsPerClient,
-          httpTimeouts);
+          httpTimeouts,
+          nanoClock);
     }
 
     public DataPathSettings withConnectionsPerClient(int max) {
@@ -123,10 +128,11 @@ public interface DataPath extends AutoCloseable {
           certificates,
           requests,
           max,
-          httpTimeouts);
+          httpTimeouts,
+          nanoClock);
     }
 
-    public DataPathSettings withHttpTimeouts(HttpTimeouts given) {
+    public DataPathSettings withHttpTimeouts(HttpTimeouts given, LongSupplier clock) {
       return new DataPathSettings(
           nodeId,
           connectTimeout,
@@ -136,7 +142,8 @@ public interface DataPath extends AutoCloseable {
           certificates,
           requests,
           connectionsPerClient,
-          given);
+          given,
+          clock);
     }
 
     /// Swarms span one network or close ones: 300 ms is far more than a round trip.

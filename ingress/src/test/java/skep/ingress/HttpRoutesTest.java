@@ -53,7 +53,7 @@ class HttpRoutesTest extends DataPathFixture {
                 case "/headers" ->
                     exchange.getRequestHeaders().entrySet().toString().getBytes(UTF_8);
                 case "/echo" -> exchange.getRequestBody().readAllBytes();
-                case "/large", "/chunks" -> new byte[20 * MEGABYTE];
+                case "/large", "/chunks" -> new byte[8 * MEGABYTE];
                 default -> text.getBytes(UTF_8);
               };
           boolean isChunked = path.equals("/chunks");
@@ -238,10 +238,8 @@ class HttpRoutesTest extends DataPathFixture {
                 "POST /echo HTTP/1.1\r\nHost: a.test\r\nConnection: close\r\nTransfer-Encoding: chunked"
                     + "\r\n\r\n3\r\nabc\r\n%x\r\n%s\r\n0\r\n\r\n".formatted(body.length(), body)))
         .endsWith("\r\n\r\nabc" + body);
-    assertThat(get("a.test", "/large").length()).isBetween(20 * MEGABYTE, 20 * MEGABYTE + 500);
-    assertThat(get("a.test", "/chunks"))
-        .hasSizeGreaterThan(20 * MEGABYTE)
-        .endsWith("\r\n0\r\n\r\n");
+    assertThat(get("a.test", "/large").length()).isBetween(8 * MEGABYTE, 8 * MEGABYTE + 500);
+    assertThat(get("a.test", "/chunks")).hasSizeGreaterThan(8 * MEGABYTE).endsWith("\r\n0\r\n\r\n");
     assertThat(ask("HEAD /large HTTP/1.1\r\nHost: a.test\r\nConnection: close\r\n\r\n"))
         .startsWith("HTTP/1.1 200 OK\r\n")
         .endsWith("\r\n\r\n");
@@ -404,18 +402,6 @@ class HttpRoutesTest extends DataPathFixture {
     assertThat(ask(chunks + "3\r\ndef\r\n0\r\n\r\n")).endsWith("abcdef");
     assertThat(ask(chunks + "4\r\ndefg\r\n0\r\n\r\n")).startsWith("HTTP/1.1 413 ");
     assertThat(ask(head + "Content-Length: 7\r\n\r\nabcdefg")).startsWith("HTTP/1.1 413 ");
-  }
-
-  @Test
-  void a_head_that_does_not_end_is_refused_after_ten_seconds() throws IOException {
-    serve(route("a.test", "80/http", web("t1")));
-    try (var socket = Client.connect(port)) {
-      socket.setSoTimeout(20_000);
-      socket.getOutputStream().write("GET / HTTP/1.1\r\nHo".getBytes(UTF_8));
-
-      assertThat(get("a.test", "/")).as("others are answered meanwhile").endsWith("t1 GET /");
-      assertThat(readResponse(socket.getInputStream())).startsWith("HTTP/1.1 408 ");
-    }
   }
 
   private static String responseHead(Socket client) throws IOException {

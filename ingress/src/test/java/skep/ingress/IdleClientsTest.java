@@ -13,10 +13,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLSocket;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -24,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.base.testing.Await;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.http2.HeadEncoder;
 import skep.ingress.http2.Http2Session;
@@ -34,15 +38,19 @@ import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.tls.HostCertificates;
 import skep.model.RouteLabels;
 
-/// Clients that leave, half-close or stop reading, with short timeouts.
+/// Clients that leave, half-close or stop reading. The proxy's clock moves only when a test moves
+/// it, so a busy machine cannot make a timeout end early.
 @EnabledOnOs(OS.LINUX)
 class IdleClientsTest extends DataPathFixture {
   private static final Duration SHORT = Duration.ofMillis(100);
   private static final Duration NEVER = Duration.ofHours(1);
   private static final Duration PAUSE = SHORT.multipliedBy(4);
 
-  /// Longer than a busy machine delays a task that is sending.
-  private static final Duration STALL = Duration.ofMillis(700);
+  /// The proxy checks its timeouts ten times within the shortest one.
+  private static final Duration CHECK = SHORT.dividedBy(10);
+
+  /// More of a download than the proxy and the kernel hold for a client that does not read.
+  private static final int BLOCKING_BYTES = 400_000;
 
   private static final String EVENT =
       "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nevent\r\n";
@@ -52,6 +60,9 @@ class IdleClientsTest extends DataPathFixture {
   private final HostCertificates certificates = new HostCertificates(() -> boringTls(directory));
   private final Semaphore requests = new Semaphore(0);
   private final Semaphore ends = new Semaphore(0);
+  private final Semaphore resumes = new Semaphore(0);
+  private final long begun = System.nanoTime();
+  private final AtomicLong clock = new AtomicLong(begun);
   private DataPathSettings settings = DataPathSettings.of("here", _ -> {});
   private long memoryBytes = 64 << 20;
   private Socket tcp = new Socket();
@@ -62,16 +73,10 @@ class IdleClientsTest extends DataPathFixture {
     return super.open(settings);
   }
 
-  /// The data path would wait for a client that is still connected.
-  @AfterEach
-  void disconnect() throws IOException {
-    tcp.close();
-  }
-
   private void serve(Duration pausedReader, Duration halfClosedStream, Duration halfClosedWait)
       throws Exception {
     var timeouts = new HttpTimeouts(PAUSE, SHORT, pausedReader, halfClosedStream, halfClosedWait);
-    path = new LinuxDataPath(settings.withHttpTimeouts(timeouts), memoryBytes);
+    path = new LinuxDataPath(settings.withHttpTimeouts(timeouts, clock::get), memoryBytes);
     certificates.replace("swarm1", List.of(HttpsRoutesTest.certificate("tls.test")));
     var http1 = List.of(started(new TcpTask("http1", this::respond)).backend());
     var h2c = List.of(started(new TcpTask("h2c", this::respondOverHttp2)).backend());
@@ -86,7 +91,9 @@ class IdleClientsTest extends DataPathFixture {
 
   private void respond(Socket proxy) throws IOException {
     var target = readTo(proxy, "\r\n\r\n").split(" ", 3)[1];
-    requests.release();
+    if (!target.matches("/\\d+")) {
+      requests.release();
+    }
     try {
       switch (target) {
         case "/poll" -> {}
@@ -96,17 +103,24 @@ class IdleClientsTest extends DataPathFixture {
             write(proxy, "HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: ws\r\n\r\nevent");
         case "/drip" -> {
           write(proxy, EVENT);
-          for (int i = 0; i < 50; i++) {
-            LockSupport.parkNanos(20_000_000);
+          for (int i = 0; i < 3; i++) {
+            resumes.acquireUninterruptibly();
             write(proxy, "1\r\n.\r\n");
           }
+          resumes.acquireUninterruptibly();
           write(proxy, "0\r\n\r\n");
         }
         case "/slow" -> {
-          LockSupport.parkNanos(PAUSE.toNanos());
+          resumes.acquireUninterruptibly();
           write(proxy, download(0));
         }
-        default -> write(proxy, download(Integer.parseInt(target.substring(1))));
+        default -> {
+          var response = download(Integer.parseInt(target.substring(1)));
+          int first = Math.min(response.length(), BLOCKING_BYTES);
+          write(proxy, response.substring(0, first));
+          requests.release();
+          write(proxy, response.substring(first));
+        }
       }
       proxy.getInputStream().readAllBytes();
     } finally {
@@ -150,7 +164,7 @@ class IdleClientsTest extends DataPathFixture {
         };
     started(tcp).setReceiveBufferSize(32 * 1024);
     tcp.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), isTls ? port + 1 : port));
-    tcp.setSoTimeout(5000);
+    tcp.setSoTimeout((int) Await.LIMIT.toMillis());
     if (!isTls) {
       return tcp;
     }
@@ -167,8 +181,37 @@ class IdleClientsTest extends DataPathFixture {
   private Socket request(String host, String target) throws Exception {
     var client = connect(host);
     write(client, get(host, target));
-    await("the task has the request", requests::tryAcquire);
+    awaitRequest();
     return client;
+  }
+
+  /// The task of a download has then sent all of it, or enough to block the proxy.
+  private void awaitRequest() {
+    await("the task has the request", requests::tryAcquire);
+  }
+
+  /// Moves the clock in steps, after each of which the proxy can check its timeouts.
+  private void pass(Duration time) throws InterruptedException {
+    for (int step = 0; step < 4; step++) {
+      clock.addAndGet(time.toNanos() / 4);
+      Thread.sleep(CHECK.multipliedBy(2));
+    }
+  }
+
+  private void passUntil(String what, BooleanSupplier condition) {
+    await(
+        what,
+        () -> {
+          clock.addAndGet(CHECK.toNanos());
+          return condition.getAsBoolean();
+        });
+  }
+
+  private <T> T passWhile(Callable<T> reading) throws Exception {
+    var result = new FutureTask<>(reading);
+    Thread.startVirtualThread(result);
+    passUntil("the client has read", result::isDone);
+    return result.get();
   }
 
   private static void write(Socket socket, String text) throws IOException {
@@ -189,8 +232,8 @@ class IdleClientsTest extends DataPathFixture {
   }
 
   private void assertEndsWithoutFailure() {
-    await("the task is told", ends::tryAcquire);
-    await("it is over", () -> path.routes().stream().allMatch(route -> route.active() == 0));
+    passUntil("the task is told", ends::tryAcquire);
+    passUntil("it is over", () -> path.routes().stream().allMatch(route -> route.active() == 0));
     assertThat(path.routes()).allMatch(route -> route.unanswered() + route.answers().get(4) == 0);
   }
 
@@ -226,7 +269,7 @@ class IdleClientsTest extends DataPathFixture {
     var client = request("tls", "/events");
     write(client, get("tls", "/0"));
 
-    Thread.sleep(PAUSE);
+    pass(PAUSE);
 
     assertThat(ends.availablePermits()).isZero();
     client.shutdownOutput();
@@ -235,12 +278,32 @@ class IdleClientsTest extends DataPathFixture {
 
   @Test
   void progress_keeps_a_half_closed_client() throws Exception {
-    serve(NEVER, STALL, NEVER);
+    serve(NEVER, PAUSE, NEVER);
     var client = request("plain", "/drip");
-
+    readTo(client, "event\r\n");
     client.shutdownOutput();
 
-    assertThat(readTo(client, "\r\n0\r\n\r\n")).contains("1\r\n.\r\n");
+    for (int i = 0; i < 3; i++) {
+      pass(PAUSE.dividedBy(2));
+      resumes.release();
+      readTo(client, ".\r\n");
+    }
+    resumes.release();
+
+    assertThat(readTo(client, "\r\n\r\n")).isEqualTo("0\r\n\r\n");
+  }
+
+  @Test
+  void a_head_that_does_not_end_is_refused_after_ten_seconds() throws Exception {
+    serve(NEVER, NEVER, NEVER);
+    var client = connect("plain");
+    write(client, "GET / HTTP/1.1\r\nHo");
+    assertThat(readTo(request("plain", "/0"), "end")).as("another client").contains(" 200 ");
+
+    pass(Duration.ofMillis(9_900));
+    assertThat(client.getInputStream().available()).isZero();
+    assertThat(passWhile(() -> readTo(client, "\r\n\r\n"))).startsWith("HTTP/1.1 408 ");
+    assertThat(Duration.ofNanos(clock.get() - begun)).isLessThan(Duration.ofSeconds(30));
   }
 
   /// Over TLS the proxy reads ahead, and the padding is more than it reads.
@@ -253,6 +316,8 @@ class IdleClientsTest extends DataPathFixture {
 
     write(client, get(host, "/1").replace("Host", "X: x" + "x".repeat(padding) + "\r\nHost"));
     client.shutdownOutput();
+    pass(PAUSE);
+    resumes.release();
 
     assertThat(readTo(client, "xend")).contains("\r\n\r\nendHTTP/1.1 200 ");
   }
@@ -261,13 +326,13 @@ class IdleClientsTest extends DataPathFixture {
   @CsvSource({"plain, false", "tls, true"})
   void a_paused_download_outlasts_the_other_timeouts(String host, boolean isHalfClosed)
       throws Exception {
-    serve(NEVER, STALL, NEVER);
+    serve(NEVER, SHORT, NEVER);
     var client = request(host, "/4000000");
     if (isHalfClosed) {
       client.shutdownOutput();
     }
 
-    Thread.sleep(isHalfClosed ? PAUSE.plus(STALL) : PAUSE);
+    pass(PAUSE.multipliedBy(2));
 
     assertThat(readTo(client, "xend")).hasSizeGreaterThan(4_000_000);
   }
@@ -282,10 +347,11 @@ class IdleClientsTest extends DataPathFixture {
     write(client, get(host, "/120000").replace("Host", "Connection: " + connection + "\r\nHost"));
     await("the task has sent all", ends::tryAcquire);
 
-    assertThat(((LinuxDataPath) path).drain(PAUSE.plus(SHORT))).isOne();
+    pass(PAUSE.multipliedBy(2));
+    assertThat(((LinuxDataPath) path).drain(Duration.ZERO)).isOne();
 
     assertThat(readTo(client, "xend")).hasSizeGreaterThan(120_000);
-    assertThat(client.getInputStream().read()).isEqualTo(-1);
+    assertThat(passWhile(() -> client.getInputStream().read())).isEqualTo(-1);
   }
 
   /// The window ends in the middle of the response, or within the proxy's last read of it.
@@ -297,7 +363,8 @@ class IdleClientsTest extends DataPathFixture {
     var stream = client.session().open();
     client.write(stream, get("plain", "/" + bytes));
 
-    Thread.sleep(PAUSE);
+    awaitRequest();
+    pass(PAUSE);
 
     assertThat(client.readTo(stream, "xend")).hasSizeGreaterThan(bytes);
   }
@@ -313,6 +380,7 @@ class IdleClientsTest extends DataPathFixture {
     } else {
       write(client.socket(), get("plain", "/4000000"));
     }
+    awaitRequest();
 
     assertEndsWithoutFailure();
   }
@@ -343,7 +411,7 @@ class IdleClientsTest extends DataPathFixture {
     for (int i = 1; ends.availablePermits() == 0; i++) {
       client.write(client.session().open(), get("plain", "/head"));
       long sent = i;
-      await(
+      passUntil(
           "it is paused",
           () -> path.routes().stream().anyMatch(route -> route.answers().get(1) == sent));
     }
@@ -360,6 +428,7 @@ class IdleClientsTest extends DataPathFixture {
     serve(NEVER, NEVER, NEVER);
 
     write(connect("plain"), "POST /poll HTTP/1.1\r\nHost: plain.test\r\nContent-Length: 9\r\n\r\n");
+    awaitRequest();
 
     assertEndsWithoutFailure();
   }

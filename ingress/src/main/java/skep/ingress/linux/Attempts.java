@@ -1,5 +1,6 @@
 package skep.ingress.linux;
 
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Pending connection attempts of one loop, oldest first. All have the same timeout, so the first
@@ -13,16 +14,18 @@ final class Attempts {
   private static final long LATE_NANOS = 100_000_000;
 
   private final long timeoutNanos;
+  private final LongSupplier clock;
   private @Nullable Attempt first;
   private @Nullable Attempt last;
 
-  Attempts(long timeoutNanos) {
+  Attempts(long timeoutNanos, LongSupplier clock) {
     this.timeoutNanos = timeoutNanos;
+    this.clock = clock;
   }
 
   /// The timeout begins now, which may be long after the loop's batch of events began.
   void add(Attempt attempt) {
-    append(attempt, System.nanoTime() + timeoutNanos);
+    append(attempt, clock.getAsLong() + timeoutNanos);
   }
 
   private void append(Attempt attempt, long deadlineNanos) {

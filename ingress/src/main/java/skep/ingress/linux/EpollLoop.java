@@ -14,6 +14,7 @@ import java.util.PriorityQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.linux.EpollLoop.ReadyHandler;
@@ -61,8 +62,9 @@ final class EpollLoop {
   private final ArrayDeque<ReadyHandler> atEnd = new ArrayDeque<>();
   private final PriorityQueue<Timed> timers =
       new PriorityQueue<>(Comparator.comparingLong(Timed::atNanos));
-  private long nowNanos = System.nanoTime();
-  private long evictionLoggedNanos = nowNanos - EVICTION_LOG_NANOS;
+  private final LongSupplier clock;
+  private long nowNanos;
+  private long evictionLoggedNanos;
   private boolean isTrimming;
   private boolean isAgeing;
 
@@ -75,11 +77,14 @@ final class EpollLoop {
       HoldLimit holdLimit,
       long memoryBytes,
       DataPathSettings settings) {
+    this.clock = settings.nanoClock();
+    this.nowNanos = clock.getAsLong();
+    this.evictionLoggedNanos = nowNanos - EVICTION_LOG_NANOS;
     this.budget = budget;
     this.memory = new MemoryBudget(memoryBytes, this::nowNanos);
     this.onBug = settings.onBug();
     this.pipes = new PipePool(sys, budget);
-    this.attempts = new Attempts(settings.connectTimeout().toNanos());
+    this.attempts = new Attempts(settings.connectTimeout().toNanos(), clock);
     this.dialer = new TaskDialer(this);
     this.held = new HeldClients(this, holdLimit);
     this.epoll = opened(sys.epollCreate());
@@ -208,7 +213,7 @@ final class EpollLoop {
   }
 
   void schedule(long delayNanos, Runnable task) {
-    timers.add(new Timed(System.nanoTime() + delayNanos, task));
+    timers.add(new Timed(clock.getAsLong() + delayNanos, task));
   }
 
   /// Runs `task` in the loop's next turn without waking it: many tasks need only one wake-up, by an
@@ -262,7 +267,7 @@ final class EpollLoop {
   private void turn() {
     int timeout = again.isEmpty() && tasks.isEmpty() ? millisToDeadline() : 0;
     int ready = sys.await(epoll, events.address(), MAX_EVENTS, timeout);
-    nowNanos = System.nanoTime();
+    nowNanos = clock.getAsLong();
     for (int i = 0; i < ready; i++) {
       int at = i * Libc.EPOLL_EVENT_BYTES;
       var watched = slots.at(eventBytes.getLong(at + Libc.EPOLL_DATA_OFFSET));
@@ -340,7 +345,7 @@ final class EpollLoop {
       return -1;
     }
     // Rounded up, because waking too early would only mean waiting again.
-    return Math.clamp((deadline - System.nanoTime()) / 1_000_000 + 1, 0, 60_000);
+    return Math.clamp((deadline - clock.getAsLong()) / 1_000_000 + 1, 0, 60_000);
   }
 
   /// Pipes are kept for the next connections, but not for long when there are none.
