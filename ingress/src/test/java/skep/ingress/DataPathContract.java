@@ -20,7 +20,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import skep.base.testing.Await;
 import skep.ingress.DataPath.PortProblem;
@@ -438,38 +437,6 @@ abstract class DataPathContract extends DataPathFixture {
       assertThat(Client.ask(port, "z")).isEqualTo("z");
     }
     await("a is forgotten", () -> traffic().backends().size() == 1);
-  }
-
-  /// Its silence must not be taken for that of a dead host.
-  @Test
-  @Tag("lab")
-  void a_task_that_left_may_be_slow_to_read_and_to_respond() throws Exception {
-    var accepted = new Semaphore(0);
-    var resumed = new Semaphore(0);
-    var slow =
-        new TcpTask(
-            "a",
-            client -> {
-              accepted.release();
-              resumed.acquireUninterruptibly();
-              long checksum = Payload.checksumOf(client.getInputStream());
-              client.getOutputStream().write(Long.toString(checksum).getBytes(UTF_8));
-            });
-    serve(started(slow));
-
-    try (var waiting = Client.connect(port);
-        var uploading = Client.connect(port)) {
-      var sending = Thread.ofVirtual().start(() -> Payload.send(uploading));
-      waiting.shutdownOutput();
-      await("both are accepted", () -> accepted.availablePermits() == 2);
-      serve(started(TcpTask.echoing("b")));
-      Thread.sleep(Duration.ofSeconds(7));
-      resumed.release(2);
-
-      assertThat(waiting.getInputStream()).hasContent("0");
-      assertThat(uploading.getInputStream()).hasContent(Long.toString(Payload.checksum()));
-      join(sending);
-    }
   }
 
   @Test

@@ -53,11 +53,15 @@ abstract class DataPathFixture {
     port = Client.freePort();
   }
 
+  /// Clients and tasks end first, because the data path would wait for them.
   @AfterEach
   void close() throws Exception {
-    path.close();
-    for (var closeable : closeables) {
-      closeable.close();
+    try {
+      for (var closeable : closeables.reversed()) {
+        closeable.close();
+      }
+    } finally {
+      path.close();
     }
     assertThat(bugs).isEmpty();
   }

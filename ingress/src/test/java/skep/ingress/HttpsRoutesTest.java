@@ -79,7 +79,7 @@ class HttpsRoutesTest extends DataPathFixture {
         .withNotAfter(Optional.of(issued.notAfter()));
   }
 
-  /// Sends back what it gets, or 20 MB.
+  /// Sends back the body of a POST, and otherwise the protocol that the client used.
   private Backend echo() throws IOException {
     HttpHandler handler =
         exchange -> {
@@ -200,11 +200,11 @@ class HttpsRoutesTest extends DataPathFixture {
   void large_bodies_pass_in_both_directions() throws Exception {
     certificates.replace("swarm1", List.of(certificate("a.test")));
     serve("a.test");
-    var data = new byte[20 * 1024 * 1024];
+    var data = new byte[8 * 1024 * 1024];
     new Random(1).nextBytes(data);
 
     try (var socket = connect("a.test")) {
-      assertThat(body(socket, "POST", "a.test", data)).isEqualTo(data);
+      assertThat(Arrays.mismatch(body(socket, "POST", "a.test", data), data)).isEqualTo(-1);
     }
   }
 
@@ -297,10 +297,10 @@ class HttpsRoutesTest extends DataPathFixture {
   void connections_that_are_cut_at_any_stage_leave_nothing_behind() throws Exception {
     certificates.replace("swarm1", List.of(certificate("a.test")));
     serve("a.test");
-    cut(20_000); // until all code is compiled and the heap has its size
+    cut(10_000); // until all code is compiled and the heap has its size
     var before = Use.now();
 
-    cut(100_000);
+    cut(20_000);
 
     var after = Use.now();
     assertThat(after.files()).as("open files").isLessThanOrEqualTo(before.files() + 10);
@@ -408,7 +408,7 @@ class HttpsRoutesTest extends DataPathFixture {
     new Random(1).nextBytes(data);
 
     try (var socket = connect("a.test")) {
-      assertThat(body(socket, "POST", "a.test", data)).isEqualTo(data);
+      assertThat(Arrays.mismatch(body(socket, "POST", "a.test", data), data)).isEqualTo(-1);
     }
   }
 

@@ -1,5 +1,6 @@
 package skep.ingress;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static skep.base.testing.Await.await;
 
@@ -12,7 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -103,6 +106,38 @@ class LinuxDataPathTest extends DataPathContract {
       path.close();
 
       assertThat(socket.getInputStream().read()).isEqualTo('!');
+    }
+  }
+
+  /// Only this data path looks for dead hosts, and must not take a silent task for one.
+  @Test
+  @Tag("lab")
+  void a_task_that_left_may_be_slow_to_read_and_to_respond() throws Exception {
+    var accepted = new Semaphore(0);
+    var resumed = new Semaphore(0);
+    var slow =
+        new TcpTask(
+            "a",
+            client -> {
+              accepted.release();
+              resumed.acquireUninterruptibly();
+              long checksum = Payload.checksumOf(client.getInputStream());
+              client.getOutputStream().write(Long.toString(checksum).getBytes(UTF_8));
+            });
+    serve(started(slow));
+
+    try (var waiting = Client.connect(port);
+        var uploading = Client.connect(port)) {
+      var sending = Thread.ofVirtual().start(() -> Payload.send(uploading));
+      waiting.shutdownOutput();
+      await("both are accepted", () -> accepted.availablePermits() == 2);
+      serve(started(TcpTask.echoing("b")));
+      Thread.sleep(Duration.ofSeconds(7));
+      resumed.release(2);
+
+      assertThat(waiting.getInputStream()).hasContent("0");
+      assertThat(uploading.getInputStream()).hasContent(Long.toString(Payload.checksum()));
+      sending.join();
     }
   }
 

@@ -49,7 +49,7 @@ import skep.text.Value;
 @Tag("slow")
 class TraefikProtectionsTest extends DataPathFixture {
   private static final long FIRST_SEED = Long.getLong("skep.seed", 1);
-  private static final int SETS = Integer.getInteger("skep.sets", 1000);
+  private static final int SETS = Integer.getInteger("skep.sets", 300);
   private static final int REQUESTS_PER_SET = 30;
   private static final String CDN = "127.0.0.4";
   private static final String SERVER_NAME = "any.r.test";

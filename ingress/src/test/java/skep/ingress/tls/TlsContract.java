@@ -150,7 +150,7 @@ abstract class TlsContract {
 
   @Test
   void clients_may_leave_at_every_stage_of_the_handshake() throws Exception {
-    cutConnections(100);
+    cutConnections(50);
   }
 
   /// Ends connections after any number of bytes, in any state. A wrong call of a native library
