@@ -149,11 +149,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>skep</groupId>
       <artifactId>skep-base</artifactId>
       <type>test-jar</type>

@@ -18,7 +18,9 @@ final class CodeHints {
   private static final Pattern BARE =
       Pattern.compile("(?<![`'\\w./-])skep ([a-z][a-z-]*)[^`\n;,()|]*");
 
-  private static final List<String> FIRST_WORDS = Commands.table().firstWords();
+  private static final Pattern CONTINUATION = Pattern.compile("\\\\\n *");
+  private static final Pattern COMPUTED = Pattern.compile("\\+[^;\"]*\\+");
+  private static final List<String> FIRST_WORDS = CommandsForTests.table().firstWords();
 
   private CodeHints() {}
 
@@ -26,6 +28,9 @@ final class CodeHints {
   static List<String> in(String source) {
     var lines = new ArrayList<String>();
     for (var text : strings(source)) {
+      if (!text.contains("skep ")) {
+        continue;
+      }
       QUOTED
           .matcher(text)
           .results()
@@ -47,11 +52,14 @@ final class CodeHints {
       if (literal == null) {
         continue;
       }
-      var text = literal.replaceAll("\\\\\n *", "").replace("\\n", "\n").replace("\\\"", "\"");
+      var text =
+          CONTINUATION.matcher(literal).replaceAll("").replace("\\n", "\n").replace("\\\"", "\"");
       var between = source.substring(end, token.start()).strip();
       if (between.equals("+")) {
         strings.add(strings.removeLast() + text);
-      } else if (between.matches("\\+[^;\"]*\\+") && !strings.isEmpty()) {
+      } else if (between.startsWith("+")
+          && COMPUTED.matcher(between).matches()
+          && !strings.isEmpty()) {
         strings.add(strings.removeLast() + "%s" + text);
       } else {
         strings.add(text);

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import skep.architecture.MainSource;
 import skep.common.UserError;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
@@ -21,13 +22,13 @@ import skep.text.ShellWords;
 
 /// Commands in README, CONTRIBUTING and docs/ are valid: `skep` lines pass the parser of their
 /// command, Maven lines name modules, tests and profiles that exist and work in a fresh clone, and
-/// scripts exist. `ReadmeTest` and `DocsTest` in lab/ run the examples in a swarm. Commands in the
-/// messages and hints of all modules exist too, with their flags.
+/// scripts exist. `InstalledProgramTest` and `DocsTest` in lab/ run the examples in a swarm.
+/// Commands in the messages and hints of all modules exist too, with their flags.
 class DocumentedCommandsTest {
   /// Surefire runs tests in their module's directory.
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
-  private static final CommandTable TABLE = Commands.table();
+  private static final CommandTable TABLE = CommandsForTests.table();
 
   /// Programs that are not part of this project; their lines are not checked.
   private static final List<String> FOREIGN =
@@ -78,12 +79,12 @@ class DocumentedCommandsTest {
   /// A hint may leave arguments out or have placeholders for them, so only its command and its
   /// flags are checked.
   @Test
-  void every_command_in_a_string_of_the_code_is_valid() throws IOException {
+  void every_command_in_a_string_of_the_code_is_valid() {
     var hints = new ArrayList<Documented>();
-    for (var file : ShellLayersTest.sources()) {
-      for (var line : CodeHints.in(Files.readString(file))) {
+    for (var source : MainSource.containing("skep ", "skep\"").toList()) {
+      for (var line : CodeHints.in(source.text())) {
         if (!PROSE.contains(line)) {
-          hints.add(new Documented(file.getFileName().toString(), line, true));
+          hints.add(new Documented(source.name(), line, true));
         }
       }
     }
@@ -330,7 +331,7 @@ var e = "`skep %s ls --wrong` and `skep compose -p %s down -x`";
           faults.add("other modules have no such test: -Dsurefire.failIfNoSpecifiedTests=false");
         }
       }
-      if (word.startsWith("-P") && !List.of("-Plab", "-Pslow", "-Plint").contains(word)) {
+      if (word.startsWith("-P") && !word.matches("-P(lab|slow|lint|coverage|mutations)")) {
         faults.add("no profile " + word);
       }
     }

@@ -1,0 +1,146 @@
+package skep.architecture;
+
+import static java.util.stream.Collectors.toSet;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.classfile.AttributedElement;
+import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import skep.architecture.MainClass.MemberUse;
+
+/// Rules for names and declarations in the main code.
+final class ConventionsTest {
+  private static final Pattern IMPORT = Pattern.compile("\nimport (skep\\.[\\w.]*\\.([A-Z]\\w*));");
+
+  private final Map<String, Optional<ClassModel>> foreign = new HashMap<>();
+
+  @Test
+  void names_say_what_a_class_is() {
+    assertThat(Layers.DAEMON)
+        .filteredOn(each -> !each.isJsonAdapter())
+        .extracting(MainClass::name)
+        .noneMatch(Pattern.compile("Util|Helper|Impl$|[.$]Abstract").asPredicate());
+  }
+
+  /// Where two types share a name, one of them is a member type and written `Outer.Name`.
+  @Test
+  void a_simple_name_means_one_type_in_all_modules() {
+    var types = new TreeMap<String, Set<String>>();
+    for (var source : MainSource.ALL) {
+      types
+          .computeIfAbsent(source.name(), _ -> new TreeSet<>())
+          .add(source.packageName() + "." + source.name());
+      IMPORT
+          .matcher(source.text())
+          .results()
+          .forEach(m -> types.computeIfAbsent(m.group(2), _ -> new TreeSet<>()).add(m.group(1)));
+    }
+    types.remove("package-info");
+
+    assertThat(types).hasSizeGreaterThan(500);
+    assertThat(types.values().stream().filter(named -> named.size() > 1)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "skep.model.ClusterObject",
+        "skep.core.store.StoreAction",
+        "skep.core.requests.ControlRequest",
+        "skep.cluster.session.AgentMessage",
+        "skep.cluster.agent.EngineOperation",
+        "skep.tui.model.DashEvent",
+        "skep.tui.model.DashCall"
+      })
+  void alternatives_are_records(String sum) {
+    assertThat(implementations(MainClass.load(sum))).isNotEmpty().allMatch(Class::isRecord);
+  }
+
+  /// A class that implements an interface has it in its constant pool.
+  private static Stream<Class<?>> implementations(Class<?> type) {
+    return MainClass.ALL.stream()
+        .filter(each -> each.types().contains(type.getName()))
+        .<Class<?>>map(each -> MainClass.load(each.name()))
+        .filter(each -> List.of(each.getInterfaces()).contains(type))
+        .flatMap(each -> each.isInterface() ? implementations(each) : Stream.of(each));
+  }
+
+  @Test
+  void every_package_is_null_marked() {
+    var marked =
+        MainSource.containing("@NullMarked\npackage ")
+            .map(MainSource::packageName)
+            .collect(toSet());
+
+    assertThat(MainSource.ALL.stream().map(MainSource::packageName).distinct()).isSubsetOf(marked);
+  }
+
+  /// This stands in for javac's `deprecation` lint, which would also report each use of the
+  /// internal classes of `api`. `HeadWriter` copies ASCII, far faster than an encoder would.
+  @Test
+  void nothing_uses_what_the_jdk_or_a_library_has_deprecated() {
+    var written = MainClass.ALL.stream().filter(each -> !each.isJsonAdapter()).toList();
+    var deprecated =
+        written.stream()
+            .flatMap(each -> each.members().stream())
+            .filter(use -> !use.owner().startsWith("skep."))
+            .distinct()
+            .filter(use -> isDeprecated(use.owner(), use).orElse(false))
+            .collect(toSet());
+
+    assertThat(MainClass.membersUsed(written, deprecated::contains))
+        .containsExactly("skep.ingress.http.HeadWriter: java.lang.String.getBytes");
+  }
+
+  /// Empty if neither the type nor one of its supertypes declares the member.
+  private Optional<Boolean> isDeprecated(String type, MemberUse use) {
+    return foreign
+        .computeIfAbsent(type.replace('.', '/'), ConventionsTest::model)
+        .flatMap(
+            model ->
+                declaration(model, use)
+                    .map(member -> isDeprecated(member) || isDeprecated(model))
+                    .or(
+                        () ->
+                            Stream.concat(model.superclass().stream(), model.interfaces().stream())
+                                .flatMap(
+                                    above -> isDeprecated(above.asInternalName(), use).stream())
+                                .findFirst()));
+  }
+
+  private static boolean isDeprecated(AttributedElement element) {
+    return element.findAttribute(Attributes.deprecated()).isPresent();
+  }
+
+  private static Optional<AttributedElement> declaration(ClassModel model, MemberUse use) {
+    return Stream.<AttributedElement>concat(
+            model.fields().stream().filter(field -> field.fieldName().equalsString(use.name())),
+            model.methods().stream()
+                .filter(method -> method.methodName().equalsString(use.name()))
+                .filter(method -> method.methodType().equalsString(use.descriptor())))
+        .findFirst();
+  }
+
+  private static Optional<ClassModel> model(String name) {
+    try (var in = ConventionsTest.class.getClassLoader().getResourceAsStream(name + ".class")) {
+      return in == null ? Optional.empty() : Optional.of(ClassFile.of().parse(in.readAllBytes()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
