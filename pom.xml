@@ -50,10 +50,10 @@
     <snakeyaml.engine.version>3.2</snakeyaml.engine.version>
     <record.builder.version>52</record.builder.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.0</awaitility.version>
     <errorprone.version>2.52.0</errorprone.version>
+    <jacoco.version>0.8.15</jacoco.version>
     <junit.version>6.1.3</junit.version>
     <nullaway.version>0.14.3</nullaway.version>
     <!-- tests with one of these tags do not run; see the profiles `lab` and `slow` -->
@@ -64,6 +64,8 @@
     <skep.test.forks>2</skep.test.forks>
     <!-- the same in a module whose tests mostly wait for a swarm in their process -->
     <skep.test.waiting.forks>3</skep.test.waiting.forks>
+    <!-- set by the profile `coverage` -->
+    <skep.test.agent />
     <!-- C1 only: most tests end before C2 has paid for its work -->
     <skep.test.jit>-XX:TieredStopAtLevel=1</skep.test.jit>
     <!-- For a module whose tests encrypt much: C2 for the ciphers alone, because C1 lacks their
@@ -398,11 +400,6 @@
         <version>${slf4j.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit</artifactId>
-        <version>${archunit.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>
         <version>${assertj.version}</version>
@@ -550,7 +547,7 @@
           <!-- -Dskep.seed=N and -Dskep.rewrite=true on Maven's command line reach the tests as they are:
                Surefire hands on every property given there -->
           <forkCount>${skep.test.forks}</forkCount>
-          <argLine>-XX:+UseSerialGC ${skep.test.jit} -Xmx1g --enable-native-access=ALL-UNNAMED
+          <argLine>-XX:+UseSerialGC ${skep.test.jit} @{skep.test.agent} -Xmx1g --enable-native-access=ALL-UNNAMED
             -Dskep.fork=${surefire.forkNumber} -Djunit.jupiter.execution.timeout.default=${skep.test.timeout}
             -Djunit.jupiter.extensions.autodetection.enabled=true
             "-Djava.util.logging.config.file=${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties"</argLine>
@@ -614,6 +611,36 @@
         </plugins>
       </build>
     </profile>
+    <!-- Records what the tests cover. The profile of the same name in `shell` writes the report. -->
+    <profile>
+      <id>coverage</id>
+      <properties>
+        <maven.test.failure.ignore>true</maven.test.failure.ignore>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <executions>
+              <execution>
+                <id>record</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>skep.test.agent</propertyName>
+                  <includes>
+                    <include>skep.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- What .ci/lint runs, up to the phase process-test-classes. It has a directory of its own,
          because the compiler would skip classes that were compiled without lint. -->
     <profile>
@@ -640,7 +667,8 @@
             <configuration>
               <showWarnings>true</showWarnings>
               <compilerArgs combine.children="append">
-                <arg>-Xlint:all,-processing</arg>
+                <!-- skep uses the deprecated classes of `api`; ConventionsTest checks foreign ones. -->
+                <arg>-Xlint:all,-processing,-deprecation</arg>
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>

@@ -125,4 +125,82 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Changes the rules of deployments and of access, one condition or call at a time, and reports
+         in target/pit-reports which changes no test of this module notices. -->
+    <profile>
+      <id>mutations</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter-engine</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.junit.platform</groupId>
+          <artifactId>junit-platform-launcher</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>1.30.2</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>1.2.3</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <id>mutations</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <targetClasses>
+                <param>skep.core.access.*</param>
+                <param>skep.core.deployments.*</param>
+              </targetClasses>
+              <targetTests>
+                <param>skep.core.access.*</param>
+                <param>skep.core.deployments.*</param>
+                <param>skep.core.canary.CanariesTest</param>
+                <param>skep.core.reconcile.OrderedDeploysTest</param>
+                <param>skep.core.requests.*RightsTest</param>
+                <param>skep.core.requests.InPlaceRulesTest</param>
+                <param>skep.core.requests.MaintenanceRequestsTest</param>
+                <param>skep.core.requests.RollbacksTest</param>
+              </targetTests>
+              <mutators>
+                <mutator>NEGATE_CONDITIONALS</mutator>
+                <mutator>VOID_METHOD_CALLS</mutator>
+                <mutator>TRUE_RETURNS</mutator>
+                <mutator>FALSE_RETURNS</mutator>
+                <mutator>EMPTY_RETURNS</mutator>
+              </mutators>
+              <jvmArgs>
+                <jvmArg>-XX:+UseSerialGC</jvmArg>
+                <jvmArg>-XX:TieredStopAtLevel=1</jvmArg>
+              </jvmArgs>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <parseSurefireArgLine>false</parseSurefireArgLine>
+              <outputFormats>
+                <format>HTML</format>
+                <format>CSV</format>
+              </outputFormats>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

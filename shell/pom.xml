@@ -103,11 +103,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>skep</groupId>
       <artifactId>skep-base</artifactId>
       <type>test-jar</type>
@@ -372,4 +367,39 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- One report over all modules, in target/site/jacoco-aggregate. Every test counts for all of them. -->
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>report</id>
+                <phase>test</phase>
+                <goals>
+                  <goal>report-aggregate</goal>
+                </goals>
+                <configuration>
+                  <title>skep</title>
+                  <includeCurrentProject>true</includeCurrentProject>
+                  <includes>
+                    <include>skep/**</include>
+                  </includes>
+                  <excludes>
+                    <exclude>**/*JsonAdapter*</exclude>
+                    <exclude>**/*JsonComponent*</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
