@@ -28,6 +28,7 @@ import skep.text.JsonText;
 /// `-Dskep.stacks=DIRECTORY` has the files of those commits, as `OWNER/NAME/PATH`;
 /// `-Dskep.rewrite=true` asks Docker's program again and writes the results.
 @Tag("slow")
+@Tag("long")
 class PublicStacksTest {
   private static final Path LIST = Path.of("src/test/resources/compose/public-stacks.txt");
 

@@ -33,6 +33,7 @@ import skep.model.RouteSpec;
 /// `-Dskep.stacks=DIRECTORY` has the repositories as `OWNER/NAME`, at the commits of that list;
 /// `-Dskep.rewrite=true` writes the results.
 @Tag("slow")
+@Tag("long")
 class PublicRoutesTest {
   private static final Path STACKS = Path.of("../api/src/test/resources/compose/public-stacks.txt");
   private static final Path RESULTS = Path.of("src/test/resources/public-routes.txt");
