@@ -45,6 +45,7 @@ class OutgoingHttpTest {
   @BeforeAll
   static void serve(@TempDir Path directory) throws Exception {
     var command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/keytool"));
+    command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-groupname", "secp256r1"));
     command.addAll(List.of("-genkeypair", "-keyalg", "EC", "-dname", "CN=test", "-alias", "test"));
     command.addAll(List.of("-ext", "san=dns:localhost,dns:ca.test"));
     command.addAll(List.of("-keystore", "keys", "-storepass", "password"));

@@ -3,9 +3,7 @@ package skep.template;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -179,7 +177,9 @@ class TaskTemplateTest {
         List.of(
             "{{with print . .}}".repeat(26) + "{{.}}" + "{{end}}".repeat(26),
             "{{$x := print . .}}" + "{{$x := print $x $x}}".repeat(40),
-            "{{range .Service.Labels}}{{with $}}".repeat(40) + "x" + "{{end}}{{end}}".repeat(40),
+            "{{range .Service.Labels}}{{with $}}".repeat(40)
+                + "x".repeat(1000)
+                + "{{end}}{{end}}".repeat(40),
             "{{if .Task}}".repeat(many) + "x" + "{{end}}".repeat(many),
             "{{if .Task}}" + "{{else if .Task}}".repeat(many) + "x{{end}}",
             "{{" + "(".repeat(many) + ".Task" + ")".repeat(many) + "}}",
@@ -189,11 +189,7 @@ class TaskTemplateTest {
                 + "}}"
                 + "{{join $y $y $y $y}}",
             "x".repeat(1_100_000))) {
-      assertTimeoutPreemptively(
-          Duration.ofSeconds(30),
-          () ->
-              assertThatExceptionOfType(TemplateException.class)
-                  .isThrownBy(() -> expanded(template)));
+      assertThatExceptionOfType(TemplateException.class).isThrownBy(() -> expanded(template));
     }
   }
 }

@@ -146,4 +146,13 @@ class TemplateTest {
     assertThatIllegalStateException()
         .isThrownBy(() -> Template.limited(limit, () -> template.render(List.of(DATA, DATA))));
   }
+
+  @Test
+  void steps_that_write_nothing_count_against_the_limit() {
+    var limit = new FormatLimit(3_000, () -> new IllegalStateException("too many steps"));
+    var template = Template.compile("{{range $.Names}}".repeat(16) + "{{end}}".repeat(16));
+
+    assertThatIllegalStateException()
+        .isThrownBy(() -> Template.limited(limit, () -> template.render(DATA)));
+  }
 }

@@ -26,6 +26,10 @@ final class DashDriver {
     model = DashModel.start(new Size(160, 45), KeyMap.DEFAULT, settings, now);
   }
 
+  DashDriver(DashModel model) {
+    this.model = model;
+  }
+
   DashModel model() {
     return model;
   }

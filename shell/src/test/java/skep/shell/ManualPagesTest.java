@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -26,8 +25,12 @@ class ManualPagesTest {
     assumeTrue(isThere(), "no man here (Debian: man-db)");
     var pages = pages();
 
-    // one process for all: man says of each complaint which line, and what is on it
-    var shown = man(pages);
+    // Each file would start its own formatters. `.lf` makes a warning name its page and line.
+    var all = new StringBuilder();
+    for (var page : pages) {
+      all.append(".lf 1 ").append(page.getFileName()).append('\n').append(Files.readString(page));
+    }
+    var shown = man(all.toString());
 
     assertThat(shown.stderr()).isEmpty();
     assertThat(shown.code()).isZero();
@@ -42,9 +45,8 @@ class ManualPagesTest {
   @Test
   void a_broken_page_would_be_noticed() throws Exception {
     assumeTrue(isThere(), "no man here (Debian: man-db)");
-    var page = Files.writeString(directory.resolve("x.1"), ".TH X 1\n.nosuchmacro\n");
 
-    assertThat(man(List.of(page)).stderr()).contains("nosuchmacro");
+    assertThat(man(".TH X 1\n.TH Y 1\n.nosuchmacro\n").stderr()).contains("nosuchmacro");
   }
 
   private static List<Path> pages() throws IOException {
@@ -59,10 +61,9 @@ class ManualPagesTest {
     return version.isOk() && version.stdout().startsWith("man ");
   }
 
-  private ProcessResult man(List<Path> pages) throws IOException, InterruptedException {
-    var words = new ArrayList<>(List.of("man", "--warnings", "-E", "UTF-8", "-l"));
-    pages.forEach(page -> words.add(page.toString()));
-    return Subprocess.of(words)
+  private ProcessResult man(String text) throws IOException, InterruptedException {
+    var file = Files.writeString(directory.resolve("pages.1"), text);
+    return Subprocess.of("man", "--warnings", "-E", "UTF-8", "-l", file.toString())
         .environment(Map.of("MANWIDTH", "80", "LC_ALL", "C.UTF-8"))
         .timeout(Duration.ofSeconds(60))
         .run()

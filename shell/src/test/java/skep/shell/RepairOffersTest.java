@@ -282,16 +282,18 @@ final class RepairOffersTest {
   void no_view_of_a_fault_prints_null(Map.Entry<String, Supplier<SwarmView>> fault) {
     var changed = new DashEvent.SwarmChanged(fault.getValue().get());
     for (var view : "ov nodes svc tasks in raft map routes vol jobs img".split(" ", -1)) {
+      var dash = new DashDriver(NOW).handle(changed).type(":" + view + "\n");
+      assertThat(dash.screen()).as(view).doesNotContain("null");
       for (var key : List.of("i", "d", "\n")) {
-        var dash = new DashDriver(NOW).handle(changed).type(":" + view + "\n");
-        assertThat(dash.screen() + dash.type(key).screen()).as(view).doesNotContain("null");
+        var next = new DashDriver(dash.model()).type(key);
+        assertThat(next.screen()).as(view).doesNotContain("null");
       }
     }
   }
 
   private static void parse(String line) {
     var words = ShellWords.split(line);
-    var command = Commands.table().find(words.subList(0, 2)).orElseThrow();
+    var command = CommandsForTests.table().find(words.subList(0, 2)).orElseThrow();
     var _ = CommandLineReader.read(command, words.subList(2, words.size()));
   }
 }

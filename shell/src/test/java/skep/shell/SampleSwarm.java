@@ -152,6 +152,19 @@ public final class SampleSwarm implements CommandRunner, NodeEntry {
        "Peers":[{"Name":"m1","IP":"192.0.2.1"}]}\
       """;
 
+  // Tests make thousands of these swarms, so they share what takes long to make.
+  private static final SwarmObjects OBJECTS = Views.managers(3).objects();
+  private static final Map<String, String> SENT =
+      Map.of(
+          "GET /nodes", sent(List.copyOf(OBJECTS.nodes().values())),
+          "GET /services", sent(List.of(ModelJson.read(Service.class, SERVICE))),
+          "GET /tasks", sent(List.copyOf(OBJECTS.tasks().values())),
+          "GET /skep/status", ModelJson.write(Views.status(2)),
+          "GET /services/web", sent(ModelJson.read(Service.class, SERVICE)),
+          "GET /nodes/m1", sent(ModelJson.read(Node.class, NODE)),
+          "GET /nodes/w1", sent(Views.node("w1", "ready")).replace("\"active\"", "\"pause\""),
+          "GET /nodes/m1-id", sent(ModelJson.read(Node.class, NODE)));
+
   private final FakeApi api =
       new FakeApi()
           .on("GET /networks", "[" + NETWORK + "]")
@@ -163,14 +176,6 @@ public final class SampleSwarm implements CommandRunner, NodeEntry {
           .on("GET /skep/volume-homes", "[]")
           .on("GET /skep/data-warnings", "[]")
           .refuse("GET /networks/nothere", 404, "network nothere not found")
-          .on("GET /nodes", sent(List.copyOf(Views.managers(3).objects().nodes().values())))
-          .on("GET /services", sent(List.of(ModelJson.read(Service.class, SERVICE))))
-          .on("GET /tasks", sent(List.copyOf(Views.managers(3).objects().tasks().values())))
-          .on("GET /skep/status", ModelJson.write(Views.status(2)))
-          .on("GET /services/web", sent(ModelJson.read(Service.class, SERVICE)))
-          .on("GET /nodes/m1", sent(ModelJson.read(Node.class, NODE)))
-          .on("GET /nodes/w1", sent(Views.node("w1", "ready")).replace("\"active\"", "\"pause\""))
-          .on("GET /nodes/m1-id", sent(ModelJson.read(Node.class, NODE)))
           .refuse("GET /nodes/nothere", 404, "node nothere not found")
           .refuse("GET /services/nothere", 404, "service nothere not found")
           .on("GET /swarm", SWARM)
@@ -192,13 +197,15 @@ public final class SampleSwarm implements CommandRunner, NodeEntry {
                "RemoteManagers":[],"Managers":3,"Nodes":4}}\
               """);
 
-  private SwarmObjects objects = Views.managers(3).objects();
+  private SwarmObjects objects = OBJECTS;
 
   public SampleSwarm() {
+    SENT.forEach(api::on);
     CHANGES.forEach(api::on);
   }
 
   private SampleSwarm(String why, String hint) {
+    SENT.forEach(api::on);
     for (var route : CHANGES.keySet()) {
       var own = OF_THE_NODE.getOrDefault(route, "");
       if (own.isEmpty()) {

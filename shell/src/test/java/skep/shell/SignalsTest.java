@@ -10,8 +10,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
-import java.time.ZoneOffset;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import skep.base.Subprocess;
 import skep.client.ApiClient;
 import skep.client.ApiException;
@@ -31,11 +30,11 @@ import skep.client.ApiPath;
 import skep.cluster.api.CommandHandler;
 import skep.cluster.node.Demo;
 import skep.common.Api;
+import skep.common.Pacer;
 import skep.shell.context.DaemonApi;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Console;
 import skep.shell.kit.Shell;
-import skep.shell.kit.SystemPacer;
 
 /// Real signals and a closed pipe for a real process of skep, against a swarm in this process.
 @Timeout(120)
@@ -49,7 +48,12 @@ final class SignalsTest {
     demo = Demo.start(false, "test", CommandHandler.NONE);
     Files.writeString(
         directory.resolve("compose.yaml"),
-        "name: shop\nservices: {web: {image: registry.test/web}, task: {image: hello-world, scale: 0}}");
+        """
+        name: shop
+        services:
+          web: {image: registry.test/web, deploy: {update_config: {monitor: 10ms}}}
+          task: {image: hello-world, scale: 0}
+        """);
     skep("compose up -d").exits(0);
   }
 
@@ -132,19 +136,54 @@ final class SignalsTest {
       throws Exception {
     assertThat(signal(started("run web serve", ".+"), name)).isEqualTo(exit);
     assertThat(jobs()).hasSize(left);
-    skep("down").exits(0);
-    assertThat(jobs()).isEmpty();
-    skep("compose up -d").exits(0);
+    if (left > 0) {
+      skep("down").exits(0);
+      assertThat(jobs()).isEmpty();
+      skep("compose up -d").exits(0);
+    }
   }
 
-  /// Runs a command whose output fails, or whose connection breaks, once it follows a log.
-  private static int broken(
-      String line, boolean losesConnection, Duration later, ByteArrayOutputStream errors)
-      throws IOException {
-    var closed = OutputStream.nullOutputStream();
-    closed.close();
-    var out =
-        new PrintStream(losesConnection ? OutputStream.nullOutputStream() : closed, true, UTF_8);
+  /// A clock that is ahead, and whose pauses take a tenth of their time.
+  private static final class Hurried implements Pacer {
+    private volatile Duration ahead;
+
+    Hurried(Duration ahead) {
+      this.ahead = ahead;
+    }
+
+    @Override
+    public Instant now() {
+      return Instant.now().plus(ahead);
+    }
+
+    @Override
+    public void pause(Duration length) throws InterruptedException {
+      Thread.sleep(length.dividedBy(10));
+      synchronized (this) {
+        ahead = ahead.plus(length);
+      }
+    }
+
+    @Override
+    public Watch onInterrupt(Runnable farewell) {
+      return () -> {};
+    }
+  }
+
+  private enum Fault {
+    NONE,
+    CLOSED_OUTPUT,
+    LOST_CONNECTION
+  }
+
+  /// Runs a command that meets the fault once it follows a log, and returns its errors.
+  private static String run(String line, Fault fault, Duration later) throws IOException {
+    var output = OutputStream.nullOutputStream();
+    if (fault == Fault.CLOSED_OUTPUT) {
+      output.close();
+    }
+    var out = new PrintStream(output, true, UTF_8);
+    var errors = new ByteArrayOutputStream();
     var daemon = new DaemonApi(ApiClient.unix(demo.socket()), _ -> {});
     var api =
         new Api() {
@@ -166,7 +205,7 @@ final class SignalsTest {
           @Override
           public LineFeed stream(ApiPath path) {
             // The connection is lost after the deployment, for which a command would wait again.
-            if (losesConnection && !path.toString().startsWith("/skep/progress")) {
+            if (fault == Fault.LOST_CONNECTION && !path.toString().startsWith("/skep/progress")) {
               throw new ApiException(503, "no manager answers", "NO_MANAGER", "");
             }
             return daemon.stream(path);
@@ -181,25 +220,24 @@ final class SignalsTest {
                 environment(),
                 Console.Keyboard.NOBODY),
             api,
-            new SystemPacer.InterruptiblePacer(
-                InstantSource.offset(InstantSource.system(), later), () -> ZoneOffset.UTC),
+            new Hurried(later),
             () -> {},
             Run.context(environment()).nodeEntry(),
             () -> "test");
-    return new Shell(Commands.table(), context).run(List.of(line.split(" ")));
+    new Shell(CommandsForTests.table(), context).run(List.of(line.split(" ")));
+    return errors.toString(UTF_8);
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void a_closed_output_or_a_lost_connection_leaves_services_and_jobs(boolean losesConnection)
+  @EnumSource(names = {"CLOSED_OUTPUT", "LOST_CONNECTION"})
+  void a_closed_output_or_a_lost_connection_leaves_services_and_jobs(Fault fault)
       throws IOException {
-    var errors = new ByteArrayOutputStream();
     skep("compose stop").exits(0);
-    broken("compose up", losesConnection, Duration.ZERO, errors);
+    run("compose up", fault, Duration.ZERO);
     skep("service inspect -f {{.Spec.Mode.Replicated.Replicas}} web").prints("1\n");
 
-    broken("run shop_web serve", losesConnection, Duration.ZERO, errors);
-    assertThat(errors.toString(UTF_8)).contains("the command goes on as job");
+    assertThat(run("run shop_web serve", fault, Duration.ZERO))
+        .contains("the command goes on as job");
     var job = jobs().getFirst();
 
     assertThat(skep("service ps --format {{.CurrentState}} " + job).out()).startsWith("Running");
@@ -213,11 +251,10 @@ final class SignalsTest {
     skep(create.formatted("1111", "hello-world")).exits(0);
     skep(create.formatted("2222", "registry.test/web")).exits(0);
     skep("service wait shop_task-run-1111").exits(0);
-    var errors = new ByteArrayOutputStream();
 
-    broken("run shop_task true", false, Duration.ofMinutes(30), errors);
+    run("run shop_task true", Fault.NONE, Duration.ofMinutes(30));
     assertThat(jobs()).contains("shop_task-run-1111", "shop_task-run-2222");
-    broken("run shop_task true", false, Duration.ofHours(2), errors);
+    run("run shop_task true", Fault.NONE, Duration.ofHours(2));
     assertThat(jobs()).containsExactly("shop_task-run-2222");
     skep("service rm shop_task-run-2222").exits(0);
   }

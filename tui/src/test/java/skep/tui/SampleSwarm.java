@@ -5,8 +5,10 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import skep.client.IngressPort;
 import skep.client.NetworkProblem;
@@ -73,11 +75,14 @@ public final class SampleSwarm {
       "no suitable node (scheduling constraints not satisfied on 6 nodes; 1 node not available for"
           + " new tasks)";
 
+  /// A model is immutable, and takes long to make.
+  private static final Map<Size, DashModel> DASHBOARDS = new ConcurrentHashMap<>();
+
   private SampleSwarm() {}
 
   /// The dashboard a moment after it has read everything.
   public static DashModel dashboard(Size size) {
-    return dashboard(size, status());
+    return DASHBOARDS.computeIfAbsent(size, _ -> dashboard(size, status()));
   }
 
   /// The same while one manager of three answers.

@@ -63,7 +63,10 @@ import skep.text.Value;
 /// A swarm whose managers have the smallest heap, 256 MiB.
 class CapacityCheckTest {
   private static final String REFUSED = "not fit into the memory of the managers";
-  private static final String LONG = "x".repeat(30_000);
+
+  /// 30,000 bytes. Measuring a text takes time for each character, and these have three bytes.
+  private static final String LONG = "€".repeat(10_000);
+
   private static final List<ObjectKind<?>> TRIMMED =
       List.of(Task.KIND, ServiceRevision.KIND, Deployment.KIND, HistoryEntry.KIND);
 
@@ -408,7 +411,8 @@ class CapacityCheckTest {
             "refused",
             Collections.nCopies(10_000, ""));
 
-    ask(new ControlRequest.RecordAccess(entry.withName(LONG).withStack(LONG)));
+    var text = "x".repeat(30_000);
+    ask(new ControlRequest.RecordAccess(entry.withName(text).withStack(text)));
 
     assertThat(world.state().size().bytes(HistoryEntry.KIND)).isBetween(1L, 9_000L);
   }

@@ -111,7 +111,10 @@ final class HttpProbeTest {
     var process =
         new ProcessBuilder(
                 keytool,
+                "-J-XX:TieredStopAtLevel=1",
                 "-genkeypair",
+                "-groupname",
+                "secp256r1",
                 "-keyalg",
                 "EC",
                 "-dname",

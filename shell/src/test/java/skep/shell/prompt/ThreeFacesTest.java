@@ -7,12 +7,12 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +25,7 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Console;
 import skep.shell.kit.Console.Keyboard;
 import skep.shell.line.LineShell;
+import skep.shell.line.LineShell.LocalShell;
 import skep.shell.line.ProcessShell;
 import skep.text.ShellWords;
 
@@ -62,26 +63,41 @@ class ThreeFacesTest {
                     !command.fullName().matches("skep (context.*|uninstall|compose (un)?install)"))
             .flatMap(command -> lines(command).stream())
             .toList();
-    var keys = new StringBuilder();
-    for (int i = 0; i < all.size(); i++) {
-      keys.append(all.get(i)).append(" </dev/null >").append(directory).append("/out.").append(i);
-      keys.append("\n");
-    }
+    var keys = all.stream().map(line -> line + " >out\n").collect(Collectors.joining());
+    var outputs = new Outputs();
 
-    var screen = Typed.keys(keys + "exit\n", directory.toString()).screen();
+    var screen = Typed.keys(keys + "exit\n", directory.toString(), outputs).screen();
 
+    assertThat(outputs.texts).as("screen: %s", screen).hasSameSizeAs(all);
     for (int i = 0; i < all.size(); i++) {
-      assertThat(directory.resolve("out." + i))
-          .as("of %s; screen: %s", all.get(i), screen)
-          .exists();
-      assertThat(Files.readString(directory.resolve("out." + i)))
-          .as("stdout of %s", all.get(i))
-          .isEqualTo(once(all.get(i)).out());
+      assertThat(outputs.texts.get(i)).as(all.get(i)).isEqualTo(once(all.get(i)).out());
     }
     assertThat(screen).doesNotContain("\033");
   }
 
   private record Run(int exit, String out, String err) {}
+
+  /// Keeps what each redirected command prints. `/bin/sh` would start five programs for each.
+  private static final class Outputs implements LocalShell {
+    final List<String> texts = new ArrayList<>();
+
+    @Override
+    public int run(String command, Console console) {
+      throw new AssertionError("not a command of skep: " + command);
+    }
+
+    @Override
+    public int run(LocalShell.Command command, String rest, Console console)
+        throws InterruptedException {
+      var bytes = new ByteArrayOutputStream();
+      var out = new PrintStream(bytes, true, UTF_8);
+      int exit =
+          command.run(
+              new Console(out, console.err(), false, console.environment(), Keyboard.NOBODY));
+      texts.add(bytes.toString(UTF_8));
+      return exit;
+    }
+  }
 
   private static List<String> lines(Command command) {
     var lines = new ArrayList<String>();

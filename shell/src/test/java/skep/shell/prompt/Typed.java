@@ -14,6 +14,7 @@ import skep.client.ApiClient;
 import skep.shell.CommandsForTests;
 import skep.shell.SampleSwarm;
 import skep.shell.kit.Console;
+import skep.shell.line.LineShell.LocalShell;
 import skep.shell.line.ProcessShell;
 import skep.shell.prompt.Repl.ReplParts;
 import skep.shell.prompt.SwarmConnection.Swarms;
@@ -25,24 +26,28 @@ record Typed(int exit, String screen) {
 
   /// @param state where the history is
   static Typed keys(String keys, String state) throws IOException {
+    return keys(keys, state, new ProcessShell());
+  }
+
+  static Typed keys(String keys, String state, LocalShell local) throws IOException {
     var screen = new ByteArrayOutputStream();
     try (var terminal =
             new DumbTerminal(
                 "test", "dumb", new ByteArrayInputStream(keys.getBytes(UTF_8)), screen, UTF_8);
-        var repl = new Repl(parts(state), terminal)) {
+        var repl = new Repl(parts(state, local), terminal)) {
       int exit = repl.loop();
       terminal.flush();
       return new Typed(exit, screen.toString(UTF_8));
     }
   }
 
-  private static ReplParts parts(String state) {
+  private static ReplParts parts(String state, LocalShell local) {
     return new ReplParts(
         CommandsForTests.table(),
         CommandsForTests.globals(),
         new SampleSwarm(),
         List.of(),
-        new ProcessShell(),
+        local,
         new Nowhere(),
         Map.of("HOME", state, "XDG_STATE_HOME", state),
         true);

@@ -62,6 +62,18 @@ final class FakeHost implements RemoteHost {
     this.swarm = swarm;
   }
 
+  /// Takes the state of a host on which a run has finished.
+  void copy(FakeHost original) {
+    made.addAll(original.made);
+    version = original.version;
+    runningVersion = original.runningVersion;
+  }
+
+  /// The state, with what a run that was ended may have left.
+  String traces() {
+    return state() + " " + lockedBy + " " + hasUpload;
+  }
+
   String name() {
     return name;
   }

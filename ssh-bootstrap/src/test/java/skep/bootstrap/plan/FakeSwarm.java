@@ -20,6 +20,18 @@ final class FakeSwarm implements SwarmAdmin {
   final TreeSet<String> announced = new TreeSet<>();
   String leader = "";
 
+  void copy(FakeSwarm original) {
+    managers.addAll(original.managers);
+    workers.addAll(original.workers);
+    original.labels.forEach((node, own) -> labels.put(node, new TreeMap<>(own)));
+    foundings = original.foundings;
+    leader = original.leader;
+  }
+
+  String traces() {
+    return "%s %s %s %s %d %s".formatted(managers, workers, labels, announced, foundings, leader);
+  }
+
   private static FakeHost fake(RemoteHost host) {
     return (FakeHost) host;
   }

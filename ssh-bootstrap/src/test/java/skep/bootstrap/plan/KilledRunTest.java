@@ -1,5 +1,6 @@
 package skep.bootstrap.plan;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -7,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,10 +44,9 @@ class KilledRunTest {
 
   @TempDir Path directory;
 
-  /// How a call ends the run.
+  /// How a call ends the run. A kill after a call is the same as one before the next.
   private enum End {
     KILLED_BEFORE,
-    KILLED_AFTER,
     LINK_BROKEN_BEFORE,
     LINK_BROKEN_AFTER
   }
@@ -78,23 +80,20 @@ class KilledRunTest {
       if (host.equals(cut)) {
         throw new HostException(Reason.UNREACHABLE, "the link broke", "");
       }
-      strike(host, End.KILLED_BEFORE, End.LINK_BROKEN_BEFORE);
+      if (calls == fatal && end == End.KILLED_BEFORE) {
+        isDead = true;
+        throw new Killed();
+      }
+      breakLink(host, End.LINK_BROKEN_BEFORE);
     }
 
     @Override
     public void after(String host) throws HostException {
-      strike(host, End.KILLED_AFTER, End.LINK_BROKEN_AFTER);
+      breakLink(host, End.LINK_BROKEN_AFTER);
     }
 
-    private void strike(String host, End kill, End link) throws HostException {
-      if (calls != fatal) {
-        return;
-      }
-      if (end == kill) {
-        isDead = true;
-        throw new Killed();
-      }
-      if (end == link) {
+    private void breakLink(String host, End when) throws HostException {
+      if (calls == fatal && end == when) {
         cut = host;
         throw new HostException(Reason.UNREACHABLE, "the link broke", "");
       }
@@ -135,6 +134,9 @@ class KilledRunTest {
     }
   }
 
+  /// By release and state, because planning costs more than running.
+  private final Map<String, BootstrapPlan> plans = new HashMap<>();
+
   private Inventory inventory;
   private Path cargo;
 
@@ -154,7 +156,22 @@ class KilledRunTest {
       inventory.hosts().forEach(h -> hosts.put(h.name(), new FakeHost(h.name(), fate, swarm)));
     }
 
+    World(World original) {
+      this();
+      swarm.copy(original.swarm);
+      hosts.forEach((name, host) -> host.copy(requireNonNull(original.hosts.get(name))));
+    }
+
+    /// All that the next run can find.
+    String traces() {
+      return hosts.values().stream().map(FakeHost::traces).toList() + swarm.traces();
+    }
+
     BootstrapPlan plan(Release release) {
+      return plans.computeIfAbsent(release + state() + swarm.traces(), _ -> newPlan(release));
+    }
+
+    private BootstrapPlan newPlan(Release release) {
       var sights =
           inventory.hosts().stream()
               .map(
@@ -237,16 +254,7 @@ class KilledRunTest {
     assertThat(undisturbed.swarm.workers).containsExactly("h4");
     assertThat(calls).isGreaterThan(60);
 
-    for (var end : End.values()) {
-      for (int fatal = 1; fatal <= calls; fatal++) {
-        var world = new World();
-        world.run(OLD, fatal, end, "first");
-        world.run(OLD, -1, end, "second");
-
-        assertThat(world.state()).as("%s at call %d", end, fatal).isEqualTo(undisturbed.state());
-        assertThat(world.plan(OLD).steps()).isEmpty();
-      }
-    }
+    assertResumed(new World(), OLD, calls, undisturbed);
   }
 
   @Test
@@ -264,20 +272,29 @@ class KilledRunTest {
 
   @Test
   void an_upgrade_that_was_ended_at_any_call_is_finished_by_the_next() throws HostException {
-    var undisturbed = new World();
-    undisturbed.run(OLD, -1, End.KILLED_BEFORE, "install");
+    var installed = new World();
+    installed.run(OLD, -1, End.KILLED_BEFORE, "install");
+    var undisturbed = new World(installed);
     int calls = undisturbed.run(NEW, -1, End.KILLED_BEFORE, "upgrade");
     assertThat(undisturbed.swarm.announced).containsExactly("h1", "h2", "h3", "h4");
 
+    assertResumed(installed, NEW, calls, undisturbed);
+  }
+
+  /// Many ends leave the hosts in the same state, from which one resumed run is enough.
+  private void assertResumed(World start, Release release, int calls, World undisturbed)
+      throws HostException {
+    var resumed = new HashSet<String>();
     for (var end : End.values()) {
       for (int fatal = 1; fatal <= calls; fatal++) {
-        var world = new World();
-        world.run(OLD, -1, end, "install");
-        world.run(NEW, fatal, end, "upgrade");
-        world.run(NEW, -1, end, "again");
+        var world = new World(start);
+        world.run(release, fatal, end, "first");
+        if (resumed.add(world.traces())) {
+          world.run(release, -1, end, "second");
 
-        assertThat(world.state()).as("%s at call %d", end, fatal).isEqualTo(undisturbed.state());
-        assertThat(world.plan(NEW).steps()).isEmpty();
+          assertThat(world.state()).as("%s at call %d", end, fatal).isEqualTo(undisturbed.state());
+          assertThat(world.plan(release).steps()).isEmpty();
+        }
       }
     }
   }

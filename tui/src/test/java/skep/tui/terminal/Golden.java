@@ -2,7 +2,6 @@ package skep.tui.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.googlecode.lanterna.SGR;
 import com.googlecode.lanterna.TerminalSize;
 import com.googlecode.lanterna.TextCharacter;
 import com.googlecode.lanterna.TextColor;
@@ -36,19 +35,23 @@ final class Golden {
     var plain = DashView.draw(model, true);
     Contrast.check(name, unicode);
     pictures(name, unicode);
+    var dark = shown(unicode, DARK);
+    var colourless = shown(unicode, PLAIN);
+    var rows = rows(unicode, dark);
+    var ascii = rows(plain, PLAIN);
     var text =
         "== 16 colours\n"
-            + rows(unicode, DARK)
+            + rows
             + "-- looks\n"
-            + appearances(unicode, DARK)
+            + appearances(unicode, dark)
             + "== 16 colours on a light background: looks\n"
-            + appearances(unicode, LIGHT)
+            + appearances(unicode, shown(unicode, LIGHT))
             + "== NO_COLOR: looks\n"
-            + appearances(unicode, PLAIN)
+            + appearances(unicode, colourless)
             + "== ASCII\n"
-            + rows(plain, PLAIN);
-    assertThat(rows(unicode, PLAIN)).isEqualTo(rows(unicode, DARK));
-    assertThat(rows(plain, PLAIN).replace('蜂', '?').replace('巢', '?'))
+            + ascii;
+    assertThat(rows(unicode, colourless)).isEqualTo(rows);
+    assertThat(ascii.replace('蜂', '?').replace('巢', '?'))
         .matches(all -> all.chars().allMatch(point -> point < 127), "is ASCII");
     compare(DIRECTORY.resolve(name + ".txt"), text);
   }
@@ -81,7 +84,10 @@ final class Golden {
   }
 
   static String rows(Frame frame, Theme theme) {
-    var terminal = shown(frame, theme);
+    return rows(frame, shown(frame, theme));
+  }
+
+  private static String rows(Frame frame, DefaultVirtualTerminal terminal) {
     var text = new StringBuilder();
     for (int y = 0; y < frame.size().height(); y++) {
       var row = new StringBuilder();
@@ -96,8 +102,7 @@ final class Golden {
   }
 
   /// `row: from-to appearance`, for everything that does not look like plain text.
-  private static String appearances(Frame frame, Theme theme) {
-    var terminal = shown(frame, theme);
+  private static String appearances(Frame frame, DefaultVirtualTerminal terminal) {
     var text = new StringBuilder();
     for (int y = 0; y < frame.size().height(); y++) {
       var row = new StringBuilder();
@@ -130,10 +135,8 @@ final class Golden {
           .append("/")
           .append(character.getBackgroundColor().toString().toLowerCase(Locale.ROOT));
     }
-    for (var mark : SGR.values()) {
-      if (character.getModifiers().contains(mark)) {
-        appearance.append("+").append(mark.name().toLowerCase(Locale.ROOT).charAt(0));
-      }
+    for (var mark : character.getModifiers()) {
+      appearance.append("+").append(mark.name().toLowerCase(Locale.ROOT).charAt(0));
     }
     // Lines of boxes are everywhere and always the same.
     return appearance.toString().equals("black_bright") && isLine(character)
