@@ -1,5 +1,6 @@
 package skep.cluster.agent;
 
+import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -15,20 +16,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import skep.cluster.agent.Agent.AgentConfig;
 import skep.cluster.agent.AgentSession.SessionState;
-import skep.cluster.engine.TaskContainer.Health;
+import skep.cluster.engine.Engine.EngineException;
+import skep.cluster.engine.Gate;
 import skep.cluster.engine.TaskContainer.Phase;
-import skep.cluster.overlay.Overlay;
 import skep.cluster.session.AgentMessage;
-import skep.cluster.sim.SimLoop;
-import skep.cluster.sim.SimScheduler;
 import skep.core.orchestrator.ContainerNames;
 import skep.core.reconcile.CauseChecks;
 import skep.core.store.StoredObjects;
@@ -36,6 +35,7 @@ import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.Epoch;
 import skep.model.ModelJson;
+import skep.model.NodeDescription.EngineDescription;
 import skep.model.OomKills;
 import skep.model.StoredFile.FileTarget;
 import skep.model.StoredFile.SecretReference;
@@ -45,20 +45,15 @@ import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskSpec;
 
-/// One agent between a fake engine and fake managers, in virtual time.
-class AgentTest implements AgentListener {
+/// An agent's sessions, tasks and container names.
+class AgentTest extends AgentFixture {
   private static final Duration SOON = Duration.ofSeconds(5);
   private static final Duration LONG = Duration.ofMinutes(2);
 
-  private final SimScheduler world = new SimScheduler(1);
-  private final FakeEngine engine = new FakeEngine(world);
-  private final FakeManagers managers = new FakeManagers(world);
   private final List<SessionState> sessions = new ArrayList<>();
   private final List<Epoch> epochs = new ArrayList<>();
   private boolean isRemoved;
-  private LogKeeper keeper = LogKeeper.NONE;
-  private SimLoop loop = world.process("n1");
-  private Agent agent = newAgent();
+  private Agent agent = newAgent(Epoch.FIRST);
 
   @BeforeEach
   void start() {
@@ -80,33 +75,6 @@ class AgentTest implements AgentListener {
     isRemoved = true;
   }
 
-  private Agent newAgent() {
-    var config =
-        new AgentConfig(
-            "n1",
-            "host1",
-            FakeManagers.ADDRESSES,
-            epochs.isEmpty() ? Epoch.FIRST : epochs.getLast(),
-            Optional.empty(),
-            "",
-            Optional.empty(),
-            Optional.empty());
-    return new Agent(
-        loop,
-        new Agent.Ports(
-            engine,
-            managers,
-            Ingress.NONE,
-            Overlay.NONE,
-            (_, _) -> {},
-            MountPreparer.NONE,
-            CopyWorker.NONE,
-            container -> keeper.save(container)),
-        config,
-        world.random("agent"),
-        this);
-  }
-
   private void await(BooleanSupplier condition) {
     assertThat(world.runUntil(condition, LONG)).isTrue();
   }
@@ -122,10 +90,8 @@ class AgentTest implements AgentListener {
   }
 
   private void restart() {
-    world.crash(loop);
-    managers.cut();
-    loop = world.process("n1");
-    agent = newAgent();
+    killAgent();
+    agent = newAgent(Epoch.FIRST);
     agent.start();
   }
 
@@ -139,7 +105,7 @@ class AgentTest implements AgentListener {
   void tasks_that_start_together_share_reports_and_the_last_is_reported_at_once() {
     await(() -> managers.session.isPresent());
     for (int i = 1; i <= 4; i++) {
-      engine.startTimes.add(Duration.ofMillis(2000 + 110 * i));
+      startTimes.add(Duration.ofMillis(2000 + 110 * i));
       managers.assign(Tasks.assigned("t" + i, "nginx:1"));
     }
     world.runFor(Duration.ofSeconds(2));
@@ -178,7 +144,7 @@ class AgentTest implements AgentListener {
     managers.dialled.clear();
     agent.stop();
     loop = world.process("n1");
-    agent = newAgent();
+    agent = newAgent(epochs.getLast());
     agent.start();
     world.runFor(SOON);
     assertThat(managers.received).contains(new AgentMessage.AgentEpoch(new Epoch(2, "x")));
@@ -231,7 +197,7 @@ class AgentTest implements AgentListener {
     await(() -> managers.session.isPresent());
     managers.assign(Tasks.assigned("t1", "nginx:1"));
     await(() -> isAt("t1", TaskState.RUNNING));
-    engine.exit("t1", 3);
+    exit("t1", 3);
     await(() -> isAt("t1", TaskState.FAILED));
 
     var states =
@@ -246,32 +212,31 @@ class AgentTest implements AgentListener {
   }
 
   @Test
-  void a_task_with_a_health_check_runs_once_it_is_healthy_and_fails_once_it_is_not() {
-    await(() -> managers.session.isPresent());
-    managers.assign(Tasks.assigned("checked1", "nginx:1"));
-    world.runFor(SOON);
-    assertThat(isAt("checked1", TaskState.STARTING)).isTrue();
-
-    engine.health("checked1", Health.HEALTHY);
-    await(() -> isAt("checked1", TaskState.RUNNING));
-    engine.health("checked1", Health.UNHEALTHY);
-    await(() -> isAt("checked1", TaskState.FAILED));
-
-    assertThat(status("checked1").err())
-        .isEqualTo("task: non-zero exit (137): dockerexec: unhealthy container");
-  }
-
-  @Test
   void a_task_whose_image_does_not_exist_is_rejected_in_the_registrys_words() {
     await(() -> managers.session.isPresent());
     managers.assign(Tasks.assigned("t1", "nosuch"));
     await(() -> isAt("t1", TaskState.REJECTED));
 
-    assertThat(status("t1").err()).isEqualTo("manifest unknown");
+    assertThat(status("t1").err())
+        .isEqualTo("manifest for nosuch not found: manifest unknown: manifest unknown");
+  }
+
+  @SuppressWarnings("unchecked") // the second parameter of Engine.pull
+  private CompletableFuture<Void> pullForAMinute(Gate.Call pull) {
+    var progress = (Consumer<String>) pull.arguments().get(1);
+    for (int second = 1; second < 60; second++) {
+      var text = second + " of 60 MB";
+      world.schedule(Duration.ofSeconds(second), () -> progress.accept(text));
+    }
+    return after(Duration.ofMinutes(1));
   }
 
   @Test
   void slow_pulls_show_progress_and_do_not_hold_up_other_tasks() {
+    rules.put(
+        "pull",
+        call ->
+            call.argument(0, Task.class).id().equals("t1") ? call.pass() : pullForAMinute(call));
     await(() -> managers.session.isPresent());
     for (int number = 0; number < 20; number++) {
       managers.assign(Tasks.assigned("slow" + number, "slow"));
@@ -295,20 +260,8 @@ class AgentTest implements AgentListener {
     assertThat(managers.statuses.values().stream().map(TaskStatus::state))
         .hasSize(300)
         .containsOnly(TaskState.RUNNING);
-    assertThat(engine.maxRunning)
+    assertThat(maxOpenCalls)
         .isLessThan(CallLimit.MAX_PULLS + CallLimit.MAX_STOPS + CallLimit.MAX_OTHERS);
-  }
-
-  @Test
-  void a_ready_task_waits_until_it_may_run() {
-    await(() -> managers.session.isPresent());
-    var task = Tasks.assigned("t1", "nginx:1");
-    managers.assign(task.withDesiredState(TaskState.READY));
-    world.runFor(SOON);
-    assertThat(isAt("t1", TaskState.READY)).isTrue();
-
-    managers.assign(task);
-    await(() -> isAt("t1", TaskState.RUNNING));
   }
 
   @Test
@@ -316,25 +269,25 @@ class AgentTest implements AgentListener {
     runTask("t1");
     managers.assign(Tasks.assigned("t1", "nginx:1").withDesiredState(TaskState.SHUTDOWN));
     await(() -> isAt("t1", TaskState.SHUTDOWN));
-    assertThat(engine.phase("t1")).contains(Phase.EXITED);
+    assertThat(phase("t1")).contains(Phase.EXITED);
 
     managers.unassign("t1");
-    await(() -> engine.phase("t1").isEmpty());
+    await(() -> phase("t1").isEmpty());
   }
 
   @Test
   void a_restarted_agent_adopts_its_containers_and_removes_those_without_a_task() {
     runTask("t1");
-    engine.put(Tasks.container("stray", Phase.RUNNING, Health.NONE, 0));
+    engine.start(engine.create(Tasks.assigned("stray", "nginx:1")).join().containerId()).join();
     managers.down.addAll(FakeManagers.ADDRESSES);
     restart();
     world.runFor(LONG);
-    assertThat(engine.phase("stray")).contains(Phase.RUNNING);
+    assertThat(phase("stray")).contains(Phase.RUNNING);
 
     managers.down.clear();
-    await(() -> engine.phase("stray").isEmpty());
-    assertThat(engine.phase("t1")).contains(Phase.RUNNING);
-    engine.exit("t1", 0);
+    await(() -> phase("stray").isEmpty());
+    assertThat(phase("t1")).contains(Phase.RUNNING);
+    exit("t1", 0);
     await(() -> isAt("t1", TaskState.COMPLETE));
   }
 
@@ -345,9 +298,9 @@ class AgentTest implements AgentListener {
     managers.down.addAll(FakeManagers.ADDRESSES);
     managers.cut();
     world.runFor(LONG);
-    engine.exit("t2", 1);
+    exit("t2", 1);
     world.runFor(LONG);
-    assertThat(engine.phase("t1")).contains(Phase.RUNNING);
+    assertThat(phase("t1")).contains(Phase.RUNNING);
 
     managers.down.remove("m2:1");
     managers.leader = "m2:1";
@@ -361,7 +314,7 @@ class AgentTest implements AgentListener {
   void a_report_is_repeated_until_it_is_taken() {
     runTask("t1");
     managers.takesReports = false;
-    engine.exit("t1", 0);
+    exit("t1", 0);
     world.runFor(LONG);
     assertThat(isAt("t1", TaskState.COMPLETE)).isFalse();
 
@@ -385,7 +338,7 @@ class AgentTest implements AgentListener {
     await(() -> isAt("t2", TaskState.RUNNING));
 
     assertThat(managers.dialled.size()).isGreaterThan(1);
-    assertThat(engine.phase("t1")).contains(Phase.RUNNING);
+    assertThat(phase("t1")).contains(Phase.RUNNING);
   }
 
   @Test
@@ -405,14 +358,16 @@ class AgentTest implements AgentListener {
   void an_engine_restart_fails_only_what_died_with_it() {
     runTask("t1");
     runTask("t2");
-    engine.down();
+    setEngineUp(false);
     managers.assign(Tasks.assigned("t3", "nginx:1"));
     world.runFor(LONG);
     assertThat(isAt("t1", TaskState.RUNNING)).isTrue();
 
-    engine.exit("t2", 255);
-    engine.upgrade("29.0");
-    engine.up();
+    exit("t2", 255);
+    var upgraded = new EngineDescription("29.0", new TreeMap<>(), List.of());
+    rules.put("describe", _ -> engine.describe().thenApply(node -> node.withEngine(upgraded)));
+    managers.received.clear();
+    setEngineUp(true);
     await(() -> isAt("t2", TaskState.FAILED) && isAt("t3", TaskState.RUNNING));
     assertThat(isAt("t1", TaskState.RUNNING)).isTrue();
     assertThat(managers.received).anyMatch(AgentMessage.Described.class::isInstance);
@@ -424,7 +379,7 @@ class AgentTest implements AgentListener {
     managers.tell(new AgentMessage.NodeRemoved());
     await(() -> isRemoved);
 
-    assertThat(engine.phase("t1")).isEmpty();
+    assertThat(phase("t1")).isEmpty();
     assertThat(managers.session).isEmpty();
   }
 
@@ -435,7 +390,7 @@ class AgentTest implements AgentListener {
     await(() -> isRemoved);
 
     assertThat(managers.received).contains(new AgentMessage.Goodbye());
-    assertThat(engine.phase("t1")).isEmpty();
+    assertThat(phase("t1")).isEmpty();
   }
 
   @Test
@@ -449,7 +404,7 @@ class AgentTest implements AgentListener {
 
     agent.leave(left::incrementAndGet);
     await(() -> left.get() == 2);
-    assertThat(engine.phase("t1")).isEmpty();
+    assertThat(phase("t1")).isEmpty();
   }
 
   @Test
@@ -458,12 +413,19 @@ class AgentTest implements AgentListener {
     agent.stop();
     world.runFor(LONG);
 
-    assertThat(engine.phase("t1")).contains(Phase.RUNNING);
+    assertThat(phase("t1")).contains(Phase.RUNNING);
     assertThat(managers.session).isEmpty();
   }
 
   @Test
   void a_container_gets_the_data_of_its_own_secrets() {
+    var files = new ArrayList<Object>();
+    rules.put(
+        "create",
+        call -> {
+          files.add(call.arguments().getLast());
+          return call.pass();
+        });
     await(() -> managers.session.isPresent());
     var task = Tasks.assigned("t1", "nginx:1");
     var place = new FileTarget("pw", "0", "0", 0444);
@@ -477,7 +439,7 @@ class AgentTest implements AgentListener {
     managers.assign(task.withSpec(task.spec().withContainerSpec(container)));
     await(() -> isAt("t1", TaskState.RUNNING));
 
-    assertThat(engine.fileData).hasToString("{t1={v2=FileSpec[name=pw, data=***]}}");
+    assertThat(files).hasToString("[{v2=FileSpec[name=pw, data=***]}]");
   }
 
   @Test
@@ -491,10 +453,10 @@ class AgentTest implements AgentListener {
     managers.assign(task.withSpec(limit));
     await(() -> isAt("t1", TaskState.RUNNING));
 
-    engine.oom("t1");
+    oom("t1");
     world.runFor(Duration.ofSeconds(1));
     assertThat(status("t1").oomKills()).isEmpty();
-    engine.exit("t1", 137);
+    exit("t1", 137);
     await(() -> isAt("t1", TaskState.FAILED));
 
     assertThat(status("t1").err())
@@ -510,7 +472,7 @@ class AgentTest implements AgentListener {
     managers.received.clear();
 
     for (int i = 0; i < 200; i++) {
-      engine.oom("t1");
+      oom("t1");
       world.runFor(Duration.ofMillis(100));
     }
     world.runFor(Duration.ofSeconds(11));
@@ -525,7 +487,7 @@ class AgentTest implements AgentListener {
     managers.assign(Tasks.assigned("t1", "nginx:1").withStatus(status("t1")));
     restart();
     world.runFor(Duration.ofSeconds(30));
-    engine.oom("t1");
+    oom("t1");
     await(() -> OomKills.count(status("t1").oomKills()) == 201);
   }
 
@@ -540,10 +502,10 @@ class AgentTest implements AgentListener {
     world.runFor(Duration.ofSeconds(5));
 
     runTask("new");
-    assertThat(engine.phase("old0")).contains(Phase.EXITED);
+    assertThat(phase("old0")).contains(Phase.EXITED);
     saving.complete(null);
 
-    await(() -> engine.phase("old0").isEmpty() && engine.phase("old9").isEmpty());
+    await(() -> phase("old0").isEmpty() && phase("old9").isEmpty());
   }
 
   private static final String DB = "shop-db-1";
@@ -575,13 +537,13 @@ class AgentTest implements AgentListener {
     reach(old, TaskState.RUNNING);
     reach(next.withDesiredState(TaskState.READY), TaskState.READY);
     reach(old.withDesiredState(TaskState.SHUTDOWN), TaskState.SHUTDOWN);
-    assertThat(engine.name("t1")).contains(DB);
+    assertThat(name("t1")).contains(DB);
 
     managers.assign(next);
-    await(() -> engine.phase("t2").equals(Optional.of(Phase.RUNNING)));
+    await(() -> phase("t2").equals(Optional.of(Phase.RUNNING)));
 
-    assertThat(engine.name("t2")).contains(DB);
-    assertThat(engine.name("t1")).isEmpty();
+    assertThat(name("t2")).contains(DB);
+    assertThat(name("t1")).isEmpty();
     await(() -> isAt("t2", TaskState.RUNNING));
     assertThat(container("t2").name()).contains(DB);
   }
@@ -592,12 +554,12 @@ class AgentTest implements AgentListener {
     reach(old, TaskState.RUNNING);
     reach(old.withDesiredState(TaskState.SHUTDOWN), TaskState.SHUTDOWN);
     managers.assign(named("t2", "shop"));
-    await(() -> engine.name("t1").isEmpty());
+    await(() -> name("t1").isEmpty());
 
     restart();
 
     await(() -> isAt("t2", TaskState.RUNNING));
-    assertThat(engine.name("t2")).contains(DB);
+    assertThat(name("t2")).contains(DB);
   }
 
   @Test
@@ -607,18 +569,18 @@ class AgentTest implements AgentListener {
     managers.assign(named("t1", "shop"));
 
     await(() -> container("t1").name().isPresent());
-    assertThat(engine.name("t1")).contains(DB);
+    assertThat(name("t1")).contains(DB);
     assertThat(status("t1").state()).isEqualTo(TaskState.RUNNING);
   }
 
   @Test
   void a_task_runs_without_a_name_that_a_foreign_container_has_and_takes_it_later() {
-    engine.foreignNames.add(DB);
+    rules.put("rename", _ -> failedFuture(EngineException.refused("the name is in use")));
     reach(named("t1", "shop"), TaskState.RUNNING);
     assertThat(container("t1").takenName()).contains(DB);
     assertThat(container("t1").name()).isEmpty();
 
-    engine.foreignNames.clear();
+    rules.remove("rename");
 
     await(() -> container("t1").name().isPresent());
     assertThat(container("t1").takenName()).isEmpty();
@@ -633,7 +595,7 @@ class AgentTest implements AgentListener {
     reach(named("t2", "blog"), TaskState.RUNNING);
     world.runFor(LONG);
 
-    assertThat(engine.name("t1")).contains(DB);
+    assertThat(name("t1")).contains(DB);
     assertThat(container("t2").takenName()).contains(DB);
   }
 
@@ -643,20 +605,20 @@ class AgentTest implements AgentListener {
     reach(
         named("t1", "shop", ComposeLabels.CREATED).withDesiredState(TaskState.READY),
         TaskState.READY);
-    assertThat(engine.name("t1")).contains(DB);
-    var _ = engine.start("c-t1");
+    assertThat(name("t1")).contains(DB);
+    engine.start(containerId("t1")).join();
     world.runFor(LONG);
-    assertThat(engine.phase("t1")).contains(Phase.RUNNING);
+    assertThat(phase("t1")).contains(Phase.RUNNING);
     assertThat(status("t1").state()).isEqualTo(TaskState.READY);
     if (isStoppedAgain) {
-      engine.exit("t1", 0);
+      exit("t1", 0);
       world.runFor(SOON);
     }
 
     reach(named("t1", "shop"), TaskState.RUNNING);
 
-    assertThat(engine.phase("t1")).contains(Phase.RUNNING);
-    engine.exit("t1", 0);
+    assertThat(phase("t1")).contains(Phase.RUNNING);
+    exit("t1", 0);
     await(() -> isAt("t1", TaskState.COMPLETE));
   }
 
@@ -664,12 +626,12 @@ class AgentTest implements AgentListener {
   void a_task_of_a_removed_project_ends_only_when_its_container_is_gone() {
     var task = named("t1", "shop");
     reach(task, TaskState.RUNNING);
-    keeper = _ -> engine.stop("c-t1", SOON);
+    keeper = _ -> after(Duration.ofSeconds(2));
 
     reach(
         task.withDesiredState(TaskState.REMOVE).withServiceLabels(new TreeMap<>()),
         TaskState.SHUTDOWN);
 
-    assertThat(engine.phase("t1")).isEmpty();
+    assertThat(phase("t1")).isEmpty();
   }
 }

@@ -15,10 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.cluster.engine.EngineContract;
 import skep.cluster.engine.TaskContainer.Phase;
-import skep.cluster.overlay.Overlay;
 import skep.cluster.session.AgentMessage;
-import skep.cluster.sim.SimLoop;
-import skep.cluster.sim.SimScheduler;
 import skep.model.ContainerSpec;
 import skep.model.Epoch;
 import skep.model.Feature;
@@ -31,48 +28,16 @@ import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
 import skep.model.VolumeClaim;
 
-/// An agent with volumes, between a fake engine and fake managers, in virtual time.
-class AgentVolumesTest {
+/// An agent whose tasks mount volumes.
+class AgentVolumesTest extends AgentFixture {
   private static final Marker MARKER = new Marker("v", 2);
 
   private long claimsSent;
-  private final SimScheduler world = new SimScheduler(1);
-  private final FakeEngine engine = new FakeEngine(world);
-  private final FakeManagers managers = new FakeManagers(world);
-  private SimLoop loop = world.process("n1");
 
   @BeforeEach
   void start() {
     managers.level = Feature.LEVEL;
-    new Agent(
-            loop,
-            new Agent.Ports(
-                engine,
-                managers,
-                Ingress.NONE,
-                Overlay.NONE,
-                (_, _) -> {},
-                MountPreparer.NONE,
-                CopyWorker.NONE,
-                LogKeeper.NONE),
-            new Agent.AgentConfig(
-                "n1",
-                "host1",
-                FakeManagers.ADDRESSES,
-                Epoch.FIRST,
-                Optional.empty(),
-                "",
-                Optional.empty(),
-                Optional.empty()),
-            world.random("agent"),
-            new AgentListener() {
-              @Override
-              public void session(AgentSession.SessionState state) {}
-
-              @Override
-              public void removedFromSwarm() {}
-            })
-        .start();
+    newAgent(Epoch.FIRST).start();
     settle();
   }
 
@@ -140,26 +105,26 @@ class AgentVolumesTest {
       """)
   void a_task_runs_only_on_the_claimed_data(
       HomeState claim, String before, String after, TaskState state, String error) {
-    engine.disk.putAll(disk(before));
+    disk.putAll(disk(before));
     claim(claim);
     assign(task("t1"));
 
     assertThat(status("t1").state()).isEqualTo(state);
     assertThat(status("t1").err()).contains(error);
-    assertThat(engine.disk).isEqualTo(disk(after)).isEqualTo(reports().getLast());
+    assertThat(disk).isEqualTo(disk(after)).isEqualTo(reports().getLast());
   }
 
   @Test
   void a_prepared_task_is_checked_again_even_if_the_leader_missed_the_marker() {
     claim(HomeState.NEW);
     assign(task("t1").withDesiredState(TaskState.READY));
-    engine.disk.putAll(disk("unmarked"));
+    disk.putAll(disk("unmarked"));
 
     claim(HomeState.NEW);
     assign(task("t1"));
 
     assertThat(status("t1").err()).contains("was replaced");
-    assertThat(engine.phase("t1")).contains(Phase.CREATED);
+    assertThat(phase("t1")).contains(Phase.CREATED);
   }
 
   @Test
@@ -168,7 +133,7 @@ class AgentVolumesTest {
     assign(task("t1"));
     world.runFor(Duration.ofMinutes(5));
 
-    engine.disk.putAll(disk("v2"));
+    disk.putAll(disk("v2"));
     world.runFor(Duration.ofSeconds(11));
 
     assertThat(status("t1").state()).isEqualTo(TaskState.RUNNING);
@@ -182,7 +147,7 @@ class AgentVolumesTest {
 
     managers.tell(new AgentMessage.VolumeHomes(++claimsSent, List.of()));
     world.runFor(Duration.ofMinutes(1));
-    assertThat(engine.disk).isEmpty();
+    assertThat(disk).isEmpty();
 
     assign(task("t1"));
     world.runFor(Duration.ofSeconds(11));
@@ -196,17 +161,17 @@ class AgentVolumesTest {
     settle();
 
     assertThat(reports()).containsExactly(disk("absent"), disk("unmarked"), disk("v2"));
-    assertThat(engine.phase("t1")).contains(Phase.RUNNING);
+    assertThat(phase("t1")).contains(Phase.RUNNING);
   }
 
   @Test
   void each_session_gets_one_list_and_none_while_the_engine_is_down() {
-    engine.down();
+    setEngineUp(false);
     managers.cut();
     world.runFor(Duration.ofMinutes(1));
     assertThat(reports()).hasSize(1);
 
-    engine.up();
+    setEngineUp(true);
     world.runFor(Duration.ofMinutes(5));
     assertThat(reports()).hasSize(2);
   }
@@ -219,7 +184,7 @@ class AgentVolumesTest {
     settle();
     assign(task("t1"));
 
-    assertThat(engine.phase("t1")).contains(Phase.RUNNING);
+    assertThat(phase("t1")).contains(Phase.RUNNING);
     assertThat(reports()).isEmpty();
   }
 
@@ -241,7 +206,7 @@ class AgentVolumesTest {
     assign(old.withServiceLabels(mark));
     assign(task("new").withServiceName("renamed"));
     world.runFor(Duration.ofMinutes(1));
-    assertThat(engine.phase("new")).contains(Phase.CREATED);
+    assertThat(phase("new")).contains(Phase.CREATED);
 
     managers.unassign("old");
     assertWaitsForOld();
@@ -250,11 +215,9 @@ class AgentVolumesTest {
   @Test
   void a_task_waits_for_a_container_that_only_the_engine_knows() {
     assign(task("old"));
-    world.crash(loop);
-    managers.cut();
+    killAgent();
     managers.tasks.clear();
     managers.tasks.put("new", task("new"));
-    loop = world.process("n1");
     start();
 
     assertWaitsForOld();
@@ -262,7 +225,7 @@ class AgentVolumesTest {
 
   @Test
   void a_task_waits_for_a_container_that_is_still_starting() {
-    engine.startTimes.add(Duration.ofSeconds(4));
+    startTimes.add(Duration.ofSeconds(4));
     assign(task("old"));
     managers.unassign("old");
     assign(task("new"));
@@ -274,10 +237,9 @@ class AgentVolumesTest {
     assertThat(status("new").message()).contains("waiting for the previous writer of data-1");
     assertThat(
             world.runUntil(
-                () -> engine.phase("new").equals(Optional.of(Phase.RUNNING)),
-                Duration.ofSeconds(5)))
+                () -> phase("new").equals(Optional.of(Phase.RUNNING)), Duration.ofSeconds(5)))
         .isTrue();
-    assertThat(engine.phase("old").orElse(Phase.EXITED)).isEqualTo(Phase.EXITED);
+    assertThat(phase("old").orElse(Phase.EXITED)).isEqualTo(Phase.EXITED);
   }
 
   @Test
@@ -288,7 +250,7 @@ class AgentVolumesTest {
     managers.assign(worker.withId("new"));
     assign(task("web"));
 
-    assertThat(engine.phase("web")).contains(Phase.RUNNING);
+    assertThat(phase("web")).contains(Phase.RUNNING);
     assertWaitsForOld();
   }
 
@@ -298,6 +260,6 @@ class AgentVolumesTest {
     managers.unassign("old");
     assign(task("new").withServiceLabels(new TreeMap<>(Map.of(Volume.WRITERS_LABEL, "many"))));
 
-    assertThat(engine.phase("new")).isEqualTo(engine.phase("old")).contains(Phase.RUNNING);
+    assertThat(phase("new")).isEqualTo(phase("old")).contains(Phase.RUNNING);
   }
 }

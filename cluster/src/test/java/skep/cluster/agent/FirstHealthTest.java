@@ -8,17 +8,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import skep.cluster.agent.Agent.AgentConfig;
-import skep.cluster.agent.AgentSession.SessionState;
+import skep.cluster.engine.ContainerUse;
 import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.engine.TaskContainer.Phase;
-import skep.cluster.overlay.Overlay;
 import skep.cluster.session.AgentMessage;
 import skep.cluster.session.HandoverOrders;
-import skep.cluster.sim.SimLoop;
-import skep.cluster.sim.SimScheduler;
 import skep.core.orchestrator.AwaitedPorts;
 import skep.core.orchestrator.HealthOrder;
 import skep.core.reconcile.CauseChecks;
@@ -34,55 +31,38 @@ import skep.model.TaskSpec;
 import skep.spec.StartTimeout;
 
 /// A task of `skep up` whose health check fails, from the start or later, in virtual time.
-class FirstHealthTest implements AgentListener {
+class FirstHealthTest extends AgentFixture {
   private static final String ID = "checked1";
 
-  private final SimScheduler world = new SimScheduler(1);
-  private final FakeEngine engine = new FakeEngine(world);
-  private final FakeManagers managers = new FakeManagers(world);
-  private SimLoop loop = world.process("n1");
-
-  @Override
-  public void session(SessionState state) {}
-
-  @Override
-  public void epochSeen(Epoch epoch) {}
-
-  @Override
-  public void removedFromSwarm() {}
-
   @BeforeEach
-  void startAgent() {
-    var config =
-        new AgentConfig(
-            "n1",
-            "host1",
-            FakeManagers.ADDRESSES,
-            Epoch.FIRST,
-            Optional.empty(),
-            "",
-            Optional.empty(),
-            Optional.empty());
-    var ports =
-        new Agent.Ports(
-            engine,
-            managers,
-            Ingress.NONE,
-            Overlay.NONE,
-            (_, _) -> {},
-            MountPreparer.NONE,
-            CopyWorker.NONE,
-            LogKeeper.NONE);
-    new Agent(loop, ports, config, world.random("agent"), this).start();
+  void start() {
+    engine.recordCheck(ID, Health.STARTING, "");
+    startAgent();
+  }
+
+  private void startAgent() {
+    newAgent(Epoch.FIRST).start();
     assertThat(world.runUntil(() -> managers.session.isPresent(), ofMinutes(1))).isTrue();
   }
 
   private void restartAgent() {
-    world.crash(loop);
-    managers.cut();
+    killAgent();
     world.runFor(ofSeconds(1));
-    loop = world.process("n1");
     startAgent();
+  }
+
+  /// As in Docker, a failed check alone causes no event.
+  private void failCheck(String output) {
+    engine.recordCheck(ID, Health.UNHEALTHY, output);
+  }
+
+  private void openCommand() {
+    var use = new ContainerUse(Optional.of(Duration.ZERO), Optional.empty());
+    rules.put("use", _ -> CompletableFuture.completedFuture(use));
+  }
+
+  private void closeCommand() {
+    rules.remove("use");
   }
 
   private static Task task(String... timeout) {
@@ -102,7 +82,7 @@ class FirstHealthTest implements AgentListener {
   private void startFailing(Task task) {
     managers.assign(task);
     world.runFor(ofSeconds(1));
-    engine.failCheck(ID, "no response");
+    failCheck("no response");
     world.runFor(ofSeconds(5));
   }
 
@@ -124,7 +104,7 @@ class FirstHealthTest implements AgentListener {
   void without_a_health_check_it_is_not_ready() {
     managers.assign(awaitingPort());
     world.runFor(ofSeconds(1));
-    engine.health(ID, Health.NONE);
+    health(ID, Health.NONE);
     world.runFor(ofSeconds(20));
     assertStatus(TaskState.STARTING, "not ready yet: not listening on 80/tcp");
 
@@ -137,13 +117,13 @@ class FirstHealthTest implements AgentListener {
     startFailing(task());
     assertStatus(TaskState.STARTING, "not healthy yet: no response (unhealthy)");
     world.runFor(ofMinutes(14));
-    assertThat(engine.phase(ID)).contains(Phase.RUNNING);
+    assertThat(phase(ID)).contains(Phase.RUNNING);
 
-    engine.health(ID, Health.HEALTHY);
+    health(ID, Health.HEALTHY);
     world.runFor(ofMinutes(5));
     assertStatus(TaskState.RUNNING, "");
 
-    engine.exit(ID, 0);
+    exit(ID, 0);
     world.runFor(ofSeconds(5));
     assertStatus(TaskState.COMPLETE, "");
   }
@@ -151,9 +131,9 @@ class FirstHealthTest implements AgentListener {
   @Test
   void once_it_was_healthy_a_failing_check_stops_it() {
     startFailing(task());
-    engine.health(ID, Health.HEALTHY);
+    health(ID, Health.HEALTHY);
     world.runFor(ofSeconds(5));
-    engine.health(ID, Health.UNHEALTHY);
+    health(ID, Health.UNHEALTHY);
     world.runFor(ofSeconds(5));
 
     assertThat(status().cause().kind()).isEqualTo(CauseKind.UNHEALTHY);
@@ -173,14 +153,14 @@ class FirstHealthTest implements AgentListener {
   }
 
   private void check(Health result) {
-    engine.health(ID, result);
+    health(ID, result);
     world.runFor(ofSeconds(2));
   }
 
   /// The default check needs three minutes to fail three times by its timeout.
   private void assertReplacedAfterTimeToRecover() {
     world.runFor(ofSeconds(160));
-    assertThat(engine.phase(ID)).contains(Phase.RUNNING);
+    assertThat(phase(ID)).contains(Phase.RUNNING);
     world.runFor(ofSeconds(40));
     assertThat(status().cause().kind()).isEqualTo(CauseKind.UNHEALTHY);
   }
@@ -204,7 +184,7 @@ class FirstHealthTest implements AgentListener {
     assertThat(status().timestamp()).isEqualTo(started);
 
     check(Health.UNHEALTHY);
-    engine.exit(ID, 0);
+    exit(ID, 0);
     world.runFor(ofSeconds(5));
     assertStatus(TaskState.COMPLETE, "");
   }
@@ -219,35 +199,35 @@ class FirstHealthTest implements AgentListener {
 
   @Test
   void it_stays_while_a_command_is_open_and_gets_time_to_recover() {
-    engine.used.add(ID);
+    openCommand();
     turnUnhealthy(HealthOrder.REPORT);
     order(HealthOrder.REPLACE);
     world.runFor(ofMinutes(30));
-    engine.used.clear();
+    closeCommand();
     assertReplacedAfterTimeToRecover();
   }
 
   @Test
   void a_restarted_agent_gives_it_time_to_recover() {
-    engine.used.add(ID);
+    openCommand();
     turnUnhealthy(HealthOrder.REPORT);
     order(HealthOrder.REPLACE);
     world.runFor(ofMinutes(30));
-    engine.used.clear();
+    closeCommand();
     restartAgent();
     assertReplacedAfterTimeToRecover();
   }
 
   @Test
   void an_order_to_replace_it_ends_with_the_session() {
-    engine.used.add(ID);
+    openCommand();
     turnUnhealthy(HealthOrder.REPORT);
     order(HealthOrder.REPLACE);
     managers.down.addAll(FakeManagers.ADDRESSES);
     managers.cut();
-    engine.used.clear();
+    closeCommand();
     world.runFor(ofMinutes(30));
-    assertThat(engine.phase(ID)).contains(Phase.RUNNING);
+    assertThat(phase(ID)).contains(Phase.RUNNING);
   }
 
   @Test
@@ -280,7 +260,7 @@ class FirstHealthTest implements AgentListener {
   @Test
   void a_one_shot_completes_although_its_check_never_passed() {
     startFailing(task());
-    engine.exit(ID, 0);
+    exit(ID, 0);
     world.runFor(ofSeconds(5));
 
     assertStatus(TaskState.COMPLETE, "");
@@ -297,7 +277,7 @@ class FirstHealthTest implements AgentListener {
     world.runFor(ofSeconds(65));
 
     assertStatus(TaskState.FAILED, "not healthy within 15m0s: no response");
-    assertThat(engine.phase(ID)).contains(Phase.EXITED);
+    assertThat(phase(ID)).contains(Phase.EXITED);
   }
 
   @Test
@@ -309,7 +289,7 @@ class FirstHealthTest implements AgentListener {
     world.runFor(Duration.ofHours(2));
     assertStatus(TaskState.STARTING, "not healthy within 1m0s: no response");
 
-    engine.health(ID, Health.HEALTHY);
+    health(ID, Health.HEALTHY);
     world.runFor(ofSeconds(5));
     assertStatus(TaskState.RUNNING, "");
   }
@@ -342,7 +322,7 @@ class FirstHealthTest implements AgentListener {
     var since = status().timestamp();
     managers.received.clear();
     for (int second = 0; second < 840; second++) {
-      engine.failCheck(ID, "row " + second);
+      failCheck("row " + second);
       world.runFor(ofSeconds(1));
     }
 

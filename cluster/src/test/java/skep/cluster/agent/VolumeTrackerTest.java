@@ -2,16 +2,18 @@ package skep.cluster.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import skep.cluster.engine.EngineVolumes;
+import skep.cluster.engine.Gate;
 import skep.cluster.engine.TaskMounts;
+import skep.cluster.engine.embedded.EmbeddedEngine;
 import skep.cluster.sim.SimScheduler;
 import skep.core.store.TaskReason;
 import skep.model.Volume.HomeState;
@@ -22,16 +24,13 @@ import skep.model.VolumeClaim;
 /// The node has a volume `data` that was made by hand.
 class VolumeTrackerTest {
   private final SimScheduler world = new SimScheduler(1);
-  private final EngineVolumes real = new FakeEngine(world).volumes();
+  @AutoClose private final EmbeddedEngine engine = new EmbeddedEngine("host1", "test");
   private final EngineVolumes volumes =
-      (EngineVolumes)
-          Proxy.newProxyInstance(
-              EngineVolumes.class.getClassLoader(),
-              new Class<?>[] {EngineVolumes.class},
-              (_, method, arguments) ->
-                  method.getName().equals("unclaimed")
-                      ? CompletableFuture.completedFuture(List.of("data"))
-                      : method.invoke(real, arguments));
+      Gate.before(
+          EngineVolumes.class,
+          engine.volumes(),
+          "unclaimed",
+          _ -> CompletableFuture.completedFuture(List.of("data")));
   private final VolumeTracker tracker = new VolumeTracker(world.process("n1"), volumes, _ -> {});
 
   private Optional<String> problem(Map<String, String> claimants, long generation) {

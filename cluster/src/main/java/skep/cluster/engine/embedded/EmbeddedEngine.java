@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -96,12 +98,25 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
   /// The containers as {@link #close} left them. Guarded by `containers`.
   private final List<EmbeddedContainer> stopped = new ArrayList<>();
 
-  private final Random random = new Random();
+  /// Present if the containers are only records, see [#withoutServers].
+  private final Optional<Driver> driver;
+
+  private final Random random;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final List<EngineListener> listeners = new CopyOnWriteArrayList<>();
 
   /// By id; guarded by itself.
   private final Map<String, EmbeddedContainer> containers = new TreeMap<>();
+
+  /// Container ids by task id. Guarded by `containers`.
+  private final Map<String, String> idsByTask = new TreeMap<>();
+
+  /// The results of [#recordCheck] by task id. Guarded by `containers`.
+  private final Map<String, CheckResult> checks = new TreeMap<>();
+
+  private record Driver(InstantSource clock, Executor events) {}
+
+  private record CheckResult(Health health, String output) {}
 
   /// @param node hostname of the simulated node
   /// @param version of skep
@@ -111,11 +126,17 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
 
   /// @param ports shared by the engines whose containers reach each other in overlay networks
   public EmbeddedEngine(String node, String version, Map<String, Integer> ports) {
-    this(node, version, ports, new TreeMap<>());
+    this(node, version, ports, new TreeMap<>(), Optional.empty());
   }
 
   private EmbeddedEngine(
-      String node, String version, Map<String, Integer> ports, SortedMap<String, VolumeCopy> disk) {
+      String node,
+      String version,
+      Map<String, Integer> ports,
+      SortedMap<String, VolumeCopy> disk,
+      Optional<Driver> driver) {
+    this.driver = driver;
+    this.random = driver.isPresent() ? new Random(node.hashCode()) : new Random();
     this.disk = disk;
     this.volumes = new MemoryVolumes(new VolumeHost(), disk, Optional.of(node));
     this.node = node;
@@ -123,6 +144,31 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
     this.ports = ports;
     this.images = new EmbeddedImages(node);
     this.overlay = new EmbeddedOverlay(ports);
+  }
+
+  /// An engine whose containers have no server, and so need neither a port nor a thread. It serves
+  /// tests that run in virtual time or with thousands of tasks. Its container ids are the same in
+  /// each run.
+  ///
+  /// @param disk the node's volumes; a direct change causes no event
+  /// @param events calls the listeners
+  public static EmbeddedEngine withoutServers(
+      String node, SortedMap<String, VolumeCopy> disk, InstantSource clock, Executor events) {
+    return new EmbeddedEngine(
+        node, "test", new ConcurrentHashMap<>(), disk, Optional.of(new Driver(clock, events)));
+  }
+
+  private Instant now() {
+    return driver.map(Driver::clock).orElse(InstantSource.system()).instant();
+  }
+
+  /// Sets the health that the task's container shows once it has started. No listener is called.
+  ///
+  /// @param output of the last failed check
+  public void recordCheck(String taskId, Health health, String output) {
+    synchronized (containers) {
+      checks.put(taskId, new CheckResult(health, output));
+    }
   }
 
   /// The overlay networks of this engine's containers.
@@ -140,10 +186,11 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
         container.log().end();
         stopped.add(
             container.phase() == Phase.RUNNING
-                ? container.exited(LOST_WITH_HOST, Instant.now())
+                ? container.exited(LOST_WITH_HOST, now())
                 : container);
       }
       containers.clear();
+      idsByTask.clear();
     }
     threads.shutdownNow();
     images.close();
@@ -152,9 +199,12 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
   /// The engine of the same node after a restart: it has the volumes, and the containers have
   /// exited. This engine must be closed.
   public EmbeddedEngine restarted() {
-    var next = new EmbeddedEngine(node, version, ports, disk);
+    var next = new EmbeddedEngine(node, version, ports, disk, driver);
     synchronized (containers) {
-      stopped.forEach(container -> next.containers.put(container.id(), container));
+      for (var container : stopped) {
+        next.containers.put(container.id(), container);
+        next.idsByTask.put(container.task().id(), container.id());
+      }
     }
     return next;
   }
@@ -182,8 +232,21 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
     return locked(() -> containers.values().stream().map(this::seen).toList());
   }
 
+  @Override
+  public CompletableFuture<Optional<TaskContainer>> containerOf(String taskId) {
+    return locked(() -> find(taskId).map(this::seen));
+  }
+
+  private Optional<EmbeddedContainer> find(String taskId) {
+    return Optional.ofNullable(idsByTask.get(taskId)).map(containers::get);
+  }
+
   private TaskContainer seen(EmbeddedContainer container) {
-    return container.seen().withName(Optional.ofNullable(names.get(container.id())));
+    var seen = container.seen().withName(Optional.ofNullable(names.get(container.id())));
+    var check = checks.get(container.task().id());
+    return check == null || container.phase() == Phase.CREATED
+        ? seen
+        : seen.withHealth(check.health()).withFailedCheck(check.output());
   }
 
   @Override
@@ -205,10 +268,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
   public CompletableFuture<TaskContainer> create(Task task, TaskNetworks given) {
     return locked(
         () -> {
-          var made =
-              containers.values().stream()
-                  .filter(container -> container.task().id().equals(task.id()))
-                  .findFirst();
+          var made = find(task.id());
           if (made.isPresent()) {
             return seen(made.get());
           }
@@ -218,7 +278,8 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
           containers.put(
               id,
               new EmbeddedContainer(
-                  id, task, Phase.CREATED, 0, Instant.now(), Optional.empty(), new EmbeddedLog()));
+                  id, task, Phase.CREATED, 0, now(), Optional.empty(), new EmbeddedLog()));
+          idsByTask.put(task.id(), id);
           attached.put(id, given);
           mounts(task).volumes().forEach(volumes::create);
           return TaskContainer.created(id, task.id());
@@ -298,9 +359,12 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
           } else if (image.startsWith("hello-world")) {
             endLater(containerId, 0);
           }
+          if (driver.isPresent()) {
+            return container.running(Optional.empty(), now());
+          }
           var server = serve(container);
           ports.put(container.task().id(), server.getAddress().getPort());
-          return container.running(server, Instant.now());
+          return container.running(Optional.of(server), now());
         });
   }
 
@@ -369,7 +433,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
           ports.remove(container.task().id());
           container.log().write(exitCode != 0, "exits with code " + exitCode);
           container.log().end();
-          return container.exited(exitCode, Instant.now());
+          return container.exited(exitCode, now());
         });
   }
 
@@ -395,6 +459,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
           gone.flatMap(EmbeddedContainer::server).ifPresent(server -> server.stop(0));
           gone.ifPresent(container -> container.log().end());
           gone.ifPresent(container -> ports.remove(container.task().id()));
+          gone.ifPresent(container -> idsByTask.remove(container.task().id()));
           gone.ifPresent(container -> changed(container.task().id()));
           return null;
         });
@@ -445,9 +510,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
     }
 
     private EmbeddedContainer containerOf(String taskId) {
-      return containers.values().stream()
-          .filter(container -> container.task().id().equals(taskId))
-          .findFirst()
+      return find(taskId)
           .orElseThrow(() -> EngineException.notFound("task " + taskId + " has no container here"));
     }
   }
@@ -479,7 +542,8 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
 
   private void changed(String taskId) {
     if (!threads.isShutdown()) {
-      listeners.forEach(listener -> threads.execute(() -> listener.changed(taskId)));
+      var events = driver.map(Driver::events).orElse(threads);
+      listeners.forEach(listener -> events.execute(() -> listener.changed(taskId)));
     }
   }
 
@@ -495,7 +559,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
 
   /// A simulated container. Immutable, except for its server.
   ///
-  /// @param server empty when the container is not running
+  /// @param server empty when the container is not running, or its engine has no servers
   /// @param log the same for all states of the container
   record EmbeddedContainer(
       String id,
@@ -512,8 +576,8 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
       return asked.isEmpty() ? id.substring(0, 12) : asked;
     }
 
-    EmbeddedContainer running(HttpServer answering, Instant now) {
-      return new EmbeddedContainer(id, task, Phase.RUNNING, 0, now, Optional.of(answering), log);
+    EmbeddedContainer running(Optional<HttpServer> answering, Instant now) {
+      return new EmbeddedContainer(id, task, Phase.RUNNING, 0, now, answering, log);
     }
 
     EmbeddedContainer exited(int code, Instant now) {
