@@ -34,12 +34,14 @@ import skep.outgoing.OutgoingHttp;
 /// Finds out whether a host's name leads to the swarm, before a CA does: failed checks of a CA are
 /// limited to a few an hour. What counts is the response, not the address, since a balancer may be
 /// in front.
-record HostCheck(SecureRandom random, HttpPorts ports) implements NameProbe {
+///
+/// @param timeout for the responses of all addresses together
+record HostCheck(SecureRandom random, HttpPorts ports, Duration timeout) implements NameProbe {
   private static final int REDIRECTS_MAX = 10;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   HostCheck(SecureRandom random) {
-    this(random, HttpPorts.DEFAULT);
+    this(random, HttpPorts.DEFAULT, TIMEOUT);
   }
 
   @Override
@@ -79,7 +81,7 @@ record HostCheck(SecureRandom random, HttpPorts ports) implements NameProbe {
     var foreign = new ArrayList<InetSocketAddress>();
     var silent = new ArrayList<InetSocketAddress>();
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      var results = threads.invokeAll(probes, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      var results = threads.invokeAll(probes, timeout.toMillis(), TimeUnit.MILLISECONDS);
       for (int i = 0; i < results.size(); i++) {
         if (results.get(i).state() != Future.State.SUCCESS) {
           silent.add(addresses.get(i));

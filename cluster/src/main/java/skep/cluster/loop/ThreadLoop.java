@@ -36,7 +36,7 @@ public final class ThreadLoop implements EventLoop, AutoCloseable {
 
   private final String name;
   private final Duration taskLimit;
-  private final long createdNanos = System.nanoTime();
+  private final long createdNanos;
   private final Consumer<Throwable> onFailure;
   private final ScheduledThreadPoolExecutor executor;
   private final AtomicBoolean hasFailed = new AtomicBoolean();
@@ -54,6 +54,12 @@ public final class ThreadLoop implements EventLoop, AutoCloseable {
 
   /// @param taskLimit for a loop whose tasks wait for others
   public ThreadLoop(String name, Duration taskLimit, Consumer<Throwable> onFailure) {
+    this(name, taskLimit, Duration.ZERO, onFailure);
+  }
+
+  /// @param age how long the loop counts as having run; tests skip the warm-up with it
+  ThreadLoop(String name, Duration taskLimit, Duration age, Consumer<Throwable> onFailure) {
+    this.createdNanos = System.nanoTime() - age.toNanos();
     this.name = name;
     this.taskLimit = taskLimit;
     this.onFailure = onFailure;
@@ -227,6 +233,11 @@ public final class ThreadLoop implements EventLoop, AutoCloseable {
 
     static void add(ThreadLoop loop) {
       LOOPS.put(loop, new Sample(0, 0, 0));
+    }
+
+    /// Makes an additional check of one loop, which counts as a second.
+    static void checkNow(ThreadLoop loop) {
+      LOOPS.computeIfPresent(loop, LoopWatch::check);
     }
 
     private static void watch() {

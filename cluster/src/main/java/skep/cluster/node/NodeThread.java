@@ -19,13 +19,23 @@ import skep.core.requests.ControlException.Kind;
 /// Thread that changes what a node is, one thing at a time. Work on it may block.
 final class NodeThread implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(NodeThread.class.getName());
-  private static final int TIMEOUT_SECONDS = 2;
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(
           task -> Thread.ofPlatform().name("skep-node").daemon(true).unstarted(task));
 
+  private final Duration closeTimeout;
   private volatile boolean isClosing;
+
+  NodeThread() {
+    this(CLOSE_TIMEOUT);
+  }
+
+  /// @param closeTimeout how long {@link #close} waits for the running task
+  NodeThread(Duration closeTimeout) {
+    this.closeTimeout = closeTimeout;
+  }
 
   /// Fails with {@link ControlException} for errors that the caller may see.
   <T extends @Nullable Object> CompletableFuture<T> run(Callable<T> body) {
@@ -106,7 +116,7 @@ final class NodeThread implements AutoCloseable {
 
   private boolean hasEnded() {
     try {
-      return thread.awaitTermination(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      return thread.awaitTermination(closeTimeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

@@ -3,11 +3,13 @@ package skep.cluster.acme;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.Filter;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -15,6 +17,7 @@ import java.security.KeyStore;
 import java.security.SecureRandom;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.base.testing.Await;
 import skep.cluster.acme.NameProbe.NameResult;
 import skep.ingress.ca.WebKey;
 import skep.ingress.table.IngressTable.HttpPorts;
@@ -46,16 +50,40 @@ class HostCheckTest {
   }
 
   @Test
-  void an_address_that_never_responds_is_named() throws Exception {
-    InetSocketAddress address;
+  void an_address_that_never_responds_is_given_up() throws Exception {
     try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      address = new InetSocketAddress(silent.getInetAddress(), silent.getLocalPort());
-      assertThat(check(address, nodeOf("ours")))
+      var impatient = new HostCheck(new SecureRandom(), HttpPorts.DEFAULT, Duration.ofMillis(100));
+
+      assertThat(impatient.askAll(List.of(addressOf(silent)), "app.test", "ours"))
+          .isInstanceOf(NameResult.Silent.class);
+    }
+  }
+
+  /// The first address hangs until the second one is asked, and then closes its port.
+  @Test
+  void a_silent_address_holds_up_no_other_and_is_named() throws Exception {
+    try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+      var ours =
+          serve(server, "ours", Filter.beforeHandler("ends the silence", _ -> close(silent)));
+
+      assertThat(check(addressOf(silent), ours))
           .isEqualTo(
               new NameResult.Partly(
                   "DNS of app.test also leads to 127.0.0.1, where the leader gets no response"));
     }
-    assertThat(check(address)).isInstanceOf(NameResult.Silent.class);
+  }
+
+  private static InetSocketAddress addressOf(ServerSocket socket) {
+    return new InetSocketAddress(socket.getInetAddress(), socket.getLocalPort());
+  }
+
+  private static void close(ServerSocket socket) {
+    try {
+      socket.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @ParameterizedTest
@@ -83,7 +111,7 @@ class HostCheckTest {
     var ports = new HttpPorts(front.getAddress().getPort(), serve(httpsServer(), "ours").getPort());
 
     var result =
-        new HostCheck(new SecureRandom(), ports)
+        new HostCheck(new SecureRandom(), ports, Await.LIMIT)
             .askAll(List.of(front.getAddress()), "app.test", "ours");
 
     assertThat(result).isInstanceOf(isOurs ? NameResult.Ours.class : NameResult.Elsewhere.class);
@@ -121,17 +149,19 @@ class HostCheckTest {
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0), swarmId);
   }
 
-  private InetSocketAddress serve(HttpServer server, String swarmId) {
+  private InetSocketAddress serve(HttpServer server, String swarmId, Filter... filters) {
     var certificates = HostCertificates.none();
     certificates.replace(swarmId, List.of());
-    server.createContext(
-        "/",
-        exchange -> {
-          var body = certificates.answer(exchange.getRequestURI().getPath()).orElseThrow();
-          exchange.sendResponseHeaders(200, 0);
-          exchange.getResponseBody().write(body.getBytes(US_ASCII));
-          exchange.close();
-        });
+    var context =
+        server.createContext(
+            "/",
+            exchange -> {
+              var body = certificates.answer(exchange.getRequestURI().getPath()).orElseThrow();
+              exchange.sendResponseHeaders(200, 0);
+              exchange.getResponseBody().write(body.getBytes(US_ASCII));
+              exchange.close();
+            });
+    context.getFilters().addAll(List.of(filters));
     server.start();
     servers.add(server);
     return server.getAddress();

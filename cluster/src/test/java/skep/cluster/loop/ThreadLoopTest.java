@@ -1,19 +1,22 @@
 package skep.cluster.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static skep.base.testing.Await.await;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import skep.cluster.loop.ThreadLoop.LoopWatch;
 
 /// A loop ends with the first bug, and its owner hears why.
-@Timeout(30)
+@Timeout(60)
 final class ThreadLoopTest {
+  private static final Duration LIMIT = Duration.ofSeconds(100);
+
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
 
   private Throwable failure() throws Exception {
@@ -27,7 +30,7 @@ final class ThreadLoopTest {
       var given = new CountDownLatch(1);
       loop.execute(
           () -> {
-            awaitQuietly(given);
+            awaitQuietly(given, false);
             throw new IllegalStateException("bug");
           });
       loop.execute(ran::incrementAndGet);
@@ -41,10 +44,36 @@ final class ThreadLoopTest {
     assertThat(ran).hasValue(0);
   }
 
+  private ThreadLoop loopOfAge(Duration age) {
+    return new ThreadLoop("test", LIMIT, age, failure::complete);
+  }
+
+  /// Gives the loop a task that waits until the returned latch is counted down.
+  private static CountDownLatch block(ThreadLoop loop, boolean hasTimeout) {
+    var begun = new CompletableFuture<Thread>();
+    var end = new CountDownLatch(1);
+    loop.execute(
+        () -> {
+          begun.complete(Thread.currentThread());
+          awaitQuietly(end, hasTimeout);
+        });
+    var state = hasTimeout ? Thread.State.TIMED_WAITING : Thread.State.WAITING;
+    await("the task waits", () -> begun.join().getState() == state);
+    return end;
+  }
+
+  /// The watchdog counts its checks, so no real time has to pass.
+  private static void pass(ThreadLoop loop, int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      LoopWatch.checkNow(loop);
+    }
+  }
+
   @Test
   void a_loop_that_waits_for_ever_is_ended() throws Exception {
-    try (var loop = new ThreadLoop("test", Duration.ofSeconds(1), failure::complete)) {
-      loop.execute(() -> awaitQuietly(new CountDownLatch(1)));
+    try (var loop =
+        new ThreadLoop("test", Duration.ofSeconds(1), Duration.ofHours(1), failure::complete)) {
+      loop.execute(() -> awaitQuietly(new CountDownLatch(1), false));
 
       assertThat(failure()).hasMessage("test is stuck: one task has run for 1 s");
       assertThat(failure().getStackTrace())
@@ -54,55 +83,47 @@ final class ThreadLoopTest {
   }
 
   @Test
-  void a_loop_that_works_for_long_at_many_tasks_does_not_stand_still() throws Exception {
-    try (var loop = new ThreadLoop("test", Duration.ofSeconds(2), failure::complete)) {
-      var done = new CompletableFuture<Void>();
+  void a_loop_that_works_for_long_at_many_tasks_does_not_stand_still() {
+    try (var loop = loopOfAge(Duration.ofHours(1))) {
       for (int i = 0; i < 7; i++) {
-        loop.execute(() -> sleepQuietly(Duration.ofMillis(600)));
+        var end = block(loop, false);
+        pass(loop, 40);
+        end.countDown();
+        assertThat(failure).isNotDone();
       }
-      loop.execute(() -> done.complete(null));
+    }
+  }
 
-      done.get(20, TimeUnit.SECONDS);
+  @Test
+  void the_first_tasks_of_a_loop_may_exceed_the_limit() {
+    try (var loop = loopOfAge(LIMIT.multipliedBy(4))) {
+      var end = block(loop, false);
+      pass(loop, 200);
+      end.countDown();
+
       assertThat(failure).isNotDone();
     }
   }
 
   @Test
-  void the_first_tasks_of_a_loop_may_exceed_the_limit() throws Exception {
-    try (var loop = new ThreadLoop("test", Duration.ofSeconds(1), failure::complete)) {
-      var done = new CompletableFuture<Void>();
-      loop.execute(() -> sleepQuietly(Duration.ofMillis(2_200)));
-      loop.execute(() -> done.complete(null));
-
-      done.get(20, TimeUnit.SECONDS);
+  void waits_with_timeouts_of_their_own_may_add_up_to_fifteen_limits() throws Exception {
+    try (var loop = loopOfAge(Duration.ofHours(1))) {
+      var _ = block(loop, true);
+      pass(loop, 1_500);
       assertThat(failure).isNotDone();
+
+      pass(loop, 110);
+      assertThat(failure()).hasMessageContaining("is stuck");
     }
   }
 
-  @Test
-  @Tag("slow")
-  void waits_with_timeouts_of_their_own_may_add_up_to_more_than_the_limit() throws Exception {
-    try (var loop = new ThreadLoop("test", Duration.ofSeconds(1), failure::complete)) {
-      var done = new CompletableFuture<Void>();
-      loop.execute(() -> sleepQuietly(Duration.ofSeconds(7)));
-      loop.execute(() -> done.complete(null));
-
-      done.get(20, TimeUnit.SECONDS);
-      assertThat(failure).isNotDone();
-    }
-  }
-
-  private static void awaitQuietly(CountDownLatch latch) {
+  private static void awaitQuietly(CountDownLatch latch, boolean hasTimeout) {
     try {
-      latch.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private static void sleepQuietly(Duration time) {
-    try {
-      Thread.sleep(time);
+      if (hasTimeout) {
+        var _ = latch.await(1, TimeUnit.HOURS);
+      } else {
+        latch.await();
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

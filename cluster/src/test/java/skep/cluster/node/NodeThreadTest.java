@@ -4,20 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static skep.base.testing.Await.LIMIT_SECONDS;
 
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import skep.base.testing.Await;
 
 @Timeout(LIMIT_SECONDS)
 final class NodeThreadTest {
-  private final NodeThread thread = new NodeThread();
   private final CountDownLatch begun = new CountDownLatch(1);
   private final CountDownLatch isClosing = new CountDownLatch(1);
 
   @Test
   void what_is_under_way_comes_to_its_end_and_nothing_begins_after_it() throws Exception {
+    var thread = new NodeThread(Await.LIMIT);
     var isDone = new AtomicBoolean();
     var isNextDone = new AtomicBoolean();
     thread.later(
@@ -43,6 +45,7 @@ final class NodeThreadTest {
 
   @Test
   void what_takes_too_long_is_interrupted() throws Exception {
+    var thread = new NodeThread(Duration.ofMillis(10));
     var isInterrupted = new CountDownLatch(1);
     thread.later(
         () -> {

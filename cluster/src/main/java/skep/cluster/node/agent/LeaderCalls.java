@@ -28,18 +28,22 @@ record LeaderCalls(SwarmApi api) implements Transfers.Grants, ImageLeader {
   @Override
   public TransferGrant ask(TransferRequest request) {
     return retried(
+        GRANT_PAUSE,
         () -> call("POST", TransferGrant.PATH, ModelJson.write(request), TransferGrant.class));
   }
 
   @Override
   public TransferGrant ask(TransferRequest request, String key) {
     var asked = NodeRequests.post(TransferGrant.PATH, new TreeMap<>(), ModelJson.write(request));
-    return retried(() -> call(asked.withHeader(ApiRequest.KEY, key), TransferGrant.class));
+    return retried(
+        GRANT_PAUSE, () -> call(asked.withHeader(ApiRequest.KEY, key), TransferGrant.class));
   }
 
   /// A busy or restarting manager may not accept a connection in time. The request was not sent
   /// then, so it can be repeated.
-  static <T> T retried(Supplier<T> call) {
+  ///
+  /// @param pause before the second try; it grows with each further one
+  static <T> T retried(Duration pause, Supplier<T> call) {
     for (int tries = 1; ; tries++) {
       try {
         return call.get();
@@ -48,7 +52,7 @@ record LeaderCalls(SwarmApi api) implements Transfers.Grants, ImageLeader {
           throw e;
         }
         try {
-          Thread.sleep(GRANT_PAUSE.multipliedBy(tries));
+          Thread.sleep(pause.multipliedBy(tries));
         } catch (InterruptedException _) {
           Thread.currentThread().interrupt();
           throw e;

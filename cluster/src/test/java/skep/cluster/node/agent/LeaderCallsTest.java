@@ -2,6 +2,7 @@ package skep.cluster.node.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +18,7 @@ class LeaderCallsTest {
     try {
       result =
           LeaderCalls.retried(
+              Duration.ZERO,
               () -> {
                 if (calls.incrementAndGet() <= failures) {
                   throw new ApiException(503, "refused", kind, "");
