@@ -52,10 +52,10 @@ final class Restic {
   /// first four attempts take less than 10 s.
   private static final String FOUR_RETRIES = "(.* retrying after .*\n){4}";
 
-  private static final ProgramLimit OPEN_LIMIT =
-      new ProgramLimit(
-          Duration.ofSeconds(22),
-          "(?m)^%s|retrying after .*(%s).*\n".formatted(FOUR_RETRIES, MISSING));
+  private static final String OPEN_FAILURE =
+      "(?m)^%s|retrying after .*(%s).*\n".formatted(FOUR_RETRIES, MISSING);
+
+  private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(22);
 
   /// Over SFTP, restic creates 256 directories one by one.
   private static final ProgramLimit CREATE_LIMIT =
@@ -79,6 +79,7 @@ final class Restic {
   private final ResticCommands commands;
   private final String location;
   private final Consumer<String> steps;
+  private final ProgramLimit openLimit;
 
   /// An item of `restic snapshots --json`.
   ///
@@ -117,6 +118,13 @@ final class Restic {
 
   /// @param steps hears what it is waiting for
   Restic(VolumeCopier copier, RepositoryAccess access, Consumer<String> steps) {
+    this(copier, access, steps, OPEN_TIMEOUT);
+  }
+
+  /// @param openTimeout how long a remote repository may stay silent when it is opened
+  Restic(
+      VolumeCopier copier, RepositoryAccess access, Consumer<String> steps, Duration openTimeout) {
+    this.openLimit = new ProgramLimit(openTimeout, OPEN_FAILURE);
     this.copier = copier;
     this.commands = new ResticCommands(access);
     this.location = access.repository().location();
@@ -151,7 +159,7 @@ final class Restic {
   private ProgramExit contact() throws IOException {
     return commands.access().repository().isDirectory()
         ? new ProgramExit(0, "")
-        : limited(List.of("cat", "config", "--no-lock"), OPEN_LIMIT);
+        : limited(List.of("cat", "config", "--no-lock"), openLimit);
   }
 
   private ProgramExit limited(List<String> words, ProgramLimit limit) throws IOException {

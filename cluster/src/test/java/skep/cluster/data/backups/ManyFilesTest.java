@@ -38,7 +38,9 @@ import skep.spec.BackupOptions;
 @Tag("slow")
 @Timeout(7200)
 class ManyFilesTest {
-  private static final int FILES = Integer.getInteger("skep.files", 50_000);
+  /// The default is just above the size from which the copier watches a volume for changes.
+  private static final int FILES = Integer.getInteger("skep.files", 12_000);
+
   private static final int FILES_PER_DIRECTORY = 250;
 
   /// Reads sizes and paths. Prints the number of empty old files, and the paths of all others.
@@ -49,6 +51,7 @@ class ManyFilesTest {
   void many_files_are_copied_at_one_instant_within_the_default_pause(@TempDir Path directory)
       throws Exception {
     TestCopier.requireProgram("restic");
+    WeakRepository.create(directory.resolve("repo"), "x");
     try (var node = new BackupNode(directory.resolve("n1"));
         var standby = new TestCopier("n2", directory.resolve("n2"))) {
       node.disk.connect(standby);
@@ -61,7 +64,7 @@ class ManyFilesTest {
         Files.createFile(data.resolve(oldFile(i)));
       }
       try (var writer = new Application(data, node.disk.startWriter("app"))) {
-        for (int i = 1; i <= Integer.getInteger("skep.rounds", 3); i++) {
+        for (int i = 1; i <= Integer.getInteger("skep.rounds", 2); i++) {
           var round =
               new CopyRound(
                   "c",

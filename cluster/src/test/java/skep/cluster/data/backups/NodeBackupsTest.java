@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.backup.BackupFile;
 import skep.backup.BackupSecret;
 import skep.backup.VolumeArchive;
+import skep.base.Directories;
 import skep.client.BackupCalls.BackupOrder;
 import skep.client.BackupCalls.BackupProgress;
 import skep.client.BackupCalls.RepositoryAccess;
@@ -72,6 +73,7 @@ class NodeBackupsTest {
   void fill() throws Exception {
     TestCopier.requireProgram("setfattr");
     node = new BackupNode(directory.resolve("node"));
+    WeakRepository.create(directory.resolve("repo"), "hush");
     data = node.disk.volume("data");
     Files.writeString(node.disk.volume("wal").resolve("log"), "first");
     var script =
@@ -272,7 +274,9 @@ class NodeBackupsTest {
   }
 
   @Test
-  void a_repository_that_has_gone_is_not_created_again() {
+  void a_repository_that_has_gone_is_not_created_again() throws IOException {
+    Directories.deleteTree(directory.resolve("repo"));
+
     assertThat(run(order("later", "swarm", Map.of())).error()).contains("is its disk mounted?");
     assertThat(directory.resolve("repo")).doesNotExist();
   }
@@ -317,9 +321,9 @@ class NodeBackupsTest {
   @Tag("slow")
   void only_a_good_dump_becomes_a_snapshot() throws Exception {
     var failed = run(order("first", "swarm", Map.of("command", "echo half; exit 3")));
-    var slow = run(order("slow", "swarm", Map.of("command", "exec sleep 600", "timeout", "8s")));
+    var slow = run(order("slow", "swarm", Map.of("command", "exec sleep 600", "timeout", "2s")));
     assertThat(failed.error()).contains("exited with code 3");
-    assertThat(slow.error()).startsWith("timed out after 8s");
+    assertThat(slow.error()).startsWith("timed out after 2s");
     assertThat(snapshots()).isEmpty();
 
     assertThat(run(order("good", "swarm", Map.of("command", "echo rows"))).error()).isEmpty();
@@ -469,7 +473,9 @@ class NodeBackupsTest {
   }
 
   @Test
-  void the_swarm_s_state_is_stored_sealed_with_the_repository_s_password() throws Exception {
+  void the_swarm_s_state_is_stored_in_a_new_repository_and_sealed_with_its_password()
+      throws Exception {
+    Directories.deleteTree(directory.resolve("repo"));
     var source = new BackupSource("n1", "n1", List.of(VolumeBackup.OF_SWARM), new TreeMap<>(), "");
     var run = order("state", "swarm", Map.of("command", "false")).run().withSource(source);
 

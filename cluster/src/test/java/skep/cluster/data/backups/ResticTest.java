@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,7 +28,7 @@ import skep.model.BackupPlan.BackupRepository;
 
 /// The installed restic against an S3 server that responds with errors.
 @Tag("slow")
-@Timeout(30)
+@Timeout(60)
 class ResticTest {
   @TempDir Path directory;
   @AutoClose private TestCopier node;
@@ -69,11 +70,15 @@ class ResticTest {
   }
 
   private Restic restic(int port) {
+    return new Restic(node.copier(), access(port), _ -> {});
+  }
+
+  private static RepositoryAccess access(int port) {
     var repository =
         new BackupRepository(
             "s3:http://127.0.0.1:" + port + "/backups", "pw", "id", "key", "", "", "");
     var secrets = new TreeMap<>(Map.of("pw", "hush", "id", "someone", "key", "wrong"));
-    return new Restic(node.copier(), new RepositoryAccess(repository, secrets), _ -> {});
+    return new RepositoryAccess(repository, secrets);
   }
 
   @Test
@@ -116,9 +121,12 @@ class ResticTest {
   @Test
   void a_silent_server_is_given_up() throws IOException {
     try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      var restic =
+          new Restic(node.copier(), access(silent.getLocalPort()), _ -> {}, Duration.ofSeconds(1));
+
       assertThatIOException()
-          .isThrownBy(restic(silent.getLocalPort())::snapshots)
-          .withMessageEndingWith("no response within 22s");
+          .isThrownBy(restic::snapshots)
+          .withMessageEndingWith("no response within 1s");
     }
   }
 }

@@ -25,6 +25,7 @@ import skep.client.BackupCalls.BackupOrder;
 import skep.client.BackupCalls.RepositoryAccess;
 import skep.cluster.Programs;
 import skep.cluster.data.backups.NodeBackups;
+import skep.cluster.data.backups.WeakRepository;
 import skep.cluster.data.copier.TestCopier;
 import skep.model.BackupVerification.RestoredMount;
 import skep.model.BackupVerification.VerifyJob;
@@ -73,6 +74,7 @@ class VerifyCommandTest {
         "root".equals(System.getProperty("user.name")) && DockerHost.missing().isEmpty(),
         "needs root, dockerd and busybox");
     TestCopier.requireProgram("restic");
+    WeakRepository.create(directory.resolve("repo"), "hush");
     var host = DockerHost.startPrivate();
     engine = DockerEngine.at(host.socket(), SWARM);
     node = new TestCopier("n1", directory.resolve("node"));
