@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /// What all managers together did, and the laws it must obey: one leader per term, one command per
 /// index, equal states at equal index, acknowledged writes kept and in the order of real time,
@@ -23,9 +24,11 @@ final class History {
   void leads(String id, long term, long lastIndex) {
     check(
         leaders.containsKey(term) || lastIndex >= maxAcknowledged || isOld(term),
-        "%s leads term %d up to %d, without %d".formatted(id, term, lastIndex, maxAcknowledged));
+        () ->
+            "%s leads term %d up to %d, without %d"
+                .formatted(id, term, lastIndex, maxAcknowledged));
     var other = Optional.ofNullable(leaders.putIfAbsent(term, id)).orElse(id);
-    check(other.equals(id), "two leaders in term %d: %s and %s".formatted(term, other, id));
+    check(other.equals(id), () -> "two leaders in term %d: %s and %s".formatted(term, other, id));
   }
 
   private boolean isOld(long term) {
@@ -46,20 +49,23 @@ final class History {
   }
 
   void acknowledge(long index, long command, long begunAt) {
-    check(index > begunAt, "write %d at %d, older than %d".formatted(command, index, begunAt));
+    check(
+        index > begunAt, () -> "write %d at %d, older than %d".formatted(command, index, begunAt));
     var before = Optional.ofNullable(acknowledged.put(index, command));
-    check(before.isEmpty(), "two writes acknowledged at " + index);
-    check(states.containsKey(index), "write acknowledged at %d, not applied".formatted(index));
+    check(before.isEmpty(), () -> "two writes acknowledged at " + index);
+    check(
+        states.containsKey(index), () -> "write acknowledged at %d, not applied".formatted(index));
     maxAcknowledged = Math.max(maxAcknowledged, index);
   }
 
   void read(long applied, long begunAt) {
-    check(applied >= begunAt, "stale read: %d applied, %d needed".formatted(applied, begunAt));
+    check(
+        applied >= begunAt, () -> "stale read: %d applied, %d needed".formatted(applied, begunAt));
   }
 
-  private static void check(boolean holds, String otherwise) {
+  private static void check(boolean holds, Supplier<String> otherwise) {
     if (!holds) {
-      throw new AssertionError(otherwise);
+      throw new AssertionError(otherwise.get());
     }
   }
 
@@ -83,7 +89,7 @@ final class History {
 
     @Override
     public byte[] apply(long index, byte[] command) {
-      check(index > applied, "%s applies %d after %d".formatted(id, index, applied));
+      check(index > applied, () -> "%s applies %d after %d".formatted(id, index, applied));
       applied = index;
       hash = 31 * (31 * hash + index) + ByteBuffer.wrap(command).getLong();
       agree();
@@ -104,7 +110,7 @@ final class History {
     public void install(long index, List<byte[]> chunks) {
       applied = ByteBuffer.wrap(chunks.get(0)).getLong(1);
       hash = ByteBuffer.wrap(chunks.get(1)).getLong(1);
-      check(applied <= index, "%s: snapshot of %d at %d".formatted(id, applied, index));
+      check(applied <= index, () -> "%s: snapshot of %d at %d".formatted(id, applied, index));
       if (applied > 0) {
         agree();
       }
@@ -112,7 +118,7 @@ final class History {
 
     private void agree() {
       long other = Optional.ofNullable(states.putIfAbsent(applied, hash)).orElse(hash);
-      check(other == hash, "%s: another state at index %d".formatted(id, applied));
+      check(other == hash, () -> "%s: another state at index %d".formatted(id, applied));
     }
   }
 }

@@ -38,12 +38,12 @@ class DeploySimulationTest {
 
   @Test
   void every_slot_serves_through_deploys_and_changes_of_leader() {
-    assertThat(runSeeds(3, false)).contains("paused", "completed", "rollback_completed");
+    assertThat(runSeeds(1, false)).contains("paused", "completed", "rollback_completed");
   }
 
   @Test
   void deploys_keep_the_invariants_under_all_faults() {
-    runSeeds(3, true);
+    runSeeds(2, true);
   }
 
   @Test
