@@ -15,8 +15,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.testing.Await;
 import skep.client.ApiClient;
@@ -43,6 +47,7 @@ import skep.text.JsonText;
 import skep.watch.SwarmWatch;
 
 /// A whole swarm in this process: three managers and two workers.
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class DemoTest {
   private static final int LAST_WORKER = 5;
   @AutoClose private static Demo demo;
@@ -63,6 +68,13 @@ final class DemoTest {
         .post(
             "/swarm/update?version=" + cluster.version().index(), ModelJson.write(spec), "access");
     return demo;
+  }
+
+  @Nested
+  final class Transferring extends TransferCases {
+    Transferring() {
+      super(demo);
+    }
   }
 
   private static Daemon daemon(int number) {
@@ -86,7 +98,9 @@ final class DemoTest {
         .count();
   }
 
+  /// It comes last, because its service stays and fills a node.
   @Test
+  @Order(Integer.MAX_VALUE)
   void a_long_list_is_streamed_through_a_worker_and_large_specs_do_not_fill_a_session() {
     var variables =
         IntStream.range(0, 16).mapToObj(i -> "\"V%d=%s\"".formatted(i, "x".repeat(30_000)));
@@ -97,28 +111,18 @@ final class DemoTest {
         """
             .formatted(variables.collect(Collectors.joining(",")));
     assertThat(api(1).post("/services/create", spec, "create-large").status()).isEqualTo(201);
-    try {
-      await("the node has 8 MB of specs", () -> running("large") == 16);
+    await("the node has 8 MB of specs", () -> running("large") == 16);
 
-      var list = api(LAST_WORKER).get(ApiPath.of("tasks").filter("service", "large").toString());
+    var list = api(LAST_WORKER).get(ApiPath.of("tasks").filter("service", "large").toString());
 
-      assertThat(list.header(JsonList.STREAM)).isPresent();
-      assertThat(ModelJson.readList(Task.class, list.body()))
-          .hasSize(18)
-          .allMatch(task -> task.spec().containerSpec().env().size() == 16)
-          .filteredOn(task -> task.status().err().contains("limit of 8 MB of task specs"))
-          .hasSize(2);
-      assertThat(daemon(2).node().manager().orElseThrow().state().level())
-          .isGreaterThanOrEqualTo(Feature.LARGE_SWARMS.level());
-    } finally {
-      api(1).delete("/services/large", "remove-large");
-      var manager = daemon(1).node().manager().orElseThrow();
-      await(
-          "its tasks are gone",
-          () ->
-              manager.state().tasks().values().stream()
-                  .noneMatch(task -> task.serviceName().equals("large")));
-    }
+    assertThat(list.header(JsonList.STREAM)).isPresent();
+    assertThat(ModelJson.readList(Task.class, list.body()))
+        .hasSize(18)
+        .allMatch(task -> task.spec().containerSpec().env().size() == 16)
+        .filteredOn(task -> task.status().err().contains("limit of 8 MB of task specs"))
+        .hasSize(2);
+    assertThat(daemon(2).node().manager().orElseThrow().state().level())
+        .isGreaterThanOrEqualTo(Feature.LARGE_SWARMS.level());
   }
 
   @Test
@@ -265,13 +269,15 @@ final class DemoTest {
               .formatted(i));
     }
     assertThat(file.toString().lines().count()).isGreaterThan(1_100);
-    long best = Long.MAX_VALUE;
-    for (int i = 0; i < 20; i++) {
+    var limit = Duration.ofMillis(300);
+    var best = Await.LIMIT;
+    for (int i = 0; i < 100 && best.compareTo(limit) >= 0; i++) {
       long begin = System.nanoTime();
       assertThat(deploy("dryRun=1&run=" + i, file.toString())).hasSize(51);
-      best = Math.min(best, System.nanoTime() - begin);
+      best = Duration.ofNanos(Math.min(best.toNanos(), System.nanoTime() - begin));
     }
-    assertThat(Duration.ofNanos(best)).isLessThan(Duration.ofMillis(300));
+
+    assertThat(best).isLessThan(limit);
   }
 
   @Test

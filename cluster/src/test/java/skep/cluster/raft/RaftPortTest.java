@@ -183,7 +183,10 @@ class RaftPortTest {
     group = group(Optional.empty(), leaderlessSeconds, "ra");
     var a = start(Epoch.FIRST);
     var identity = ca.identity(node, demotion.plusSeconds(certifiedAfterDemotion));
-    var leader = start(identity, "next", Epoch.FIRST, Map.of("ra", a.transport.address()));
+    var peers = Map.of("ra", a.transport.address());
+    // A peer that is not known from the start is found only after seconds, so one case shows that.
+    var leader = start(identity, "next", Epoch.FIRST, node.equals("new") ? Map.of() : peers);
+    leader.transport.peers(peers);
 
     exchange(leader, a, 1);
     group = group(Optional.of("next"), 0, "ra");
@@ -268,10 +271,9 @@ class RaftPortTest {
                 raftId,
                 TestManager.loopback(0),
                 Optional.empty(),
-                new TreeMap<>(),
+                new TreeMap<>(peers),
                 Optional.of(security)));
     opened.add(transport);
-    transport.peers(peers);
     var port = new Port(raftId, tls, transport, ConcurrentHashMap.newKeySet());
     transport.receive(bytes -> port.received.add(ByteBuffer.wrap(bytes)));
     return port;

@@ -37,6 +37,7 @@ import skep.model.Node.NodeRole;
 class UnauthenticatedPeersTest {
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final List<HttpClient> clients = new ArrayList<>();
   private NodePair pair;
   private HttpClient outsider;
 
@@ -48,8 +49,10 @@ class UnauthenticatedPeersTest {
 
   @AfterEach
   void stop() {
-    threads.shutdownNow();
+    // The server would wait a second for their idle connections.
+    clients.forEach(HttpClient::shutdownNow);
     pair.close();
+    threads.shutdownNow();
   }
 
   private SSLContext outsiderTls() {
@@ -57,12 +60,15 @@ class UnauthenticatedPeersTest {
   }
 
   private HttpClient client(SSLContext tls) {
-    return HttpClient.newBuilder()
-        .sslContext(tls)
-        .version(HttpClient.Version.HTTP_1_1)
-        .executor(threads)
-        .connectTimeout(Duration.ofSeconds(5))
-        .build();
+    var client =
+        HttpClient.newBuilder()
+            .sslContext(tls)
+            .version(HttpClient.Version.HTTP_1_1)
+            .executor(threads)
+            .connectTimeout(Duration.ofSeconds(5))
+            .build();
+    clients.add(client);
+    return client;
   }
 
   private HttpResponse<String> join(HttpClient client, String body, String... headers)

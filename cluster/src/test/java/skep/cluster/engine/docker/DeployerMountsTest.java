@@ -58,9 +58,11 @@ class DeployerMountsTest {
   private static final String TREE = "tree-" + "a".repeat(40);
   private static final String OWN_DATA = "/var/lib/docker/volumes/shop_data/_data";
 
-  private static final List<String> TYPES =
-      List.of(
-          "bind", "volume", "tmpfs", "image", "npipe", "cluster", "Bind", "TMPFS", "", "absent");
+  private static final List<String> TYPES = List.of("bind", "volume", "tmpfs", "", "absent");
+
+  /// No rule about these types depends on the Engine's version, so they are tried with one only.
+  private static final List<String> OTHER_TYPES =
+      List.of("image", "npipe", "cluster", "Bind", "TMPFS");
 
   private static final List<String> SOURCES =
       List.of(
@@ -174,9 +176,13 @@ class DeployerMountsTest {
     return JsonText.read(text.replace('\'', '"'));
   }
 
-  private static List<Value> mounts() {
+  private List<Value> mounts() {
+    var types = new ArrayList<>(TYPES);
+    if (engineVersion.startsWith("28")) {
+      types.addAll(OTHER_TYPES);
+    }
     var all = new ArrayList<Value>();
-    for (var type : TYPES) {
+    for (var type : types) {
       for (var source : SOURCES) {
         for (var options : OPTIONS) {
           var mount = json(options).with("Source", source).with("Target", "/h");
@@ -294,13 +300,14 @@ class DeployerMountsTest {
   void a_stored_spec_that_a_deployer_may_enter_mounts_only_what_is_the_stacks_own() {
     int tmpfs = 0;
     for (var mount : mounts()) {
+      // A plugin and a volume of another name are allowed where an administrator has chosen them.
+      if (List.of("volume", "").contains(mount.get("Type").text())) {
+        continue;
+      }
       var draft = new Draft(manager.state());
       var service = stored("shop", mount);
       draft.put(service);
-      // A plugin and a volume of another name are allowed where an administrator has chosen them.
-      boolean isVolume = List.of("volume", "").contains(mount.get("Type").text());
-      if (!isVolume
-          && AccessRules.checkEntry(SampleDeployer.USER, draft.state(), service).isEmpty()) {
+      if (AccessRules.checkEntry(SampleDeployer.USER, draft.state(), service).isEmpty()) {
         tmpfs += create(draft.state(), mount).equals(List.of("tmpfs")) ? 1 : 0;
       }
     }

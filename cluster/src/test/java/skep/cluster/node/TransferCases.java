@@ -9,10 +9,9 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import skep.base.testing.Await;
+import org.junit.jupiter.api.TestInstance;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.TransferGrant;
@@ -22,15 +21,19 @@ import skep.cluster.node.address.HostPort;
 import skep.cluster.transfer.TransferDialer;
 import skep.cluster.transfer.Transfers;
 import skep.model.ModelJson;
-import skep.model.Node.NodeState;
 
-/// Transfers in a swarm of three managers (nodes 1 to 3) and two workers.
-final class TransfersTest {
-  @AutoClose private static Demo demo;
+/// Transfers in a swarm of three managers (nodes 1 to 3) and two workers. [DemoTest] runs these
+/// tests on its swarm.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class TransferCases {
+  private final Demo demo;
+
+  TransferCases(Demo demo) {
+    this.demo = demo;
+  }
 
   @BeforeAll
-  static void start() throws IOException {
-    demo = DemoTest.openToWorkers();
+  void register() {
     for (int number = 1; number <= 5; number++) {
       transfers(number)
           .register(
@@ -46,24 +49,17 @@ final class TransfersTest {
                 throw new IOException("no such object");
               });
     }
-    Await.await(
-        "all nodes are ready",
-        () ->
-            node(1).manager().orElseThrow().state().nodes().values().stream()
-                    .filter(node -> node.status().state() == NodeState.READY)
-                    .count()
-                == 5);
   }
 
-  private static SwarmNode node(int number) {
+  private SwarmNode node(int number) {
     return demo.daemon(number).node();
   }
 
-  private static Transfers transfers(int number) {
+  private Transfers transfers(int number) {
     return node(number).transfers().orElseThrow();
   }
 
-  private static ApiClient client(int number) {
+  private ApiClient client(int number) {
     return ApiClient.unix(demo.socket(number));
   }
 
@@ -71,8 +67,9 @@ final class TransfersTest {
     return new TransferRequest(node, kind, Map.of("object", "x"));
   }
 
-  private static void assertEchoes(TransferStream opened, int source) throws IOException {
-    var data = new byte[3 << 20];
+  private static void assertEchoes(TransferStream opened, int source, int bytes)
+      throws IOException {
+    var data = new byte[bytes];
     new Random(source).nextBytes(data);
     try (var stream = opened) {
       assertThat(stream.readText()).isEqualTo("node" + source + " x");
@@ -95,9 +92,14 @@ final class TransfersTest {
   void clients_and_nodes_reach_managers_workers_and_their_own_node() throws IOException {
     for (var pair : new int[][] {{1, 1}, {2, 3}, {2, 4}, {4, 1}, {4, 5}, {5, 5}}) {
       var request = request(pair[0] == pair[1] ? "" : "node" + pair[1], "echo");
-      assertEchoes(client(pair[0]).transfer(request), pair[0]);
-      assertEchoes(transfers(pair[0]).open(request), pair[0]);
+      assertEchoes(client(pair[0]).transfer(request), pair[0], 100_000);
+      assertEchoes(transfers(pair[0]).open(request), pair[0], 100_000);
     }
+  }
+
+  @Test
+  void megabytes_flow_in_both_directions_at_once_between_two_workers() throws IOException {
+    assertEchoes(client(4).transfer(request("node5", "echo")), 4, 3 << 20);
   }
 
   @Test
@@ -123,11 +125,11 @@ final class TransfersTest {
     var grant = ModelJson.read(TransferGrant.class, response.body());
 
     assertThatThrownBy(() -> dialer(5).dial(grant)).hasMessageContaining("no valid grant");
-    assertEchoes(TransferStream.over(dialer(4).dial(grant), "node2"), 4);
+    assertEchoes(TransferStream.over(dialer(4).dial(grant), "node2"), 4, 100_000);
     assertThatThrownBy(() -> dialer(4).dial(grant)).hasMessageContaining("no valid grant");
   }
 
-  private static TransferDialer dialer(int number) {
+  private TransferDialer dialer(int number) {
     return new TransferDialer(
         node(number).tls().orElseThrow(),
         address -> {
