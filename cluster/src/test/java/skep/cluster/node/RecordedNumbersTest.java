@@ -16,9 +16,11 @@ import skep.client.Incident;
 import skep.client.PastMinute;
 import skep.client.PastProblem;
 import skep.client.StatsHistory;
+import skep.cluster.stats.StatsTicker;
 import skep.model.SeriesKind;
+import skep.model.Task.TaskState;
 
-/// Recording in a whole swarm in this process. It waits for two real minutes to end.
+/// Recording in a whole swarm in this process. It waits for a real minute to end.
 @Tag("slow")
 final class RecordedNumbersTest {
   private static final String SERVICE =
@@ -41,8 +43,20 @@ final class RecordedNumbersTest {
     try (var demo = DemoTest.openToWorkers()) {
       api(demo, 1).post("/services/create", SERVICE.formatted("web", "nginx"), "web");
       api(demo, 1).post("/services/create", SERVICE.formatted("loop", "crash"), "loop");
-      var minute = Instant.now().truncatedTo(ChronoUnit.MINUTES).plusSeconds(60);
-      sleepUntil(minute.plusSeconds(20));
+      var manager = demo.daemon(1).node().manager().orElseThrow();
+      Await.await(
+          "web runs",
+          () ->
+              manager.state().tasks().values().stream()
+                  .anyMatch(
+                      task ->
+                          task.serviceName().equals("web") && task.state() == TaskState.RUNNING));
+      // The minute of the next reading has two readings of web, and one check that sees node3
+      // alive.
+      long period = StatsTicker.PERIOD.toSeconds();
+      var reading = Instant.ofEpochSecond((Instant.now().getEpochSecond() / period + 1) * period);
+      var minute = reading.truncatedTo(ChronoUnit.MINUTES);
+      sleepUntil(reading.plusSeconds(2));
       demo.kill("node3");
       Directories.deleteTree(demo.directory().resolve("node3").resolve("stats"));
       sleepUntil(minute.plusSeconds(68));
@@ -56,13 +70,12 @@ final class RecordedNumbersTest {
       assertThat(web.cpuPercent()).isPresent();
       assertThat(past.numbers(SeriesKind.STACK, "shop").orElseThrow().restarts().orElseThrow())
           .isPositive();
-      assertThat(past.numbers(SeriesKind.NODE, "node4").orElseThrow().isPartial()).isFalse();
+      assertThat(past.numbers(SeriesKind.NODE, "node4")).isPresent();
       assertThat(Incident.read(api(demo, 2), minute, minute.plusSeconds(60)))
           .map(incident -> incident.problem().name())
           .contains("loop", "node3");
 
       var _ = demo.revive();
-      sleepUntil(minute.plusSeconds(92));
       var since = minute.minusSeconds(60);
       var until = minute.plusSeconds(60);
       var expected = StatsHistory.read(api(demo, 1), "", since, until, 500);

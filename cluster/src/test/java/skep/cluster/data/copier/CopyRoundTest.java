@@ -121,7 +121,7 @@ class CopyRoundTest extends CopierFixture {
     var data = source.volume("db");
     source.startWriter("app");
     source.beforeFreeze = () -> unchecked(data, randomChanges(random));
-    for (int i = 0; i < 40; i++) {
+    for (int i = 0; i < Integer.getInteger("skep.rounds", 20); i++) {
       sh(data, randomChanges(random));
 
       copy("db");

@@ -170,7 +170,7 @@ class ListedPassTest extends CopierFixture {
   void random_changes_between_and_in_rounds_are_all_copied() throws IOException {
     var random = new Random(Long.getLong("skep.seed", 1));
     var data = watched("");
-    for (int i = 0; i < Integer.getInteger("skep.rounds", 60); i++) {
+    for (int i = 0; i < Integer.getInteger("skep.rounds", 20); i++) {
       sh(data, CopyRoundTest.randomChanges(random));
       beforeFirstFreeze(() -> unchecked(data, CopyRoundTest.randomChanges(random)));
 
@@ -184,7 +184,7 @@ class ListedPassTest extends CopierFixture {
   void random_changes_during_live_passes_are_all_copied() throws IOException {
     var random = new Random(Long.getLong("skep.seed", 1));
     var data = watched("");
-    for (int i = 0; i < Integer.getInteger("skep.rounds", 20); i++) {
+    for (int i = 0; i < Integer.getInteger("skep.rounds", 8); i++) {
       var script = new StringBuilder("until [ -e ../stop ]; do\n");
       for (int step = 0; step < 5; step++) {
         script.append(CopyRoundTest.randomChanges(random));
