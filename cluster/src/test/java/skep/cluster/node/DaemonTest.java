@@ -111,29 +111,11 @@ final class DaemonTest {
   }
 
   @Test
-  void a_request_that_cannot_be_stored_is_refused_and_the_next_write_works() throws Exception {
+  void a_manager_refuses_what_it_cannot_store_and_begins_again_from_its_log_after_a_bug()
+      throws Exception {
     try (var daemon = start()) {
       init(daemon, Demo.address());
-      var spec = ModelJson.write(SampleSwarm.service("-", "bad", 1).spec());
-      // Half a character: JSON allows it, UTF-8 does not.
-      var poisoned = spec.replaceFirst("\"Labels\":\\{", "\"Labels\":{\"x\":\"\\\\ud800\",");
-      assertThat(poisoned).contains("\\ud800");
-
-      assertThatExceptionOfType(ApiException.class)
-          .isThrownBy(() -> ApiClient.unix(socket()).post("/services/create", poisoned, "bad"))
-          .satisfies(refusal -> assertThat(refusal.status()).isEqualTo(400));
-
-      create("good");
-      assertThat(ApiClient.unix(socket()).get("/services").body())
-          .contains("good")
-          .doesNotContain("bad");
-    }
-  }
-
-  @Test
-  void a_manager_that_meets_a_bug_begins_again_from_its_log() throws Exception {
-    try (var daemon = start()) {
-      init(daemon, Demo.address());
+      assertThatARequestThatCannotBeStoredIsRefusedAndTheNextWriteWorks();
       create("before");
 
       for (int i = 0; i < 2; i++) {
@@ -183,13 +165,30 @@ final class DaemonTest {
     }
   }
 
+  private void assertThatARequestThatCannotBeStoredIsRefusedAndTheNextWriteWorks() {
+    var spec = ModelJson.write(SampleSwarm.service("-", "bad", 1).spec());
+    // Half a character: JSON allows it, UTF-8 does not.
+    var poisoned = spec.replaceFirst("\"Labels\":\\{", "\"Labels\":{\"x\":\"\\\\ud800\",");
+    assertThat(poisoned).contains("\\ud800");
+
+    assertThatExceptionOfType(ApiException.class)
+        .isThrownBy(() -> ApiClient.unix(socket()).post("/services/create", poisoned, "bad"))
+        .satisfies(refusal -> assertThat(refusal.status()).isEqualTo(400));
+
+    create("good");
+    assertThat(ApiClient.unix(socket()).get("/services").body())
+        .contains("good")
+        .doesNotContain("bad");
+  }
+
   private void create(String name) {
     var spec = ModelJson.write(SampleSwarm.service("-", name, 1).spec());
     ApiClient.unix(socket()).post("/services/create", spec, "create-" + name);
   }
 
   @Test
-  void a_port_that_is_taken_leaves_the_node_outside_and_free_to_try_again() throws Exception {
+  void a_taken_port_or_an_init_that_was_cut_short_leaves_the_node_outside_and_free_to_try_again()
+      throws Exception {
     var address = Demo.address();
     var port = HostPort.parse(address, 0).port();
     try (var daemon = start()) {
@@ -207,6 +206,13 @@ final class DaemonTest {
       }
       assertThat(init(daemon, address)).isNotEmpty();
     }
+
+    // The mark of an init that was cut short.
+    Files.createFile(state().resolve("unfinished"));
+    try (var daemon = start()) {
+      assertThat(stateOf(daemon)).isEqualTo(LocalState.INACTIVE);
+      init(daemon, Demo.address());
+    }
   }
 
   private static boolean isFree(int port) {
@@ -214,18 +220,6 @@ final class DaemonTest {
       return true;
     } catch (IOException _) {
       return false;
-    }
-  }
-
-  @Test
-  void an_init_that_was_cut_short_is_undone() throws Exception {
-    try (var daemon = start()) {
-      init(daemon, Demo.address());
-    }
-    Files.createFile(state().resolve("unfinished"));
-    try (var daemon = start()) {
-      assertThat(stateOf(daemon)).isEqualTo(LocalState.INACTIVE);
-      init(daemon, Demo.address());
     }
   }
 }

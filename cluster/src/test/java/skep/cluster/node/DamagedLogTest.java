@@ -28,7 +28,6 @@ import skep.view.GroupView;
 @Tag("lab")
 final class DamagedLogTest extends NodesTest {
 
-  /// Finding 1 of the issue "Trust".
   @Test
   void a_founder_whose_log_was_emptied_gets_everything_from_the_others_and_then_votes_again()
       throws Exception {
@@ -59,15 +58,13 @@ final class DamagedLogTest extends NodesTest {
     assertThat(info("m1").error()).isEmpty();
   }
 
-  /// Finding 5 of the issue "Trust".
   @Test
   void a_write_of_two_managers_outlives_the_damaged_last_record_of_one_and_the_absence_of_another()
       throws Exception {
     form("m1", "m2", "m3");
     taken("m3").close();
     create("web");
-    taken("m1").close();
-    taken("m2").close();
+    EmbeddedNodes.closeAll(List.of(taken("m1"), taken("m2")));
     // Its last record, and every copy of it.
     cut(log("m2"), 20);
     Files.write(log("m2").resolveSibling("raft.ack"), new byte[8192]);

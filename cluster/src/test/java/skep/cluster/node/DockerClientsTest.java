@@ -53,10 +53,8 @@ final class DockerClientsTest {
   @TempDir private Path directory;
 
   @AfterEach
-  void stop() throws IOException {
-    for (var daemon : daemons) {
-      daemon.close();
-    }
+  void stop() throws Exception {
+    EmbeddedNodes.closeAll(daemons);
   }
 
   /// A daemon in no swarm.
@@ -100,7 +98,7 @@ final class DockerClientsTest {
     assertThat(docker(worker, "swarm join --token " + token + " " + address))
         .isEqualTo("This node joined a swarm as a worker.\n");
 
-    assertThat(docker(manager, "service create nginx")).contains("converged");
+    assertThat(docker(manager, "service create --update-monitor 1ms nginx")).contains("converged");
     docker(manager, "service create --name web --replicas 3 --update-monitor 1ms nginx");
     assertThat(docker(manager, "service scale web=4")).contains("web scaled to 4", "converged");
     docker(manager, "service update --env-add A=b --label-add tier=front web");
@@ -146,7 +144,7 @@ final class DockerClientsTest {
   }
 
   @Test
-  void the_docker_program_deploys_new_data_under_the_same_name() throws Exception {
+  void the_docker_program_deploys_stacks_and_new_data_under_the_same_name() throws Exception {
     assumeTrue(isOnPath("docker"), "no docker program on the PATH");
     var daemon = start("alpha");
     docker(daemon, "swarm init --listen-addr %1$s --advertise-addr %1$s".formatted(Demo.address()));
@@ -180,13 +178,11 @@ final class DockerClientsTest {
     docker(daemon, "service rm other");
     assertThat(docker(daemon, "stack rm shop")).contains("Removing config shop_site");
     assertThat(docker(daemon, "config ls -q") + docker(daemon, "secret ls -q")).isEmpty();
+
+    assertThatWhatDockerDeploysIsNoChangeForSkep(daemon);
   }
 
-  @Test
-  void what_the_docker_program_deployed_is_no_change_for_skep() throws Exception {
-    assumeTrue(isOnPath("docker"), "no docker program on the PATH");
-    var daemon = start("alpha");
-    docker(daemon, "swarm init --listen-addr %1$s --advertise-addr %1$s".formatted(Demo.address()));
+  private void assertThatWhatDockerDeploysIsNoChangeForSkep(URI daemon) throws Exception {
     var yaml =
         """
         services:

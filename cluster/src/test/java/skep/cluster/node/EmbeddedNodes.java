@@ -1,7 +1,11 @@
 package skep.cluster.node;
 
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import skep.client.SwarmRequests.InitRequest;
 import skep.cluster.agent.Ingress;
 import skep.cluster.engine.embedded.EmbeddedEngine;
@@ -18,5 +22,23 @@ final class EmbeddedNodes {
 
   static InitRequest init(String address) {
     return new InitRequest(address, address, false, false, Optional.empty(), Optional.empty());
+  }
+
+  /// Closes all at once, because a manager that closes waits 2 s for the other nodes' connections.
+  static void closeAll(Collection<Daemon> daemons) throws InterruptedException, ExecutionException {
+    var closings =
+        daemons.stream()
+            .<Callable<Daemon>>map(
+                daemon ->
+                    () -> {
+                      daemon.close();
+                      return daemon;
+                    })
+            .toList();
+    try (var threads = Executors.newCachedThreadPool()) {
+      for (var closed : threads.invokeAll(closings)) {
+        closed.get();
+      }
+    }
   }
 }

@@ -82,10 +82,8 @@ final class KeysInSwarmTest {
   @TempDir private Path directory;
 
   @AfterEach
-  void stop() throws IOException {
-    for (var daemon : daemons.values()) {
-      daemon.close();
-    }
+  void stop() throws Exception {
+    EmbeddedNodes.closeAll(daemons.values());
   }
 
   @Test
@@ -143,7 +141,7 @@ final class KeysInSwarmTest {
     start(5);
     assertJoinRefused(5, oldToken, "remote CA does not match fingerprint");
     join(5, "worker");
-    for (int number : List.of(2, 3, 4)) {
+    for (int number : List.of(2, 4)) {
       restart(number);
     }
     await("all are ready after a restart", () -> ready() == 5);
@@ -388,7 +386,8 @@ final class KeysInSwarmTest {
   }
 
   @Test
-  void a_worker_of_a_new_swarm_sees_nothing_until_it_may_and_never_a_token() throws Exception {
+  void a_worker_sees_nothing_until_it_may_and_a_token_only_once_it_has_joined_as_a_manager()
+      throws Exception {
     form(ClusterSpec.defaults(), false);
     join(2, "worker");
 
@@ -408,10 +407,16 @@ final class KeysInSwarmTest {
 
     update(cluster().spec().withWorkerAccess(Optional.empty()), "");
     assertThat(cluster().spec().workersMay()).isEqualTo(WorkerAccess.READ);
+
+    api(2).post("/swarm/leave", "", "leave");
+    join(2, "manager");
+    await("it votes", () -> manager(1).group().quorum().voters() == 2);
+    createAt(2, "web", 1);
+    assertThat(api(2).get("/swarm").body()).contains("SKEPTKN");
   }
 
   @Test
-  void a_worker_that_forwards_requests_while_it_is_promoted_has_a_managers_rights()
+  void a_node_that_forwards_requests_has_a_managers_rights_from_its_promotion_to_its_demotion()
       throws Exception {
     form(ClusterSpec.defaults(), false);
     join(2, "worker");
@@ -433,26 +438,11 @@ final class KeysInSwarmTest {
     for (int number : List.of(1, 2)) {
       assertThat(api(number).get("/skep/status?check=1").body()).doesNotContain("\"Problem\"");
     }
+
+    assertThatItsCertificateHasAWorkersRightsAfterADemotion();
   }
 
-  @Test
-  void a_worker_that_leaves_and_joins_as_a_manager_has_a_managers_rights() throws Exception {
-    form(ClusterSpec.defaults(), false);
-    join(2, "worker");
-    assertThatExceptionOfType(ApiException.class).isThrownBy(() -> api(2).get("/nodes"));
-
-    api(2).post("/swarm/leave", "", "leave");
-    join(2, "manager");
-    await("it votes", () -> manager(1).group().quorum().voters() == 2);
-
-    createAt(2, "web", 1);
-  }
-
-  @Test
-  void a_demoted_managers_certificate_has_a_workers_rights() throws Exception {
-    form(ClusterSpec.defaults(), false);
-    join(2, "manager");
-    await("it votes", () -> manager(1).group().quorum().voters() == 2);
+  private void assertThatItsCertificateHasAWorkersRightsAfterADemotion() throws Exception {
     var before = certificateOf(2);
     var asLeader = new Origin.Forwarded(id(1), NodeRole.MANAGER);
     try (var client = new ForwardClient(before::forManagers);

@@ -38,10 +38,8 @@ abstract class NodesTest {
   private final TreeMap<String, EmbeddedEngine> engines = new TreeMap<>();
 
   @AfterEach
-  void stop() throws IOException {
-    for (var daemon : daemons.values()) {
-      daemon.close();
-    }
+  void stop() throws Exception {
+    EmbeddedNodes.closeAll(daemons.values());
   }
 
   /// The first time at a new address.

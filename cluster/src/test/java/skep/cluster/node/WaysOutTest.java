@@ -45,8 +45,7 @@ final class WaysOutTest extends NodesTest {
     await("web runs", () -> running("m1") == 3);
   }
 
-  @Test
-  void when_one_of_two_managers_leaves_the_other_goes_on_writing_at_once() throws Exception {
+  private void assertThatTheOtherManagerWritesAtOnceWhenOneLeaves() throws Exception {
     var spec = ModelJson.write(SampleSwarm.service("-", "next", 1).spec());
 
     // The leader: it has to hand over first.
@@ -98,10 +97,11 @@ final class WaysOutTest extends NodesTest {
     await("its row is down", () -> isIn("m1", old, NodeState.DOWN));
     api("m1").delete("/nodes/" + old, "rm");
     assertThat(state("m1").nodes()).hasSize(3);
+
+    assertThatTheOtherManagerWritesAtOnceWhenOneLeaves();
   }
 
-  @Test
-  void recovery_is_refused_while_there_is_a_majority_and_says_who_answers() {
+  private void assertThatRecoveryIsRefusedWhileThereIsAMajority() {
     assertThatThrownBy(
             () ->
                 daemon("m1")
@@ -121,7 +121,9 @@ final class WaysOutTest extends NodesTest {
   }
 
   @Test
-  void the_survivor_recovers_and_keeps_a_copy_of_what_it_had() throws Exception {
+  void only_a_survivor_without_a_majority_recovers_and_it_keeps_a_copy_of_what_it_had()
+      throws Exception {
+    assertThatRecoveryIsRefusedWhileThereIsAMajority();
     lose("m2");
     var survey =
         daemon("m1").node().recoveryControl().survey().get(LIMIT_SECONDS, TimeUnit.SECONDS);
@@ -152,9 +154,7 @@ final class WaysOutTest extends NodesTest {
     assertThat(info("n1").state()).isEqualTo(LocalState.INACTIVE);
     var clusterId = state("m1").cluster().orElseThrow().id();
     var tokens = tokens();
-    taken("m1").close();
-    taken("m2").close();
-    taken("w1").close();
+    EmbeddedNodes.closeAll(List.of(taken("m1"), taken("m2"), taken("w1")));
 
     restore("n1", backup);
 

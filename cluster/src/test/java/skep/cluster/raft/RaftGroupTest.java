@@ -58,16 +58,25 @@ class RaftGroupTest {
   }
 
   @Test
-  void a_killed_leader_is_replaced_and_comes_back_from_disk() throws IOException {
+  void a_killed_leader_is_replaced_and_comes_back_from_disk_despite_silent_connections()
+      throws IOException {
     startAll(FOUNDERS);
     leader().write("a=1");
     var killed = leader();
 
     taken(killed.id).kill();
     leader().write("a=2");
+    var silent = new ArrayList<Socket>();
+    for (var address : peers().values()) {
+      for (int i = 0; i < 50; i++) {
+        silent.add(new Socket(address.getAddress(), address.getPort()));
+      }
+    }
     var back = start(killed.id);
-
     until(() -> "2".equals(back.state.get("a")));
+    for (var socket : silent) {
+      socket.close();
+    }
     assertThat(leader().read("a")).contains("2");
     assertThat(leader().group.status().voters()).containsExactly("n1", "n2", "n3");
     until(() -> leader().group.status().reachable().size() == 3);
@@ -255,49 +264,6 @@ class RaftGroupTest {
     }
   }
 
-  @Test
-  void silent_connections_do_not_keep_a_manager_out() throws IOException {
-    startAll(FOUNDERS);
-    var away = managers.values().stream().filter(m -> m != leader()).findFirst().orElseThrow();
-    taken(away.id).kill();
-    leader().write("a=1");
-    Collection<Socket> silent = new ArrayList<>();
-    for (var address : peers().values()) {
-      for (int i = 0; i < 50; i++) {
-        silent.add(new Socket(address.getAddress(), address.getPort()));
-      }
-    }
-
-    var back = start(away.id);
-
-    until(() -> "1".equals(back.state.get("a")));
-    for (var socket : silent) {
-      socket.close();
-    }
-  }
-
-  @Test
-  void the_last_of_three_can_found_a_new_cluster() throws IOException {
-    startAll(FOUNDERS);
-    leader().write("a=1");
-    until(() -> "1".equals(manager("n2").state.get("a")));
-    List.copyOf(managers.values()).forEach(TestManager::close);
-    managers.clear();
-
-    try (var log = RaftLog.open(new DirectoryStorage(directory.resolve("n2"), SimDisk.KEY))) {
-      log.forceNewCluster("n2", new Epoch(2, "x"), List.of("forced=1".getBytes(UTF_8)));
-    }
-    startAll(List.of("n2"));
-
-    assertThat(leader().read("a")).contains("1");
-    assertThat(leader().read("forced")).contains("1");
-    assertThat(leader().group.status().voters()).containsExactly("n2");
-    start("n7", new Epoch(2, "x"));
-    await(leader().group.addLearner("n7"));
-    await(leader().group.promote("n7"));
-    until(() -> "1".equals(manager("n7").state.get("a")));
-  }
-
   private void startAll(Collection<String> ids) throws IOException {
     for (var id : ids) {
       start(id);
@@ -305,7 +271,8 @@ class RaftGroupTest {
   }
 
   @Test
-  void managers_of_an_earlier_epoch_are_ignored_and_notified() throws IOException {
+  void the_last_of_three_founds_a_new_cluster_that_ignores_and_notifies_the_earlier_managers()
+      throws IOException {
     startAll(FOUNDERS);
     leader().write("a=1");
     until(() -> managers.values().stream().allMatch(m -> "1".equals(m.state.get("a"))));
@@ -313,11 +280,13 @@ class RaftGroupTest {
     managers.clear();
     var second = new Epoch(2, "x");
     try (var log = RaftLog.open(new DirectoryStorage(directory.resolve("n2"), SimDisk.KEY))) {
-      log.forceNewCluster("n2", second, List.of());
+      log.forceNewCluster("n2", second, List.of("forced=1".getBytes(UTF_8)));
       assertThat(log.epoch()).isEqualTo(second);
     }
     startAll(List.of("n2"));
     var alone = leader();
+    assertThat(alone.read("a")).contains("1");
+    assertThat(alone.read("forced")).contains("1");
     alone.write("a=2");
 
     // A majority of the old group, which can elect a leader and goes on writing.
@@ -330,6 +299,13 @@ class RaftGroupTest {
     assertThat(alone.group.status().voters()).containsExactly("n2");
     assertThat(alone.read("a")).contains("2");
     assertThat(alone.outdatedBy).isEmpty();
+
+    taken("n1").close();
+    taken("n3").close();
+    start("n7", second);
+    await(alone.group.addLearner("n7"));
+    await(alone.group.promote("n7"));
+    until(() -> "1".equals(manager("n7").state.get("forced")));
   }
 
   @Test

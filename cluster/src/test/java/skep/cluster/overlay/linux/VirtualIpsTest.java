@@ -144,7 +144,9 @@ class VirtualIpsTest {
         // Nobody is left; then one comes.
         assertThat(ips.apply(table())).isEmpty();
         assertThatThrownBy(node::byTcp).isInstanceOf(ConnectException.class);
+        client.setSoTimeout(300);
         assertThatThrownBy(() -> ask(client)).isInstanceOf(IOException.class);
+        client.setSoTimeout(10_000);
         assertThat(ips.apply(table("22"))).isEmpty();
         assertThat(ask(client)).isEqualTo("22");
         assertThat(node.byTcp()).isEqualTo("22");
