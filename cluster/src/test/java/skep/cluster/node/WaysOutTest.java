@@ -9,6 +9,7 @@ import static skep.base.testing.Await.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import skep.client.ApiException;
+import skep.client.SwarmRequests.InitRequest;
 import skep.client.SwarmRequests.JoinRequest;
 import skep.client.SwarmRequests.RestoreRequest;
 import skep.cluster.api.NodeControl.NodeInfo.LocalState;
@@ -25,6 +27,8 @@ import skep.cluster.node.state.EpochFile;
 import skep.core.requests.ControlException;
 import skep.model.Backup;
 import skep.model.Cluster;
+import skep.model.ClusterSpec;
+import skep.model.ClusterSpec.DispatcherConfig;
 import skep.model.ModelJson;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
@@ -37,11 +41,18 @@ final class WaysOutTest extends NodesTest {
     for (var name : List.of("m1", "m2", "w1")) {
       start(name);
     }
-    daemon("m1").node().init(init("m1", false)).get(LIMIT_SECONDS, TimeUnit.SECONDS);
+    // A node whose session has closed is down after 15 heartbeats.
+    var spec =
+        ClusterSpec.defaults()
+            .withDispatcher(new DispatcherConfig(Optional.of(Duration.ofMillis(400))));
+    var request =
+        new InitRequest(
+            address("m1"), address("m1"), false, false, Optional.empty(), Optional.of(spec));
+    daemon("m1").node().init(request).get(LIMIT_SECONDS, TimeUnit.SECONDS);
     join("m2", tokens().manager());
     join("w1", tokens().worker());
-    var spec = ModelJson.write(SampleSwarm.service("-", "web", 3).spec());
-    api("m1").post("/services/create", spec, "create-web");
+    var web = ModelJson.write(SampleSwarm.service("-", "web", 3).spec());
+    api("m1").post("/services/create", web, "create-web");
     await("web runs", () -> running("m1") == 3);
   }
 
