@@ -10,12 +10,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import skep.cluster.data.copier.VolumeCopier.PauseExceededException;
 
 /// The watchdog, on plain files in place of cgroups and on the kernel's.
@@ -87,14 +86,22 @@ class FreezeTest {
     assertThat(cgroup.resolve("freezer.state")).hasContent("THAWED");
   }
 
-  /// A host has at least one of these.
+  /// A host has at least one of these. A host has cgroups of version 1, of version 2, or both.
   @Tag("slow")
-  @ParameterizedTest
-  @ValueSource(strings = {"/sys/fs/cgroup/freezer", "/sys/fs/cgroup/unified", "/sys/fs/cgroup"})
-  void a_frozen_process_writes_nothing(String hierarchy) throws Exception {
-    assumeTrue(Files.isWritable(Path.of(hierarchy, "cgroup.procs")), "no cgroups in " + hierarchy);
-    var cgroup = Files.createDirectory(Path.of(hierarchy, "skep-test-" + UUID.randomUUID()));
-    var file = Files.createFile(directory.resolve("lines"));
+  @Test
+  void a_frozen_process_writes_nothing() throws Exception {
+    var hierarchies =
+        Stream.of("/sys/fs/cgroup/freezer", "/sys/fs/cgroup/unified", "/sys/fs/cgroup")
+            .filter(hierarchy -> Files.isWritable(Path.of(hierarchy, "cgroup.procs")))
+            .toList();
+    assumeTrue(!hierarchies.isEmpty(), "no writable cgroups");
+    for (var hierarchy : hierarchies) {
+      freezeAWriter(Files.createDirectory(Path.of(hierarchy, "skep-test-" + UUID.randomUUID())));
+    }
+  }
+
+  private void freezeAWriter(Path cgroup) throws Exception {
+    var file = Files.createTempFile(directory, "lines", "");
     var script = "echo $$ >\"$0/cgroup.procs\"; while :; do echo x >>\"$1\"; done";
     var writer = new ProcessBuilder("sh", "-c", script, cgroup.toString(), file.toString()).start();
     try {
