@@ -1,5 +1,6 @@
 package skep.cluster.data.backups;
 
+import java.time.Duration;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -218,6 +219,8 @@ class NodeBackupsTest {
 
   /// Asks again and again, as leaders do.
   private BackupResult run(BackupOrder order) {
+    // Snapshots are ordered by their time in whole seconds.
+    node.disk.advanceClock(Duration.ofSeconds(1));
     var result = node.backups.run(order).result();
     while (result.isEmpty()) {
       result = node.backups.run(order).result();

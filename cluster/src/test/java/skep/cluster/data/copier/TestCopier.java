@@ -81,6 +81,10 @@ public final class TestCopier implements AutoCloseable {
     }
   }
 
+  public synchronized void advanceClock(Duration time) {
+    clockAhead = clockAhead.plus(time);
+  }
+
   public VolumeCopier copier() {
     return copier;
   }
