@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import skep.client.SwarmEvent;
 import skep.cluster.api.ApiResponse.LineSource;
@@ -100,12 +101,20 @@ public final class EventLog implements Store.Listener {
   }
 
   /// Returns when a state after `revision` is known, or after `atMost`.
-  public synchronized void awaitNewer(long revision, Duration atMost) throws InterruptedException {
+  ///
+  /// @param isCancelled is asked again after [#wakeWaiting]
+  public synchronized void awaitNewer(long revision, Duration atMost, BooleanSupplier isCancelled)
+      throws InterruptedException {
     long deadline = System.nanoTime() + atMost.toNanos();
-    for (long left = atMost.toMillis(); newest <= revision && left > 0; ) {
+    for (long left = atMost.toMillis();
+        newest <= revision && left > 0 && !isCancelled.getAsBoolean(); ) {
       wait(left);
       left = (deadline - System.nanoTime()) / 1_000_000;
     }
+  }
+
+  public synchronized void wakeWaiting() {
+    notifyAll();
   }
 
   /// The time before which changes are missing; empty if there are all since the swarm began.

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import skep.base.testing.Await;
 import skep.client.SwarmEvent;
@@ -42,6 +43,28 @@ class EventLogTest {
         .map(line -> ModelJson.read(SwarmEvent.class, line))
         .map(e -> e.revision() + " " + e.action() + " " + e.kind() + " " + e.id())
         .toList();
+  }
+
+  @Test
+  void a_cancelled_wait_for_a_revision_ends_without_one() throws InterruptedException {
+    var isCancelled = new AtomicBoolean();
+    var waiter =
+        Thread.ofPlatform()
+            .daemon()
+            .start(
+                () -> {
+                  try {
+                    log.awaitNewer(Long.MAX_VALUE, Duration.ofDays(1), isCancelled::get);
+                  } catch (InterruptedException _) {
+                    Thread.currentThread().interrupt();
+                  }
+                });
+    Await.await("it waits", () -> waiter.getState() == Thread.State.TIMED_WAITING);
+
+    isCancelled.set(true);
+    log.wakeWaiting();
+
+    assertThat(waiter.join(Await.LIMIT)).isTrue();
   }
 
   @Test

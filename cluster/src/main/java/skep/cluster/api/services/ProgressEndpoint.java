@@ -70,7 +70,10 @@ public record ProgressEndpoint(InstantSource clock) {
       if (!pending.isEmpty()) {
         return line(List.of());
       }
-      manager.events().awaitNewer(revision, atMost.compareTo(HEARTBEAT) < 0 ? atMost : HEARTBEAT);
+      manager
+          .events()
+          .awaitNewer(
+              revision, atMost.compareTo(HEARTBEAT) < 0 ? atMost : HEARTBEAT, () -> isClosed);
       if (isClosed || !manager.group().isLeader()) {
         return Optional.empty();
       }
@@ -134,6 +137,7 @@ public record ProgressEndpoint(InstantSource clock) {
     @Override
     public void close() {
       isClosed = true;
+      manager.events().wakeWaiting();
     }
   }
 
