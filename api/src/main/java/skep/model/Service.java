@@ -290,8 +290,8 @@ public record Service(
       return true;
     }
     var template = spec.taskTemplate();
-    if (!containerPorts(task.endpoint()).equals(containerPorts(taskEndpoint()))
-        || !comparable(asRun(task), template).isEquivalent(comparable(template, template))) {
+    if (!comparable(asRun(task), template).isEquivalent(comparable(template, template))
+        || !containerPorts(task.endpoint()).equals(containerPorts(taskEndpoint()))) {
       return true;
     }
     return !task.spec().placement().equals(template.placement())

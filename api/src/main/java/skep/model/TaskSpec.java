@@ -68,7 +68,9 @@ public record TaskSpec(
 
   /// Whether both ask for the same, even if one spells out defaults or has lists in another order.
   public boolean isEquivalent(TaskSpec other) {
-    return equals(other) || CanonicalSpec.of(this).equals(CanonicalSpec.of(other));
+    // Most templates that differ have different images, and the canonical form is costly.
+    return containerSpec.image().equals(other.containerSpec.image())
+        && (equals(other) || CanonicalSpec.of(this).equals(CanonicalSpec.of(other)));
   }
 
   /// The one form of all templates that are {@link #isEquivalent equivalent} to this.
