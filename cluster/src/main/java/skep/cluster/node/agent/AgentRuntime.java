@@ -15,49 +15,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
-import skep.client.BackupCalls;
 import skep.client.DaemonDialer;
-import skep.client.MountSources;
-import skep.client.NodeDisks;
-import skep.client.PushedImages;
-import skep.client.RegistryRequests;
-import skep.client.TransferGrant;
 import skep.cluster.agent.Agent;
 import skep.cluster.agent.Agent.AgentConfig;
 import skep.cluster.agent.AgentListener;
 import skep.cluster.agent.Ingress;
-import skep.cluster.api.ApiResponse;
 import skep.cluster.api.http.ReverseCallClient;
-import skep.cluster.api.nodes.ClockProbe;
-import skep.cluster.api.nodes.ProbeStream;
 import skep.cluster.api.server.SwarmApi;
 import skep.cluster.ca.SwarmTls;
-import skep.cluster.containers.ContainerCalls;
-import skep.cluster.containers.MountCalls;
-import skep.cluster.containers.RegistryCalls;
-import skep.cluster.containers.RepeatedCalls;
-import skep.cluster.containers.SavedLogCalls;
-import skep.cluster.containers.TaskPipes;
-import skep.cluster.containers.VolumeCalls;
-import skep.cluster.containers.saved.LogSaver;
-import skep.cluster.containers.saved.LogStore;
-import skep.cluster.data.backups.NodeBackups;
-import skep.cluster.data.copier.MemoryCopier;
-import skep.cluster.data.copier.NodeCopier;
-import skep.cluster.data.copier.VolumeCopier;
 import skep.cluster.data.files.NodeFiles;
-import skep.cluster.delivery.EndedContainers;
-import skep.cluster.delivery.NodeImages;
 import skep.cluster.engine.Engine;
-import skep.cluster.engine.EngineDisks;
-import skep.cluster.engine.TaskContainer;
 import skep.cluster.loop.ThreadLoop;
 import skep.cluster.node.address.Addresses;
 import skep.cluster.node.address.HostPort;
 import skep.cluster.node.state.SavedNode;
 import skep.cluster.overlay.Overlay;
-import skep.cluster.overlay.linux.NetworkNamespace;
 import skep.cluster.session.AgentMessage;
 import skep.cluster.stats.node.FrameSender;
 import skep.cluster.stats.node.NodeRecorder;
@@ -74,27 +46,19 @@ public final class AgentRuntime implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(AgentRuntime.class.getName());
   private static final int LEAVE_SECONDS = 35;
 
-  private final RepeatedCalls repeatedCalls = new RepeatedCalls();
   private final ThreadLoop loop;
   private final WebSocketConnector connector;
   private final Means means;
   private final RefusedNode dialer;
   private final Agent agent;
   private final UnaryOperator<String> dialled;
-  private final LogStore savedLogs;
-  private final LogSaver logSaver;
-  private final ContainerCalls desk;
   private final ReverseCallClient reverseCalls;
 
   /// The session of the last call. Only the agent's loop uses it.
   private long sessionOfCalls;
 
   private final Transfers transfers;
-  private final RegistryCalls registries;
-  private final NodeFiles files;
-  private final VolumeCopier copier;
-  private final NodeBackups backups;
-  private final Optional<NodeImages> images;
+  private final NodeServices services;
   private final NodeRecorder recorder;
 
   /// Tools of the agent on its node; closed with it, if it can be.
@@ -154,55 +118,17 @@ public final class AgentRuntime implements AutoCloseable {
             Addresses.raftPort(swarmPort),
             () -> tls.identity().role() == NodeRole.MANAGER);
     this.transfers = NodeTransfers.create(tls, api, dialled);
-    this.files = new NodeFiles(fileSettings, means.engine().mounts(), transfers);
-    this.copier = copier(tls.identity().nodeId());
-    this.registries = new RegistryCalls(means.engine().registries());
-    transfers.register(
-        MountSources.PULL,
-        (grant, stream) ->
-            new MountCalls(means.engine()).pull(grant, stream, registries::withLogin));
-    transfers.register(
-        MountSources.USER, (_, stream) -> new MountCalls(means.engine()).user(stream));
-    means.engine().disks().ifPresent(disks -> disks.watchState(stateDirectory));
-    new TaskPipes(
-            means.engine().streams(),
-            means.engine().access(),
-            (file, dial) -> new NetworkNamespace(file).call(dial),
-            stateDirectory.resolve("spool"),
-            means.engine()::containerOf)
-        .register(transfers::register);
-    this.images =
-        means
-            .engine()
-            .images()
-            .map(
-                engine ->
-                    new NodeImages(
-                        engine,
-                        stateDirectory.resolve("images"),
-                        new LeaderCalls(api),
-                        new EndedContainers(this::endedContainers, this::saveAndRemove),
-                        transfers,
-                        InstantSource.system()));
-    this.backups =
-        new NodeBackups(
-            copier,
-            means.engine().streams(),
+    this.services =
+        new NodeServices(
+            tls.identity().clusterId(),
+            api,
+            transfers,
+            stateDirectory,
+            means,
+            fileSettings,
+            swarmState,
             InstantSource.system(),
-            transfers::register,
-            swarmState);
-    this.savedLogs =
-        new LogStore(
-            stateDirectory.resolve("logs"), tls.identity().clusterId(), InstantSource.system());
-    this.logSaver = new LogSaver(savedLogs, means.engine().streams());
-    this.desk =
-        new ContainerCalls(
-            means.engine().streams(),
-            new ProcLoad(Path.of("/proc")),
-            InstantSource.system(),
-            means.ingress().requestLog(),
-            new VolumeCalls(means.engine().volumes(), this::reportVolumes),
-            new SavedLogCalls(savedLogs, logSaver, this::containers));
+            this::agent);
     this.reverseCalls = new ReverseCallClient(tls::forManagers);
     this.connector = new WebSocketConnector(tls.mutual(Set.of(NodeRole.MANAGER)), loop);
     this.dialer =
@@ -218,9 +144,9 @@ public final class AgentRuntime implements AutoCloseable {
                 means.ingress(),
                 means.overlay(),
                 this::answer,
-                files,
-                new ThreadedCopyWorker(copier, new MountCalls(means.engine())),
-                logSaver::save),
+                services.mounts(),
+                services.copies(),
+                services.logs()),
             new AgentConfig(
                 identity.nodeId(),
                 program.hostname(),
@@ -245,27 +171,15 @@ public final class AgentRuntime implements AutoCloseable {
             InstantSource.system());
   }
 
-  private VolumeCopier copier(String nodeId) {
-    var volumes = means.engine().volumes();
-    var data = means.engine().data();
-    Runnable report =
-        () -> {
-          var _ = reportVolumes();
-        };
-    return data.isPresent() && means.copier().isPresent()
-        ? new NodeCopier(nodeId, volumes, data.get(), means.copier().get(), transfers, report)
-        : new MemoryCopier(nodeId, volumes, transfers, InstantSource.system(), report);
+  private Agent agent() {
+    return agent;
   }
 
   public void start() {
-    images.ifPresent(NodeImages::start);
-    agent.start();
-    files.start();
-    backups.start();
+    services.start();
     if (!"off".equals(System.getenv("SKEP_STATS"))) {
       recorder.start();
     }
-    logSaver.start();
   }
 
   private void leave(Runnable onLeft) {
@@ -273,29 +187,9 @@ public final class AgentRuntime implements AutoCloseable {
         () ->
             Thread.startVirtualThread(
                 () -> {
-                  files.clear();
-                  logSaver.close();
-                  savedLogs.deleteAll();
+                  services.clear();
                   onLeft.run();
                 }));
-  }
-
-  private CompletableFuture<?> reportVolumes() {
-    return agent.reportVolumes();
-  }
-
-  private CompletableFuture<List<TaskContainer>> containers() {
-    return agent.containers();
-  }
-
-  private CompletableFuture<List<TaskContainer>> endedContainers() {
-    return agent.endedContainers();
-  }
-
-  private CompletableFuture<Void> saveAndRemove(TaskContainer container) {
-    return logSaver
-        .save(container)
-        .thenCompose(_ -> means.engine().remove(container.containerId()));
   }
 
   private void answer(String address, AgentMessage.Call call) {
@@ -305,28 +199,8 @@ public final class AgentRuntime implements AutoCloseable {
     }
     Thread.ofVirtual()
         .name("skep-answer")
-        .start(() -> reverseCalls.answer(dialled.apply(address), call.id(), response(call)));
-  }
-
-  private ApiResponse response(AgentMessage.Call call) {
-    return switch (call.path()) {
-      case ProbeStream.PATH -> NodeProbes.run(call.body(), means);
-      case ClockProbe.PATH -> ClockProbe.response(InstantSource.system().instant());
-      case TransferGrant.ANNOUNCE_PATH -> NodeTransfers.announced(transfers, call);
-      case MountCalls.PATH ->
-          repeatedCalls.respond(call, () -> new MountCalls(means.engine()).respond(call.body()));
-      case NodeDisks.LOCAL_PATH ->
-          ApiResponse.json(
-              200, means.engine().disks().map(EngineDisks::measure).orElse(NodeDisks.missing("")));
-      case RegistryRequests.LOCAL_PATH -> registries.respond(call.body());
-      case PushedImages.SYNC_PATH -> {
-        images.ifPresent(NodeImages::requestReport);
-        yield ApiResponse.empty(204);
-      }
-      case BackupCalls.RUN_PATH, BackupCalls.CANCEL_PATH, BackupCalls.TICKET_PATH ->
-          BackupResponses.to(call, backups);
-      default -> desk.answer(call);
-    };
+        .start(
+            () -> reverseCalls.answer(dialled.apply(address), call.id(), services.response(call)));
   }
 
   public Transfers transfers() {
@@ -344,15 +218,13 @@ public final class AgentRuntime implements AutoCloseable {
 
   /// Seals project files and web certificates with the current data key. Blocks.
   public void reseal() throws IOException {
-    files.reseal();
+    services.reseal();
     means.ingress().reseal();
   }
 
   /// Why background jobs fail, for the operator.
   public List<String> failingJobs() {
-    return Stream.concat(files.jobs().stream(), Stream.of(backups.cleanup()))
-        .flatMap(job -> job.problem().stream())
-        .toList();
+    return services.failingJobs();
   }
 
   public boolean hasFailed() {
@@ -382,13 +254,7 @@ public final class AgentRuntime implements AutoCloseable {
   public void close() {
     recorder.close();
     agent.stop();
-    backups.close();
-    images.ifPresent(NodeImages::close);
-    transfers.close();
-    copier.close();
-    files.close();
-    desk.close();
-    logSaver.close();
+    services.close();
     reverseCalls.close();
     loop.close();
     connector.close();
