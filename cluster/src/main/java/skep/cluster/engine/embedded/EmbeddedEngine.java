@@ -26,6 +26,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -69,7 +70,9 @@ import skep.model.Task;
 /// answers with its name. An image whose name contains `missing` or `nosuch` cannot be pulled; one
 /// with `crash` exits with code 1 after a second, and `hello-world` with code 0. A health check
 /// whose last word is `false` fails; others are ignored. All containers end with the process.
-public final class EmbeddedEngine implements Engine, AutoCloseable {
+///
+/// Tests extend it with containers whose behaviour they script.
+public class EmbeddedEngine implements Engine, AutoCloseable {
   private static final Duration END_AFTER = Duration.ofSeconds(1);
   private static final int ID_BYTES = 32;
 
@@ -98,9 +101,10 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
   /// The containers as {@link #close} left them. Guarded by `containers`.
   private final List<EmbeddedContainer> stopped = new ArrayList<>();
 
-  /// Present if the containers are only records, see [#withoutServers].
-  private final Optional<Driver> driver;
+  /// False if the containers are only records, see [#withoutServers].
+  private final boolean hasServers;
 
+  private final Timing timing;
   private final Random random;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final List<EngineListener> listeners = new CopyOnWriteArrayList<>();
@@ -114,7 +118,24 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
   /// The results of [#recordCheck] by task id. Guarded by `containers`.
   private final Map<String, CheckResult> checks = new TreeMap<>();
 
-  private record Driver(InstantSource clock, Executor events) {}
+  /// The time in which containers run.
+  ///
+  /// @param scheduler runs a task after a delay
+  public record Timing(InstantSource clock, BiConsumer<Duration, Runnable> scheduler) {
+    public static final Timing SYSTEM =
+        inRealTime(InstantSource.system(), Thread::startVirtualThread);
+
+    private static Timing inRealTime(InstantSource clock, Executor executor) {
+      return new Timing(
+          clock,
+          (delay, task) ->
+              (delay.isZero()
+                      ? executor
+                      : CompletableFuture.delayedExecutor(
+                          delay.toMillis(), TimeUnit.MILLISECONDS, executor))
+                  .execute(task));
+    }
+  }
 
   private record CheckResult(Health health, String output) {}
 
@@ -126,7 +147,11 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
 
   /// @param ports shared by the engines whose containers reach each other in overlay networks
   public EmbeddedEngine(String node, String version, Map<String, Integer> ports) {
-    this(node, version, ports, new TreeMap<>(), Optional.empty());
+    this(node, version, ports, Timing.SYSTEM);
+  }
+
+  public EmbeddedEngine(String node, String version, Map<String, Integer> ports, Timing timing) {
+    this(node, version, ports, new TreeMap<>(), timing, true);
   }
 
   private EmbeddedEngine(
@@ -134,9 +159,11 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
       String version,
       Map<String, Integer> ports,
       SortedMap<String, VolumeCopy> disk,
-      Optional<Driver> driver) {
-    this.driver = driver;
-    this.random = driver.isPresent() ? new Random(node.hashCode()) : new Random();
+      Timing timing,
+      boolean hasServers) {
+    this.timing = timing;
+    this.hasServers = hasServers;
+    this.random = hasServers ? new Random() : new Random(node.hashCode());
     this.disk = disk;
     this.volumes = new MemoryVolumes(new VolumeHost(), disk, Optional.of(node));
     this.node = node;
@@ -155,11 +182,11 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
   public static EmbeddedEngine withoutServers(
       String node, SortedMap<String, VolumeCopy> disk, InstantSource clock, Executor events) {
     return new EmbeddedEngine(
-        node, "test", new ConcurrentHashMap<>(), disk, Optional.of(new Driver(clock, events)));
+        node, "test", new ConcurrentHashMap<>(), disk, Timing.inRealTime(clock, events), false);
   }
 
   private Instant now() {
-    return driver.map(Driver::clock).orElse(InstantSource.system()).instant();
+    return timing.clock().instant();
   }
 
   /// Sets the health that the task's container shows once it has started. No listener is called.
@@ -199,7 +226,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
   /// The engine of the same node after a restart: it has the volumes, and the containers have
   /// exited. This engine must be closed.
   public EmbeddedEngine restarted() {
-    var next = new EmbeddedEngine(node, version, ports, disk, driver);
+    var next = new EmbeddedEngine(node, version, ports, disk, timing, hasServers);
     synchronized (containers) {
       for (var container : stopped) {
         next.containers.put(container.id(), container);
@@ -278,7 +305,13 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
           containers.put(
               id,
               new EmbeddedContainer(
-                  id, task, Phase.CREATED, 0, now(), Optional.empty(), new EmbeddedLog()));
+                  id,
+                  task,
+                  Phase.CREATED,
+                  0,
+                  now(),
+                  Optional.empty(),
+                  new EmbeddedLog(timing.clock())));
           idsByTask.put(task.id(), id);
           attached.put(id, given);
           mounts(task).volumes().forEach(volumes::create);
@@ -359,7 +392,7 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
           } else if (image.startsWith("hello-world")) {
             endLater(containerId, 0);
           }
-          if (driver.isPresent()) {
+          if (!hasServers) {
             return container.running(Optional.empty(), now());
           }
           var server = serve(container);
@@ -373,12 +406,13 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
   }
 
   private void endLater(String containerId, int exitCode) {
-    var later =
-        CompletableFuture.delayedExecutor(END_AFTER.toMillis(), TimeUnit.MILLISECONDS, threads);
-    later.execute(
-        () -> {
-          var _ = end(containerId, exitCode);
-        });
+    timing
+        .scheduler()
+        .accept(
+            END_AFTER,
+            () -> {
+              var _ = end(containerId, exitCode);
+            });
   }
 
   private HttpServer serve(EmbeddedContainer container) {
@@ -542,8 +576,9 @@ public final class EmbeddedEngine implements Engine, AutoCloseable {
 
   private void changed(String taskId) {
     if (!threads.isShutdown()) {
-      var events = driver.map(Driver::events).orElse(threads);
-      listeners.forEach(listener -> events.execute(() -> listener.changed(taskId)));
+
+      listeners.forEach(
+          listener -> timing.scheduler().accept(Duration.ZERO, () -> listener.changed(taskId)));
     }
   }
 

@@ -1,6 +1,6 @@
 package skep.cluster.engine.embedded;
 
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,12 +20,17 @@ final class EmbeddedLog {
   private final AtomicLong busyNanos = new AtomicLong(1_000_000);
   private final AtomicLong received = new AtomicLong();
   private final AtomicLong sent = new AtomicLong();
+  private final InstantSource clock;
   private boolean isEnded;
+
+  EmbeddedLog(InstantSource clock) {
+    this.clock = clock;
+  }
 
   private record Follower(LogRequest request, QueueFeed<LogPiece> feed) {}
 
   synchronized void write(boolean isError, String text) {
-    var piece = new LogPiece(Instant.now(), isError, text, false, false);
+    var piece = new LogPiece(clock.instant(), isError, text, false, false);
     pieces.add(piece);
     if (pieces.size() > KEPT) {
       pieces.removeFirst();
@@ -72,6 +77,6 @@ final class EmbeddedLog {
 
   ContainerUsage usage(String taskId) {
     return new ContainerUsage(
-        taskId, Instant.now(), busyNanos.get(), MEMORY_BYTES, 0, received.get(), sent.get(), 1);
+        taskId, clock.instant(), busyNanos.get(), MEMORY_BYTES, 0, received.get(), sent.get(), 1);
   }
 }
