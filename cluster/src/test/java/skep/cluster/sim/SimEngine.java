@@ -41,7 +41,7 @@ final class SimEngine implements Engine {
   /// The volumes on the host's disk. A direct change causes no event.
   final TreeMap<String, VolumeCopy> disk = new TreeMap<>();
 
-  final MemoryVolumes volumes = new MemoryVolumes(new VolumeHost(), disk);
+  final MemoryVolumes volumes;
 
   /// How often each of the calls about containers was made, by its name.
   final TreeMap<String, Integer> calls = new TreeMap<>();
@@ -51,6 +51,7 @@ final class SimEngine implements Engine {
   private final Random random;
   private final String host;
   private final Map<String, TaskContainer> containers = new TreeMap<>();
+  private final Map<String, TaskNetworks> attached = new TreeMap<>();
   private final TreeSet<String> images = new TreeSet<>();
   private final TreeSet<String> listening = new TreeSet<>();
   private final List<EngineListener> watchers = new ArrayList<>();
@@ -78,7 +79,13 @@ final class SimEngine implements Engine {
     default void ended(String containerId, int exitCode) {}
   }
 
+  /// An engine without an id, on which the leader cannot tell a deleted volume from a lost disk.
   SimEngine(SimScheduler world, String host) {
+    this(world, host, Optional.empty());
+  }
+
+  SimEngine(SimScheduler world, String host, Optional<String> engineId) {
+    this.volumes = new MemoryVolumes(new VolumeHost(), disk, engineId);
     this.world = world;
     this.host = host;
     this.random = world.random("engine " + host);
@@ -193,6 +200,7 @@ final class SimEngine implements Engine {
                   .withPorts(ports(task))
                   .withWritten(mounts.written());
           containers.put(id, container);
+          attached.put(id, given);
           programs.created(id, task);
           return container;
         });
@@ -238,9 +246,17 @@ final class SimEngine implements Engine {
     return answer(
         20,
         () -> {
+          forEachRunning((id, _) -> refuseIfAttached(id, network));
           networks.remove(network.networkId());
           return null;
         });
+  }
+
+  private void refuseIfAttached(String containerId, BridgeNetwork network) {
+    if (attached.getOrDefault(containerId, TaskNetworks.NONE).attachments().stream()
+        .anyMatch(place -> place.network().equals(network.name()))) {
+      throw EngineException.refused("network " + network.name() + " has active endpoints");
+    }
   }
 
   private void refuseWhenFull() {
@@ -306,9 +322,7 @@ final class SimEngine implements Engine {
     }
     return done(
         100 + random.nextInt(random.nextInt(10) == 0 ? (int) grace.toMillis() : 500),
-        () -> {
-          end(containerId, 143);
-        });
+        () -> end(get(containerId).containerId(), 143));
   }
 
   @Override
@@ -334,6 +348,7 @@ final class SimEngine implements Engine {
         50,
         () -> {
           var gone = containers.remove(containerId);
+          attached.remove(containerId);
           if (gone != null) {
             if (gone.phase() == Phase.RUNNING) {
               programs.signalled(containerId);
