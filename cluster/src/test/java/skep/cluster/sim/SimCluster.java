@@ -3,7 +3,7 @@ package skep.cluster.sim;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -14,6 +14,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import skep.cluster.agent.Agent;
 import skep.cluster.agent.Agent.AgentConfig;
@@ -25,6 +26,7 @@ import skep.cluster.dispatcher.Dispatcher;
 import skep.cluster.manager.LeaderLoop;
 import skep.cluster.manager.Store;
 import skep.cluster.overlay.Overlay;
+import skep.cluster.session.SessionLink.SessionConnector;
 import skep.core.requests.ControlRequest;
 import skep.core.store.ClusterState;
 import skep.model.Cluster;
@@ -52,6 +54,7 @@ final class SimCluster {
   private final Map<String, Host> hosts = new TreeMap<>();
 
   private Consumer<Manager> onManagerStart = _ -> {};
+  private Agents agents = Host::startSimulatedAgent;
 
   /// The parts of one manager, from its start until its loop crashes.
   record Manager(
@@ -60,25 +63,65 @@ final class SimCluster {
   /// The share of its requests that a task fails, by its id.
   ToDoubleFunction<String> failureRate = _ -> 0;
 
+  /// Starts the agent of a host, in place of the one with simulated ports.
+  interface Agents {
+    void start(Host host, SimLoop loop, SessionConnector connector);
+  }
+
+  /// Hosts `h1`, `h2` and so on, of which the first three are managers.
   SimCluster(SimScheduler world, int hostCount) {
+    this(
+        world,
+        names(hostCount),
+        names(Math.min(hostCount, MANAGERS)),
+        firstCluster(world.now()),
+        RootKey.first(world.now(), "cert", "key", ""),
+        NodeDescription.UNKNOWN);
+    hosts.values().forEach(Host::startAgent);
+  }
+
+  /// A swarm whose agents do not run yet; see [#runAgents].
+  ///
+  /// @param names of the hosts, which are also their addresses. The first one is a manager
+  /// @param joining the description of a node until its agent reports
+  SimCluster(
+      SimScheduler world,
+      List<String> names,
+      List<String> managers,
+      Cluster cluster,
+      RootKey key,
+      NodeDescription joining) {
     this.world = world;
     this.network = new SimNetwork(world, this::listener);
-    var managers = new ArrayList<String>();
-    for (int i = 1; i <= hostCount; i++) {
-      var name = "h" + i;
-      hosts.put(name, new Host(name, i <= MANAGERS));
-      if (i <= MANAGERS) {
-        managers.add(name);
-      }
-    }
+    names.forEach(name -> hosts.put(name, new Host(name, managers.contains(name))));
     this.group = new SimGroup(world, network, managers);
     hosts.values().forEach(Host::startManager);
-    initialise();
+    initialise(cluster, key, joining);
+  }
+
+  private static List<String> names(int count) {
+    return IntStream.rangeClosed(1, count).mapToObj(number -> "h" + number).toList();
+  }
+
+  private static Cluster firstCluster(Instant now) {
+    return new Cluster(
+        "cluster",
+        Version.NONE,
+        now,
+        now,
+        ClusterSpec.defaults(),
+        Optional.empty(),
+        false,
+        Optional.empty());
+  }
+
+  void runAgents(Agents given) {
+    agents = given;
     hosts.values().forEach(Host::startAgent);
   }
 
   static String nodeId(String host) {
-    return "node-" + host;
+    return "node-" + host.replace('.', '-');
   }
 
   SimNetwork network() {
@@ -126,25 +169,15 @@ final class SimCluster {
   }
 
   /// The swarm is formed, one node row per host, as init and join would have.
-  private void initialise() {
-    var first = node(Objects.requireNonNull(hosts.get("h1")));
-    var cluster =
-        new Cluster(
-            "cluster",
-            Version.NONE,
-            world.now(),
-            world.now(),
-            ClusterSpec.defaults(),
-            Optional.empty(),
-            false,
-            Optional.empty());
-    var key = RootKey.first(world.now(), "cert", "key", "");
+  private void initialise(Cluster cluster, RootKey key, NodeDescription joining) {
+    var founder = hosts.values().iterator().next();
+    var first = node(founder, joining);
     until("init", () -> submit("init", new ControlRequest.InitCluster(cluster, key, first)));
     for (var host : hosts.values()) {
-      if (!host.name.equals("h1")) {
+      if (!host.equals(founder)) {
         until(
             "join " + host.name,
-            () -> submit("join " + host.name, new ControlRequest.AddNode(node(host))));
+            () -> submit("join " + host.name, new ControlRequest.AddNode(node(host, joining))));
       }
     }
   }
@@ -164,7 +197,7 @@ final class SimCluster {
     }
   }
 
-  private Node node(Host host) {
+  private Node node(Host host, NodeDescription description) {
     var status = new NodeStatus(NodeState.UNKNOWN, "", host.name);
     var spec =
         new NodeSpec(
@@ -178,7 +211,7 @@ final class SimCluster {
         world.now(),
         world.now(),
         spec,
-        NodeDescription.UNKNOWN,
+        description,
         status,
         host.isManager
             ? Optional.of(ManagerStatus.of(host.name, host.name, host.name))
@@ -264,18 +297,22 @@ final class SimCluster {
       ingress = new SimIngress(world, name, task -> failureRate.applyAsDouble(task));
       session = new SessionState.Searching("new", world.now());
       agentLoop.skewWallClock(clockSkew);
+      agents.start(this, agentLoop, network.connector(name, agentLoop));
+    }
+
+    private void startSimulatedAgent(SimLoop loop, SessionConnector connector) {
       var addresses = hosts.values().stream().filter(h -> h.isManager).map(h -> h.name).toList();
       var agent =
           new Agent(
-              agentLoop,
+              loop,
               new Agent.Ports(
                   engine,
-                  network.connector(name, agentLoop),
+                  connector,
                   ingress,
                   Overlay.SIMULATED,
                   (_, _) -> {},
                   MountPreparer.NONE,
-                  new SimCopier(SimCluster.this, this, agentLoop, world.random("copier " + name)),
+                  new SimCopier(SimCluster.this, this, loop, world.random("copier " + name)),
                   LogKeeper.NONE),
               new AgentConfig(
                   nodeId(name),

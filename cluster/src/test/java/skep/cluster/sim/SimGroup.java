@@ -111,6 +111,11 @@ final class SimGroup {
     }
   }
 
+  void transferTo(String host) {
+    depose();
+    elect(host);
+  }
+
   private boolean canLead(String host) {
     var member = alive.get(host);
     if (member == null || member.loop.resumeNanos() > world.nanoTime()) {

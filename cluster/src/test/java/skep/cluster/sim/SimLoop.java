@@ -16,7 +16,7 @@ public final class SimLoop implements EventLoop {
   private final String name;
   private Duration wallSkew = Duration.ZERO;
   private long resumeNanos = Long.MIN_VALUE;
-  private boolean isAlive = true;
+  private volatile boolean isAlive = true;
 
   /// Bugs that the loop's tasks contained; any ends the run unless the test provokes them.
   private final List<Throwable> contained = new ArrayList<>();

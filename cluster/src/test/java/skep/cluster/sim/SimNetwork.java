@@ -36,6 +36,7 @@ final class SimNetwork {
   private final List<Connection> connections = new ArrayList<>();
 
   private boolean isRepeating = true;
+  private boolean isDelaying = true;
 
   /// Who listens at an address; null: nobody.
   private final Function<String, @Nullable Listener> listeners;
@@ -57,6 +58,11 @@ final class SimNetwork {
   /// From now on no message arrives twice.
   void repeatNoMessages() {
     isRepeating = false;
+  }
+
+  /// From now on every message takes the same short time.
+  void delayNoMessages() {
+    isDelaying = false;
   }
 
   void healAll() {
@@ -82,6 +88,9 @@ final class SimNetwork {
   }
 
   Duration latency() {
+    if (!isDelaying) {
+      return Duration.ofNanos(20_000);
+    }
     boolean isSlow = random.nextInt(200) == 0;
     return Duration.ofNanos(200_000 + random.nextInt(isSlow ? 400_000_000 : 3_000_000));
   }

@@ -17,7 +17,8 @@ import skep.cluster.loop.EventLoop.Timer;
 ///
 /// Order: due time, then order of insertion. Virtual time starts at 2030-01-01T00:00:00Z and moves
 /// only between events; an event takes no time. A task that throws ends the run with a {@link
-/// SimulationFailure} that names the seed. Not thread-safe.
+/// SimulationFailure} that names the seed. Only one thread may run events, but any thread may
+/// schedule one and read the clock.
 public final class SimScheduler {
   private static final Instant EPOCH = Instant.parse("2030-01-01T00:00:00Z");
 
@@ -33,12 +34,19 @@ public final class SimScheduler {
   private final Random random;
   private final PriorityQueue<Event> queue = new PriorityQueue<>(ORDER);
   private final List<Runnable> afterEvent = new ArrayList<>();
-  private long nanos;
+  private final Instant start;
+  private volatile Runnable onSchedule = () -> {};
+  private volatile long nanos;
   private long inserted;
   private long ran;
   private int ranAtThisInstant;
 
   public SimScheduler(long seed) {
+    this(seed, EPOCH);
+  }
+
+  SimScheduler(long seed, Instant start) {
+    this.start = start;
     this.seed = seed;
     this.random = new Random(seed);
   }
@@ -60,7 +68,7 @@ public final class SimScheduler {
 
   /// The true wall clock of the simulated world.
   public Instant now() {
-    return EPOCH.plusNanos(nanos);
+    return start.plusNanos(nanos);
   }
 
   /// Virtual nanoseconds since the start of the run.
@@ -118,34 +126,52 @@ public final class SimScheduler {
     return true;
   }
 
+  /// Calls `listener` for each new event, on the thread that schedules it.
+  void onSchedule(Runnable listener) {
+    onSchedule = listener;
+  }
+
+  synchronized long nanosUntilNextEvent() {
+    var event = queue.peek();
+    return event == null ? Long.MAX_VALUE : event.runNanos - nanos;
+  }
+
   Timer add(SimLoop process, Duration delay, Runnable task) {
     return add(Optional.of(process), delay, task);
   }
 
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
-  private Timer add(Optional<SimLoop> process, Duration delay, Runnable task) {
+  private synchronized Timer add(Optional<SimLoop> process, Duration delay, Runnable task) {
     long due = nanos + Math.max(0, delay.toNanos());
     var event = new Event(process, due, due, inserted++, task);
     queue.add(event);
-    return () -> queue.remove(event);
+    onSchedule.run();
+    return () -> cancel(event);
   }
 
-  void dropTasksOf(SimLoop process) {
+  private synchronized void cancel(Event event) {
+    queue.remove(event);
+  }
+
+  synchronized void dropTasksOf(SimLoop process) {
     queue.removeIf(event -> event.process.filter(owner -> owner == process).isPresent());
   }
 
   /// Runs the next event due at or before `endNanos`; false when there is none.
   private boolean step(long endNanos) {
-    var event = queue.peek();
-    if (event == null || event.runNanos > endNanos) {
-      return false;
-    }
-    queue.remove();
-    moveTo(event.runNanos);
-    long resume = event.process.map(SimLoop::resumeNanos).orElse(Long.MIN_VALUE);
-    if (resume > nanos) {
-      queue.add(event.at(resume));
-      return true;
+    Event event;
+    synchronized (this) {
+      event = queue.peek();
+      if (event == null || event.runNanos > endNanos) {
+        return false;
+      }
+      queue.remove();
+      moveTo(event.runNanos);
+      long resume = event.process.map(SimLoop::resumeNanos).orElse(Long.MIN_VALUE);
+      if (resume > nanos) {
+        queue.add(event.at(resume));
+        return true;
+      }
     }
     run(event);
     return true;
