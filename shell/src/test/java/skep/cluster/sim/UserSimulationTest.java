@@ -27,10 +27,11 @@ import skep.cluster.sim.UserScript.Situation;
 /// `-Dskep.check=ORDER,RAN` checks only these invariants. `more_seeds` runs `-Dskep.seeds=N` seeds
 /// from `-Dskep.first=N` on, as many as fit into `-Dskep.minutes=N`, or those of `-Dskep.list=N,N`.
 class UserSimulationTest {
-  /// They have found faults. Further seeds follow until every [Situation] is reached.
-  private static final List<Long> SEEDS = List.of(21L, 8L, 9L, 15L, 20L);
+  /// The first five have found faults, and the others reach rare situations. When a change makes
+  /// them miss a [Situation], further seeds follow; then put the one that reaches it here.
+  private static final List<Long> SEEDS = List.of(21L, 8L, 9L, 15L, 20L, 101L, 111L);
 
-  private static final int FURTHER_SEEDS_MAX = 30;
+  private static final int FURTHER_SEEDS_MAX = 40;
 
   private static final Optional<Long> ONLY = Optional.ofNullable(Long.getLong("skep.seed"));
 
@@ -46,7 +47,7 @@ class UserSimulationTest {
     assertNoFailures();
     if (ONLY.isEmpty()) {
       for (int i = 0; i < FURTHER_SEEDS_MAX && seen.size() < Situation.values().length; i++) {
-        run(100 + i);
+        run(200 + i);
       }
       assertNoFailures();
       assertThat(seen).containsExactly(Situation.values());
