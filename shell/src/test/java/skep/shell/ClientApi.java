@@ -10,17 +10,18 @@ import skep.client.TransferStream;
 import skep.common.Api;
 import skep.shell.context.DaemonApi;
 
-/// A real daemon for commands under test. Any stream but that of a wait is read whole, so it has to
-/// end.
+/// A real daemon for commands under test. A stream is read whole, unless it follows a rollout or a
+/// log.
 ///
 /// @param beforeWrite hears of each request that may change something: `POST /path?query`
-record ClientApi(ApiClient client, Consumer<String> beforeWrite, UnaryOperator<String> afterRead)
+public record ClientApi(
+    ApiClient client, Consumer<String> beforeWrite, UnaryOperator<String> afterRead)
     implements Api {
-  ClientApi(ApiClient client, Consumer<String> beforeWrite) {
+  public ClientApi(ApiClient client, Consumer<String> beforeWrite) {
     this(client, beforeWrite, response -> response);
   }
 
-  ClientApi(ApiClient client) {
+  public ClientApi(ApiClient client) {
     this(client, _ -> {});
   }
 
@@ -59,7 +60,7 @@ record ClientApi(ApiClient client, Consumer<String> beforeWrite, UnaryOperator<S
 
   @Override
   public Api.LineFeed stream(ApiPath path) {
-    if (path.toString().startsWith("/skep/progress")) {
+    if (path.toString().matches("/skep/progress.*|.*follow=1.*")) {
       return new DaemonApi(client, _ -> {}).stream(path);
     }
     return new FakeApi()

@@ -2,16 +2,13 @@ package skep.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import skep.base.testing.Await;
-import skep.client.ApiClient;
-import skep.cluster.node.ScriptedSwarm;
+import skep.cluster.sim.VirtualSwarm;
 import skep.shell.context.DaemonApi;
 import skep.tui.live.Dashboard.CommandRunner.Dialog;
 import skep.tui.model.DashCall;
@@ -19,17 +16,17 @@ import skep.tui.model.DashEvent;
 import skep.tui.model.Transcript.Question;
 import skep.watch.SwarmView;
 
-/// A person at the dashboard of a real daemon. The commands that the keys start really run, and ask
-/// their questions in the dashboard.
+/// A person at the dashboard of a virtual swarm. The commands that the keys start really run, and
+/// ask their questions in the dashboard.
 final class DashOperator {
   final DashDriver dash = new DashDriver(Instant.now());
-
-  private final Path socket;
+  private final VirtualSwarm swarm;
   private final Supplier<SwarmView> view;
   private final Map<String, String> environment;
 
-  DashOperator(Path socket, Supplier<SwarmView> view, Map<String, String> environment) {
-    this.socket = socket;
+  DashOperator(VirtualSwarm swarm, Supplier<SwarmView> view, Map<String, String> environment) {
+    this.swarm = swarm;
+
     this.view = view;
     this.environment = environment;
   }
@@ -41,7 +38,7 @@ final class DashOperator {
   }
 
   void awaitScreen(String text) {
-    Await.await(() -> text + " in\n" + dash.screen(), () -> refresh().screen().contains(text));
+    swarm.await(() -> text + " in\n" + dash.screen(), () -> refresh().screen().contains(text));
   }
 
   /// Presses the keys, and runs the command that they start.
@@ -68,7 +65,7 @@ final class DashOperator {
             return Optional.of(((DashCall.Answer) dash.calls.getLast()).text());
           }
         };
-    var client = ApiClient.unix(socket).withTimeout(ScriptedSwarm.REQUEST_TIMEOUT);
+    var client = swarm.client(1);
     var commands = new DashboardCommands(Run.context(environment), new DaemonApi(client, _ -> {}));
     var outcome = commands.run(lines.getFirst(), dialog);
     dash.handle(new DashEvent.Ran(lines.getFirst(), outcome.exit(), outcome.out(), outcome.err()));

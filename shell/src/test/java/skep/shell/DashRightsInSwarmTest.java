@@ -1,6 +1,5 @@
 package skep.shell;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -13,12 +12,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.base.testing.Await;
 import skep.client.ApiClient;
-import skep.client.DaemonDialer;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.api.http.UnixApiServer;
-import skep.cluster.node.Demo;
+import skep.cluster.sim.VirtualSwarm;
 import skep.shell.context.DaemonApi;
 import skep.shell.kit.CommandContext;
 import skep.shell.user.SampleKeys;
@@ -29,38 +24,28 @@ import skep.tui.cells.Area.Size;
 @Tag("slow")
 final class DashRightsInSwarmTest {
   @TempDir static Path directory;
-  @AutoClose private static Demo demo;
+  @AutoClose private static VirtualSwarm swarm;
 
   @AutoClose("hangUp")
   private final FakeTerminal terminal = new FakeTerminal(new Size(160, 45));
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Demo.start(false, "test", CommandHandler.NONE);
+    swarm = VirtualSwarm.likeDemo();
     var key = Files.writeString(directory.resolve("ann.pub"), SampleKeys.line(1));
     var stack = Files.writeString(directory.resolve("s.yml"), "services: {web: {image: crash}}");
-    root("node wait node1 node2 node3 node4 node5");
     root("stack deploy -d --resolve-image never -c " + stack + " bank");
     root("user add ann --role view --stack shop --key " + key);
     root("swarm update --worker-access read");
   }
 
   private static String root(String line) {
-    return Run.live(ApiClient.unix(demo.socket()), line).exits(0).out();
+    return swarm.skep(line).exits(0).out();
   }
 
   @Test
   void a_viewer_is_named_and_the_dashboard_asks_for_nothing_that_is_refused() {
-    var socket = UnixApiServer.forUsers(demo.directory().resolve("node1.sock"));
-    open(
-        ApiClient.over(
-            "relay",
-            "",
-            () -> {
-              var connection = DaemonDialer.unix(socket).dial();
-              connection.out().write((SampleKeys.fingerprint(1) + "\n").getBytes(US_ASCII));
-              return connection;
-            }));
+    open(swarm.userClient(1, 1));
     press("", "ann: view");
     press("", "PROBLEM");
 
@@ -72,12 +57,12 @@ final class DashRightsInSwarmTest {
     assertThat(root("changes")).doesNotContainIgnoringCase("refus");
 
     press(":service rm bank_web\n", "exit 1: Error response");
-    Await.await("that refusal is recorded", () -> root("changes").contains("refus"));
+    swarm.await("that refusal is recorded", () -> root("changes").contains("refus"));
   }
 
   @Test
   void a_read_only_socket_is_named() {
-    open(ApiClient.unix(demo.directory().resolve("node4.sock")));
+    open(swarm.client(4));
 
     press("", "READ-ONLY SOCKET");
     press("3a", "this worker's socket is read-only");

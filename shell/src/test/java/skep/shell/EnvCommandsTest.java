@@ -5,34 +5,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.ApiClient;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.node.Demo;
+import skep.cluster.sim.VirtualSwarm;
 
-/// `skep env` with `skep up`, on simulated containers in real time.
+/// `skep env` with `skep up`, on simulated containers .
 @Tag("slow")
 final class EnvCommandsTest {
-  @AutoClose private static Demo demo;
+  @AutoClose private static VirtualSwarm swarm;
 
   @TempDir Path directory;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Demo.start(false, "test", CommandHandler.NONE);
-    skep("node wait node1 node2 node3 node4 node5").exits(0);
+    swarm = VirtualSwarm.likeDemo();
   }
 
   private static Run skep(String line, String... typed) {
-    return Run.live(ApiClient.unix(demo.socket()), line, typed);
+    return swarm.skep(line, typed);
   }
 
   private void write(String file, String text) throws IOException {
@@ -143,11 +138,7 @@ final class EnvCommandsTest {
         .contains("is not a size")
         .doesNotContain("hush");
 
-    var shadowed =
-        Run.live(
-            Map.of("MODE", "c"),
-            ApiClient.unix(demo.socket()),
-            "up --no-wait --project-directory " + directory);
+    var shadowed = swarm.skep(Map.of("MODE", "c"), "up --no-wait --project-directory " + directory);
     assertThat(shadowed.exits(0).err()).contains("overrides the swarm's MODE");
     assertThat(here("env ls").out()).containsPattern("MODE +web \\(other value\\)");
     assertThat(here("env set --no-wait MODE=b").exits(0).err()).contains("from its environment");
@@ -244,16 +235,10 @@ final class EnvCommandsTest {
         "name: race\nservices: {web: {image: registry.test/web, environment: [A, B, C]}}");
     here("up --no-wait").exits(0);
 
-    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      List.of("A", "B", "C").stream()
-          .map(
-              name ->
-                  CompletableFuture.supplyAsync(
-                      () -> here("env set --no-wait " + name + "=1"), threads))
-          .toList()
-          .forEach(run -> run.join().exits(0));
-    }
-
+    Stream.of("A", "B", "C")
+        .map(name -> swarm.inBackground("env set --no-wait -p race " + name + "=1"))
+        .toList()
+        .forEach(run -> run.join().exits(0));
     assertThat(env("race_web")).contains("A=1", "B=1", "C=1");
   }
 

@@ -11,25 +11,22 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.ApiClient;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.node.Demo;
+import skep.cluster.sim.VirtualSwarm;
 
-/// What `skep up` prints and exits with around one-shots, on simulated containers in real time.
+/// What `skep up` prints and exits with around one-shots, on simulated containers .
 @Tag("lab")
 final class OrderedUpTest {
-  @AutoClose private static Demo demo;
+  @AutoClose private static VirtualSwarm swarm;
 
   @TempDir Path directory;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Demo.start(false, "test", CommandHandler.NONE);
-    skep("node wait node1 node2 node3 node4 node5").exits(0);
+    swarm = VirtualSwarm.likeDemo();
   }
 
   private static Run skep(String line) {
-    return Run.live(ApiClient.unix(demo.socket()), line);
+    return swarm.skep(line);
   }
 
   private Run project(String command, String text) throws IOException {

@@ -10,9 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.ApiClient;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.node.Demo;
+import skep.cluster.sim.VirtualSwarm;
 
 /// Plans, revisions and the history of a project, as a real leader writes them.
 @Tag("slow")
@@ -42,18 +40,17 @@ final class PlanWordsTest {
       x-skep-backup: {repo: /mnt/backups, password-secret: restic, schedule: 0 3 * * *}
       """;
 
-  @AutoClose private static Demo demo;
+  @AutoClose private static VirtualSwarm swarm;
 
   @TempDir Path directory;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Demo.start(false, "test", CommandHandler.NONE);
-    skep("node wait node1 node2 node3 node4 node5");
+    swarm = VirtualSwarm.likeDemo();
   }
 
   private static String skep(String line) {
-    return Run.live(ApiClient.unix(demo.socket()), line).exits(0).out();
+    return swarm.skep(line).exits(0).out();
   }
 
   private String up(String file, String flags) throws IOException {
@@ -64,9 +61,9 @@ final class PlanWordsTest {
   @Test
   void no_path_of_the_api_is_shown_and_a_forwarded_change_names_its_person() throws IOException {
     up(FIRST, "");
-    var follower = ApiClient.unix(demo.directory().resolve("node2.sock")).withPerson("Zoë");
+    var follower = swarm.client(2).withPerson("Zoë");
     var password = Files.writeString(directory.resolve("password"), "hush");
-    Run.live(follower, "secret create restic " + password).exits(0);
+    swarm.skep(follower, "secret create restic " + password).exits(0);
 
     var dry = up(SECOND, "--dry-run");
     var forced = up(SECOND, "--dry-run --force-recreate");

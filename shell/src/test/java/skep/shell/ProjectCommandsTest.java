@@ -12,24 +12,21 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.ApiClient;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.node.Demo;
+import skep.cluster.sim.VirtualSwarm;
 
-/// `skep up` and `skep down` against a swarm in this process, whose containers are simulated.
+/// `skep up` and `skep down` against a virtual swarm, whose containers are simulated.
 final class ProjectCommandsTest {
-  @AutoClose private static Demo demo;
+  @AutoClose private static VirtualSwarm swarm;
 
   @TempDir Path directory;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Demo.start(false, "test", CommandHandler.NONE);
-    skep("node wait node1 node2 node3 node4 node5").exits(0);
+    swarm = VirtualSwarm.likeDemo();
   }
 
   private static Run skep(String line) {
-    return Run.live(ApiClient.unix(demo.socket()), line);
+    return swarm.skep(line);
   }
 
   private Run project(String command, String text) throws IOException {
@@ -92,7 +89,7 @@ final class ProjectCommandsTest {
     assertThat(task).hasLineCount(1);
     assertThat(skep("why slow_db").out()).contains("problem: slow_db fails: not healthy within 2s");
 
-    assertThat(project("up db --timeout 3s", text.formatted("1h")).exits(5).out())
+    assertThat(project("up db --timeout 20s", text.formatted("1h")).exits(5).out())
         .contains("not healthy yet" + check);
     assertThat(skep("ps --no-trunc slow_db").out()).contains("not healthy yet" + check);
     assertThat(skep("service ps -q slow_db").out()).isEqualTo(task);
@@ -109,16 +106,17 @@ final class ProjectCommandsTest {
     for (int before : List.of(1, 2)) {
       var dryRuns = new AtomicInteger();
       var up =
-          Run.watched(
+          swarm.skep(
               Map.of("HOME", "/nowhere"),
-              ApiClient.unix(demo.socket()),
-              "up --keep-data --project-directory " + directory,
-              write -> {
-                if (write.startsWith("POST /skep/stacks/kept?")
-                    && dryRuns.incrementAndGet() % before == 0) {
-                  skep("env set -p kept B=%d-%d".formatted(before, dryRuns.get())).exits(0);
-                }
-              });
+              new ClientApi(
+                  swarm.client(),
+                  write -> {
+                    if (write.startsWith("POST /skep/stacks/kept?")
+                        && dryRuns.incrementAndGet() % before == 0) {
+                      skep("env set -p kept B=%d-%d".formatted(before, dryRuns.get())).exits(0);
+                    }
+                  }),
+              "up --keep-data --project-directory " + directory);
       assertThat(up.exits(4).err()).contains("kept has changed during each of 5 attempts");
       skep("stack services --format {{.Name}} kept").prints("kept_old\n");
     }

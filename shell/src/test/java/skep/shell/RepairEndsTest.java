@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,11 +23,9 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.Directories;
-import skep.base.testing.Await;
-import skep.client.ApiClient;
 import skep.cluster.data.copier.InProcessCopier;
 import skep.cluster.engine.scripted.ScriptedContainer;
-import skep.cluster.node.ScriptedSwarm;
+import skep.cluster.sim.VirtualSwarm;
 import skep.ingress.ca.WebKey;
 import skep.ingress.pem.CaException;
 import skep.shell.image.SampleImages;
@@ -185,12 +182,13 @@ final class RepairEndsTest {
     var rows = it.running("db").file("/data/rows");
     Files.writeString(rows, "copied");
     it.skep("volume update --standby 1h data");
-    Await.await("a standby copy", () -> it.skep("volume inspect --pretty data").contains(" old;"));
+    it.swarm.await(
+        "a standby copy", () -> it.skep("volume inspect --pretty data").contains(" old;"));
     Files.writeString(rows, "only on node2");
 
     it.swarm.killHost(2);
     it.repair("promote the standby copy of data", "", "data");
-    Await.await(
+    it.swarm.await(
         "no promise that nothing is lost",
         () -> it.operator().dash.type("i").screen().contains("Its volumes continue elsewhere"));
     it.swarm.startDaemon(2);
@@ -210,25 +208,25 @@ final class RepairEndsTest {
     private static final Duration REFRESH = Duration.ofMillis(200);
 
     final Path directory = Files.createTempDirectory(root, "story");
-    final ScriptedSwarm swarm;
+    final VirtualSwarm swarm;
 
     private final AtomicReference<SwarmView> view = new AtomicReference<>(SwarmView.UNKNOWN);
     private final SwarmWatch watch;
 
     Repaired(String... roles) throws IOException {
-      swarm = new ScriptedSwarm(roles);
-      watch = SwarmWatch.of(ApiClient.unix(swarm.socket(1)), false, view::set);
+      swarm = new VirtualSwarm(roles);
+      watch = SwarmWatch.of(swarm.client(1), false, view::set);
       watch.start();
       skep("secret create restic " + Files.writeString(directory.resolve("password"), "secret"));
     }
 
     String skep(String line) {
-      var client = ApiClient.unix(swarm.socket(1)).withTimeout(ScriptedSwarm.REQUEST_TIMEOUT);
-      return Run.live(client, line.replace("DIR", directory.toString())).exits(0).out();
+      var client = swarm.client(1);
+      return swarm.skep(client, line.replace("DIR", directory.toString())).exits(0).out();
     }
 
     ScriptedContainer running(String service) {
-      Await.await(
+      swarm.await(
           service + " runs",
           () -> skep("service ls --format {{.Replicas}} -f name=" + service).startsWith("1/1"));
       return swarm.container(service);
@@ -243,7 +241,7 @@ final class RepairEndsTest {
     /// Returns the files of a certificate that lasts 90 days.
     String certificate(Duration age) throws IOException, CaException {
       var keys = new WebKey(new SecureRandom());
-      var issued = Instant.now().minus(age);
+      var issued = swarm.now().minus(age);
       var certificate = keys.issue(keys.createCa("test", issued), "shop.lan", issued);
       return Files.writeString(directory.resolve("chain.pem"), certificate.chainPem())
           + " "
@@ -263,7 +261,7 @@ final class RepairEndsTest {
       watch.refresh();
       LockSupport.parkNanos(REFRESH.toNanos());
       var environment = Map.of("HOME", directory.toString(), "PATH", directory + ":/usr/bin:/bin");
-      var operator = new DashOperator(swarm.socket(1), view::get, environment);
+      var operator = new DashOperator(swarm, view::get, environment);
       operator.refresh();
       return operator;
     }
@@ -276,7 +274,7 @@ final class RepairEndsTest {
       var step = Pattern.compile("(\\d)  " + title).matcher("");
       var last = new AtomicReference<DashOperator>();
       var cursors = new ArrayList<>(List.of("", "j"));
-      Await.await(
+      swarm.await(
           () -> title + " in\n" + requireNonNull(last.get()).dash.screen(),
           () -> {
             var operator = operator();
@@ -292,7 +290,7 @@ final class RepairEndsTest {
     }
 
     void awaitScreen(String text) {
-      Await.await(
+      swarm.await(
           () -> text + " in\n" + operator().dash.screen(),
           () -> operator().dash.screen().contains(text));
     }

@@ -17,22 +17,19 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import skep.base.testing.Await;
-import skep.client.ApiClient;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.node.Demo;
+import skep.cluster.sim.VirtualSwarm;
 import skep.watch.SwarmView;
 import skep.watch.SwarmWatch;
 
-/// Faults in a swarm of five nodes in this process. The offered keys are pressed, the real commands
-/// run and ask in the dashboard, and the problem ends.
+/// Faults in a virtual swarm. The offered keys are pressed, the real commands run and ask in the
+/// dashboard, and the problem ends.
 @Tag("slow")
 @Timeout(150)
 final class RepairInSwarmTest {
   private static final String CREATE = "service create -d --no-resolve-image --restart-delay 1s ";
   private static final AtomicReference<SwarmView> VIEW = new AtomicReference<>(SwarmView.UNKNOWN);
 
-  @AutoClose private static Demo demo;
+  @AutoClose private static VirtualSwarm swarm;
   @AutoClose private static SwarmWatch watch;
   @TempDir private Path home;
   private DashOperator operator;
@@ -40,20 +37,19 @@ final class RepairInSwarmTest {
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Demo.start(false, "test", CommandHandler.NONE);
-    skep("node wait node1 node2 node3 node4 node5");
-    watch = SwarmWatch.of(ApiClient.unix(demo.socket()), false, VIEW::set);
+    swarm = VirtualSwarm.likeDemo();
+    watch = SwarmWatch.of(swarm.client(), false, VIEW::set);
     watch.start();
   }
 
   @BeforeEach
   void open() {
-    operator = new DashOperator(demo.socket(), VIEW::get, Map.of("HOME", home.toString()));
+    operator = new DashOperator(swarm, VIEW::get, Map.of("HOME", home.toString()));
     dash = operator.dash;
   }
 
   private static String skep(String line) {
-    return Run.live(ApiClient.unix(demo.socket()), line).exits(0).out();
+    return swarm.skep(line).exits(0).out();
   }
 
   /// @param lines make the service `name` faulty
@@ -114,12 +110,12 @@ final class RepairInSwarmTest {
       skep(CREATE + "--name %1$s --mount src=%1$s,dst=/data db".formatted(name));
       skep("service wait " + name);
     }
-    Await.await(
+    swarm.await(
         "a standby copy",
         () ->
             skep("volume inspect -f '{{if .Standby}}{{if .Standby.AsOf}}whole{{end}}{{end}}' copied")
                 .contains("whole"));
-    demo.kill("node4");
+    swarm.killHost(4);
     awaitStep("1  promote the standby copy of copied");
     assertThat(dash.screen()).contains("Loses what was written after", "Loses ALL its data");
 
@@ -143,7 +139,7 @@ final class RepairInSwarmTest {
   }
 
   private void awaitStep(String text) {
-    Await.await(
+    swarm.await(
         () -> text + " in\n" + dash.screen(),
         () -> operator.refresh().type("i").screen().contains(text));
   }

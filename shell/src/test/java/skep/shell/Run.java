@@ -12,11 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import skep.client.ApiClient;
 import skep.common.Api;
 import skep.common.Pacer;
-import skep.shell.context.DaemonApi;
 import skep.shell.kit.Command;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.CommandContext.NodeEntry;
@@ -81,26 +79,12 @@ public final class Run implements Pacer, NodeEntry {
     return of(new ClientApi(client), line, false, keyboard, environment);
   }
 
-  /// The same through the program's own client, which sends independent requests together.
-  public static Run live(Map<String, String> environment, DaemonApi api, String line) {
-    return of(api, line, false, FakeKeyboard.NOBODY, environment);
-  }
-
-  /// The same without a terminal, for a test that watches the writes or acts between them.
-  public static Run watched(
-      Map<String, String> environment,
-      ApiClient client,
-      String line,
-      Consumer<String> beforeWrite) {
-    return of(new ClientApi(client, beforeWrite), line, false, FakeKeyboard.NOBODY, environment);
-  }
-
-  /// The same, where all nodes seem to have the feature level `level`.
-  public static Run withNodesOfLevel(int level, ApiClient client, String line) {
-    var api =
-        new ClientApi(
-            client, _ -> {}, read -> read.replaceAll("(?<=\"SkepLevel)(\\W+)\\d+", "$1" + level));
-    return of(api, line, false, FakeKeyboard.NOBODY, Map.of("HOME", "/nowhere"));
+  /// Against a daemon, in the time of `pacer`.
+  public static Run paced(
+      Pacer pacer, Api api, Map<String, String> environment, String line, String... typed) {
+    var keyboard = typed.length == 0 ? FakeKeyboard.NOBODY : new FakeKeyboard(typed);
+    return new Run()
+        .execute(CommandsForTests.table(), api, pacer, line, false, keyboard, environment);
   }
 
   private static Run of(FakeApi api, String line, boolean isTerminal, FakeKeyboard keyboard) {
@@ -130,15 +114,25 @@ public final class Run implements Pacer, NodeEntry {
       FakeKeyboard keyboard,
       Map<String, String> environment) {
     var run = new Run();
-    run.isRealTime = api instanceof ClientApi || api instanceof DaemonApi;
-    var console =
-        new Console(run.stream(run.out), run.stream(run.err), isTerminal, environment, keyboard);
+    run.isRealTime = api instanceof ClientApi;
+    return run.execute(table, api, run, line, isTerminal, keyboard, environment);
+  }
+
+  private Run execute(
+      CommandTable table,
+      Api api,
+      Pacer pacer,
+      String line,
+      boolean isTerminal,
+      FakeKeyboard keyboard,
+      Map<String, String> environment) {
+    var console = new Console(stream(out), stream(err), isTerminal, environment, keyboard);
     var context =
-        new CommandContext(console, api, run, () -> run.started.add("daemon"), run, () -> "1.2.3");
-    run.exit =
+        new CommandContext(console, api, pacer, () -> started.add("daemon"), this, () -> "1.2.3");
+    exit =
         new Shell(table, context, ShortNames.resolver(ProjectFinder.LOCAL))
             .run(ShellWords.split(line));
-    return run;
+    return this;
   }
 
   /// With this table and these variables.

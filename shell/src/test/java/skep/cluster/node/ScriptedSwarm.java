@@ -1,47 +1,49 @@
 package skep.cluster.node;
 
-import static java.util.Objects.requireNonNull;
-import static skep.base.testing.Await.await;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import skep.base.Directories;
 import skep.client.ApiClient;
+import skep.client.DaemonDialer;
 import skep.cluster.agent.Ingress;
+import skep.cluster.api.http.UnixApiServer;
 import skep.cluster.data.copier.InProcessCopier;
+import skep.cluster.engine.embedded.EmbeddedEngine.Timing;
 import skep.cluster.engine.scripted.ScriptedContainer;
 import skep.cluster.engine.scripted.ScriptedEngine;
 import skep.cluster.engine.scripted.ScriptedRegistry;
 import skep.cluster.node.address.HostPort;
-import skep.cluster.node.process.IngressRuntime;
-import skep.cluster.node.state.NodeSettings;
+import skep.common.Api;
 import skep.ingress.table.IngressFacts.PortCounters;
 import skep.ingress.table.IngressFacts.PortFault;
 import skep.ingress.table.IngressTable;
+import skep.shell.ClientApi;
 import skep.shell.Run;
+import skep.shell.user.SampleKeys;
 
-/// Real daemons in this process, on [ScriptedEngine]s. The first node founds the swarm and leads
-/// it. The last one takes the commands and, unless it is alone, serves the published ports.
-public final class ScriptedSwarm implements AutoCloseable {
+/// A swarm in this process that runs the real commands, usually on [ScriptedEngine]s. Nodes are
+/// numbered from 1. Tests of rules use a [skep.cluster.sim.VirtualSwarm], and tests of the proxy
+/// the [RealSwarm].
+public abstract class ScriptedSwarm implements AutoCloseable {
   /// The first requests of a JVM load many classes, while other tests share the cores.
   public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
+
+  protected static final Map<String, String> NO_HOME = Map.of("HOME", "/nowhere");
 
   private final Path directory = Files.createTempDirectory("skep-swarm-");
   private final ScriptedRegistry registry = new ScriptedRegistry();
   private final List<ScriptedHost> hosts = new ArrayList<>();
-
-  /// Those that run, by the node's number.
-  private final Map<Integer, Daemon> daemons = new TreeMap<>();
 
   private volatile List<PortFault> portFaults = List.of();
 
@@ -58,51 +60,26 @@ public final class ScriptedSwarm implements AutoCloseable {
         }
       };
 
-  private record ScriptedHost(
-      NodeSettings settings, ScriptedEngine engine, InProcessCopier copier) {}
+  protected record ScriptedHost(ScriptedEngine engine, InProcessCopier copier) {}
 
-  /// @param roles `manager` or `worker`, for `node2` and the following nodes
-  public ScriptedSwarm(String... roles) throws IOException {
-    var first = Demo.address();
-    add(false);
-    // With this heartbeat, a busy machine does not make a node Down.
-    skep("swarm init --dispatcher-heartbeat 10s" + addressFlags(first)).exits(0);
-    skep("swarm update --ingress-grace 20ms").exits(0);
-    for (var role : roles) {
-      var token = Run.live(client(1), "swarm join-token -q " + role).exits(0).out().strip();
-      add(hosts.size() == roles.length);
-      skep("swarm join --token " + token + addressFlags(Demo.address()) + " " + first).exits(0);
-    }
-    await(
-        "all nodes are ready",
-        () ->
-            Run.live(client(1), "node ls --format {{.Status}}")
-                .out()
-                .equals("Ready\n".repeat(hosts.size())));
-  }
+  protected ScriptedSwarm() throws IOException {}
 
-  private static String addressFlags(String address) {
-    return " --listen-addr %1$s --advertise-addr %1$s".formatted(address);
-  }
-
-  private void add(boolean servesPorts) throws IOException {
+  protected final ScriptedHost addHost(Timing timing) throws IOException {
     var name = "node" + (hosts.size() + 1);
     var dataRoot = Files.createDirectory(directory.resolve(name + "-engine"));
-    var engine = new ScriptedEngine(name, dataRoot);
-    var copier = new InProcessCopier(directory.resolve(name + "-copier"));
-    var settings =
-        new NodeSettings(
-                directory.resolve(name),
-                directory.resolve(name + ".sock"),
-                name,
-                _ -> engine,
-                servesPorts ? IngressRuntime::portable : _ -> withoutPorts,
-                "test")
-            .withDialer(registry)
-            .withOverlay((_, _) -> engine.overlay())
-            .withCopier(Optional.of(copier));
-    hosts.add(new ScriptedHost(settings, engine, copier));
-    startDaemon(hosts.size());
+    hosts.add(
+        new ScriptedHost(
+            new ScriptedEngine(name, dataRoot, timing),
+            new InProcessCopier(directory.resolve(name + "-copier"))));
+    return hosts.getLast();
+  }
+
+  protected final Path directory() {
+    return directory;
+  }
+
+  protected final Ingress withoutPorts() {
+    return withoutPorts;
   }
 
   /// A port to publish. It is below those that the system gives to outgoing connections.
@@ -119,12 +96,28 @@ public final class ScriptedSwarm implements AutoCloseable {
     portFaults = List.of(faults);
   }
 
-  public Path socket(int node) {
-    return hosts.get(node - 1).settings().socket();
+  public abstract Path socket(int node);
+
+  /// The client of the node that takes the commands.
+  public abstract ApiClient client();
+
+  public ApiClient client(int node) {
+    return ApiClient.unix(socket(node)).withTimeout(REQUEST_TIMEOUT);
   }
 
-  private ApiClient client(int node) {
-    return ApiClient.unix(socket(node)).withTimeout(REQUEST_TIMEOUT);
+  /// The socket that the SSH relay uses, for the user with one of [SampleKeys].
+  public DaemonDialer relay(int node, int key) {
+    return () -> {
+      var connection = DaemonDialer.unix(UnixApiServer.forUsers(socket(node))).dial();
+      connection
+          .out()
+          .write((SampleKeys.fingerprint(key) + "\n").getBytes(StandardCharsets.US_ASCII));
+      return connection;
+    };
+  }
+
+  public ApiClient userClient(int node, int key) {
+    return ApiClient.over("relay", "", relay(node, key)).withTimeout(REQUEST_TIMEOUT);
   }
 
   /// Makes this machine the node's host, so that projects can run in place there.
@@ -145,16 +138,35 @@ public final class ScriptedSwarm implements AutoCloseable {
   }
 
   public Run skep(String line, String... typed) {
-    return skep(Map.of("HOME", "/nowhere"), line, typed);
+    return skep(NO_HOME, line, typed);
   }
 
   public Run skep(Map<String, String> environment, String line, String... typed) {
-    return Run.live(environment, client(hosts.size()), line, typed);
+    return skep(environment, client(), line, typed);
   }
+
+  public Run skep(ApiClient client, String line, String... typed) {
+    return skep(NO_HOME, client, line, typed);
+  }
+
+  public Run skep(Map<String, String> environment, ApiClient client, String line, String... typed) {
+    return skep(environment, new ClientApi(client), line, typed);
+  }
+
+  public abstract Run skep(Map<String, String> environment, Api api, String line, String... typed);
 
   /// For a command that waits for something that the test does meanwhile.
   public CompletableFuture<Run> inBackground(String line) {
-    return CompletableFuture.supplyAsync(() -> skep(line), Thread::startVirtualThread);
+    return inBackground(new ClientApi(client()), line);
+  }
+
+  public abstract CompletableFuture<Run> inBackground(Api api, String line);
+
+  /// Like [skep.base.testing.Await#await], in the time of this swarm.
+  public abstract void await(Supplier<String> what, BooleanSupplier condition);
+
+  public void await(String what, BooleanSupplier condition) {
+    await(() -> what, condition);
   }
 
   /// Runs a volume's backup plan, which the leader derives from a project shortly after `up`.
@@ -190,48 +202,16 @@ public final class ScriptedSwarm implements AutoCloseable {
     return found.getFirst();
   }
 
-  /// Kills the daemon of the first node while it leads, which on a busy machine it may no longer
-  /// do.
-  public void killLeader() throws IOException {
-    // The next leader would wait this long for the dead node before it stops a task with a port.
-    skep("swarm update --ingress-deadline 100ms").exits(0);
-    if (!requireNonNull(daemons.get(1)).node().manager().orElseThrow().group().isLeader()) {
-      skep("swarm transfer-leader node1").exits(0);
-    }
-    killDaemon(1);
-  }
+  /// Stops a daemon without telling the others. Scripted containers keep running.
+  public abstract void killDaemon(int node) throws IOException;
 
-  /// Stops a daemon without telling the others. Its containers keep running.
-  public void killDaemon(int node) throws IOException {
-    requireNonNull(daemons.remove(node)).close();
-  }
+  public abstract void startDaemon(int node) throws IOException;
 
-  /// Stops the daemon of a worker, and returns once it is Down and the first node is Ready.
-  public void killHost(int node) throws IOException {
-    var update = "swarm update --ingress-deadline 100ms --dispatcher-heartbeat ";
-    Run.live(client(1), update + "200ms").exits(0);
-    killDaemon(node);
-    awaitState(node, "down");
-    Run.live(client(1), update + "10s").exits(0);
-    awaitState(1, "ready");
-  }
-
-  private void awaitState(int node, String state) {
-    var inspect = "node inspect -f {{.Status.State}} node" + node;
-    await(
-        "node%d is %s".formatted(node, state),
-        () -> Run.live(client(1), inspect).out().strip().equals(state));
-  }
-
-  public void startDaemon(int node) throws IOException {
-    daemons.put(node, new Daemon(hosts.get(node - 1).settings()));
-  }
+  protected abstract void stopDaemons() throws IOException;
 
   @Override
   public void close() throws IOException {
-    for (var daemon : daemons.values()) {
-      daemon.close();
-    }
+    stopDaemons();
     hosts.forEach(host -> host.engine().powerOff());
     Directories.deleteTree(directory);
   }

@@ -281,6 +281,14 @@ final class SimConnection implements Api, Pacer {
   }
 
   private ApiRequest request(String method, ApiPath path, String body) {
+    var request = requestOf(method, path, body);
+    return isWrite(request)
+        ? request.withHeader(ApiClient.REQUEST_ID, command.requestId(++writes, request.path()))
+        : request;
+  }
+
+  /// The request as a daemon reads it from its socket.
+  static ApiRequest requestOf(String method, ApiPath path, String body) {
     var uri = URI.create(path.toString());
     var query = new TreeMap<String, String>();
     if (uri.getRawQuery() != null) {
@@ -289,13 +297,9 @@ final class SimConnection implements Api, Pacer {
         query.put(URLDecoder.decode(parts[0], UTF_8), URLDecoder.decode(parts[1], UTF_8));
       }
     }
-    var request =
-        new ApiRequest(
-                method, uri.getPath(), query, new TreeMap<>(), body, new ApiRequest.Origin.Local())
-            .withHeader(ApiClient.SCOPE, "swarm");
-    return isWrite(request)
-        ? request.withHeader(ApiClient.REQUEST_ID, command.requestId(++writes, request.path()))
-        : request;
+    return new ApiRequest(
+            method, uri.getPath(), query, new TreeMap<>(), body, new ApiRequest.Origin.Local())
+        .withHeader(ApiClient.SCOPE, "swarm");
   }
 
   /// Long lists come as streams.

@@ -10,9 +10,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiResponse;
-import skep.cluster.api.EventLog;
 import skep.cluster.api.FakeNode;
-import skep.cluster.api.ManagerAccess;
+import skep.cluster.api.ManagerAccess.NodeCalls;
 import skep.cluster.api.server.Endpoints;
 import skep.cluster.api.server.SwarmApi;
 import skep.cluster.containers.MountCalls;
@@ -22,9 +21,7 @@ import skep.core.requests.ControlException;
 import skep.core.requests.ControlRequest;
 import skep.core.store.ClusterState;
 import skep.ingress.table.IngressFacts;
-import skep.model.Cluster.JoinTokens;
 import skep.model.HistoryEntry.Author;
-import skep.view.GroupView;
 
 /// The real API of each manager of a simulated swarm, without sockets. Reads and dry runs are
 /// answered at once; only writes take virtual time.
@@ -71,52 +68,18 @@ final class SimDaemons {
     writingUntil = world.now().plus(atMost);
   }
 
-  final class Daemon implements ManagerAccess {
-    private final SimCluster.Manager manager;
-    private final EventLog events;
+  final class Daemon extends SimManager {
     private final SwarmApi api;
 
     private Daemon(SimCluster.Manager manager) {
-      this.manager = manager;
-      this.events = new EventLog(manager.store().state(), world::now);
-      manager.store().addListener(events);
+      super(manager);
       var node = new FakeNode();
       node.manager = Optional.of(this);
       this.api = Endpoints.alone(node, world::now);
     }
 
-    boolean isAlive() {
-      return manager.loop().isAlive();
-    }
-
     CompletableFuture<ApiResponse> handle(ApiRequest request) {
       return api.handle(request);
-    }
-
-    @Override
-    public ClusterState state() {
-      return manager.store().state();
-    }
-
-    @Override
-    public Instant asOf() {
-      return world.now();
-    }
-
-    @Override
-    public GroupView group() {
-      return manager.store().group().withSinceWrite(manager.leader().sinceWrite());
-    }
-
-    @Override
-    public CertificateValidity certificate() {
-      return new CertificateValidity(world.now(), world.now().plus(Duration.ofDays(90)));
-    }
-
-    @Override
-    public CompletableFuture<String> submit(
-        String requestId, ControlRequest request, Optional<Author> author) {
-      return manager.leader().submit(requestId, request, author);
     }
 
     @Override
@@ -129,11 +92,6 @@ final class SimDaemons {
       return cluster.group().leader().equals(Optional.of(manager.host()))
           ? CompletableFuture.completedFuture(cluster.committed())
           : CompletableFuture.failedFuture(new StoreException.NotLeader(manager.host()));
-    }
-
-    @Override
-    public EventLog events() {
-      return events;
     }
 
     @Override
@@ -167,21 +125,6 @@ final class SimDaemons {
       return request.path().equals(MountCalls.PATH)
           ? new MountCalls(host.engine).respond(request.body())
           : ApiResponse.error(404, "page not found");
-    }
-
-    @Override
-    public CompletableFuture<Void> transferLeadership(String raftId) {
-      throw new UnsupportedOperationException("no simulated command transfers leadership");
-    }
-
-    @Override
-    public Optional<String> mostAdvancedFollower() {
-      return Optional.empty();
-    }
-
-    @Override
-    public JoinTokens newJoinTokens() {
-      throw new UnsupportedOperationException("no simulated command rotates tokens");
     }
   }
 }

@@ -1,11 +1,8 @@
 package skep.shell.compose;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,35 +12,26 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.ApiClient;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.node.Demo;
-import skep.shell.Commands;
+import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
-import skep.shell.context.DaemonApi;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Console;
-import skep.shell.kit.Shell;
-import skep.shell.kit.SystemPacer;
 import skep.text.JsonText;
 
-/// `skep compose` against a swarm in this process, whose containers are simulated.
+/// `skep compose` against a virtual swarm, whose containers are simulated.
 @Tag("lab")
 @Tag("slow")
 final class ComposeCommandsTest {
-  @AutoClose private static Demo demo;
+  @AutoClose private static VirtualSwarm swarm;
 
   @TempDir Path directory;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Demo.start(false, "test", CommandHandler.NONE);
-    Run.live(ApiClient.unix(demo.socket()), "node wait node1 node2 node3 node4 node5").exits(0);
+    swarm = VirtualSwarm.likeDemo();
   }
 
   private Run skep(String line) {
     var environment = Map.of("HOME", "/nowhere", "PWD", directory.toString());
-    return Run.live(environment, ApiClient.unix(demo.socket()), line);
+    return swarm.skep(environment, line);
   }
 
   private void project(String text) throws IOException {
@@ -150,11 +138,8 @@ final class ComposeCommandsTest {
         """);
 
     for (int run = 0; run < 2; run++) {
-      var printed = new ByteArrayOutputStream();
-
-      assertThat(inRealTime(printed, "compose", "up", "--exit-code-from", "check")).isEqualTo(1);
-
-      assertThat(printed.toString(UTF_8))
+      var up = skep("compose up --exit-code-from check").exits(1);
+      assertThat(up.out() + up.err())
           .contains("server-1  | ", "tests_check.1 exited with code 1; aborting")
           .doesNotContain("error:");
       skep("compose ps -q").prints("");
@@ -186,13 +171,13 @@ final class ComposeCommandsTest {
     skep("compose create").exits(0);
     skep("compose ps -q").prints(ids);
 
-    var elsewhere = ApiClient.unix(demo.socket());
+    var elsewhere = swarm.client();
     for (var name : List.of("photos_postgres", "photos-db-1", ids.substring(0, 12))) {
       skep("exec %s echo hi".formatted(name)).prints("hi\n");
-      Run.live(elsewhere, "exec %s echo hi".formatted(name)).prints("hi\n");
-      Run.live(elsewhere, "logs " + name).exits(0);
+      swarm.skep(elsewhere, "exec %s echo hi".formatted(name)).prints("hi\n");
+      swarm.skep(elsewhere, "logs " + name).exits(0);
     }
-    Run.live(elsewhere, "restart photos-web-1").exits(0);
+    swarm.skep(elsewhere, "restart photos-web-1").exits(0);
     skep("compose ps --format {{.Name}} web").prints("photos-web-1\n");
 
     assertThat(skep("compose rm -f").exits(0).err()).contains("No stopped containers");
@@ -204,20 +189,5 @@ final class ComposeCommandsTest {
         .containsExactly("photos_data");
     skep("compose rm -s -f").exits(0);
     skep("compose ps -a -q").prints("");
-  }
-
-  /// The clock of [Run] stands still while a log is followed.
-  private int inRealTime(ByteArrayOutputStream printed, String... words) {
-    var environment = Map.of("HOME", "/nowhere", "PWD", directory.toString());
-    var out = new PrintStream(printed, true, UTF_8);
-    var context =
-        new CommandContext(
-            new Console(out, out, false, environment, Console.Keyboard.NOBODY),
-            new DaemonApi(ApiClient.unix(demo.socket()), _ -> {}),
-            new SystemPacer.InterruptiblePacer(),
-            () -> {},
-            Run.context(environment).nodeEntry(),
-            () -> "test");
-    return new Shell(Commands.table(), context).run(List.of(words));
   }
 }

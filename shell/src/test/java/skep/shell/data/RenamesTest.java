@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,9 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.ApiClient;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.node.Demo;
+import skep.cluster.sim.VirtualSwarm;
 import skep.compose.ComposeProject;
 import skep.compose.ProjectOptions;
 import skep.model.ModelJson;
@@ -32,21 +29,20 @@ import skep.shell.stack.ComposeFlags;
 
 /// `up` after renames, in a swarm whose containers have no files. Each test has services and paths
 /// of its own, so that its project resembles no other.
-@Tag("lab") // It starts and stops some thirty stacks.
+@Tag("lab")
 @Timeout(90)
 final class RenamesTest {
-  @AutoClose private static Demo demo;
+  @AutoClose private static VirtualSwarm swarm;
 
   @TempDir Path root;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Demo.start(false, "test", CommandHandler.NONE);
-    skep("node wait node1 node2 node3 node4 node5").exits(0);
+    swarm = VirtualSwarm.likeDemo();
   }
 
   private static Run skep(String line, String... typed) {
-    return Run.live(ApiClient.unix(demo.socket()), line, typed);
+    return swarm.skep(line, typed);
   }
 
   private Path write(String project, String compose) throws IOException {
@@ -69,19 +65,18 @@ final class RenamesTest {
     awaitData();
   }
 
-  private static void awaitData() throws InterruptedException {
+  private static void awaitData() {
     var template =
         "{{if .Services}}{{if .Copies}}{{(index .Copies 0).Exists}}{{else}}false{{end}}{{end}}";
-    while (true) {
-      var names = skep("volume ls -q").exits(0).out().replace('\n', ' ');
-      if (!skep("volume inspect -f '%s' %s".formatted(template, names))
-          .exits(0)
-          .out()
-          .contains("false")) {
-        return;
-      }
-      Thread.sleep(Duration.ofMillis(50));
-    }
+    swarm.await(
+        "each volume is reported",
+        () -> {
+          var names = skep("volume ls -q").exits(0).out().replace('\n', ' ');
+          return !skep("volume inspect -f '%s' %s".formatted(template, names))
+              .exits(0)
+              .out()
+              .contains("false");
+        });
   }
 
   private static String sources(String service) {
@@ -185,9 +180,9 @@ final class RenamesTest {
 
     up("bank", compose.formatted("two", "2h"), "--keep-data").exits(0);
 
-    while (!skep("volume inspect --pretty bank_one").exits(0).out().contains("old; every 2h")) {
-      Thread.sleep(Duration.ofMillis(50));
-    }
+    swarm.await(
+        "the standby copy has the new period",
+        () -> skep("volume inspect --pretty bank_one").exits(0).out().contains("old; every 2h"));
     skep("volume inspect bank_two").exits(3);
   }
 

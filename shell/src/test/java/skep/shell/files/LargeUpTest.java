@@ -9,16 +9,12 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.ApiClient;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.node.Demo;
-import skep.shell.Run;
+import skep.cluster.sim.VirtualSwarm;
 
 /// The work for a project, of the client and of the leader's preview, grows with its size, not with
 /// the square. Work is counted in allocated bytes, which the machine's load does not change.
@@ -30,12 +26,10 @@ final class LargeUpTest {
 
   @Test
   void ten_times_the_services_with_volumes_take_about_ten_times_the_work() throws IOException {
-    try (var demo = Demo.start(false, "test", CommandHandler.NONE)) {
-      var api = ApiClient.unix(demo.socket()).withTimeout(Duration.ofMinutes(2));
-      Run.live(api, "node wait node1 node2 node3 node4 node5").exits(0);
-      var _ = work(api, 5); // loads the classes
-      var small = work(api, 50);
-      var large = work(api, 500);
+    try (var swarm = VirtualSwarm.likeDemo()) {
+      var _ = work(swarm, 5); // loads the classes
+      var small = work(swarm, 50);
+      var large = work(swarm, 500);
 
       assertThat(large.preview()).isPositive().isLessThan(20 * small.preview());
       assertThat(large.first()).isLessThan(15 * small.first());
@@ -43,7 +37,7 @@ final class LargeUpTest {
     }
   }
 
-  private Work work(ApiClient api, int services) throws IOException {
+  private Work work(VirtualSwarm swarm, int services) throws IOException {
     var service = "  s%1$d: {image: web, volumes: ['v%1$d:/data']}\n";
     var text =
         IntStream.range(0, services)
@@ -55,12 +49,12 @@ final class LargeUpTest {
     var file = Files.writeString(directory.resolve("compose.yaml"), text);
     var up = "up --no-wait --pull never -f %s -p p%d".formatted(file, services);
     var before = allocatedByPreviews();
-    Run.live(api, up + " --dry-run").exits(0);
+    swarm.skep(up + " --dry-run").exits(0);
     long preview =
         allocatedByPreviews().entrySet().stream()
             .mapToLong(thread -> thread.getValue() - before.getOrDefault(thread.getKey(), 0L))
             .sum();
-    return new Work(preview, allocated(api, up), allocated(api, up + " --dry-run"));
+    return new Work(preview, allocated(swarm, up), allocated(swarm, up + " --dry-run"));
   }
 
   /// By thread id, because an idle thread ends.
@@ -71,10 +65,10 @@ final class LargeUpTest {
         .collect(toMap(Thread::threadId, it -> threads.getThreadAllocatedBytes(it.threadId())));
   }
 
-  private static long allocated(ApiClient api, String line) {
+  private static long allocated(VirtualSwarm swarm, String line) {
     var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long start = threads.getCurrentThreadAllocatedBytes();
-    Run.live(api, line).exits(0);
+    swarm.skep(line).exits(0);
     return threads.getCurrentThreadAllocatedBytes() - start;
   }
 }

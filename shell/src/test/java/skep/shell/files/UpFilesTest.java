@@ -14,26 +14,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.ApiClient;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.node.Demo;
+import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 
 /// The client's side, in a swarm whose containers have no files.
-@Tag("lab") // Five daemons run in real time, for more than 15 s.
+@Tag("lab")
 final class UpFilesTest {
-  @AutoClose private static Demo demo;
+  @AutoClose private static VirtualSwarm swarm;
 
   @TempDir Path directory;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Demo.start(false, "test", CommandHandler.NONE);
-    skep("node wait node1 node2 node3 node4 node5").exits(0);
+    swarm = VirtualSwarm.likeDemo();
   }
 
   private static Run skep(String line, String... typed) {
-    return Run.live(ApiClient.unix(demo.socket()), line, typed);
+    return swarm.skep(line, typed);
   }
 
   private Path write(String path, String text) throws IOException {
@@ -244,14 +241,13 @@ final class UpFilesTest {
     var mac = Map.of("SKEP_FILE_OWNERS", "container");
     var line = "up --no-wait --pull never -p mac -f " + key.resolveSibling("../compose.yaml");
 
-    Run.live(mac, ApiClient.unix(demo.socket()), line).exits(0);
-    Run.live(mac, ApiClient.unix(demo.socket()), line).exits(0);
+    swarm.skep(mac, line).exits(0);
+    swarm.skep(mac, line).exits(0);
     assertThat(mounts("mac")).isEqualTo(kept);
 
-    Run.live(mac, ApiClient.unix(demo.socket()), line + " --force-recreate").exits(0);
+    swarm.skep(mac, line + " --force-recreate").exits(0);
     assertThat(mounts("mac")).isNotEqualTo(kept);
-    assertThat(Run.live(mac, ApiClient.unix(demo.socket()), line).exits(0).out())
-        .contains("up to date");
+    assertThat(swarm.skep(mac, line).exits(0).out()).contains("up to date");
   }
 
   @Test

@@ -8,25 +8,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.ApiClient;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.node.Demo;
+import skep.cluster.sim.VirtualSwarm;
 import skep.model.PushedImage;
 import skep.oci.ArchiveWriter;
 import skep.oci.ImageArchive;
 import skep.shell.Run;
 
-/// Pushed images in the demo's swarm, whose workers have no access to the API. A script stands in
+/// Pushed images in a virtual swarm, whose workers have no access to the API. A script stands in
 /// for `docker`.
 final class ImageCommandsTest {
   private static final String DOCKER =
@@ -45,20 +40,18 @@ final class ImageCommandsTest {
       """;
 
   @TempDir static Path directory;
-  @AutoClose private static Demo demo;
+  @AutoClose private static VirtualSwarm swarm;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Demo.start(false, "test", CommandHandler.NONE);
+    swarm = VirtualSwarm.likeDemo();
     assertThat(Files.writeString(directory.resolve("docker"), DOCKER).toFile().setExecutable(true))
         .isTrue();
-    skep("node wait node1 node2 node3 node4 node5").exits(0);
   }
 
   private static Run skep(String line) {
-    return Run.live(
+    return swarm.skep(
         Map.of("HOME", "/nowhere", "PATH", directory + ":/usr/bin:/bin"),
-        ApiClient.unix(demo.socket()),
         line.replace("DIR", directory.toString()));
   }
 
@@ -85,18 +78,10 @@ final class ImageCommandsTest {
         .strip();
   }
 
-  private static void await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - deadline).as("time past the deadline").isNegative();
-      LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-    }
-  }
-
   @Test
   void only_new_layers_are_sent_and_a_second_node_gets_a_copy() throws IOException {
     assertThat(push("layers", "base", "one")).contains("pushed layers:latest", "2 of 2 layers new");
-    await(() -> nodesOf("layers:latest").contains(","));
+    swarm.await("a second node has it", () -> nodesOf("layers:latest").contains(","));
 
     assertThat(push("layers", "base", "two")).contains("1 of 2 layers new");
     assertThat(push("alias:1", "base", "two")).contains("0 of 2 layers new");
@@ -108,7 +93,7 @@ final class ImageCommandsTest {
     skep("service create -q --name web --mode global --no-resolve-image web:1").exits(0);
     var first = imageOf("web");
     assertThat(PushedImage.idIn(first)).isPresent();
-    await(() -> nodesOf("web:1").endsWith("+3"));
+    swarm.await("all nodes have it", () -> nodesOf("web:1").endsWith("+3"));
 
     push("web:1", "web base", "second");
     assertThat(imageOf("web")).isEqualTo(first);
@@ -126,7 +111,7 @@ final class ImageCommandsTest {
   @Test
   void an_image_without_a_name_leaves_the_nodes_and_cannot_be_used() throws IOException {
     push("gone:1", "gone");
-    await(() -> nodesOf("gone:1").contains(","));
+    swarm.await("a second node has it", () -> nodesOf("gone:1").contains(","));
     var digest =
         skep("image ls --format {{.Name}}@{{.Digest}}")
             .out()
@@ -323,7 +308,8 @@ final class ImageCommandsTest {
 
     skep("stack rm ci").exits(0);
 
-    await(
+    swarm.await(
+        "only the pushed name is left",
         () -> {
           skep("image prune");
           return skep("image ls -q")

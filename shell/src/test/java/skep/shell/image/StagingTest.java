@@ -12,9 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.ApiClient;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.node.Demo;
+import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 
 /// A second copy of a project, and releases from it. A script stands in for `docker`.
@@ -32,24 +30,20 @@ final class StagingTest {
       """;
 
   @TempDir static Path tools;
-  @AutoClose private static Demo demo;
+  @AutoClose private static VirtualSwarm swarm;
 
   @TempDir Path directory;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Demo.start(false, "test", CommandHandler.NONE);
+    swarm = VirtualSwarm.likeDemo();
     assertThat(Files.writeString(tools.resolve("docker"), DOCKER).toFile().setExecutable(true))
         .isTrue();
     SampleImages.write(tools.resolve("built.tar"), "first");
-    skep("node wait node1 node2 node3 node4 node5").exits(0);
   }
 
   private static Run skep(String line) {
-    return Run.live(
-        Map.of("HOME", "/nowhere", "PATH", tools + ":/usr/bin:/bin"),
-        ApiClient.unix(demo.socket()),
-        line);
+    return swarm.skep(Map.of("HOME", "/nowhere", "PATH", tools + ":/usr/bin:/bin"), line);
   }
 
   private Run up(String flags) {

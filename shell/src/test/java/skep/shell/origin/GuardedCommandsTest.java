@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.Subprocess;
 import skep.client.ApiClient;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.node.Demo;
+import skep.cluster.sim.VirtualSwarm;
 import skep.common.Exit;
+import skep.shell.ClientApi;
 import skep.shell.Commands;
 import skep.shell.Run;
 import skep.shell.context.DaemonApi;
@@ -106,12 +106,12 @@ final class GuardedCommandsTest {
       """;
 
   @TempDir static Path root;
-  @AutoClose private static Demo demo;
+  @AutoClose private static VirtualSwarm swarm;
   private final List<String> writes = new ArrayList<>();
 
   @BeforeAll
   static void deploy() throws IOException {
-    demo = Demo.start(false, "test", CommandHandler.NONE);
+    swarm = VirtualSwarm.likeDemo();
     var script =
         """
         for repository in ours theirs; do
@@ -127,11 +127,11 @@ final class GuardedCommandsTest {
         """;
     var result = Subprocess.of("sh", "-ec", script).in(root).run();
     assertThat(result.isOk()).as(result.stderr()).isTrue();
-    Run.live(in("ours"), client(), "up").exits(0);
+    swarm.skep(in("ours"), client(), "up").exits(0);
   }
 
   private static ApiClient client() {
-    return ApiClient.unix(demo.socket());
+    return swarm.client();
   }
 
   private static Map<String, String> in(String repository) {
@@ -139,7 +139,7 @@ final class GuardedCommandsTest {
   }
 
   private Run theirs(String line) {
-    return Run.watched(in("theirs"), client(), line, writes::add);
+    return swarm.skep(in("theirs"), new ClientApi(client(), writes::add), line);
   }
 
   private static Stream<Command> commands() {
@@ -206,9 +206,9 @@ final class GuardedCommandsTest {
       assertThat(theirs(line).exits(0).err()).as(line).doesNotContain("deployed from");
     }
     assertThat(theirs("scale --dry-run web=0").exits(0).err()).startsWith("warning: stack app");
-    Run.live(in("theirs"), client(), "scale -d web=1", "y").exits(0);
-    Run.live(in("theirs"), client(), "compose stop", "n").exits(9);
-    Run.live(in("ours"), client(), "compose start", "n").exits(0);
+    swarm.skep(in("theirs"), client(), "scale -d web=1", "y").exits(0);
+    swarm.skep(in("theirs"), client(), "compose stop", "n").exits(9);
+    swarm.skep(in("ours"), client(), "compose start", "n").exits(0);
     theirs("scale --confirm other web=0").exits(9);
     theirs("compose stop --confirm other").exits(9);
     theirs("compose -p '' stop").exits(9);
@@ -218,13 +218,14 @@ final class GuardedCommandsTest {
 
   @Test
   void rollback_and_releases_are_for_the_project_here_or_the_named_one() {
-    Function<String, Run> ours = line -> Run.live(in("ours"), client(), line);
+    Function<String, Run> ours = line -> swarm.skep(in("ours"), client(), line);
     var replicas = "service inspect web -f {{.Spec.Mode.Replicated.Replicas}}";
     ours.apply("scale -d web=2").exits(0);
     ours.apply("scale -d web=3").exits(0);
 
     assertThat(ours.apply("rollback 1").exits(2).err()).contains("--to N");
-    assertThat(Run.live(client(), "rollback").exits(1).err()).contains("name the project with -p");
+    assertThat(swarm.skep(client(), "rollback").exits(1).err())
+        .contains("name the project with -p");
     assertThat(ours.apply("rollback --dry-run").exits(0).out()).contains("Returning app to");
     ours.apply(replicas).prints("3\n");
 
@@ -236,7 +237,7 @@ final class GuardedCommandsTest {
     var format = " --format '{{.Revision}} {{.Rollback}}'";
     var revisions = ours.apply("stack revisions app" + format).exits(0).out();
     ours.apply("releases" + format).prints(revisions);
-    Run.live(client(), "releases -p app" + format).prints(revisions);
+    swarm.skep(client(), "releases -p app" + format).prints(revisions);
   }
 
   @Test

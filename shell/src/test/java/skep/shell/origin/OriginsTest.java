@@ -13,29 +13,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.Subprocess;
-import skep.client.ApiClient;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.node.Demo;
+import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 
-/// `up` and `down` from several checkouts, with git and a swarm in this process.
+/// `up` and `down` from several checkouts, with git and a virtual swarm.
 @Tag("slow")
 @Timeout(180)
 final class OriginsTest {
   private static final String UP = "up --no-wait --pull never";
 
-  @AutoClose private static Demo demo;
+  @AutoClose private static VirtualSwarm swarm;
 
   @TempDir Path root;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Demo.start(false, "test", CommandHandler.NONE);
+    swarm = VirtualSwarm.likeDemo();
   }
 
   private Run in(String directory, String line, String... typed) {
     var environment = Map.of("HOME", root.toString(), "PWD", root.resolve(directory).toString());
-    return Run.live(environment, ApiClient.unix(demo.socket()), line, typed);
+    return swarm.skep(environment, line, typed);
   }
 
   private void sh(String script) {

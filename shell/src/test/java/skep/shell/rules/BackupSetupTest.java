@@ -12,14 +12,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.base.testing.Await;
 import skep.cluster.data.copier.InProcessCopier;
-import skep.cluster.node.ScriptedSwarm;
+import skep.cluster.sim.VirtualSwarm;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.shell.Run;
 
-/// `skep backup` and its `--setup`, on daemons in this process.
+/// `skep backup` and its `--setup`, in a virtual swarm.
 @Tag("lab")
 final class BackupSetupTest {
   private static final String PASSWORD = "only-in-a-secret-4711";
@@ -50,7 +49,7 @@ final class BackupSetupTest {
     return Map.of("HOME", directory.toString(), "PWD", directory.resolve("shop").toString());
   }
 
-  private Run skep(ScriptedSwarm swarm, String line, String... typed) {
+  private Run skep(VirtualSwarm swarm, String line, String... typed) {
     return swarm.skep(inShop(), line, typed);
   }
 
@@ -69,7 +68,7 @@ final class BackupSetupTest {
     Files.writeString(directory.resolve("shop/compose.yaml"), lines, APPEND);
   }
 
-  private List<String> secrets(ScriptedSwarm swarm) {
+  private List<String> secrets(VirtualSwarm swarm) {
     return skep(swarm, "secret ls --format {{.Name}}").exits(0).out().lines().toList();
   }
 
@@ -77,7 +76,7 @@ final class BackupSetupTest {
   void the_output_is_the_whole_edit_and_the_first_backup_restores_the_project() throws IOException {
     shop(SHOP).write("uploads/seed", "seed");
     try (var log = new DaemonLogCapture()) {
-      try (var swarm = new ScriptedSwarm()) {
+      try (var swarm = new VirtualSwarm()) {
         skep(swarm, "env set KEY=stored").exits(0);
         skep(swarm, "up").exits(0);
         Files.writeString(swarm.container("shop_db").file("/data/rows"), "5000");
@@ -105,13 +104,13 @@ final class BackupSetupTest {
         append(run.out());
         assertThat(skep(swarm, "backup").exits(4).err()).contains("`skep up` applies");
         assertThat(skep(swarm, "up").exits(0).err()).doesNotContain("warning");
-        Await.await("all volumes have the plan", () -> scheduled(swarm) == 3);
+        swarm.await("all volumes have the plan", () -> scheduled(swarm) == 3);
         assertThat(skep(swarm, "volume ls --format '{{.LastBackup}}|{{.Verified}}'").out().lines())
             .hasSize(3)
             .allMatch(row -> row.matches(".*(ago|now)\\|.*(ago|now)"));
         skep(swarm, setup("right")).exits(4).prints("");
       }
-      try (var swarm = new ScriptedSwarm()) {
+      try (var swarm = new VirtualSwarm()) {
         skep(swarm, "secret create shop-backup-password " + directory + "/right").exits(0);
         skep(swarm, "up --restore --confirm shop").exits(0);
         assertThat(swarm.container("shop_db").file("/data/rows")).hasContent("5000");
@@ -122,7 +121,7 @@ final class BackupSetupTest {
     }
   }
 
-  private long scheduled(ScriptedSwarm swarm) {
+  private long scheduled(VirtualSwarm swarm) {
     return skep(swarm, "volume inspect --pretty shop_data shop_thumbs shop__dir--uploads")
         .out()
         .lines()
@@ -131,7 +130,7 @@ final class BackupSetupTest {
   }
 
   /// No plan has a backup yet on this swarm.
-  private void backsUpAllOrTheNamed(ScriptedSwarm swarm) {
+  private void backsUpAllOrTheNamed(VirtualSwarm swarm) {
     assertThat(skep(swarm, "backup thumbs ./uploads").exits(0).out().lines())
         .singleElement()
         .asString()
@@ -147,7 +146,7 @@ final class BackupSetupTest {
 
   @Test
   void a_failed_or_repeated_setup_leaves_only_secrets_that_work() throws IOException {
-    try (var swarm = new ScriptedSwarm()) {
+    try (var swarm = new VirtualSwarm()) {
       shop(SMALL);
       assertThat(skep(swarm, setup("right")).exits(3).err()).contains("not deployed");
       skep(swarm, "up").exits(0);
@@ -176,9 +175,9 @@ final class BackupSetupTest {
 
   @Test
   void servers_need_their_keys_and_a_second_node_gets_the_standby_copy() throws IOException {
-    try (var swarm = new ScriptedSwarm("worker")) {
+    try (var swarm = new VirtualSwarm("worker")) {
       shop(SMALL);
-      var manager = new RequestSpy(swarm.socket(1));
+      var manager = new RequestSpy(swarm, 1);
       manager.run(inShop(), "up").exits(0);
       var bucket = "s3:s3.test" + directory + "/bucket";
       var denied = manager.run(inShop(), "backup --setup", bucket, "ann", "no", PASSWORD, PASSWORD);
@@ -198,7 +197,7 @@ final class BackupSetupTest {
       assertThat(run.out() + run.err()).doesNotContain("key-of-ann");
       append(run.out());
       assertThat(manager.run(inShop(), "up").exits(0).err()).doesNotContain("warning");
-      Await.await(
+      swarm.await(
           "the standby copy is made",
           () -> manager.run(inShop(), "volume ls --format {{.Standby}}").out().contains(" old"));
     }
@@ -206,7 +205,7 @@ final class BackupSetupTest {
 
   @Test
   void one_failing_volume_does_not_hide_the_others() throws IOException {
-    try (var swarm = new ScriptedSwarm()) {
+    try (var swarm = new VirtualSwarm()) {
       shop("services: {db: {<<: *base}}");
       skep(swarm, "up").exits(0);
       assertThat(skep(swarm, setup("right")).exits(4).err()).contains("writes no volume");
@@ -229,9 +228,9 @@ final class BackupSetupTest {
     }
   }
 
-  private void isInterruptedInItsFirstBackup(ScriptedSwarm swarm) {
+  private void isInterruptedInItsFirstBackup(VirtualSwarm swarm) {
     var spy =
-        new RequestSpy(swarm.socket(1))
+        new RequestSpy(swarm, 1)
             .before(
                 "GET /skep/volume-backups/shop_data ",
                 () -> {
@@ -241,7 +240,7 @@ final class BackupSetupTest {
     assertThat(secrets(swarm)).isEmpty();
   }
 
-  private void refusesBadInput(ScriptedSwarm swarm) {
+  private void refusesBadInput(VirtualSwarm swarm) {
     Map.of(
             "backup --setup",
             "needs --repo",

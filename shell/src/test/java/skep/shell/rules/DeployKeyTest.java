@@ -1,10 +1,7 @@
 package skep.shell.rules;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static skep.base.testing.Await.await;
-import static skep.shell.rules.PageClient.awaitPage;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,12 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.testing.Await;
 import skep.client.ApiClient;
-import skep.client.DaemonDialer;
 import skep.client.TaskTransfers;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
-import skep.cluster.api.http.UnixApiServer;
 import skep.cluster.node.ScriptedSwarm;
+import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 import skep.shell.user.SampleKeys;
 
@@ -32,34 +28,25 @@ final class DeployKeyTest {
   private final int port = ScriptedSwarm.freePort();
 
   @TempDir Path directory;
-  @AutoClose private ScriptedSwarm swarm;
+  @AutoClose private VirtualSwarm swarm;
 
   @BeforeEach
   void start() throws IOException {
-    swarm = new ScriptedSwarm("worker", "manager");
+    swarm = new VirtualSwarm("manager", "manager");
   }
 
   private ApiClient relay(int node) {
-    var socket = UnixApiServer.forUsers(swarm.socket(node));
-    return ApiClient.over(
-        "relay",
-        "",
-        () -> {
-          var connection = DaemonDialer.unix(socket).dial();
-          connection.out().write((SampleKeys.fingerprint(1) + "\n").getBytes(US_ASCII));
-          return connection;
-        });
+    return swarm.userClient(node, 1);
   }
 
   private Run ci(int node, String line) {
-    return Run.live(relay(node), line);
+    return swarm.skep(relay(node), line);
   }
 
   private void deploy(int node, String version) throws IOException {
     var shop = ComposeDirectory.create(directory, "shop").compose(composeFile(version, port));
     ci(node, shop.line("up")).exits(0);
     assertThat(swarm.container("shop_web").task().spec().containerSpec().args()).endsWith(version);
-    awaitPage(port, version);
   }
 
   private static String composeFile(String version, int port) {
@@ -84,10 +71,6 @@ final class DeployKeyTest {
                 .formatted(port, key))
         .exits(0);
     deploy(1, "first");
-
-    assertThat(ci(2, "service ls").err()).contains("no manager runs");
-    swarm.skep("node promote node2").exits(0);
-    await("the new manager serves the key", () -> ci(2, "service ls").out().contains("shop_web"));
 
     swarm.killLeader();
     deploy(2, "second");

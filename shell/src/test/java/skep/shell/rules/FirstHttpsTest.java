@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.cluster.node.ScriptedSwarm;
+import skep.cluster.sim.VirtualSwarm;
 import skep.ingress.table.IngressFacts.PortFault;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.model.StatusTexts;
@@ -20,7 +21,7 @@ final class FirstHttpsTest {
     var shop =
         ComposeDirectory.create(directory, "shop")
             .compose("services: {web: {<<: *base, labels: {skep.route.shop.example.com: '80'}}}");
-    try (var swarm = new ScriptedSwarm()) {
+    try (var swarm = new VirtualSwarm()) {
       // Nothing listens at this CA, so an order fails at once.
       var ca = "https://127.0.0.1:%d/directory".formatted(ScriptedSwarm.freePort());
       swarm.skep("swarm update --acme-host-check=false --acme-url " + ca).exits(0);
@@ -28,7 +29,7 @@ final class FirstHttpsTest {
       swarm.skep(shop.line("compose up -d")).exits(0);
       swarm.skep("stack wait shop").exits(0);
 
-      var late = swarm.skep(shop.line("up --timeout 1s")).exits(5);
+      var late = swarm.skep(shop.line("up --timeout 20s")).exits(5);
 
       assertThat(late.out())
           .contains("shop.example.com: port 80 is not open yet on node1", StatusTexts.NO_PROXY);

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.cluster.node.ScriptedSwarm;
+import skep.cluster.sim.VirtualSwarm;
 
 /// A copy of a project cannot write what production writes on the hosts, also while that is down.
 final class HostDataTest {
@@ -29,7 +29,7 @@ final class HostDataTest {
             .compose(FILE.formatted(":/data"))
             .write("own/file", "");
     var other = ComposeDirectory.create(directory, "thumbnails").compose(FILE.formatted(":/data"));
-    try (var swarm = new ScriptedSwarm()) {
+    try (var swarm = new VirtualSwarm()) {
       swarm.skep(shop.line("up -d -p live")).exits(0);
       swarm.skep(shop.line("up -d -p live db")).exits(0);
       swarm.skep(shop.line("down -p live")).exits(0);

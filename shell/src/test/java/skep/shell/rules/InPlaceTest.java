@@ -1,7 +1,6 @@
 package skep.shell.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static skep.base.testing.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,10 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.Directories;
-import skep.client.ApiClient;
 import skep.cluster.data.copier.InProcessCopier;
 import skep.cluster.engine.Engine.EngineException;
-import skep.cluster.node.ScriptedSwarm;
+import skep.cluster.sim.VirtualSwarm;
 import skep.core.volumes.InPlaceVolumes;
 import skep.shell.Run;
 import skep.spec.ProjectVolume;
@@ -35,15 +33,15 @@ final class InPlaceTest {
       secrets: {key: {file: ./key}}
       """;
 
-  @AutoClose private static ScriptedSwarm swarm;
+  @AutoClose private static VirtualSwarm swarm;
 
   @TempDir Path directory;
 
   @BeforeAll
   static void start() throws IOException {
     InProcessCopier.requirePrograms();
-    swarm = new ScriptedSwarm("worker");
-    Run.live(ApiClient.unix(swarm.socket(1)), "swarm update --worker-access full").exits(0);
+    swarm = new VirtualSwarm("worker");
+    swarm.skep(swarm.client(1), "swarm update --worker-access full").exits(0);
     swarm.shareFiles(2);
   }
 
@@ -64,7 +62,7 @@ final class InPlaceTest {
 
   private static Run onOtherNode(ComposeDirectory project, String line) {
     var environment = Map.of("HOME", HOME, "PWD", project.path().toString());
-    return Run.live(environment, ApiClient.unix(swarm.socket(1)), line);
+    return swarm.skep(environment, swarm.client(1), line);
   }
 
   private static Run docker(ComposeDirectory project, String line) {
@@ -182,7 +180,7 @@ final class InPlaceTest {
     first.run("exit 1");
     swarm.container("disk_other").run("exit 1");
     for (var service : List.of("disk_db", "disk_other")) {
-      await(
+      swarm.await(
           "a rejected task of " + service,
           () ->
               swarm

@@ -8,18 +8,18 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.cluster.node.ScriptedSwarm;
+import skep.cluster.sim.VirtualSwarm;
 import skep.model.RoutePage;
 
-/// `skep maintenance` and `x-skep-pages`, with real daemons.
+/// `skep maintenance` and `x-skep-pages`, in a virtual swarm.
 final class MaintenanceTest {
-  @AutoClose private static ScriptedSwarm swarm;
+  @AutoClose private static VirtualSwarm swarm;
 
   @TempDir Path directory;
 
   @BeforeAll
   static void start() throws IOException {
-    swarm = new ScriptedSwarm();
+    swarm = new VirtualSwarm();
   }
 
   private ComposeDirectory project(String name, int status, String more) throws IOException {

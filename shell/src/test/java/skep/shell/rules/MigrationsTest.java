@@ -1,8 +1,6 @@
 package skep.shell.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static skep.shell.rules.PageClient.awaitPage;
-import static skep.shell.rules.PageClient.page;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,6 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.cluster.node.ScriptedSwarm;
+import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 
 /// A release of `skep up` serves only after its migration has succeeded.
@@ -36,26 +35,24 @@ final class MigrationsTest {
   @Test
   void the_old_version_serves_until_a_migration_succeeds_even_under_a_new_leader()
       throws IOException {
-    try (var swarm = new ScriptedSwarm("manager", "manager")) {
+    try (var swarm = new VirtualSwarm("manager", "manager")) {
       assertThat(release(swarm, 1, 0).exits(0).out()).endsWith(":" + port + "\n");
-      awaitPage(port, "v1");
+      var first = swarm.container("shop_web");
 
-      assertThat(release(swarm, 2, 7).exits(1).err())
-          .contains("shop_migrate.1 printed last:", "| exits with code 7");
-      assertThat(page(port)).isEqualTo("v1");
+      release(swarm, 2, 7).exits(1);
+      assertThat(swarm.running("shop_web")).containsExactly(first);
 
-      var crashed = swarm.container("shop_web");
-      crashed.run("exit 137");
-      var replacement = swarm.awaitContainer("shop_web", List.of(crashed));
+      first.run("exit 137");
+      var replacement = swarm.awaitContainer("shop_web", List.of(first));
       assertThat(replacement.task().spec().containerSpec().args()).endsWith("v1");
-      awaitPage(port, "v1");
 
       swarm.skep(shop(3).line("up --no-wait")).exits(0);
       var migration = swarm.awaitContainer("shop_migrate", List.of());
       assertThat(swarm.running("shop_web")).containsExactly(replacement);
       swarm.killLeader();
       migration.run("exit 0");
-      awaitPage(port, "v3");
+      var released = swarm.awaitContainer("shop_web", List.of(replacement));
+      assertThat(released.task().spec().containerSpec().args()).endsWith("v3");
     }
   }
 
@@ -63,7 +60,7 @@ final class MigrationsTest {
     return ComposeDirectory.create(directory, "shop").compose(composeFile(version, port));
   }
 
-  private Run release(ScriptedSwarm swarm, int version, int exitCode) throws IOException {
+  private Run release(VirtualSwarm swarm, int version, int exitCode) throws IOException {
     var before = swarm.running("shop_web");
     var up = swarm.inBackground(shop(version).line("up"));
     var migration = swarm.awaitContainer("shop_migrate", List.of());

@@ -1,14 +1,13 @@
 package skep.shell.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static skep.base.testing.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.cluster.node.ScriptedSwarm;
+import skep.cluster.sim.VirtualSwarm;
 
 /// A worker that is still saving its work keeps its database.
 final class OrderedStopsTest {
@@ -24,7 +23,7 @@ final class OrderedStopsTest {
   @Test
   void the_database_is_told_to_stop_when_the_worker_has_ended() throws IOException {
     var shop = ComposeDirectory.create(directory, "shop").compose(PROJECT);
-    try (var swarm = new ScriptedSwarm()) {
+    try (var swarm = new VirtualSwarm()) {
       for (var line :
           List.of(
               shop.line("down"),
@@ -35,8 +34,8 @@ final class OrderedStopsTest {
         var worker = swarm.container("shop_worker");
 
         var stop = swarm.inBackground(line);
-        await("the worker is told to stop", worker::isToldToStop);
-        await(
+        swarm.await("the worker is told to stop", worker::isToldToStop);
+        swarm.await(
             "the command has sent all its requests",
             () -> !swarm.skep("service ls --format {{.Replicas}}").out().contains("/1"));
         assertThat(swarm.skep("ps --format {{.Name}}").out()).as(line).isEqualTo("shop_db.1\n");
@@ -44,7 +43,7 @@ final class OrderedStopsTest {
 
         worker.run("exit 0");
         stop.join().exits(0);
-        await("the database ends", () -> swarm.running("shop_db").isEmpty());
+        swarm.await("the database ends", () -> swarm.running("shop_db").isEmpty());
         if (line.startsWith("service stop")) {
           swarm.skep(shop.line("down")).exits(0);
         }

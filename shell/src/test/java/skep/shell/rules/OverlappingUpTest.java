@@ -19,8 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.Subprocess;
-import skep.base.testing.Await;
-import skep.cluster.node.ScriptedSwarm;
+import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 import skep.shell.image.SampleImages;
 
@@ -44,18 +43,18 @@ final class OverlappingUpTest {
   private static final String PLAIN =
       "services: {web: {<<: *base, environment: {VERSION: VERSION_HERE, MODE: '${MODE:-}'}}}\n";
 
-  @AutoClose private static ScriptedSwarm swarm;
+  @AutoClose private static VirtualSwarm swarm;
 
   @TempDir Path directory;
 
-  private final RequestSpy spy = new RequestSpy(swarm.socket(1));
+  private final RequestSpy spy = new RequestSpy(swarm, 1);
 
   /// Two clones of one repository; the second is one commit ahead.
   private record Clones(ComposeDirectory older, ComposeDirectory newer) {}
 
   @BeforeAll
   static void start() throws IOException {
-    swarm = new ScriptedSwarm();
+    swarm = new VirtualSwarm();
   }
 
   @BeforeEach
@@ -153,7 +152,7 @@ final class OverlappingUpTest {
           var own = skep("image ls --format {{.ID}}").exits(0).out().lines().toList();
           swarm.skep(elsewhere, clones.older().line("up --no-wait")).exits(0);
           older.add(inspect(name + "_web", ".TaskTemplate.ContainerSpec.Image"));
-          Await.await(
+          swarm.await(
               "the image without a name is deleted",
               () -> !skep("image ls --format {{.ID}}").out().lines().toList().containsAll(own));
         });

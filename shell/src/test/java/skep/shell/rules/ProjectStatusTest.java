@@ -1,6 +1,5 @@
 package skep.shell.rules;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -12,22 +11,21 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.client.ApiClient;
-import skep.client.DaemonDialer;
-import skep.cluster.api.http.UnixApiServer;
 import skep.cluster.node.ScriptedSwarm;
+import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 import skep.shell.context.DaemonApi;
 import skep.shell.user.SampleKeys;
 
-/// `skep status` with a real daemon.
+/// `skep status` in a virtual swarm.
 final class ProjectStatusTest {
-  @AutoClose private static ScriptedSwarm swarm;
+  @AutoClose private static VirtualSwarm swarm;
 
   @TempDir Path directory;
 
   @BeforeAll
   static void start() throws IOException {
-    swarm = new ScriptedSwarm();
+    swarm = new VirtualSwarm();
   }
 
   private static Map<String, String> in(ComposeDirectory project) {
@@ -54,18 +52,10 @@ final class ProjectStatusTest {
     swarm.skep(in(project), "up").exits(0);
     var key = Files.writeString(directory.resolve("key.pub"), SampleKeys.line(1));
     swarm.skep("user add ann --role view --stack shop --key " + key).exits(0);
-    var viewer =
-        ApiClient.over(
-            "relay",
-            "",
-            () -> {
-              var connection = DaemonDialer.unix(UnixApiServer.forUsers(swarm.socket(1))).dial();
-              connection.out().write((SampleKeys.fingerprint(1) + "\n").getBytes(US_ASCII));
-              return connection;
-            });
+    var viewer = swarm.userClient(1, 1);
 
     for (var run :
-        new Run[] {swarm.skep(in(project), "status"), Run.live(in(project), viewer, "status")}) {
+        new Run[] {swarm.skep(in(project), "status"), swarm.skep(in(project), viewer, "status")}) {
       assertThat(run.exits(10).out())
           .startsWith("shop: 2 gaps\n")
           .containsPattern("url +ok +http://shop.test\n")
@@ -128,7 +118,7 @@ final class ProjectStatusTest {
             (line, limit) -> {
               var trips = new RoundTrips(swarm.socket(1));
               var client = ApiClient.over("", "", trips).withTimeout(ScriptedSwarm.REQUEST_TIMEOUT);
-              var run = Run.live(in(project), new DaemonApi(client, _ -> {}), line);
+              var run = swarm.skep(in(project), new DaemonApi(client, _ -> {}), line);
               assertThat(run.out()).contains("daily: ");
               assertThat(trips.count()).as("%s%n%s", line, trips).isEqualTo(limit);
             });

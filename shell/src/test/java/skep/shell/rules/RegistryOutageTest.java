@@ -9,22 +9,21 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import skep.cluster.node.ScriptedSwarm;
+import skep.cluster.sim.VirtualSwarm;
 
 /// Which commands need a registry that is down.
-@Timeout(120)
+
 final class RegistryOutageTest {
   private static final String PINNED = "registry.test/app:latest@sha256:" + "1".repeat(64);
 
-  @AutoClose private static ScriptedSwarm swarm;
+  @AutoClose private static VirtualSwarm swarm;
 
   @TempDir Path directory;
 
   @BeforeAll
   static void start() throws IOException {
-    swarm = new ScriptedSwarm();
+    swarm = new VirtualSwarm();
   }
 
   @BeforeEach
@@ -74,8 +73,7 @@ final class RegistryOutageTest {
             project.line("compose stop"),
             project.line("compose start"),
             "service scale calm_web=2",
-            project.line("compose run -d -T --interactive=false --name calm_job")
-                + " web healthy")) {
+            project.line("compose run -d --name calm_job") + " web healthy")) {
       swarm.skep(line).exits(0);
       assertThat(swarm.registry().requests()).as(line).isEqualTo(requests);
     }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -20,18 +19,22 @@ import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
 import skep.cluster.engine.Engine.Connection;
 import skep.cluster.node.ScriptedSwarm;
+import skep.cluster.sim.VirtualSwarm;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.shell.ClientApi;
 import skep.shell.Run;
 
 /// Runs commands and watches their requests, which tell a test how far a command has come.
 final class RequestSpy implements DaemonDialer {
+  private final VirtualSwarm swarm;
   private final DaemonDialer daemon;
   private final List<Consumer<String>> watchers = new CopyOnWriteArrayList<>();
   private volatile boolean isKilled;
 
-  RequestSpy(Path socket) {
-    this.daemon = DaemonDialer.unix(socket);
+  RequestSpy(VirtualSwarm swarm, int node) {
+    this.swarm = swarm;
+    this.daemon = DaemonDialer.unix(swarm.socket(node));
   }
 
   /// Completes before the request is sent that contains `text` for the given time.
@@ -91,16 +94,15 @@ final class RequestSpy implements DaemonDialer {
   }
 
   Run run(Map<String, String> environment, String line, String... typed) {
-    return Run.live(
-        environment,
-        ApiClient.over("daemon", "", this).withTimeout(ScriptedSwarm.REQUEST_TIMEOUT),
-        line,
-        typed);
+    return swarm.skep(environment, client(), line, typed);
+  }
+
+  private ApiClient client() {
+    return ApiClient.over("daemon", "", this).withTimeout(ScriptedSwarm.REQUEST_TIMEOUT);
   }
 
   CompletableFuture<Run> inBackground(String line) {
-    return CompletableFuture.supplyAsync(
-        () -> run(Map.of("HOME", "/nowhere"), line), Thread::startVirtualThread);
+    return swarm.inBackground(new ClientApi(client()), line);
   }
 
   @Override

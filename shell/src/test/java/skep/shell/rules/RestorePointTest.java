@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.cluster.data.copier.InProcessCopier;
-import skep.cluster.node.ScriptedSwarm;
+import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 
 /// Which snapshots and secrets a restore takes when the newest do not belong together, or are of
@@ -88,7 +88,7 @@ final class RestorePointTest {
       swarm.skep("volume restore --yes pgdata", good).exits(0);
       assertThat(swarm.container("shop_db").file("/data/day")).hasContent("1");
     }
-    try (var swarm = new ScriptedSwarm()) {
+    try (var swarm = new VirtualSwarm()) {
       assertThat(up(swarm, "--restore").exits(9).err())
           .contains(
               "may lack data",
@@ -116,9 +116,9 @@ final class RestorePointTest {
         .formatted(directory.resolve("repository"));
   }
 
-  private ScriptedSwarm deployed() throws IOException {
+  private VirtualSwarm deployed() throws IOException {
     ComposeDirectory.create(directory, "shop").compose(composeFile());
-    var swarm = new ScriptedSwarm();
+    var swarm = new VirtualSwarm();
     swarm.skep("secret create key " + Files.writeString(directory.resolve("key"), "old")).exits(0);
     swarm.skep("env set -p shop PASSWORD=old").exits(0);
     up(swarm, "").exits(0);
@@ -129,13 +129,13 @@ final class RestorePointTest {
     return new ComposeDirectory(directory.resolve("shop")).line(command);
   }
 
-  private Run up(ScriptedSwarm swarm, String flags, String... typed) {
+  private Run up(VirtualSwarm swarm, String flags, String... typed) {
     return swarm.skep(ENVIRONMENT, line("up " + flags), typed);
   }
 
   /// Writes the day into both volumes first. As with restic, only the secrets' snapshots have
   /// fractions of a second, which puts them after the data of the same second.
-  private void backUp(ScriptedSwarm swarm, int day, String... volumes) throws IOException {
+  private void backUp(VirtualSwarm swarm, int day, String... volumes) throws IOException {
     Files.writeString(swarm.container("shop_db").file("/data/day"), "" + day);
     Files.writeString(swarm.container("shop_web").file("/up/day"), "" + day);
     List.of(volumes).forEach(swarm::backUp);
@@ -158,14 +158,14 @@ final class RestorePointTest {
         .orElseThrow();
   }
 
-  private void lose(ScriptedSwarm swarm) {
+  private void lose(VirtualSwarm swarm) {
     swarm.skep(line("down")).exits(0);
     swarm.skep("volume rm --yes pgdata shop_uploads").exits(0);
     swarm.skep("env rm -p shop PASSWORD").exits(0);
     swarm.skep("secret rm key").exits(0);
   }
 
-  private static String restored(ScriptedSwarm swarm) throws IOException {
+  private static String restored(VirtualSwarm swarm) throws IOException {
     var db = swarm.container("shop_db");
     return "db %s, uploads %s, password %s, key %s"
         .formatted(

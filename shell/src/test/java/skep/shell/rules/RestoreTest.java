@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.cluster.data.copier.InProcessCopier;
-import skep.cluster.node.ScriptedSwarm;
+import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 
 /// A swarm is lost, and `skep up --restore` brings its project back on a new one, from the
@@ -61,10 +61,10 @@ final class RestoreTest {
   void a_project_comes_back_on_a_new_swarm() throws IOException {
     try (var log = new DaemonLogCapture()) {
       String lost;
-      try (var swarm = new ScriptedSwarm()) {
+      try (var swarm = new VirtualSwarm()) {
         lost = runAndBackUp(swarm);
       }
-      try (var swarm = new ScriptedSwarm()) {
+      try (var swarm = new VirtualSwarm()) {
         anotherNameRestoresNothing(swarm);
         anInterruptedRestoreIsResumed(swarm);
         aSecondRestoreKeepsNewData(swarm);
@@ -78,12 +78,12 @@ final class RestoreTest {
     return new ComposeDirectory(directory.resolve("shop")).line(command);
   }
 
-  private Run up(ScriptedSwarm swarm, String flags) {
+  private Run up(VirtualSwarm swarm, String flags) {
     return swarm.skep(ENVIRONMENT, line("up " + flags));
   }
 
   /// Returns the swarm's id.
-  private String runAndBackUp(ScriptedSwarm swarm) throws IOException {
+  private String runAndBackUp(VirtualSwarm swarm) throws IOException {
     var shop = ComposeDirectory.create(directory, "shop").write("uploads/seed", "seed");
     var token = Files.writeString(directory.resolve("token"), TOKEN);
     swarm.skep("secret create token " + token).exits(0);
@@ -108,16 +108,16 @@ final class RestoreTest {
     return swarm.skep("volume snapshots --format {{.Swarm}} shop_thumbs").exits(0).out().strip();
   }
 
-  private void anotherNameRestoresNothing(ScriptedSwarm swarm) {
+  private void anotherNameRestoresNothing(VirtualSwarm swarm) {
     assertThat(up(swarm, "--restore -p other").exits(4).err())
         .contains("other_thumbs: it has no snapshot", "--restore-skip");
     swarm.skep("service ls -q").exits(0).prints("");
     swarm.skep("volume ls -q").exits(0).prints("");
   }
 
-  private void anInterruptedRestoreIsResumed(ScriptedSwarm swarm) {
-    var first = new RequestSpy(swarm.socket(1));
-    var second = new RequestSpy(swarm.socket(1));
+  private void anInterruptedRestoreIsResumed(VirtualSwarm swarm) {
+    var first = new RequestSpy(swarm, 1);
+    var second = new RequestSpy(swarm, 1);
     var waitsForTheInstall = "GET /skep/volume-moves/";
     swarm.copier(1).holdInstallsUntil(second.seen(waitsForTheInstall, 1));
     var _ = first.seen(waitsForTheInstall, 1).thenRun(first::kill);
@@ -134,15 +134,14 @@ final class RestoreTest {
     assertThat(web.secret("token")).isEqualTo(TOKEN);
   }
 
-  private void aSecondRestoreKeepsNewData(ScriptedSwarm swarm) throws IOException {
+  private void aSecondRestoreKeepsNewData(VirtualSwarm swarm) throws IOException {
     Files.writeString(swarm.container("shop_db").file("/data/rows"), "5001");
 
     assertThat(up(swarm, "--restore").exits(0).out()).contains("nothing to restore", "up to date");
     assertThat(swarm.container("shop_db").file("/data/rows")).hasContent("5001");
   }
 
-  private void backupsContinueBesideTheOldOnes(ScriptedSwarm swarm, String lost)
-      throws IOException {
+  private void backupsContinueBesideTheOldOnes(VirtualSwarm swarm, String lost) throws IOException {
     Files.writeString(swarm.container("shop_web").file("/thumbs/photo"), "newer");
     swarm.backUp(UPLOADS);
     var snapshots = swarm.skep("volume snapshots --all shop_thumbs").exits(0).out();

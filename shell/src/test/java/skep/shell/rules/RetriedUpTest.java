@@ -20,6 +20,7 @@ import skep.client.ApiClient;
 import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
 import skep.cluster.node.ScriptedSwarm;
+import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 import skep.shell.context.DaemonApi;
 
@@ -35,7 +36,7 @@ final class RetriedUpTest {
     var shop =
         ComposeDirectory.create(directory, "shop")
             .compose("services: {a: {<<: *base}, b: {<<: *base, image: registry.test/other}}");
-    try (var swarm = new ScriptedSwarm()) {
+    try (var swarm = new VirtualSwarm()) {
       var inspected = new CopyOnWriteArrayList<String>();
       var isRepeated = new CountDownLatch(1);
       swarm
@@ -49,7 +50,7 @@ final class RetriedUpTest {
                   Thread.currentThread().interrupt();
                 }
               });
-      var spy = new RequestSpy(swarm.socket(1));
+      var spy = new RequestSpy(swarm, 1);
       var begun = spy.seen("/skep/mount-sources", 2).thenApply(_ -> List.copyOf(inspected));
       var _ = begun.whenComplete((_, _) -> isRepeated.countDown());
 
@@ -64,8 +65,8 @@ final class RetriedUpTest {
     var shop =
         ComposeDirectory.create(directory, "shop")
             .compose("services: {web: {<<: *base, environment: {A: '${A:-1}'}}}");
-    try (var swarm = new ScriptedSwarm("manager")) {
-      Runnable changeLeader = () -> swarm.skep("swarm transfer-leader node2");
+    try (var swarm = new VirtualSwarm("manager")) {
+      Runnable changeLeader = () -> swarm.transferLeadership(2);
       assertThat(lossy(swarm, shop.line("up"), changeLeader).err()).contains("was lost");
       lossy(swarm, "env set -p shop A=2", () -> {});
       lossy(swarm, "rollback -p shop", () -> {});
@@ -77,7 +78,7 @@ final class RetriedUpTest {
 
   /// Runs a command. Its first write of the stack is carried out, but the connection breaks before
   /// the response, and the next attempt to connect fails too.
-  private static Run lossy(ScriptedSwarm swarm, String line, Runnable meanwhile) {
+  private static Run lossy(VirtualSwarm swarm, String line, Runnable meanwhile) {
     var daemon = DaemonDialer.unix(swarm.socket(2));
     var wasLost = new AtomicBoolean();
     var isDown = new AtomicBoolean();
@@ -113,7 +114,7 @@ final class RetriedUpTest {
           return new StreamConnection(in, out, connection);
         };
     var client = ApiClient.over("daemon", "", dialer).withTimeout(ScriptedSwarm.REQUEST_TIMEOUT);
-    var run = Run.live(Map.of("HOME", "/nowhere"), new DaemonApi(client, _ -> {}), line).exits(0);
+    var run = swarm.skep(Map.of("HOME", "/nowhere"), new DaemonApi(client, _ -> {}), line).exits(0);
     assertThat(wasLost).isTrue();
     return run;
   }

@@ -8,26 +8,37 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import skep.client.ApiClient;
 import skep.cluster.engine.scripted.ScriptedContainer;
+import skep.cluster.node.RealSwarm;
 import skep.cluster.node.ScriptedSwarm;
 import skep.shell.Run;
 
 /// No request to a published port fails while its tasks are updated, moved or killed.
+@ExtendWith(RealSwarm.Shared.class)
 final class SteadyTrafficTest {
-  @AutoClose private static ScriptedSwarm swarm;
+  private final RealSwarm swarm;
 
   private final int port = ScriptedSwarm.freePort();
 
   @TempDir Path directory;
 
-  @BeforeAll
-  static void start() throws IOException {
-    swarm = new ScriptedSwarm("worker", "manager");
+  SteadyTrafficTest(RealSwarm swarm) {
+    this.swarm = swarm;
+  }
+
+  @AfterEach
+  void removeServices() {
+    for (var stack : swarm.skep("stack ls --format {{.Name}}").exits(0).out().lines().toList()) {
+      swarm.skep("compose -p %s down --purge --yes".formatted(stack)).exits(0);
+    }
+    for (var service : swarm.skep("service ls -q").exits(0).out().lines().toList()) {
+      swarm.skep("service rm " + service).exits(0);
+    }
   }
 
   private ComposeDirectory deployed(String name) throws IOException {
@@ -42,12 +53,12 @@ final class SteadyTrafficTest {
     return project.write(".env", String.join("\n", variables)).line("up");
   }
 
-  private static Run up(ComposeDirectory project, String... variables) throws IOException {
+  private Run up(ComposeDirectory project, String... variables) throws IOException {
     return swarm.skep(upLine(project, variables));
   }
 
   /// Runs `up` with servers that start to listen only after their agent has found that they do not.
-  private static Run upSlowly(ComposeDirectory project, String server, String... variables)
+  private Run upSlowly(ComposeDirectory project, String server, String... variables)
       throws IOException {
     await("earlier versions have stopped", () -> swarm.running("good_web").size() == 2);
     var old = swarm.running("good_web");
@@ -169,7 +180,7 @@ final class SteadyTrafficTest {
     }
   }
 
-  private static List<ScriptedContainer> on(String node) {
+  private List<ScriptedContainer> on(String node) {
     return swarm.running("moved").stream()
         .filter(container -> container.task().nodeId().orElseThrow().equals(node))
         .toList();

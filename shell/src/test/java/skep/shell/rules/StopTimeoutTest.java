@@ -2,7 +2,6 @@ package skep.shell.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static skep.base.testing.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,19 +13,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.client.ApiClient;
 import skep.client.ApiPath;
-import skep.cluster.node.ScriptedSwarm;
+import skep.cluster.sim.VirtualSwarm;
 
 /// Compose's `--timeout` reaches the Engine as the grace period of the stop.
 final class StopTimeoutTest {
-  @AutoClose private static ScriptedSwarm swarm;
+  @AutoClose private static VirtualSwarm swarm;
 
   @TempDir Path directory;
 
   @BeforeAll
   static void start() throws IOException {
-    swarm = new ScriptedSwarm();
+    swarm = new VirtualSwarm();
   }
 
   @ParameterizedTest
@@ -61,7 +59,7 @@ final class StopTimeoutTest {
   void the_api_refuses_a_timeout_out_of_range() {
     for (var seconds : List.of("-1", "86401", "1m", "99999999999999999999")) {
       var path = ApiPath.of("services", "any").with("stopTimeout", seconds);
-      assertThatThrownBy(() -> ApiClient.unix(swarm.socket(1)).delete(path.toString(), "id"))
+      assertThatThrownBy(() -> swarm.client(1).delete(path.toString(), "id"))
           .hasMessageContaining("from 0 to 86400");
     }
   }
@@ -74,13 +72,13 @@ final class StopTimeoutTest {
     swarm.skep(project.line("compose up -d")).exits(0);
     var db = swarm.container("shop_db");
     swarm.skep(project.line("down -t 60 --timeout 1ms")).exits(5);
-    await("the database is told to stop", db::isToldToStop);
+    swarm.await("the database is told to stop", db::isToldToStop);
 
     swarm.killDaemon(1);
     db.forgetStop();
     swarm.startDaemon(1);
 
-    await("the database is told again", db::isToldToStop);
+    swarm.await("the database is told again", db::isToldToStop);
     assertThat(db.stopGrace()).contains(Duration.ofSeconds(60));
     db.run("exit 0");
     swarm.skep("node wait node1").exits(0);

@@ -1,12 +1,12 @@
 package skep.shell.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static skep.base.testing.Await.await;
 import static skep.cluster.node.ScriptedSwarm.freePort;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -14,19 +14,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.client.ApiClient;
-import skep.cluster.node.ScriptedSwarm;
-import skep.shell.Run;
+import skep.cluster.sim.VirtualSwarm;
+import skep.shell.ClientApi;
 
 /// What `skep up` waits for, and when it prints a URL.
 final class UpChecksTest {
-  @AutoClose private static ScriptedSwarm swarm;
+  @AutoClose private static VirtualSwarm swarm;
 
   @TempDir Path directory;
 
   @BeforeAll
   static void start() throws IOException {
-    swarm = new ScriptedSwarm();
+    swarm = new VirtualSwarm();
   }
 
   private ComposeDirectory project(String name, String services) throws IOException {
@@ -45,7 +44,7 @@ final class UpChecksTest {
             mail: {<<: *base, command: smtp 2626, ports: ["%d:2626"]}
             """
                 .formatted(web, mail));
-    var requests = new RequestSpy(swarm.socket(1));
+    var requests = new RequestSpy(swarm, 1);
     var refused = requests.seen("task.connect", 2);
 
     var up = requests.inBackground(project.line("up"));
@@ -103,7 +102,7 @@ final class UpChecksTest {
         .doesNotContain("warning");
 
     web.run("unhealthy");
-    await(
+    swarm.await(
         "it is shown as unhealthy",
         () -> swarm.skep(project.line("compose ps")).out().contains("(unhealthy)"));
     assertThat(swarm.skep("service ps lapse_web").out()).contains("(unhealthy)", "check failed");
@@ -112,7 +111,7 @@ final class UpChecksTest {
     assertThat(swarm.running("lapse_web")).containsExactly(web);
 
     swarm.skep(project.line("compose start broker")).exits(0);
-    await(
+    swarm.await(
         "it has failed",
         () -> swarm.skep("service ps --no-trunc lapse_web").out().contains("unhealthy container"));
   }
@@ -121,12 +120,18 @@ final class UpChecksTest {
   void a_port_narrows_to_its_family_when_all_nodes_are_upgraded() throws IOException {
     int port = freePort();
     var project = project("four", "web: {<<: *base, ports: ['0.0.0.0:%d:5432']}".formatted(port));
-    var client = ApiClient.unix(swarm.socket(1)).withTimeout(ScriptedSwarm.REQUEST_TIMEOUT);
+    // Through this connection, all nodes seem to have the feature level 44.
+    var older =
+        new ClientApi(
+            swarm.client(),
+            _ -> {},
+            read -> read.replaceAll("(?<=\"SkepLevel)(\\W+)\\d+", "$1" + 44));
     var up = project.line("compose up -d --wait");
     var warning = "port %d/tcp of four_web is open on all addresses".formatted(port);
 
-    assertThat(Run.withNodesOfLevel(44, client, up).exits(0).err()).containsOnlyOnce(warning);
-    assertThat(Run.withNodesOfLevel(44, client, up).exits(0).err())
+    assertThat(swarm.skep(Map.of("HOME", "/nowhere"), older, up).exits(0).err())
+        .containsOnlyOnce(warning);
+    assertThat(swarm.skep(Map.of("HOME", "/nowhere"), older, up).exits(0).err())
         .as("also when nothing changes")
         .containsOnlyOnce(warning);
     assertThat(swarm.skep("service ls").out()).contains("*:" + port);
@@ -135,7 +140,8 @@ final class UpChecksTest {
     assertThat(swarm.skep(up).exits(0).err()).contains("all -> IPv4 only", "no restart");
     assertThat(swarm.running("four_web")).containsExactly(web);
 
-    assertThat(Run.withNodesOfLevel(44, client, up).exits(0).err()).doesNotContain(warning);
+    assertThat(swarm.skep(Map.of("HOME", "/nowhere"), older, up).exits(0).err())
+        .doesNotContain(warning);
     assertThat(swarm.skep("service ls").out()).contains("0.0.0.0:" + port);
   }
 
@@ -221,12 +227,8 @@ final class UpChecksTest {
     assertThat(failure("broken", web)).contains("it answers with status 500");
   }
 
-  /// The timeout applies only once the service runs, so that it can be short.
   private String failure(String name, String web) throws IOException {
-    var project = project(name, web);
-    swarm.skep(project.line("up --no-wait")).exits(0);
-    swarm.skep("service wait " + name + "_web").exits(0);
-    return swarm.skep(project.line("up --timeout 100ms")).exits(1).err();
+    return swarm.skep(project(name, web).line("up --timeout 20s")).exits(1).err();
   }
 
   @Test

@@ -1,6 +1,5 @@
 package skep.shell.rules;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -23,31 +22,28 @@ import org.junit.jupiter.params.provider.ValueSource;
 import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.client.ApiException;
-import skep.client.DaemonDialer;
-import skep.cluster.api.http.UnixApiServer;
 import skep.cluster.node.ScriptedSwarm;
+import skep.cluster.sim.VirtualSwarm;
 import skep.core.deployments.StackRead;
-import skep.shell.Run;
 import skep.shell.context.DaemonApi;
 import skep.shell.user.SampleKeys;
 import skep.watch.SwarmWatch;
 
 /// Over SSH each request costs a round trip, so their number must not follow the project's size.
 final class UpRequestsTest {
-  @AutoClose private static ScriptedSwarm swarm;
+  @AutoClose private static VirtualSwarm swarm;
 
   @TempDir Path directory;
 
   @BeforeAll
   static void start() throws IOException {
-    swarm = new ScriptedSwarm();
+    swarm = new VirtualSwarm();
   }
 
   private static List<String> requests(String line) {
-    var spy = new RequestSpy(swarm.socket(1));
+    var spy = new RequestSpy(swarm, 1);
     var requests = spy.requests();
     spy.run(Map.of("HOME", "/nowhere"), line).exits(0);
-    System.out.printf("%d requests for %s: %s%n", requests.size(), line, requests);
     return requests;
   }
 
@@ -105,7 +101,7 @@ final class UpRequestsTest {
           for (var row : limits.lines().map(line -> line.split(" ", 2)).toList()) {
             var trips = new RoundTrips(swarm.socket(1));
             var client = ApiClient.over("", "", trips).withTimeout(ScriptedSwarm.REQUEST_TIMEOUT);
-            Run.live(environment, new DaemonApi(client, _ -> {}), row[1]).exits(0);
+            swarm.skep(environment, new DaemonApi(client, _ -> {}), row[1]).exits(0);
             softly
                 .assertThat(trips.count())
                 .as("%s%n%s%n", row[1], trips)
@@ -145,16 +141,7 @@ final class UpRequestsTest {
     swarm.skep(project("theirs", 1, "v1").line("up --no-wait")).exits(0);
     var key = Files.writeString(directory.resolve("key.pub"), SampleKeys.line(1));
     var all = Stream.of(StackRead.values()).map(StackRead::name).collect(joining(","));
-    var socket = UnixApiServer.forUsers(swarm.socket(1));
-    var user =
-        ApiClient.over(
-            "relay",
-            "",
-            () -> {
-              var connection = DaemonDialer.unix(socket).dial();
-              connection.out().write((SampleKeys.fingerprint(1) + "\n").getBytes(US_ASCII));
-              return connection;
-            });
+    var user = swarm.userClient(1, 1);
 
     swarm.skep("user add ci --role deploy --stack ours --key " + key).exits(0);
     assertThat(user.get("/skep/stacks/ours?with=" + all).body())
@@ -168,7 +155,7 @@ final class UpRequestsTest {
     assertThat(user.get("/skep/stacks/theirs?with=" + all).body())
         .contains("theirs_web0")
         .doesNotContain("their-password");
-    assertThat(ApiClient.unix(swarm.socket(1)).get("/skep/stacks/theirs?with=" + all).body())
+    assertThat(swarm.client(1).get("/skep/stacks/theirs?with=" + all).body())
         .contains("their-password");
   }
 }

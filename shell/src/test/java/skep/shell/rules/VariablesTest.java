@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.cluster.data.copier.InProcessCopier;
-import skep.cluster.node.ScriptedSwarm;
+import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 import skep.shell.image.SampleImages;
 
@@ -45,7 +45,7 @@ final class VariablesTest {
     return run.exits(0).out() + run.err();
   }
 
-  private static String image(ScriptedSwarm swarm) {
+  private static String image(VirtualSwarm swarm) {
     return swarm.container("shop_web").task().spec().containerSpec().image();
   }
 
@@ -79,7 +79,7 @@ final class VariablesTest {
             directory.resolve("variables"), "BUILT=b1\nNEEDED=n\nTOKEN=hush-1\nRESTIC=hush-r\n");
     var path = tools + ":/usr/bin:/bin";
     try (var log = new DaemonLogCapture();
-        var swarm = new ScriptedSwarm()) {
+        var swarm = new VirtualSwarm()) {
       swarm.skep("env import -p shop " + variables).exits(0);
       swarm.skep(Map.of("HOME", "/nowhere", "PATH", path), shop.line("up")).exits(0);
       var firstBuild = image(swarm);

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.cluster.node.ScriptedSwarm;
+import skep.cluster.sim.VirtualSwarm;
 
 /// A deployment has one verdict, which every command and every client gets.
 final class VerdictsTest {
@@ -32,7 +32,7 @@ final class VerdictsTest {
   @Test
   void the_verdict_is_that_of_the_version_that_was_written_and_outlives_leader_and_client()
       throws IOException {
-    try (var swarm = new ScriptedSwarm("manager", "manager")) {
+    try (var swarm = new VirtualSwarm("manager", "manager")) {
       swarm.skep(shop(1).line("up")).exits(0);
       assertThat(swarm.skep("stack wait shop").exits(0).out())
           .startsWith("revision 1 of shop: succeeded in ");
@@ -49,7 +49,7 @@ final class VerdictsTest {
       known = swarm.running("shop_web");
       swarm.skep(shop(3).line("up --no-wait")).exits(0);
       var starting = swarm.awaitContainer("shop_web", known);
-      var colleague = new RequestSpy(swarm.socket(3));
+      var colleague = new RequestSpy(swarm, 3);
       var isFollowing = colleague.seen("/skep/progress", 1);
       var wait = colleague.inBackground("stack wait shop");
       isFollowing.join();
@@ -67,7 +67,7 @@ final class VerdictsTest {
 
   @Test
   void the_update_of_one_service_fails_when_another_takes_its_place() throws IOException {
-    try (var swarm = new ScriptedSwarm()) {
+    try (var swarm = new VirtualSwarm()) {
       swarm
           .skep(
               "service create -q --name web --health-cmd true --update-monitor 1ms registry.test/app healthy")

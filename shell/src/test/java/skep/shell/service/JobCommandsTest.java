@@ -9,25 +9,23 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.ApiClient;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.node.Demo;
+import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 
-/// Scheduled jobs in a demo swarm. Their time, a leap day, does not come during a test.
+/// Scheduled jobs in a virtual swarm. Their time, a leap day, does not come during a test.
 final class JobCommandsTest {
   private static final String RARELY = "0 3 29 2 *";
 
   @TempDir static Path directory;
-  @AutoClose private static Demo demo;
+  @AutoClose private static VirtualSwarm swarm;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Demo.start(false, "test", CommandHandler.NONE);
+    swarm = VirtualSwarm.likeDemo();
   }
 
   private static Run skep(String line) {
-    return Run.live(ApiClient.unix(demo.socket()), line.replace("RARELY", RARELY));
+    return swarm.skep(line.replace("RARELY", RARELY));
   }
 
   @Test

@@ -12,40 +12,39 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.ApiClient;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.node.Demo;
+import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 
-/// Logs of removed tasks in a demo swarm.
+/// Logs of removed tasks in a virtual swarm.
 @Timeout(120)
 final class SavedLogCommandsTest {
   @TempDir static Path directory;
-  @AutoClose private static Demo demo;
+  @AutoClose private static VirtualSwarm swarm;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Demo.start(false, "test", CommandHandler.NONE);
+    swarm = VirtualSwarm.likeDemo();
   }
 
   private static Run skep(String line) {
-    return Run.live(ApiClient.unix(demo.socket()), line);
+    return swarm.skep(line);
   }
 
-  private static void awaitSaved(String name, int count) throws InterruptedException {
-    while (skep("service purge-logs --dry-run " + name)
-            .out()
-            .lines()
-            .filter(line -> line.startsWith("would"))
-            .mapToInt(line -> Integer.parseInt(line.split(" ", -1)[2]))
-            .sum()
-        < count) {
-      Thread.sleep(20);
-    }
+  private static void awaitSaved(String name, int count) {
+    swarm.await(
+        "the logs are saved",
+        () ->
+            skep("service purge-logs --dry-run " + name)
+                    .out()
+                    .lines()
+                    .filter(line -> line.startsWith("would"))
+                    .mapToInt(line -> Integer.parseInt(line.split(" ", -1)[2]))
+                    .sum()
+                >= count);
   }
 
   @Test
-  void the_log_of_a_removed_service_is_found_once_until_it_is_purged() throws InterruptedException {
+  void the_log_of_a_removed_service_is_found_once_until_it_is_purged() {
     var create =
         "service create --name gone --replicas 2 --update-monitor 1ms --no-resolve-image web";
     skep(create).exits(0);

@@ -16,8 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.client.ApiClient;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.node.Demo;
+import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 import skep.shell.image.SampleImages;
 import skep.text.JsonText;
@@ -39,7 +38,7 @@ final class PreviewRecipeTest {
       """;
 
   @TempDir static Path root;
-  @AutoClose private static Demo demo;
+  @AutoClose private static VirtualSwarm swarm;
 
   @SuppressWarnings("UnusedVariable") // JUnit closes it
   @AutoClose
@@ -47,18 +46,17 @@ final class PreviewRecipeTest {
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Demo.start(false, "test", CommandHandler.NONE);
+    swarm = VirtualSwarm.likeDemo();
     assertThat(Files.writeString(root.resolve("docker"), BUILDER).toFile().setExecutable(true))
         .isTrue();
     SampleImages.write(root.resolve("built.tar"), "web");
     Files.createDirectory(root.resolve("checkout"));
     var key = Files.writeString(root.resolve("checkout/a.conf"), SampleKeys.line(1));
-    admin("node wait node1 node2 node3 node4 node5").exits(0);
     admin(
             "user add ci --key %s --role deploy --stack shop,blog,shop-pr-* --host app.example.test --host pr-*.example.test --image postgres --network proxy"
                 .formatted(key))
         .exits(0);
-    login = UserSockets.open(demo.socket(), 1, root.resolve("ci"));
+    login = UserSockets.open(swarm.socket(1), 1, root.resolve("ci"));
     for (var secret : List.of("password", "s3-key-id", "s3-key")) {
       admin("secret create shop-backup-%s %s".formatted(secret, key)).exits(0);
     }
@@ -69,11 +67,11 @@ final class PreviewRecipeTest {
     var environment = new TreeMap<>(variables);
     environment.putAll(
         Map.of("HOME", "/nowhere", "PATH", root + ":/usr/bin:/bin", "PWD", root + "/checkout"));
-    return Run.live(environment, ApiClient.unix(socket), line);
+    return swarm.skep(environment, ApiClient.unix(socket), line);
   }
 
   private static Run admin(String line) {
-    return run(demo.socket(), Map.of(), line);
+    return run(swarm.socket(1), Map.of(), line);
   }
 
   private static Run ci(String line) {
@@ -159,7 +157,7 @@ final class PreviewRecipeTest {
     }
     for (var path :
         List.of("/skep/stack-origins", "/skep/stacks/shop-pr-7/sources", "/skep/volume-homes")) {
-      JsonText.read(ApiClient.unix(demo.socket()).get(path).body())
+      JsonText.read(swarm.client().get(path).body())
           .items()
           .forEach(
               item -> lines.add(path + ": " + item.get("ID").text() + item.get("Name").text()));

@@ -25,12 +25,11 @@ import skep.client.ApiException;
 import skep.client.MountSources;
 import skep.client.PushedImages;
 import skep.client.TransferRequest;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.node.Demo;
+import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 import skep.shell.image.SampleImages;
 
-/// What deployers and viewers get from a swarm in this process, with skep's client and Docker's.
+/// What deployers and viewers get from a virtual swarm, with skep's client and Docker's.
 @Tag("slow")
 final class RightsInSwarmTest {
   private static final String BUILDER =
@@ -60,7 +59,7 @@ final class RightsInSwarmTest {
           "--label skep.route.bank.test/login=80", "bank.test/login");
 
   @TempDir static Path tools;
-  @AutoClose private static Demo demo;
+  @AutoClose private static VirtualSwarm swarm;
 
   @SuppressWarnings("UnusedVariable") // JUnit closes it
   @AutoClose
@@ -74,10 +73,9 @@ final class RightsInSwarmTest {
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Demo.start(false, "test", CommandHandler.NONE);
+    swarm = VirtualSwarm.likeDemo();
     assertThat(Files.writeString(tools.resolve("docker"), BUILDER).toFile().setExecutable(true))
         .isTrue();
-    root("node wait node1 node2 node3 node4 node5").exits(0);
     ci = login("ci", 1, "--role deploy --stack shop,tool,vars,shop-pr-* --image registry.test/web");
     viewer = login("ann", 2, "--role view --stack bank");
     var bank = Files.createDirectory(tools.resolve("bank"));
@@ -117,16 +115,16 @@ final class RightsInSwarmTest {
   private static ServerSocketChannel login(String name, int key, String rights) throws IOException {
     var file = Files.writeString(tools.resolve(name + ".pub"), SampleKeys.line(key));
     root("user add %s --key %s %s".formatted(name, file, rights)).exits(0);
-    return UserSockets.open(demo.socket(), key, tools.resolve(name));
+    return UserSockets.open(swarm.socket(1), key, tools.resolve(name));
   }
 
   private static Run run(Path socket, String line) {
-    return Run.live(
+    return swarm.skep(
         Map.of("HOME", "/nowhere", "PATH", tools + ":/usr/bin:/bin"), ApiClient.unix(socket), line);
   }
 
   private static Run root(String line) {
-    return run(demo.socket(), line);
+    return run(swarm.socket(1), line);
   }
 
   private static Run ci(String line) {

@@ -9,7 +9,6 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,52 +28,40 @@ import skep.client.StreamConnection;
 import skep.client.TaskTransfers;
 import skep.client.TransferRequest;
 import skep.client.UserRequests;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.api.http.UnixApiServer;
-import skep.cluster.node.Demo;
+import skep.cluster.sim.VirtualSwarm;
 import skep.model.ModelJson;
 import skep.model.User;
 import skep.shell.Run;
 
-/// Users of a swarm in this process. They enter by the relay's socket of a follower.
+/// Users of a virtual swarm. They enter by the relay's socket of a follower.
 @Tag("slow")
 final class UsersInSwarmTest {
   @TempDir static Path directory;
-  @AutoClose private static Demo demo;
+  @AutoClose private static VirtualSwarm swarm;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Demo.start(false, "test", CommandHandler.NONE);
+    swarm = VirtualSwarm.likeDemo();
     for (int number = 1; number < 20; number++) {
       Files.writeString(directory.resolve(number + ".pub"), SampleKeys.line(number));
     }
     Files.writeString(
         directory.resolve("stack.yml"), "services: {web: {image: registry.test/web}}");
-    root("node wait node1 node2 node3 node4 node5").exits(0);
     root("stack deploy -c DIR/stack.yml shop").exits(0);
     root("stack deploy -c DIR/stack.yml bank").exits(0);
     root("service wait shop_web bank_web").exits(0);
   }
 
   private static Run root(String line) {
-    return Run.live(ApiClient.unix(demo.socket()), line.replace("DIR", directory.toString()));
-  }
-
-  private static DaemonDialer relay(int key, int node) {
-    var socket = UnixApiServer.forUsers(demo.directory().resolve("node" + node + ".sock"));
-    return () -> {
-      var connection = DaemonDialer.unix(socket).dial();
-      connection.out().write((SampleKeys.fingerprint(key) + "\n").getBytes(US_ASCII));
-      return connection;
-    };
+    return swarm.skep(line.replace("DIR", directory.toString()));
   }
 
   private static ApiClient client(int key, int node) {
-    return ApiClient.over("relay", "", relay(key, node));
+    return swarm.userClient(node, key);
   }
 
   private static Run as(int key, String line) {
-    return Run.live(client(key, 2), line.replace("DIR", directory.toString()));
+    return swarm.skep(client(key, 2), line.replace("DIR", directory.toString()));
   }
 
   private static String task(String service) {
@@ -108,7 +95,7 @@ final class UsersInSwarmTest {
         .contains("bo: role view, stack pr-*, stack shop\n");
 
     root("user rm bo --key " + SampleKeys.fingerprint(1).substring(0, 15)).prints("bo\n");
-    Await.await("the follower knows", () -> as(1, "node ls").err().contains("was removed"));
+    swarm.await("the follower knows", () -> as(1, "node ls").err().contains("was removed"));
     as(2, "user ls -q").prints("bo\n");
     root("user rm b").exits(3);
     assertThat(changes("bo")).contains("Grants.Ports: 80 -> 81", "Role: deploy -> view", "Keys: ");
@@ -117,7 +104,7 @@ final class UsersInSwarmTest {
   @Test
   void saved_logs_belong_to_the_stack_that_wrote_them() {
     root("user add logan --key DIR/17.pub --role deploy --stack old-*").exits(0);
-    Await.await("the follower knows", () -> as(17, "node ls").err().isEmpty());
+    swarm.await("the follower knows", () -> as(17, "node ls").err().isEmpty());
     var ids = new ArrayList<String>();
     for (var label :
         List.of("com.docker.stack.namespace=old-1", "com.docker.stack.namespace=bank", "a=b")) {
@@ -149,7 +136,7 @@ final class UsersInSwarmTest {
     var ann = client(3, 2);
 
     assertThat(UserRequests.self(ann).name()).isEqualTo("ann");
-    assertThat(UserRequests.self(ApiClient.unix(demo.socket()))).isEqualTo(UserRequests.OPERATOR);
+    assertThat(UserRequests.self(swarm.client())).isEqualTo(UserRequests.OPERATOR);
     for (var line :
         List.of(
             "service ls",
@@ -273,7 +260,7 @@ final class UsersInSwarmTest {
     root("user add di --key DIR/11.pub --role deploy --stack bank").exits(0);
     DaemonDialer revoking =
         () -> {
-          var connection = relay(11, 2).dial();
+          var connection = swarm.relay(2, 11).dial();
           // A simulated command ends at once, so the node is left waiting for it.
           var out =
               new FilterOutputStream(connection.out()) {
@@ -289,17 +276,17 @@ final class UsersInSwarmTest {
           return new StreamConnection(connection.in(), out, connection);
         };
 
-    var run = Run.live(ApiClient.over("relay", "", revoking), "exec bank_web echo withheld");
+    var run = swarm.skep(ApiClient.over("relay", "", revoking), "exec bank_web echo withheld");
 
     assertThat(run.exits(1).err()).contains("was removed");
   }
 
   private static void expireSoon(String name) {
     var user = UserRequests.self(client(8, 1));
-    var key = user.keys().getFirst().withExpiry(Optional.of(Instant.now().plusSeconds(1)));
+    var key = user.keys().getFirst().withExpiry(Optional.of(swarm.now().plusSeconds(1)));
     var changed =
         new User(name, user.version(), user.updatedAt(), user.role(), List.of(key), user.grants());
-    ApiClient.unix(demo.socket()).post(UserRequests.PATH, ModelJson.write(changed), name);
+    swarm.client().post(UserRequests.PATH, ModelJson.write(changed), name);
   }
 
   private static CompletableFuture<String> follow(int key) {

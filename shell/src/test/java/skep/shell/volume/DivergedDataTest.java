@@ -3,44 +3,32 @@ package skep.shell.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import skep.client.ApiClient;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.node.Demo;
+import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 
-/// What a promotion leaves on the old home, in a swarm of five nodes in this process.
-@Tag("lab") // It waits until a node counts as down.
+/// What a promotion leaves on the old home, in a virtual swarm.
+
 @Timeout(120)
 final class DivergedDataTest {
-  @AutoClose private final Demo demo = Demo.start(false, "test", CommandHandler.NONE);
+  @AutoClose private final VirtualSwarm swarm = VirtualSwarm.likeDemo();
 
   DivergedDataTest() throws IOException {}
 
   private Run skep(String line) {
-    return Run.live(ApiClient.unix(demo.socket()), line);
+    return swarm.skep(line);
   }
 
   private String inspect(String volume, String template) {
     return skep("volume inspect -f '%s' %s".formatted(template, volume)).exits(0).out().strip();
   }
 
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    while (!condition.getAsBoolean()) {
-      Thread.sleep(Duration.ofMillis(200));
-    }
-  }
-
   @Test
   void diverged_data_is_a_problem_and_outlasts_prunes_and_a_move_back() throws Exception {
     var names = List.of("stays", "returns");
-    skep("node wait node1 node2 node3 node4 node5").exits(0);
     for (var name : names) {
       skep("volume create --node node4 --label skep.standby=1h " + name).exits(0);
       skep("service create -d --no-resolve-image --name %1$s --mount src=%1$s,dst=/data db"
@@ -48,11 +36,11 @@ final class DivergedDataTest {
           .exits(0);
     }
     for (var name : names) {
-      await(
+      swarm.await(
+          "a standby copy",
           () -> !inspect(name, "{{if .Standby}}{{if .Standby.AsOf}}whole{{end}}{{end}}").isEmpty());
     }
-    demo.kill("node4");
-    await(() -> inspect("stays", "{{(index .Copies 0).NodeState}}").equals("down"));
+    swarm.killHost(4);
 
     for (var name : names) {
       assertThat(skep("volume promote --yes " + name).exits(0).err())
@@ -60,8 +48,9 @@ final class DivergedDataTest {
           .doesNotContain("prune");
     }
     assertThat(skep("volume backup --copy node4 stays -").exits(4).err()).contains("node4 is down");
-    var _ = demo.revive();
-    await(() -> skep("volume ls").err().contains("stays has diverged"));
+    swarm.startDaemon(4);
+    swarm.await(
+        "the divergence is found", () -> skep("volume ls").err().contains("stays has diverged"));
 
     assertThat(skep("doctor").out())
         .containsPattern("volumes +FAIL +volume stays has diverged")
@@ -75,10 +64,13 @@ final class DivergedDataTest {
 
     for (var name : names) {
       assertThat(skep("volume ls -f name=" + name).out()).contains("node4 (diverged)");
-      await(() -> !skep("volume prune --dry-run --diverged " + name).out().isEmpty());
+      swarm.await(
+          "it can be pruned",
+          () -> !skep("volume prune --dry-run --diverged " + name).out().isEmpty());
       assertThat(skep("volume prune --yes --diverged " + name).exits(0).out())
           .contains("deleted %s on node4: diverged".formatted(name));
-      await(() -> !skep("volume ls -f name=" + name).out().contains("diverged"));
+      swarm.await(
+          "it is gone", () -> !skep("volume ls -f name=" + name).out().contains("diverged"));
     }
   }
 }

@@ -5,47 +5,40 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.ApiClient;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.node.Demo;
+import skep.cluster.sim.VirtualSwarm;
 import skep.model.ModelJson;
 import skep.model.VolumeMove;
 import skep.shell.Run;
 
-/// Moves and standby copies as users see them, in a swarm of five nodes in this process.
+/// Moves and standby copies as users see them, in a virtual swarm.
 @Timeout(120)
 final class MoveCommandsTest {
-  @AutoClose private static Demo demo;
+  @AutoClose private static VirtualSwarm swarm;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Demo.start(false, "test", CommandHandler.NONE);
-    skep("node wait node1 node2 node3 node4 node5").exits(0);
+    swarm = VirtualSwarm.likeDemo();
   }
 
   private static Run skep(String line, String... typed) {
-    return Run.live(ApiClient.unix(demo.socket()), line, typed);
+    return swarm.skep(line, typed);
   }
 
   private static String inspect(String volume, String template) {
     return skep("volume inspect -f '%s' %s".formatted(template, volume)).exits(0).out().strip();
   }
 
-  private static void await(String volume, String template, String expected)
-      throws InterruptedException {
-    while (!inspect(volume, template).equals(expected)) {
-      Thread.sleep(Duration.ofMillis(50));
-    }
+  private static void await(String volume, String template, String expected) {
+    swarm.await(template + " is " + expected, () -> inspect(volume, template).equals(expected));
   }
 
   /// A service with a volume of the same name, whose node has reported the marker.
-  private static void database(String name, String node) throws InterruptedException {
+  private static void database(String name, String node) {
     skep("volume create --node %s %s".formatted(node, name)).exits(0);
     skep("service create -d --no-resolve-image --name %1$s --mount src=%1$s,dst=/data db"
             .formatted(name))
@@ -54,7 +47,7 @@ final class MoveCommandsTest {
   }
 
   @Test
-  void a_dry_run_names_only_the_labels_that_change() throws InterruptedException {
+  void a_dry_run_names_only_the_labels_that_change() {
     database("tagged", "node2");
     skep("volume update --label-add same=1 --label-add old=1 tagged").exits(0);
 
@@ -65,8 +58,7 @@ final class MoveCommandsTest {
   }
 
   @Test
-  void a_volume_moves_there_and_back_and_old_data_is_listed_until_it_is_pruned()
-      throws InterruptedException {
+  void a_volume_moves_there_and_back_and_old_data_is_listed_until_it_is_pruned() {
     database("db", "node4");
     assertThat(skep("volume mv --dry-run db node5").exits(0).out())
         .containsPattern("move +volume +db +to node5; the data on node4 is set aside")
@@ -94,7 +86,7 @@ final class MoveCommandsTest {
   }
 
   @Test
-  void a_drain_moves_the_volumes_first() throws InterruptedException {
+  void a_drain_moves_the_volumes_first() {
     database("leaving", "node3");
     assertThat(skep("node drain --move-volumes --dry-run node3").exits(0).out())
         .contains("would move volume leaving from node3 to ", "would then drain node3");
@@ -106,8 +98,7 @@ final class MoveCommandsTest {
   }
 
   @Test
-  void a_compose_file_asks_for_a_standby_copy(@TempDir Path directory)
-      throws IOException, InterruptedException {
+  void a_compose_file_asks_for_a_standby_copy(@TempDir Path directory) throws IOException {
     var text =
         """
         services: {db: {image: db, volumes: ['data:/data'], deploy: {placement: {constraints: [node.hostname!=node3]}}}}

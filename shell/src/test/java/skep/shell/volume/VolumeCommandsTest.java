@@ -7,28 +7,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.ApiClient;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.node.Demo;
+import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 
-/// What users see of volumes, in a swarm of five nodes in this process.
-@Tag("lab")
+/// What users see of volumes, in a virtual swarm.
+
 final class VolumeCommandsTest {
-  @AutoClose private static Demo demo;
+  @AutoClose private static VirtualSwarm swarm;
 
   @BeforeAll
   static void start() throws IOException {
-    demo = Demo.start(false, "test", CommandHandler.NONE);
-    skep("node wait node1 node2 node3 node4 node5").exits(0);
+    swarm = VirtualSwarm.likeDemo();
   }
 
   private static Run skep(String line, String... typed) {
-    return Run.live(ApiClient.unix(demo.socket()), line, typed);
+    return swarm.skep(line, typed);
   }
 
   private static String field(String volume, String field) {
@@ -70,9 +65,8 @@ final class VolumeCommandsTest {
 
   /// The demo's volumes have no files, so each backup fails on its node.
   @Test
-  @Timeout(300)
   void a_failed_backup_leaves_no_file_and_is_a_problem_if_scheduled(@TempDir Path directory)
-      throws IOException, InterruptedException {
+      throws IOException {
     database("saved", "node2");
     var password = Files.writeString(directory.resolve("password"), "hush");
     var plan = "volume backup saved --repo /backups --password-secret pw --schedule ";
@@ -86,9 +80,9 @@ final class VolumeCommandsTest {
     assertThat(skep(plan + "soon").exits(1).err()).contains("invalid schedule");
     assertThat(skep(plan + "@yearly --keep last=3").exits(0).err()).contains("lost with that host");
     assertThat(field("saved", "LastBackup")).isEqualTo("none yet");
-    while (!skep("volume inspect saved").out().contains("\"Generation\"")) {
-      Thread.sleep(50);
-    }
+    swarm.await(
+        "the volume is reported",
+        () -> skep("volume inspect saved").out().contains("\"Generation\""));
     assertThat(skep("volume backup saved").exits(1).err()).contains("have no files");
 
     skep("volume backup saved " + directory.resolve("saved.tar")).exits(1);

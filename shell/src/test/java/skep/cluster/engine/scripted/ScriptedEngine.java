@@ -11,20 +11,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import skep.cluster.engine.Engine;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.Engine.EngineListener;
 import skep.cluster.engine.EngineData;
-import skep.cluster.engine.EngineImages;
 import skep.cluster.engine.EngineMounts;
 import skep.cluster.engine.EngineVolumes;
 import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskContainer.Phase;
 import skep.cluster.engine.TaskNetworks;
-import skep.cluster.engine.TaskStreams;
 import skep.cluster.engine.embedded.EmbeddedEngine;
-import skep.cluster.overlay.Overlay;
-import skep.core.overlay.plan.BridgeNetwork;
+import skep.cluster.engine.embedded.EmbeddedEngine.Timing;
 import skep.model.NodeDescription;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
@@ -32,8 +28,7 @@ import skep.model.TaskProbe;
 
 /// The embedded engine with [ScriptedContainer]s and volumes that have files. It refuses any
 /// `runtime`. Like a Docker Engine, it outlives the node's daemon.
-public final class ScriptedEngine implements Engine {
-  private final EmbeddedEngine embedded;
+public final class ScriptedEngine extends EmbeddedEngine {
   private final DirectoryVolumes volumes;
   private final List<EngineListener> listeners = new CopyOnWriteArrayList<>();
 
@@ -42,13 +37,13 @@ public final class ScriptedEngine implements Engine {
 
   private volatile Optional<String> fullDisk = Optional.empty();
 
-  public ScriptedEngine(String node, Path dataRoot) {
-    this.embedded = new EmbeddedEngine(node, "test");
+  public ScriptedEngine(String node, Path dataRoot, Timing timing) {
+    super(node, "test", new ConcurrentHashMap<>(), timing);
     this.volumes = new DirectoryVolumes(node, dataRoot, this::isMounted);
   }
 
   public List<ScriptedContainer> running() {
-    return embedded.containers().join().stream()
+    return super.containers().join().stream()
         .filter(container -> container.phase() == Phase.RUNNING)
         .map(container -> scripted.get(container.taskId()))
         .toList();
@@ -81,13 +76,17 @@ public final class ScriptedEngine implements Engine {
     container.run("exit 137");
   }
 
-  public Overlay overlay() {
-    return embedded.overlay();
+  /// The daemon calls this when it stops; see [#powerOff].
+  @Override
+  public void close() {}
+
+  @Override
+  public EmbeddedEngine restarted() {
+    return this;
   }
 
-  /// Not `close`, which the daemon would call when it stops.
   public void powerOff() {
-    embedded.close();
+    super.close();
     scripted.values().forEach(ScriptedContainer::closePorts);
   }
 
@@ -110,12 +109,12 @@ public final class ScriptedEngine implements Engine {
             task.id(),
             _ -> new ScriptedContainer(task, files, volumes, code -> exit(task, code), changed));
     container.volumes().forEach(name -> volumes.create(name, new TreeMap<>()));
-    return embedded.create(task, networks).thenApply(this::described);
+    return super.create(task, networks).thenApply(this::described);
   }
 
   private void exit(Task task, int code) {
-    var container = embedded.containerOf(task.id()).join().orElseThrow();
-    embedded.end(container.containerId(), code).join();
+    var container = containerOf(task.id()).join().orElseThrow();
+    end(container.containerId(), code).join();
   }
 
   private TaskContainer described(TaskContainer container) {
@@ -123,7 +122,7 @@ public final class ScriptedEngine implements Engine {
   }
 
   private Optional<ScriptedContainer> find(String containerId) {
-    return embedded.containers().join().stream()
+    return super.containers().join().stream()
         .filter(container -> container.containerId().equals(containerId))
         .map(container -> scripted.get(container.taskId()))
         .findFirst();
@@ -131,8 +130,7 @@ public final class ScriptedEngine implements Engine {
 
   @Override
   public CompletableFuture<Void> start(String containerId) {
-    return embedded
-        .start(containerId)
+    return super.start(containerId)
         .thenRun(() -> find(containerId).ifPresent(ScriptedContainer::start));
   }
 
@@ -141,28 +139,28 @@ public final class ScriptedEngine implements Engine {
     return find(containerId)
         .map(container -> container.stop(grace))
         .orElse(CompletableFuture.completedFuture(null))
-        .thenCompose(_ -> embedded.stop(containerId, grace));
-  }
-
-  @Override
-  public CompletableFuture<Void> rename(String containerId, Optional<String> name) {
-    return embedded.rename(containerId, name);
+        .thenCompose(_ -> super.stop(containerId, grace));
   }
 
   @Override
   public CompletableFuture<Void> remove(String containerId) {
     find(containerId).ifPresent(ScriptedContainer::closePorts);
-    return embedded.remove(containerId);
+    return super.remove(containerId);
   }
 
   @Override
   public CompletableFuture<List<TaskContainer>> containers() {
-    return embedded.containers().thenApply(all -> all.stream().map(this::described).toList());
+    return super.containers().thenApply(all -> all.stream().map(this::described).toList());
+  }
+
+  @Override
+  public CompletableFuture<Optional<TaskContainer>> containerOf(String taskId) {
+    return super.containerOf(taskId).thenApply(found -> found.map(this::described));
   }
 
   @Override
   public CompletableFuture<TaskContainer> inspect(String containerId) {
-    return embedded.inspect(containerId).thenApply(this::described);
+    return super.inspect(containerId).thenApply(this::described);
   }
 
   @Override
@@ -174,7 +172,7 @@ public final class ScriptedEngine implements Engine {
   @Override
   public AutoCloseable watch(EngineListener listener) {
     listeners.add(listener);
-    var watch = embedded.watch(listener);
+    var watch = super.watch(listener);
     return () -> {
       listeners.remove(listener);
       watch.close();
@@ -198,36 +196,6 @@ public final class ScriptedEngine implements Engine {
 
   @Override
   public CompletableFuture<NodeDescription> describe() {
-    return embedded.describe().thenApply(description -> description.withFullDisk(fullDisk));
-  }
-
-  @Override
-  public CompletableFuture<Void> pull(Task task, Consumer<String> progress) {
-    return embedded.pull(task, progress);
-  }
-
-  @Override
-  public CompletableFuture<List<BridgeNetwork>> networks() {
-    return embedded.networks();
-  }
-
-  @Override
-  public CompletableFuture<Void> createNetwork(BridgeNetwork network) {
-    return embedded.createNetwork(network);
-  }
-
-  @Override
-  public CompletableFuture<Void> removeNetwork(BridgeNetwork network) {
-    return embedded.removeNetwork(network);
-  }
-
-  @Override
-  public Optional<EngineImages> images() {
-    return embedded.images();
-  }
-
-  @Override
-  public TaskStreams streams() {
-    return embedded.streams();
+    return super.describe().thenApply(description -> description.withFullDisk(fullDisk));
   }
 }

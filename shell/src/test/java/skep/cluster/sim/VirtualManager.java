@@ -1,0 +1,130 @@
+package skep.cluster.sim;
+
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import skep.base.testing.Await;
+import skep.client.ReportedProblem;
+import skep.cluster.acme.AcmeWorker;
+import skep.cluster.api.ManagerAccess.NodeCalls;
+import skep.cluster.api.backups.BackupScheduler;
+import skep.cluster.api.problems.LeaderReports;
+import skep.cluster.api.server.SwarmApi;
+import skep.cluster.ca.RandomIds;
+import skep.cluster.manager.LeaderLoop.Preview;
+import skep.cluster.manager.Store;
+import skep.cluster.manager.jobs.CertificateIssuer;
+import skep.cluster.manager.jobs.Notifier;
+import skep.cluster.stats.StatsStore;
+import skep.cluster.webhook.WebhookSender;
+import skep.core.requests.ControlRequest;
+import skep.core.store.Batch;
+import skep.core.store.ClusterState;
+import skep.ingress.table.IngressFacts;
+import skep.model.HistoryEntry.Author;
+import skep.view.GroupView;
+
+/// A manager of a [VirtualSwarm] with the leader's jobs. Any thread may call it.
+final class VirtualManager extends SimManager implements Store.Listener {
+  private static final Executor PREVIEWS =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          1,
+          TimeUnit.MINUTES,
+          new LinkedBlockingQueue<>(),
+          Thread.ofPlatform().daemon().name("skep-preview").factory());
+
+  private final SwarmApi api;
+  private final NodeCalls nodeCalls;
+  private final StatsStore stats;
+  private volatile ClusterState state;
+
+  VirtualManager(SimCluster.Manager manager, SwarmApi api, NodeCalls nodeCalls, StatsStore stats) {
+    super(manager);
+    this.api = api;
+    this.nodeCalls = nodeCalls;
+    this.stats = stats;
+    this.state = manager.store().state();
+  }
+
+  void start(VirtualClock clock) {
+    var loop = manager.loop();
+    var store = manager.store();
+    var leader = manager.leader();
+    var dispatcher = manager.dispatcher();
+    var random = new SecureRandom();
+    var ids = new RandomIds(random);
+    store.addListener(this);
+    var acme =
+        clock.holding(CertificateIssuer.CertificateWorker.class, new AcmeWorker(random, clock));
+    new CertificateIssuer(
+            loop,
+            store,
+            leader,
+            dispatcher::certificatesServed,
+            dispatcher::ingressServed,
+            acme,
+            ids)
+        .start();
+    var webhook = clock.holding(Notifier.NoticeSender.class, new WebhookSender(Await.LIMIT));
+    new Notifier(loop, store, leader, webhook, ids, () -> LeaderReports.read(this, loop.now()))
+        .start();
+    new BackupScheduler(loop, this, leader::isReady, ids).start();
+  }
+
+  @Override
+  public void applied(ClusterState before, ClusterState after, Batch batch) {
+    state = after;
+  }
+
+  @Override
+  public void groupChanged(GroupView group) {}
+
+  @Override
+  public ClusterState state() {
+    return state;
+  }
+
+  @Override
+  public CompletableFuture<Preview> preview(ControlRequest request, Optional<Author> author) {
+    return manager.leader().preview(request, author, PREVIEWS);
+  }
+
+  @Override
+  public CompletableFuture<ClusterState> readBarrier() {
+    return manager.store().readBarrier();
+  }
+
+  @Override
+  public CompletableFuture<IngressFacts> ingress() {
+    return manager.dispatcher().ingress();
+  }
+
+  @Override
+  public CompletableFuture<SortedMap<String, SortedMap<String, String>>> networkProblems() {
+    return manager.dispatcher().networkProblems();
+  }
+
+  @Override
+  public CompletableFuture<List<ReportedProblem>> reportedProblems() {
+    return api.problems(this);
+  }
+
+  /// No node records numbers, so the store stays empty.
+  @Override
+  public Optional<StatsStore> stats() {
+    return Optional.of(stats);
+  }
+
+  @Override
+  public NodeCalls nodeCalls() {
+    return nodeCalls;
+  }
+}
