@@ -72,6 +72,7 @@ import skep.model.Task;
 /// whose last word is `false` fails; others are ignored. All containers end with the process.
 ///
 /// Tests extend it with containers whose behaviour they script.
+@SuppressWarnings("this-escape") // Its volumes do not call it while it is constructed.
 public class EmbeddedEngine implements Engine, AutoCloseable {
   private static final Duration END_AFTER = Duration.ofSeconds(1);
   private static final int ID_BYTES = 32;
