@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.client.ApiClient;
@@ -21,7 +20,6 @@ import skep.tui.cells.Area.Size;
 
 /// The whole dashboard, for a viewer and on a worker's read-only socket, in a swarm in this
 /// process.
-@Tag("slow")
 final class DashRightsInSwarmTest {
   @TempDir static Path directory;
   @AutoClose private static VirtualSwarm swarm;

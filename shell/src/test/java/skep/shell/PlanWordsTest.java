@@ -7,13 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.cluster.sim.VirtualSwarm;
 
 /// Plans, revisions and the history of a project, as a real leader writes them.
-@Tag("slow")
 final class PlanWordsTest {
   private static final String FIRST =
       """

@@ -32,8 +32,9 @@ import skep.shell.image.SampleImages;
 import skep.watch.SwarmView;
 import skep.watch.SwarmWatch;
 
-/// Takes the dashboard's repairs from the offer to a swarm without problems. Each story has real
-/// daemons of its own. They run at once, because they mostly wait for timers.
+/// Takes the dashboard's repairs from the offer to a swarm without problems. Each story has a
+/// virtual swarm of its own. They run at once, because the dashboard's view is refreshed in real
+/// time.
 final class RepairEndsTest {
   private static final String CREATE = "service create -d --no-resolve-image --restart-delay 10ms ";
   private static final String DB = CREATE + "--name db --mount src=data,dst=/data db";

@@ -36,7 +36,7 @@ final class PageClient implements AutoCloseable {
   }
 
   /// The body of a response with status 200, or else what went wrong.
-  static String page(int port) {
+  private static String page(int port) {
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout((int) Await.LIMIT.toMillis());
       socket.getOutputStream().write("GET / HTTP/1.1\r\nHost: web\r\n\r\n".getBytes(UTF_8));
@@ -49,7 +49,7 @@ final class PageClient implements AutoCloseable {
     }
   }
 
-  static void awaitPage(int port, String expected) {
+  private static void awaitPage(int port, String expected) {
     await(
         () -> "the page is " + expected + ", not " + page(port), () -> page(port).equals(expected));
   }

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -173,7 +172,6 @@ final class UpChecksTest {
     assertDigest("kept", "compose down; compose up -d", "1");
   }
 
-  @Tag("slow")
   @ParameterizedTest
   @CsvSource({
     "twice, compose down; compose up -d; compose down -v -y; compose up -d, 1",

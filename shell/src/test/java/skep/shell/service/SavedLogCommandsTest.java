@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,7 +84,6 @@ final class SavedLogCommandsTest {
   }
 
   @Test
-  @Tag("slow")
   void a_project_keeps_its_logs_after_down_with_its_volumes() throws Exception {
     var file =
         Files.writeString(

@@ -17,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.testing.Await;
@@ -34,7 +33,6 @@ import skep.model.User;
 import skep.shell.Run;
 
 /// Users of a virtual swarm. They enter by the relay's socket of a follower.
-@Tag("slow")
 final class UsersInSwarmTest {
   @TempDir static Path directory;
   @AutoClose private static VirtualSwarm swarm;
