@@ -24,8 +24,10 @@ import skep.cluster.sim.SimScheduler;
 /// is repaired and progress is demanded. `-Dskep.seed=N` runs one seed, `-Dskep.seeds=N` that many.
 class RaftSimulationTest {
   private static final int DEFAULT_SEEDS = 1;
+  private static final int MORE_SEEDS = 20;
   private static final int THOROUGH_SEEDS = 1000;
   private static final int DAMAGE_SEEDS = 12;
+  private static final int MORE_DAMAGE_SEEDS = 150;
   private static final int MANY_DAMAGE_SEEDS = 10_000;
 
   /// Each of them found a defect. Together they have groups of all sizes.
@@ -85,6 +87,13 @@ class RaftSimulationTest {
   void damaged_disks_lose_nothing_that_was_acknowledged() {
     runAll(1, Integer.getInteger("skep.seeds", DAMAGE_SEEDS), true);
     assertThat(lostLogs).as("logs that were found to be damaged").isPositive();
+  }
+
+  @Test
+  @Tag("slow")
+  void further_seeds_lose_nothing_and_recover() {
+    runAll(DEFAULT_SEEDS + 1, MORE_SEEDS, false);
+    runAll(DAMAGE_SEEDS + 1, MORE_DAMAGE_SEEDS, true);
   }
 
   /// In parts: `-Dskep.first=2001 -Dskep.seeds=4000`.

@@ -23,6 +23,14 @@ class ClusterSimulationTest {
 
   @Test
   @Tag("slow")
+  void further_seeds_keep_the_invariants_the_order_and_the_data() {
+    runSeeds(40, ClusterSimulationTest::usualWorkload);
+    runSeeds(8, _ -> Workload.ORDERED);
+    runSeeds(100, _ -> Workload.STACK);
+  }
+
+  @Test
+  @Tag("slow")
   @Tag("long")
   void more_seeds_keep_the_invariants() {
     runSeeds(300, ClusterSimulationTest::usualWorkload);
