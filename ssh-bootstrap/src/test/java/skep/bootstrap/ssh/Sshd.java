@@ -55,6 +55,8 @@ record Sshd(Process process, Path directory, int port) implements AutoCloseable 
       config.add("HostKey " + key);
     }
     config.add("AuthorizedKeysFile " + directory.resolve("authorized_keys"));
+    // Otherwise each command would first run the start-up files of whoever runs the tests.
+    config.add("SetEnv HOME=" + directory);
     config.add("PidFile none");
     config.add("StrictModes no");
     config.add("UsePAM no");
