@@ -38,7 +38,7 @@ final class DirectoryVolumes implements EngineData, EngineMounts, MemoryVolumes.
   private final Path root;
   private final Predicate<String> isInUse;
   private final SortedMap<String, VolumeCopy> copies = new TreeMap<>();
-  private final MemoryVolumes volumes = new MemoryVolumes(this, copies);
+  private final MemoryVolumes volumes;
 
   private volatile boolean sharesFiles;
   private volatile Consumer<String> beforeInspection = _ -> {};
@@ -48,6 +48,7 @@ final class DirectoryVolumes implements EngineData, EngineMounts, MemoryVolumes.
     this.node = node;
     this.root = root;
     this.isInUse = isInUse;
+    this.volumes = new MemoryVolumes(this, copies, Optional.of(node));
   }
 
   void beforeInspection(Consumer<String> action) {

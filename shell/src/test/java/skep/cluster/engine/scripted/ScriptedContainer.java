@@ -188,7 +188,9 @@ public final class ScriptedContainer {
                         each.publishMode()))
             .toList();
     var described = embedded.withPorts(published);
-    if (embedded.phase() != Phase.RUNNING || spec().healthcheck().isEmpty()) {
+    boolean isChecked =
+        spec().healthcheck().filter(check -> !check.test().equals(List.of("NONE"))).isPresent();
+    if (embedded.phase() != Phase.RUNNING || !isChecked) {
       return described;
     }
     return described.withHealth(health);

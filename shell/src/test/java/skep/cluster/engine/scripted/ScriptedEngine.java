@@ -130,8 +130,8 @@ public final class ScriptedEngine extends EmbeddedEngine {
 
   @Override
   public CompletableFuture<Void> start(String containerId) {
-    return super.start(containerId)
-        .thenRun(() -> find(containerId).ifPresent(ScriptedContainer::start));
+    var idle = find(containerId).filter(container -> !running().contains(container));
+    return super.start(containerId).thenRun(() -> idle.ifPresent(ScriptedContainer::start));
   }
 
   @Override
