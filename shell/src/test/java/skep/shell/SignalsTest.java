@@ -14,21 +14,20 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import skep.base.Subprocess;
-import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.cluster.api.CommandHandler;
-import skep.cluster.node.Demo;
+import skep.cluster.node.RealSwarm;
 import skep.common.Api;
 import skep.common.Pacer;
 import skep.shell.context.DaemonApi;
@@ -37,24 +36,30 @@ import skep.shell.kit.Console;
 import skep.shell.kit.Shell;
 
 /// Real signals and a closed pipe for a real process of skep, against a swarm in this process.
+@ExtendWith(RealSwarm.Shared.class)
 @Timeout(120)
 final class SignalsTest {
-  @AutoClose private static Demo demo;
+  private static RealSwarm swarm;
   @TempDir static Path directory;
   private final List<Process> processes = new ArrayList<>();
 
   @BeforeAll
-  static void start() throws IOException {
-    demo = Demo.start(false, "test", CommandHandler.NONE);
+  static void start(RealSwarm shared) throws IOException {
+    swarm = shared;
     Files.writeString(
         directory.resolve("compose.yaml"),
         """
         name: shop
         services:
           web: {image: registry.test/web, deploy: {update_config: {monitor: 10ms}}}
-          task: {image: hello-world, scale: 0}
+          task: {image: registry.test/task, scale: 0}
         """);
     skep("compose up -d").exits(0);
+  }
+
+  @AfterAll
+  static void removeProject() {
+    skep("compose down --purge --yes").exits(0);
   }
 
   @AfterEach
@@ -67,26 +72,16 @@ final class SignalsTest {
   }
 
   private static Run skep(String line) {
-    return Run.live(environment(), ApiClient.unix(demo.socket()), line);
+    return swarm.skep(environment(), line);
   }
 
   /// The test's own parent may ignore these signals, which its children would inherit.
   private ProcessBuilder process(String line) {
-    var words =
-        new ArrayList<>(
-            List.of(
-                "env",
-                "--default-signal=HUP,INT",
-                System.getProperty("java.home") + "/bin/java",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "skep.Main"));
-    words.addAll(List.of(line.split(" ")));
+    var words = new ArrayList<>(List.of("env", "--default-signal=HUP,INT"));
+    words.addAll(ChildJvm.command(line.split(" ")));
     var builder = new ProcessBuilder(words).directory(directory.toFile()).redirectErrorStream(true);
     builder.environment().putAll(environment());
-    builder.environment().put("SKEP_HOST", "unix://" + demo.socket());
+    builder.environment().put("SKEP_HOST", "unix://" + swarm.socket(3));
     return builder;
   }
 
@@ -134,7 +129,7 @@ final class SignalsTest {
   @CsvSource({"HUP, 129, 1", "TERM, 143, 0"})
   void only_an_interrupt_or_down_removes_a_running_job(String name, int exit, int left)
       throws Exception {
-    assertThat(signal(started("run web serve", ".+"), name)).isEqualTo(exit);
+    assertThat(signal(started("run web idle", ".* listens .*"), name)).isEqualTo(exit);
     assertThat(jobs()).hasSize(left);
     if (left > 0) {
       skep("down").exits(0);
@@ -184,7 +179,7 @@ final class SignalsTest {
     }
     var out = new PrintStream(output, true, UTF_8);
     var errors = new ByteArrayOutputStream();
-    var daemon = new DaemonApi(ApiClient.unix(demo.socket()), _ -> {});
+    var daemon = new DaemonApi(swarm.client(), _ -> {});
     var api =
         new Api() {
           @Override
@@ -236,7 +231,7 @@ final class SignalsTest {
     run("compose up", fault, Duration.ZERO);
     skep("service inspect -f {{.Spec.Mode.Replicated.Replicas}} web").prints("1\n");
 
-    assertThat(run("run shop_web serve", fault, Duration.ZERO))
+    assertThat(run("run shop_web idle", fault, Duration.ZERO))
         .contains("the command goes on as job");
     var job = jobs().getFirst();
 
@@ -248,13 +243,13 @@ final class SignalsTest {
   void a_later_run_removes_the_jobs_that_have_ended() throws IOException {
     var create =
         "service create -d --name shop_task-run-%s --mode replicated-job --container-label skep.run.attach=true %s";
-    skep(create.formatted("1111", "hello-world")).exits(0);
+    skep(create.formatted("1111", "registry.test/task exit 0")).exits(0);
     skep(create.formatted("2222", "registry.test/web")).exits(0);
     skep("service wait shop_task-run-1111").exits(0);
 
-    run("run shop_task true", Fault.NONE, Duration.ofMinutes(30));
+    run("run shop_task exit 0", Fault.NONE, Duration.ofMinutes(30));
     assertThat(jobs()).contains("shop_task-run-1111", "shop_task-run-2222");
-    run("run shop_task true", Fault.NONE, Duration.ofHours(2));
+    run("run shop_task exit 0", Fault.NONE, Duration.ofHours(2));
     assertThat(jobs()).containsExactly("shop_task-run-2222");
     skep("service rm shop_task-run-2222").exits(0);
   }

@@ -21,15 +21,7 @@ final class TrainingTest {
     var output = directory.resolve("output");
 
     var process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "skep.Main",
-                "__train",
-                kind)
+        new ProcessBuilder(ChildJvm.command("__train", kind))
             .directory(project.toFile())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
