@@ -10,7 +10,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.model.ComposeLabels;
 import skep.tui.SampleSwarm;
@@ -57,29 +56,25 @@ final class NothingWritesByAccidentTest {
     return places.stream();
   }
 
-  @ParameterizedTest
-  @EnumSource(View.class)
-  void neither_one_key_nor_enter_after_it_runs_a_command(View view) {
-    everywhere()
-        .filter(model -> model.here().view() == view)
-        .forEach(
-            model -> {
-              for (var key : keys()) {
-                assertHarmless(model, List.of(key, Key.ENTER, Key.ENTER));
-                assertHarmless(model, List.of(key, Key.DOWN, Key.ENTER, Key.ENTER));
-              }
-            });
-  }
-
   @Test
-  void the_same_key_again_and_again_runs_no_command() {
-    everywhere()
-        .forEach(
-            model -> {
-              for (var key : keys()) {
-                assertHarmless(model, List.of(key, key, Key.ENTER));
-              }
-            });
+  void neither_a_key_nor_its_repetition_nor_enter_after_them_runs_a_command() {
+    var keys = keys();
+    for (var model : everywhere().toList()) {
+      // Most keys lead to the same model, and what follows depends on nothing else.
+      var seen = new ArrayList<DashModel>();
+      for (var key : keys) {
+        var once = assertHarmless(model, key, key);
+        var twice = assertHarmless(once, key, key);
+        if (!seen.contains(once)) {
+          seen.add(once);
+          assertHarmless(once, key, Key.ENTER, Key.ENTER);
+          assertHarmless(once, key, Key.DOWN, Key.ENTER, Key.ENTER);
+        }
+        if (!seen.contains(twice)) {
+          assertHarmless(twice, key, Key.ENTER);
+        }
+      }
+    }
   }
 
   @Test
@@ -244,15 +239,19 @@ final class NothingWritesByAccidentTest {
         .toArray(String[]::new);
   }
 
-  private static void assertHarmless(DashModel model, List<Key> keys) {
+  /// Returns the model after `keys`.
+  ///
+  /// @param tried the key under test, for the message
+  private static DashModel assertHarmless(DashModel model, Key tried, Key... keys) {
     var now = model;
     for (var key : keys) {
       var step = DashUpdate.update(now, new DashEvent.Pressed(key));
       assertThat(step.calls())
-          .as("%s in %s", keys, model.here().view())
+          .as("%s after %s in %s", key, tried, model.here().view())
           .noneMatch(call -> call instanceof DashCall.Run);
       now = step.model();
     }
+    return now;
   }
 
   private static DashStep pressed(DashModel model, String... keys) {
