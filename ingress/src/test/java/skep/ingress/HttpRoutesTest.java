@@ -459,6 +459,8 @@ class HttpRoutesTest extends DataPathFixture {
       strings = {
         "$2b$05$abcdefghijklmnopqrstuuWG29KuyeAicPCJODk1zjyGvyQUU2awu",
         "$apr1$aaaaaaaa$sz.s5BQTSXT25IeHH09Av.",
+        "$5$aaaaaaaa$K7AHg8XUH8wlOIlFppceL7F6X7V9ncEzqPupjW7ApM.",
+        "$6$aaaaaaaa$8rNtDLZ8RXl80fZr/95gEzOX1gZZSL2k8PeA8QihUS8vNBqdQSuQhNemROpSh/izYGOrflqsXDYtPr5f.f21I.",
         "{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g="
       })
   void a_route_with_users_asks_for_a_password(String hash) throws IOException {
@@ -471,6 +473,15 @@ class HttpRoutesTest extends DataPathFixture {
     assertThat(withPassword("bob:password")).startsWith("HTTP/1.1 401 ");
     assertThat(withPassword("ann:password")).endsWith("t1 GET /");
     assertThat(withPassword("ann:password")).as("remembered").endsWith("t1 GET /");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"$2b$05$short", "$2", "$apr1$", "$5$", "$6$", "{SHA}", "password"})
+  void a_damaged_hash_admits_nobody(String hash) throws IOException {
+    serve(route("a.test", "80/http,auth=ann:" + hash, web("t1")));
+
+    assertThat(withPassword("ann:password")).startsWith("HTTP/1.1 401 ");
+    assertThat(withPassword("ann:")).startsWith("HTTP/1.1 401 ");
   }
 
   private String withPassword(String user) throws IOException {

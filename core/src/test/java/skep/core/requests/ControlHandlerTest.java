@@ -485,6 +485,20 @@ class ControlHandlerTest {
   }
 
   @Test
+  void an_outdated_change_of_a_user_brings_back_neither_rights_nor_the_user() {
+    swarm();
+    describe("m1", Feature.LEVEL, 2048);
+    var read =
+        new User("ann", new Version(7), Instant.EPOCH, UserRole.ADMIN, List.of(), UserGrants.NONE);
+    var outdated = new ControlRequest.PutUser(read);
+
+    assertThatThrownBy(() -> handler.handle(outdated)).hasMessageContaining("out of sequence");
+    draft.put(
+        new User("ann", Version.NONE, Instant.EPOCH, UserRole.VIEW, List.of(), UserGrants.NONE));
+    assertThatThrownBy(() -> handler.handle(outdated)).hasMessageContaining("out of sequence");
+  }
+
+  @Test
   void the_manager_with_the_smallest_heap_limits_the_swarm() {
     swarm();
     describe("m1", Feature.LEVEL, 2048);

@@ -63,6 +63,7 @@ class DeployerRightsTest extends DeployerFixture {
         "T.Networks=[{'Target':'shop_net','Aliases':['::ffff:7f00:1']}] -> which is no host name",
         "T.Networks=[{'Target':'shop_net','Aliases':['sso.shop.test']}] && Labels={'skep.route.a.shop.test':'80,forward-auth=http://sso.shop.test:9900'} -> forward-auth to sso.shop.test",
         "T.LogDriver={'Name':'syslog'} -> LogDriver syslog",
+        "T.LogDriver={'Options':{'max-size':'1m','syslog-address':'tcp://a.test:1'}} -> LogDriver",
         mount("'Type':'bind','Source':'/etc'") + " -> bind mount of /etc",
         mount("'Type':'bind','Source':'/etc/localtime'") + " -> bind mount of /etc/localtime",
         mount("'Type':'bind','Source':'/var/run/docker.sock','ReadOnly':true") + " -> docker.sock",

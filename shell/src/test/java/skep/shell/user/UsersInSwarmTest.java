@@ -219,6 +219,17 @@ final class UsersInSwarmTest {
   }
 
   @Test
+  void a_service_without_a_stack_is_for_administrators() {
+    root("user add dee --key DIR/16.pub --role deploy --stack shop").exits(0);
+    root("service create -d --name shop_alone --no-resolve-image web").exits(0);
+
+    for (var line : List.of("service logs shop_alone", "service rm shop_alone")) {
+      assertThat(as(16, line).exits(1).err()).as(line).contains("belongs to no stack");
+    }
+    root("service rm shop_alone").exits(0);
+  }
+
+  @Test
   void an_administrator_changes_the_swarm_under_a_name() {
     root("user add ops --key DIR/5.pub --role admin").exits(0);
 

@@ -2,6 +2,7 @@ package skep.cluster.api.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +80,8 @@ class WorkerAccessTest {
   }
 
   @Test
-  void a_reading_worker_gets_no_value_of_a_variable_but_the_labels_of_proxies() {
+  void a_reading_worker_gets_no_value_of_a_variable_but_the_labels_of_proxies()
+      throws InterruptedException {
     var paused = UpdateStatus.updating(SampleSwarm.T, 1).paused("cannot run hush-hush");
     var web = SampleSwarm.service("s9", "db", 1).withUpdateStatus(Optional.of(paused));
     var template = web.spec().taskTemplate();
@@ -99,6 +101,13 @@ class WorkerAccessTest {
         .contains("\"PASSWORD=\"", "VIRTUAL_HOST=a.test", "traefik.port")
         .doesNotContain("hush");
     assertThat(asked("GET /services", "n2", NodeRole.MANAGER).text()).contains("PASSWORD=hush");
+    var events =
+        (ApiResponse.Body.Lines) asked("GET /skep/events?from=0", "w1", NodeRole.WORKER).body();
+    try (var source = events.source()) {
+      assertThat(String.join("\n", source.next(Duration.ZERO).orElseThrow()))
+          .contains("\"PASSWORD=\"")
+          .doesNotContain("hush", "worker-token", "private key");
+    }
   }
 
   @Test

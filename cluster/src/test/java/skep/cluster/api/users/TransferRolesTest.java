@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import skep.client.MountSources;
+import skep.client.PushedImages;
 import skep.client.TransferRequest;
 import skep.cluster.api.Call;
 import skep.cluster.api.SampleDeployer;
@@ -17,18 +18,30 @@ import skep.core.store.ClusterState;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.model.NodeDescription.Platform;
+import skep.model.ProjectMount;
+import skep.model.PushedImage;
+import skep.model.PushedImage.ImageVariant;
 import skep.model.ServiceSpec;
 import skep.model.User.UserRole;
 import skep.tree.TreeExchange;
 
 class TransferRolesTest {
+  private static final String TREE = "tree-" + "a".repeat(40);
+  private static final PushedImage IMAGE = image("sha256:1");
+
+  /// Has the id of [#IMAGE], as a pusher could arrange by trial.
+  private static final PushedImage STORED = image("sha256:2").withId(IMAGE.id());
+
   private static final String SPEC =
       """
       {"Name":"shop_db","Labels":{"com.docker.stack.namespace":"shop"},
        "TaskTemplate":{"ContainerSpec":{"Image":"postgres:17","Mounts":[
         {"Type":"volume","Source":"shop_data","Target":"/a"},
+        {"Type":"bind","Source":"%s/a.conf","Target":"/c","ReadOnly":true},
         {"Type":"tmpfs","Source":"blog_data","Target":"/b"}]}}}
-      """;
+      """
+          .formatted(ProjectMount.TREES + TREE);
 
   private final ClusterState state =
       ClusterState.of(
@@ -37,11 +50,17 @@ class TransferRolesTest {
           List.of(
               node("new", Feature.LEVEL),
               node("old", 43),
+              STORED,
               SampleSwarm.service("s1", "", 1).withSpec(ModelJson.read(ServiceSpec.class, SPEC))));
 
   private static Node node(String id, int level) {
     var node = SampleSwarm.node(id, id, "worker", false);
     return node.withDescription(node.description().withLevel(level));
+  }
+
+  private static PushedImage image(String config) {
+    var variant = new ImageVariant(new Platform("amd64", "linux"), config, List.of(), 1, List.of());
+    return PushedImage.of("shop-web", List.of(variant));
   }
 
   /// The request as the leader passes it on.
@@ -85,5 +104,26 @@ class TransferRolesTest {
   void a_node_that_would_ignore_the_scope_gets_no_pull() {
     assertThatThrownBy(() -> ask("old", MountSources.PULL, Map.of()))
         .hasMessageContaining("needs a newer version of skep");
+  }
+
+  @Test
+  void only_the_project_files_of_an_own_stack_can_be_fetched() {
+    var _ = ask("new", TreeExchange.GET, Map.of(TreeExchange.TREE, TREE));
+
+    assertThatThrownBy(
+            () -> ask("new", TreeExchange.GET, Map.of(TreeExchange.TREE, TREE.replace('a', 'b'))))
+        .hasMessage("these project files belong to no stack of ci");
+  }
+
+  @Test
+  void an_image_cannot_take_the_id_of_another_one() {
+    var params =
+        Map.of(
+            PushedImages.IMAGE, IMAGE.reference(),
+            PushedImages.CONFIG, "sha256:1",
+            PushedImages.CONFIGS, "sha256:1");
+
+    assertThatThrownBy(() -> ask("new", PushedImages.RECEIVE, params))
+        .hasMessage("another image has this id");
   }
 }

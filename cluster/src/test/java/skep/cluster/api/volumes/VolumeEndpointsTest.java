@@ -19,6 +19,7 @@ import skep.client.ImageVolumes;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.FakeManager;
 import skep.cluster.api.FakeNode;
+import skep.cluster.api.SampleDeployer;
 import skep.cluster.api.SampleSwarm;
 import skep.cluster.api.server.SwarmApi;
 import skep.cluster.api.view.VolumeView;
@@ -46,6 +47,7 @@ import skep.model.VolumeBackup;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.VolumeState;
+import skep.model.VolumeMove;
 import skep.spec.BackupOptions;
 
 /// Volume `data` has its home on alpha (n1), a leftover copy on beta (n2) and one set aside on
@@ -164,6 +166,41 @@ final class VolumeEndpointsTest {
     down("w1");
 
     assertThat(send("DELETE", "/skep/volumes/data").text()).contains("on gamma, which is down");
+    assertThat(deletions).isEmpty();
+  }
+
+  @Test
+  void a_deployer_deletes_no_single_copy() {
+    manager.write(draft -> draft.put(SampleDeployer.USER));
+
+    for (var query : List.of("node=beta", "node=gamma&setAside=1")) {
+      var request = SampleDeployer.request("DELETE", "/skep/volumes/data?" + query, "");
+      assertThat(api.handle(request).join().text()).contains("needs the role admin");
+    }
+    assertThat(deletions).isEmpty();
+  }
+
+  @Test
+  void no_copy_is_deleted_during_a_move() {
+    var move =
+        """
+        {"ID":"m","Cause":"move","Phase":"copying","SourceID":"n1","Volumes":{"data":{"ID":"id"}},
+         "Target":{"ID":"c","NodeID":"n2","NodeName":"beta"}}
+        """;
+    manager.write(draft -> draft.put(ModelJson.read(VolumeMove.class, move)));
+
+    assertThat(send("DELETE", "/skep/volumes/data?node=beta").text()).contains("is being moved");
+    assertThat(deletions).isEmpty();
+  }
+
+  @Test
+  void a_copy_is_not_deleted_before_its_task_has_ended() {
+    addStoppedService("volume", "data");
+    var template = manager.state().service("s9").orElseThrow().spec().taskTemplate();
+    manager.write(draft -> draft.put(SampleSwarm.task("t9", "s9", 1, "n2").withSpec(template)));
+
+    assertThat(send("DELETE", "/skep/volumes/data?node=beta").text())
+        .contains("in use by a task on beta");
     assertThat(deletions).isEmpty();
   }
 
