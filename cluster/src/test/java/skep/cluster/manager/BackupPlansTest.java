@@ -612,6 +612,19 @@ class BackupPlansTest {
     assertThat(DataWarnings.ofSwarm(world.state(), world.now())).isEmpty();
   }
 
+  @Test
+  void a_backup_that_lacks_a_volume_displaces_none_that_has_it() {
+    var volume = new BackedUpVolume("id", 100);
+    var both = new TreeMap<>(Map.of("data", volume, "wal", volume));
+    var one = new TreeMap<>(Map.of("data", volume));
+
+    assertThat(
+            RetentionGuard.objection(
+                new BackupRetention("good", 200, both, "", List.of()),
+                new BackupRetention("next", 200, one, "", List.of())))
+        .contains("volume wal has left the backup since snapshot good");
+  }
+
   private static BackupRetention state(String snapshot, long bytes) {
     var volumes = new TreeMap<>(Map.of(VolumeBackup.OF_SWARM, new BackedUpVolume("", bytes)));
     return new BackupRetention(snapshot, bytes, volumes, "", List.of());

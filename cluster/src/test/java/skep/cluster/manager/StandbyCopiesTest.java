@@ -250,6 +250,17 @@ class StandbyCopiesTest {
   }
 
   @Test
+  void the_node_with_the_last_copy_is_removed_only_by_force() {
+    start();
+    swarm.set("n2", NodeState.DOWN);
+    swarm.set("n1", NodeState.DOWN);
+
+    assertThatThrownBy(() -> swarm.ask(new ControlRequest.RemoveNode("n1", false)))
+        .hasMessageContaining("has the standby copy of volume");
+    swarm.ask(new ControlRequest.RemoveNode("n1", true));
+  }
+
+  @Test
   void a_promotion_waits_for_its_node_and_can_be_repeated_after_an_error() {
     start();
     swarm.set("n2", NodeState.DOWN);

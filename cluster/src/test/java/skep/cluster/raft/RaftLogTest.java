@@ -201,6 +201,18 @@ class RaftLogTest {
   }
 
   @Test
+  void a_log_of_the_first_release_is_not_cut_off_at_damage_that_later_records_follow() {
+    var damaged = Base64.getMimeDecoder().decode(FIRST_RELEASE);
+    damaged[250] ^= 1; // In the record of the first entry.
+    disk.contents(damaged.clone());
+
+    assertThatThrownBy(() -> RaftLog.open(disk))
+        .isInstanceOf(CorruptLogException.class)
+        .hasMessageContaining("written after it was safe");
+    assertThat(disk.contents()).isEqualTo(damaged);
+  }
+
+  @Test
   void records_that_change_places_are_refused() throws IOException {
     var log = begun();
     append(log, 1);

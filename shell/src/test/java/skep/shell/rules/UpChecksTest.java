@@ -5,6 +5,7 @@ import static skep.cluster.node.ScriptedSwarm.freePort;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
@@ -157,6 +158,28 @@ final class UpChecksTest {
     var err = swarm.skep(project.line("up --dry-run")).exits(0).err();
 
     assertThat(err.contains("has only internal networks")).as(err).isEqualTo(warns);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"merged, c, c, unclear which data belongs where", "split, a, c, still mounts it"})
+  void data_is_not_kept_for_a_volume_that_would_mix_or_share_it(
+      String name, String first, String second, String why) throws IOException {
+    var file =
+        """
+        services:
+          one: {<<: *base, volumes: ["%s:/data"]}
+          two: {<<: *base, volumes: ["%s:/data"]}
+        volumes: {a: {}, b: {}, c: {}}
+        """;
+    var project = ComposeDirectory.create(directory, name);
+    var up = project.line("up -p " + name);
+    project.compose(file.formatted("a", name.equals("merged") ? "b" : "a"));
+    swarm.skep(up).exits(0);
+    swarm.pass(Duration.ofSeconds(10));
+
+    project.compose(file.formatted(first, second));
+    assertThat(swarm.skep(up + " --keep-data").exits(9).err()).contains(why, "nothing was changed");
+    swarm.skep("volume inspect " + name + "_c").exits(3);
   }
 
   @Test
