@@ -1,13 +1,19 @@
 package skep.cluster.node;
 
-import java.io.IOException;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import skep.cluster.node.address.HostPort;
 
-/// A process with a swarm of one manager, for tests that measure a daemon from outside. Prints its
-/// port once it leads; ends with its standard input.
+/// A process with a swarm of one manager, for tests that measure a daemon. It prints its port once
+/// it leads, answers each byte of its standard input with a line of [#retainedBytes], and ends with
+/// that input.
 final class LoneManager {
+  /// The daemon's `-Xss`.
+  private static final long STACK_BYTES = 512 << 10;
+
   private LoneManager() {}
 
   public static void main(String[] directory) throws Exception {
@@ -18,13 +24,25 @@ final class LoneManager {
       var address = Demo.address();
       var _ = daemon.node().init(EmbeddedNodes.init(address)).get(60, TimeUnit.SECONDS);
       System.out.println(HostPort.parse(address, 0).port());
-      waitForEnd();
+      while (System.in.read() >= 0) {
+        System.out.println(retainedBytes());
+      }
     }
   }
 
-  private static void waitForEnd() throws IOException {
-    while (System.in.read() >= 0) {
-      // Only the end is reported.
+  /// The heap that survives a full collection, the buffers outside it, and the threads' stacks.
+  /// Unlike the resident size, it includes neither garbage nor the memory of the JIT compiler.
+  private static long retainedBytes() {
+    ManagementFactory.getMemoryMXBean().gc();
+    long bytes = STACK_BYTES * ManagementFactory.getThreadMXBean().getThreadCount();
+    for (var pool : ManagementFactory.getMemoryPoolMXBeans()) {
+      if (pool.getType() == MemoryType.HEAP) {
+        bytes += pool.getCollectionUsage().getUsed();
+      }
     }
+    for (var pool : ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class)) {
+      bytes += pool.getMemoryUsed();
+    }
+    return bytes;
   }
 }

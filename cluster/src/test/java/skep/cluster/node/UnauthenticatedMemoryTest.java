@@ -3,20 +3,17 @@ package skep.cluster.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,21 +23,23 @@ import skep.client.ApiClient;
 import skep.cluster.ca.SwarmTls;
 import skep.model.Limits;
 
-/// What hosts without a certificate cost a daemon that runs with the options of `launch.sh`.
+/// The memory that a daemon with the options of `launch.sh` retains for hosts without a
+/// certificate.
 @Tag("slow")
 final class UnauthenticatedMemoryTest {
   private static final int PEERS = 5_000;
   private static final int MEGABYTES_MAX = 30;
 
   @TempDir private Path directory;
+  private final AtomicInteger admitted = new AtomicInteger();
 
   @Test
-  @Timeout(180)
+  @Timeout(360)
   void five_thousand_connections_with_the_largest_bodies_cost_a_fixed_small_sum() throws Exception {
     var daemon = start();
-    try (var lines = new BufferedReader(new InputStreamReader(daemon.getInputStream(), UTF_8))) {
+    try (var lines = daemon.inputReader(UTF_8)) {
       int port = Integer.parseInt(lines.readLine());
-      long before = residentKilobytes(daemon);
+      long before = retainedKilobytes(daemon);
       long most = before;
       var isOver = new CountDownLatch(1);
       var isDone = new CountDownLatch(PEERS);
@@ -50,14 +49,15 @@ final class UnauthenticatedMemoryTest {
           var from = InetAddress.getByAddress(new byte[] {127, 0, 1, (byte) (i % 50 + 1)});
           threads.execute(() -> hold(from, port, isDone, isOver));
         }
-        while (!isDone.await(100, TimeUnit.MILLISECONDS)) {
-          most = Math.max(most, residentKilobytes(daemon));
+        while (!isDone.await(1, TimeUnit.SECONDS)) {
+          most = Math.max(most, retainedKilobytes(daemon));
         }
-        most = Math.max(most, residentKilobytes(daemon));
+        most = Math.max(most, retainedKilobytes(daemon));
         isOver.countDown();
       }
       System.out.printf("%d kB before, %d kB at most%n", before, most);
 
+      assertThat(admitted).as("peers that have sent their bodies").hasPositiveValue();
       assertThat(most - before).isLessThan(MEGABYTES_MAX << 10);
       var client = ApiClient.unix(directory.resolve("skep.sock"));
       assertThat(client.get("/nodes").status()).isEqualTo(200);
@@ -74,26 +74,24 @@ final class UnauthenticatedMemoryTest {
     command.add("-cp");
     command.addAll(List.of(System.getProperty("java.class.path"), LoneManager.class.getName()));
     command.add(directory.toString());
-    var process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
-    process.environment().put("MALLOC_ARENA_MAX", "1");
-    return process.start();
+    return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
   }
 
-  private static long residentKilobytes(Process process) throws IOException {
-    var status = Files.readString(Path.of("/proc", String.valueOf(process.pid()), "status"));
-    var resident = Pattern.compile("VmRSS:\\s+([0-9]+)").matcher(status);
-    return resident.find() ? Long.parseLong(resident.group(1)) : 0;
+  private static long retainedKilobytes(Process daemon) throws IOException {
+    daemon.getOutputStream().write('\n');
+    daemon.getOutputStream().flush();
+    return Long.parseLong(daemon.inputReader(UTF_8).readLine()) >> 10;
   }
 
   /// Sends all of a request to join but its last byte, and waits.
-  private static void hold(
-      InetAddress from, int port, CountDownLatch isDone, CountDownLatch isOver) {
+  private void hold(InetAddress from, int port, CountDownLatch isDone, CountDownLatch isOver) {
     try (var plain = new Socket()) {
       try {
         plain.bind(new InetSocketAddress(from, 0));
         plain.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 10_000);
         plain.setSoTimeout(10_000);
         send(plain, port);
+        admitted.incrementAndGet();
       } catch (IOException refused) {
         // As most are.
       } finally {
