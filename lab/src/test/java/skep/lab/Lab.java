@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -20,13 +21,19 @@ record Lab(List<Host> hosts, String registry) implements AutoCloseable {
   private static final Duration DOWN_LIMIT = Duration.ofMinutes(2);
   private static final Duration SHORT_LIMIT = Duration.ofMinutes(1);
 
+  /// Whether the hosts that are up were used by a test class that has ended.
+  private static final AtomicBoolean IS_LEFT_OVER = new AtomicBoolean();
+
+  private static final AtomicBoolean HAS_SHUTDOWN_HOOK = new AtomicBoolean();
+
   Lab {
     hosts = List.copyOf(hosts);
   }
 
   /// Has `count` hosts running, with sshd and (unless an option says otherwise) the Docker Engine
-  /// ready. Skips the test if this machine can have no lab. When this JVM ends without `close`, its
-  /// shutdown takes the lab down; when it is killed, the next `up` does.
+  /// ready. No host is left from an earlier test class. Skips the test if this machine can have no
+  /// lab. When this JVM ends without `close`, its shutdown takes the lab down; when it is killed,
+  /// the next `up` does.
   ///
   /// @param options of `lab up`, such as `--no-java`; they shape hosts that do not exist yet
   /// @throws AssertionError with the script's words, when the hosts are not ready in time
@@ -40,7 +47,10 @@ record Lab(List<Host> hosts, String registry) implements AutoCloseable {
     }
     var arguments = new ArrayList<>(List.of("up", Integer.toString(count), "--owner", pid()));
     arguments.addAll(List.of(options));
-    Runtime.getRuntime().addShutdownHook(new Thread(Lab::downIfOurs, "lab-down"));
+    if (!HAS_SHUTDOWN_HOOK.getAndSet(true)) {
+      Runtime.getRuntime().addShutdownHook(new Thread(Lab::downIfOurs, "lab-down"));
+    }
+    deleteLeftovers();
     run(UP_LIMIT, arguments).ok();
     var hosts = IntStream.rangeClosed(1, count).mapToObj(number -> "h" + number).map(Lab::host);
     return new Lab(hosts.toList(), run(SHORT_LIMIT, List.of("registry")).ok());
@@ -50,6 +60,19 @@ record Lab(List<Host> hosts, String registry) implements AutoCloseable {
   static Lab recreate(int count, String... options) {
     downIfOurs();
     return up(count, options);
+  }
+
+  /// The test class has ended. Its hosts stay up for a {@link SharedSwarm}, until the next `up`.
+  static void markAsLeftOver() {
+    IS_LEFT_OVER.set(true);
+  }
+
+  /// Deletes the hosts of an earlier test class, which may have changed them in any way.
+  static void deleteLeftovers() {
+    if (IS_LEFT_OVER.get() && HAS_SHUTDOWN_HOOK.get()) {
+      downIfOurs();
+    }
+    IS_LEFT_OVER.set(false);
   }
 
   /// @param number 1-based
@@ -100,6 +123,7 @@ record Lab(List<Host> hosts, String registry) implements AutoCloseable {
 
   private static void downIfOurs() {
     run(DOWN_LIMIT, List.of("down", "--owner", pid())).ok();
+    Skep.forgetHosts();
   }
 
   private static String pid() {

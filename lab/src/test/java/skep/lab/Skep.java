@@ -14,11 +14,12 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The lab's hosts with skep on them, installed as an operator would: the jar in `/usr/local/lib`
-/// and the launcher in the path. One lab serves all test classes of a JVM; each class begins on
-/// hosts that have forgotten every earlier swarm.
+/// and the launcher in the path. Each test class gets new hosts, unless it has a {@link
+/// SharedSwarm}. Within a class they are used again, after their swarm was wiped.
 ///
 /// Numbers of hosts are 1-based. Calls block, are bounded in time and may come from any thread.
 ///
@@ -29,6 +30,7 @@ record Skep(Lab lab) {
 
   private static final Duration COMMAND_LIMIT = Duration.ofMinutes(2);
   private static final String[] LAB_OPTIONS = {"--disk", "64M"};
+  private static final String LAUNCH = "setsid skep daemon >>/var/log/skep.log 2>&1 </dev/null &";
   private static final Set<String> INSTALLED = ConcurrentHashMap.newKeySet();
 
   /// A shell's words for the daemon's process id. The brackets keep that shell itself out.
@@ -42,6 +44,11 @@ record Skep(Lab lab) {
       "for p in %s; do kill -9 $p; done; rm -rf /run/skep-proxy /run/skep-resolver; for p in %s; do kill -9 $p; done; "
           .formatted(DAEMON, PROXY);
 
+  private static final String WIPE =
+      KILL_ALL
+          + "docker ps -aq | xargs -r docker rm -f; docker volume ls -q | xargs -r docker volume rm; "
+          + "find /var/lib/skep -mindepth 1 -delete; rm -rf /run/skep /var/log/skep.log";
+
   /// All hosts up, skep installed, every daemon, container and trace of an earlier swarm gone.
   static Skep onFreshHosts() {
     return onFreshHosts(3);
@@ -52,24 +59,28 @@ record Skep(Lab lab) {
     return onFreshHosts(count, LAB_OPTIONS);
   }
 
-  /// @param options of `lab up`; they have no effect on hosts that exist
+  /// @param options of `lab up`; they have no effect on hosts that this class already has
   static Skep onFreshHosts(int count, String... options) {
     var jar = jar();
+    Lab.deleteLeftovers();
     var skep = new Skep(Lab.up(Math.max(count, INSTALLED.size()), options));
     skep.lab.hosts().parallelStream().forEach(host -> skep.prepare(host, jar));
     return skep;
   }
 
-  /// On hosts that these options of `lab up` have shaped. The test has to {@link #scrap} them.
+  /// On hosts that these options of `lab up` have shaped.
   static Skep onNewHosts(int count, String... options) {
     Lab.recreate(count, options);
-    INSTALLED.clear();
     return onFreshHosts(count);
   }
 
-  /// Deletes the hosts of a test that has made them unfit for others: the next one gets new ones.
+  /// Deletes the hosts of a test that has made them unfit for the next test of its class.
   static void scrap(Lab lab) {
     lab.close();
+  }
+
+  /// The hosts were deleted.
+  static void forgetHosts() {
     INSTALLED.clear();
   }
 
@@ -108,9 +119,20 @@ record Skep(Lab lab) {
   ///
   /// @param roles `worker` or `manager`, for host 2 and the ones after it
   void form(String... roles) {
+    IntStream.rangeClosed(1, roles.length + 1).parallel().forEach(this::startDaemonEarly);
     ok(1, "swarm", "init", "--advertise-addr", host(1).address());
     for (int number = 2; number <= roles.length + 1; number++) {
       join(number, roles[number - 2]);
+    }
+  }
+
+  /// `init` and `join` would start the daemons one after another. A host with systemd is left to
+  /// them, because they install its unit.
+  private void startDaemonEarly(int number) {
+    var script =
+        "[ ! -d /run/systemd/system ] && [ -z \"%s\" ] && { %s }".formatted(DAEMON, LAUNCH);
+    if (shell(number, script).exit() == 0) {
+      awaitDaemon(number);
     }
   }
 
@@ -130,14 +152,17 @@ record Skep(Lab lab) {
   /// Starts the daemon of a host that has just booted or lost it; returns when it answers.
   void startDaemon(int number) {
     launchDaemon(number);
+    awaitDaemon(number);
+  }
+
+  private void awaitDaemon(int number) {
     Await.within(SOON, "the daemon of h" + number + " answers", () -> isAnswering(number));
   }
 
   /// Starts it and does not wait: it may have reasons to end at once.
   void launchDaemon(int number) {
-    var script = "setsid skep daemon >>/var/log/skep.log 2>&1 </dev/null &";
     var verb = isClockMovable() ? "with-clock" : "exec";
-    Lab.run(COMMAND_LIMIT, List.of(verb, host(number).name(), "sh", "-c", script)).ok();
+    Lab.run(COMMAND_LIMIT, List.of(verb, host(number).name(), "sh", "-c", LAUNCH)).ok();
   }
 
   /// Kills the daemon's process and nothing else.
@@ -210,14 +235,7 @@ record Skep(Lab lab) {
       SharedAotCaches.install(host, jar);
       host.exec("docker", "pull", "-q", image("nginx")).ok();
     }
-    host.exec(
-            "sh",
-            "-c",
-            KILL_ALL
-                + "for container in $(docker ps -aq); do docker rm -f $container; done; "
-                + "docker volume ls -q | xargs -r docker volume rm; "
-                + "find /var/lib/skep -mindepth 1 -delete; rm -rf /run/skep /var/log/skep.log")
-        .ok();
+    host.exec("sh", "-c", WIPE).ok();
     host.sync();
   }
 
