@@ -35,13 +35,22 @@ final class SharedAotCaches {
       done
       """;
 
+  /// A link saves a copy of about 30 MB. It fails where the host does not see the build directory.
+  private static final String LINK =
+      "test -f \"$1\"; mkdir -p -m 700 /var/cache/skep; ln -sf \"$1\" \"$2\"";
+
   private SharedAotCaches() {}
 
   /// @param host has the jar and the launcher, and has not run them yet
   static void install(Host host, Path jar) {
     var trained = trainedOn(host, jar);
     var prefix = prefix(host);
-    NAMES.forEach(name -> host.install(trained.resolve(name), prefix + name));
+    for (var name : NAMES) {
+      var cache = trained.resolve(name);
+      if (host.exec("sh", "-ec", LINK, "sh", cache.toString(), prefix + name).exit() != 0) {
+        host.install(cache, prefix + name);
+      }
+    }
   }
 
   /// The directory with the caches of this jar. The lock is for the JVM of another lab.
