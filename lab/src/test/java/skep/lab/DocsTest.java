@@ -48,31 +48,25 @@ final class DocsTest {
 
   @Test
   void every_example_works() throws IOException {
-    var skep = Skep.onFreshHosts();
+    var skep = Skep.onFreshHosts(1);
     skep.form();
     skep.shell(
             1, "docker tag %1$s nginx && docker tag %1$s postgres".formatted(skep.image("nginx")))
         .ok();
     var typed = new ArrayList<String>();
-    try {
-      for (var page : pages()) {
-        skep.shell(1, "cd /tmp; " + GIVEN.getOrDefault(page.getFileName().toString(), "")).ok();
-        for (var command : commands(page)) {
-          var result = skep.shell(1, "cd /tmp; " + command.replace("IMAGE", "nginx"));
-          if (command.contains("--webhook https://hooks.example.com")) {
-            // Nobody receives the example's first notice.
-            assertThat(result.stderr()).contains("does not get its notices");
-          } else {
-            assertThat(result.exit()).as("%s: %s%n%s", page, command, result).isZero();
-          }
-          typed.add(command);
+    for (var page : pages()) {
+      skep.shell(1, "cd /tmp; " + GIVEN.getOrDefault(page.getFileName().toString(), "")).ok();
+      for (var command : commands(page)) {
+        var result = skep.shell(1, "cd /tmp; " + command.replace("IMAGE", "nginx"));
+        if (command.contains("--webhook https://hooks.example.com")) {
+          // Nobody receives the example's first notice.
+          assertThat(result.stderr()).contains("does not get its notices");
+        } else {
+          assertThat(result.exit()).as("%s: %s%n%s", page, command, result).isZero();
         }
-        skep.shell(1, "skep service ls -q | xargs -r skep service rm").ok();
+        typed.add(command);
       }
-    } finally {
-      skep.shell(
-          1,
-          "docker rm -f old-database; skep swarm leave --force; docker rmi nginx postgres app:1");
+      skep.shell(1, "skep service ls -q | xargs -r skep service rm").ok();
     }
     assertThat(typed).hasSizeGreaterThan(15);
   }
