@@ -206,6 +206,12 @@ link_engine() { # HOST
   fi
 }
 
+link_sid_root() { # HOST
+  local base
+  base=$("$here/sid-root")
+  ln -s "$base" "$dir/$1/base"
+}
+
 create_host() { # HOST SIZE_OF_SMALL_DISK OPTION...
   local host=$1 small_disk=$2 seed=$dir/$1/seed option
   shift 2
@@ -226,7 +232,7 @@ create_host() { # HOST SIZE_OF_SMALL_DISK OPTION...
     engine_configuration "$host" >etc/docker/daemon.json
     install -m 0755 "$here/host-engine" usr/local/sbin/lab-engine
   )
-  link_engine "$host"
+  if has_option "$host" sid-root; then link_sid_root "$host"; else link_engine "$host"; fi
   create_disks "$host" "$small_disk"
   mv "$seed.new" "$seed" # from here on the host exists
 }
