@@ -28,8 +28,6 @@ import skep.view.TaskHealth;
 public final class AgentReconciler {
   private static final TaskReason GONE =
       TaskReason.of(CauseKind.OTHER, "container was removed by someone else");
-  private static final TaskReason NOT_RUNNING =
-      TaskReason.of(CauseKind.OTHER, "container is no longer running");
   private static final TaskReason INTERRUPTED =
       TaskReason.of(CauseKind.INTERRUPTED, TaskHealth.INTERRUPTED);
 
@@ -192,10 +190,12 @@ public final class AgentReconciler {
       }
     }
     return switch (container.phase()) {
+      // A container that has run is CREATED again if a power cut lost the Engine's record of its
+      // start.
       case CREATED ->
           isStarting
               ? start(container, seen, now)
-              : end(TaskState.FAILED, "started", NOT_RUNNING, seen, now);
+              : end(TaskState.FAILED, "started", INTERRUPTED, seen, now);
       case RUNNING ->
           switch (container.health()) {
             case UNHEALTHY -> stop(task, container);

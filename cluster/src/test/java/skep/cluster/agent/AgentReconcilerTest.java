@@ -363,6 +363,17 @@ class AgentReconcilerTest {
   }
 
   @Test
+  void a_container_whose_start_a_power_cut_has_erased_was_interrupted() {
+    var seen =
+        Observation.of(TaskStatus.of(Tasks.NOW, TaskState.RUNNING, ""))
+            .withContainer(container(Phase.CREATED, Health.NONE, 0));
+
+    var status = AgentReconciler.next(TASK, seen, Tasks.NOW).report().orElseThrow();
+
+    assertThat(status.cause().kind()).isEqualTo(CauseKind.INTERRUPTED);
+  }
+
+  @Test
   void a_container_that_was_stopped_from_outside_has_not_completed() {
     var seen =
         Observation.of(TaskStatus.of(Tasks.NOW, TaskState.RUNNING, ""))
