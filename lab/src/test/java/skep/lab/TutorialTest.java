@@ -7,25 +7,34 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestInstance.Lifecycle;
 
 /// What a tutorial of Docker's swarm mode has its reader type, typed with `skep` for `docker` on
 /// three hosts: one manager, one worker, one more manager. Each test leaves the swarm as it found
 /// it, with all nodes ready and no service.
 @Tag("lab")
-final class TutorialTest {
+@TestInstance(Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init") // set before the first test
+class TutorialTest {
   private static final Duration FAILOVER = Duration.ofSeconds(12);
   private static final String ID = "[0-9a-z]{25}";
   private static final String SHORT_ID = "[0-9a-z]{12}";
   private static final String AGO =
       "(less than a second|an?|about a|\\d+) ?(seconds?|minutes?)? ago";
-  private static Skep skep;
-  private static Result init = new Result(-1, "", "");
-  private static Result workerJoined = init;
-  private static Result managerJoined = init;
+  private Skep skep;
+  private Result init;
+  private Result workerJoined;
+  private Result managerJoined;
+
+  /// Three hosts without a swarm.
+  Skep freshHosts() {
+    return Skep.onFreshHosts();
+  }
 
   @BeforeAll
-  static void form() {
-    skep = Skep.onFreshHosts();
+  void form() {
+    skep = freshHosts();
     init = skep.typed(1, "swarm init --advertise-addr " + skep.host(1).address());
     var worker = pasted(init.ok());
     var manager = pasted(skep.ok(1, "swarm", "join-token", "manager"));
@@ -105,7 +114,7 @@ final class TutorialTest {
   @Test
   void services_are_created_listed_scaled_and_removed() {
     var created = skep.ok(1, "service", "create", "--name", "myweb", nginx());
-    skep.ok(1, "service", "create", "--replicas", "3", "--name", "web", nginx());
+    started("web", 3);
 
     assertThat(created.lines().toList().getFirst()).matches(ID);
     assertThat(created).endsWith("converged").contains("overall progress: 1 out of 1 tasks");
@@ -148,7 +157,7 @@ final class TutorialTest {
 
   @Test
   void a_dead_hosts_tasks_move_and_do_not_come_back() {
-    skep.ok(1, "service", "create", "--replicas", "3", "--name", "moving", nginx());
+    started("moving", 3);
     var doomed = skep.containers(2, "moving");
     assertThat(doomed).hasSize(1);
 
@@ -175,7 +184,7 @@ final class TutorialTest {
 
   @Test
   void a_drained_node_empties_and_takes_tasks_again_when_active() {
-    skep.ok(1, "service", "create", "--replicas", "3", "--name", "draining", nginx());
+    started("draining", 3);
 
     assertThat(skep.typed(1, "node update --availability drain docker-node02").ok())
         .isEqualTo("docker-node02");
@@ -184,7 +193,7 @@ final class TutorialTest {
     Await.within(Skep.SOON, "nothing runs there", () -> skep.running("draining", 2) == 0);
     assertThat(row("docker-node02")).contains(" Drain ");
     skep.typed(1, "node update --availability active docker-node02").ok();
-    skep.typed(1, "service scale draining=4").ok();
+    scaled("draining", 4);
     assertThat(skep.running("draining", 2)).isEqualTo(1);
     removed("draining");
   }
@@ -214,7 +223,7 @@ final class TutorialTest {
 
   @Test
   void containers_outlive_the_daemon_and_are_adopted() {
-    skep.ok(1, "service", "create", "--replicas", "6", "--name", "adopted", nginx());
+    started("adopted", 6);
     var before = skep.containers(2, "adopted");
     var byHand = skep.host(2).exec("docker", "run", "-d", nginx()).ok();
 
@@ -223,7 +232,7 @@ final class TutorialTest {
     assertThat(skep.containers(2, "adopted")).isEqualTo(before).hasSize(2);
     skep.startDaemon(2);
     Await.within(Skep.SOON, "the node is ready", () -> row("docker-node02").contains(" Ready "));
-    skep.ok(1, "service", "scale", "adopted=9");
+    scaled("adopted", 9);
     assertThat(skep.containers(2, "adopted")).containsAll(before).hasSize(3);
     removed("adopted");
     // A container that skep did not make is not skep's to touch.
@@ -242,12 +251,12 @@ final class TutorialTest {
     assertThat(skep.ok(1, "node", "inspect", "docker-node02")).doesNotContain("AwaitedUntil");
   }
 
-  private static String nginx() {
+  private String nginx() {
     return skep.image("nginx:latest");
   }
 
   /// The line of `node ls` for one node.
-  private static String row(String hostname) {
+  private String row(String hostname) {
     return skep.ok(1, "node", "ls")
         .lines()
         .filter(line -> line.contains(hostname))
@@ -255,12 +264,33 @@ final class TutorialTest {
         .orElse("");
   }
 
-  private static void removed(String service) {
+  /// Without the seconds in which the command would watch the new tasks.
+  private void started(String service, int replicas) {
+    skep.typed(
+            1, "service create -d --replicas %d --name %s %s".formatted(replicas, service, nginx()))
+        .ok();
+    awaitReplicas(service, replicas);
+  }
+
+  private void scaled(String service, int replicas) {
+    skep.ok(1, "service", "scale", "-d", service + "=" + replicas);
+    awaitReplicas(service, replicas);
+  }
+
+  private void awaitReplicas(String service, int replicas) {
+    var row = "%1$s %2$d/%2$d".formatted(service, replicas);
+    Await.within(
+        Skep.SOON,
+        row,
+        () -> skep.ok(1, "service", "ls", "--format", "{{.Name}} {{.Replicas}}").contains(row));
+  }
+
+  private void removed(String service) {
     skep.ok(1, "service", "rm", service);
     Await.within(Skep.SOON, "it is gone", () -> skep.running(service, 1, 2, 3) == 0);
   }
 
-  private static List<String> containersLeft() {
+  private List<String> containersLeft() {
     return skep.lab().hosts().stream()
         .flatMap(host -> host.exec("docker", "ps", "-aq").ok().lines())
         .toList();
