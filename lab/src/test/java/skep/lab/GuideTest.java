@@ -10,12 +10,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// All code blocks of docs/guide.md, in their order, on hosts like rented servers that are 100 ms
-/// away. pebble stands in for Let's Encrypt. The fourth host builds the images and has the S3
-/// server.
+/// All code blocks of docs/guide.md, in their order, with the product's defaults and without AOT
+/// caches. The servers are like rented ones, 100 ms away, and run Debian sid with sudo-rs. pebble
+/// stands in for Let's Encrypt. The fourth host builds the images and has the S3 server.
 @Tag("slow")
 @SuppressWarnings("NullAway.Init") // set before the test needs them
-@DeletesHosts
 final class GuideTest {
   private static final String PAGE = "guide.md";
 
@@ -26,7 +25,8 @@ final class GuideTest {
 
   @Test
   void the_guide_works_as_written() throws Exception {
-    lab = Lab.recreate(4, "--rough");
+    lab = Lab.recreate(4, "--rough", "--sid-root", "h1,h2,h3");
+    lab.hosts().subList(0, 3).forEach(GuideTest::assertHasCurrentPrograms);
     try (var s3 = S3Server.start(lab.host(4));
         var receiver = HttpsReceiver.start(lab)) {
       prepare(s3, receiver);
@@ -51,7 +51,9 @@ final class GuideTest {
           .contains("https://staging.example.com")
           .doesNotContain("warning");
       assertEachHostServes("two");
-      assertThat(follow("What happened last night")).contains("shop_web", "REQUESTS");
+      assertThat(follow("What happened last night"))
+          .contains("shop_web", "REQUESTS", "ubuntu@docker-node0")
+          .doesNotContain("unknown@");
       reader.findsTheOrder();
     } finally {
       Skep.scrap(lab);
@@ -61,6 +63,13 @@ final class GuideTest {
     assertThat(ManualBlock.headings(PAGE))
         .filteredOn(heading -> !ManualBlock.under(PAGE, heading).isEmpty())
         .containsExactlyElementsOf(followed);
+  }
+
+  private static void assertHasCurrentPrograms(Host server) {
+    assertThat(server.exec("sh", "-c", "sudo --version 2>&1").ok()).startsWith("sudo-rs ");
+    assertThat(server.exec("sh", "-c", "sshd -V 2>&1").ok())
+        .as("OpenSSH 10 or later")
+        .containsPattern("^OpenSSH_[1-9]\\d\\.");
   }
 
   private void prepare(S3Server s3, HttpsReceiver receiver) {

@@ -20,10 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// --rough`). Only addresses and the login are replaced: the lab's registry stands in for Docker
 /// Hub, and pebble for Let's Encrypt. No command may warn.
 ///
-/// All hosts have cgroup v2. The operator builds with BuildKit. The third server has this machine's
-/// Engine, so images also cross from the containerd store to the classic one.
+/// All hosts have cgroup v2. The operator builds with BuildKit. The third server has the classic
+/// image store, so images also cross to it from the containerd store.
 @Tag("lab")
-@DeletesHosts
 final class RoughHostsTest {
   private static final Duration SOON = Duration.ofMinutes(2);
 
