@@ -14,7 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// swarm's own CA signs the certificate. The last host builds the images and has the S3 server.
 @Tag("slow")
 @SuppressWarnings("NullAway.Init") // set before each test needs them
-@DeletesHosts
 final class RunbooksTest {
   private static final String THREE_HOSTS =
       "root@192.0.2.%1$d1 root@192.0.2.%1$d2 root@192.0.2.%1$d3";
@@ -22,17 +21,27 @@ final class RunbooksTest {
   private static final String SET_UP_BACKUPS =
       "skep backup --setup --repo s3:s3.example.com/backups --password-file ~/restic-password.txt"
           + " --s3-key-id-file ~/s3-key-id.txt --s3-key-file ~/s3-secret-key.txt";
-  private static final String MIGRATION =
+
+  /// The guide's health checks would add seconds to the start of each task.
+  private static final String QUICK_CHECKS =
       """
       services:
+        db:
+          healthcheck: {interval: 1s, retries: 120}
         web:
-          depends_on: {migrate: {condition: service_completed_successfully}}
-        migrate:
-          image: postgres:15
-          command: pg_isready -h db
-          depends_on: {db: {condition: service_healthy}}
-          deploy: {placement: {constraints: [%s]}}
+          healthcheck: {interval: 1s, retries: 120}
       """;
+
+  private static final String WITH_MIGRATION =
+      QUICK_CHECKS
+          + """
+              depends_on: {migrate: {condition: service_completed_successfully}}
+            migrate:
+              image: postgres:15
+              command: pg_isready -h db
+              depends_on: {db: {condition: service_healthy}}
+              deploy: {placement: {constraints: [%s]}}
+          """;
 
   @TempDir Path home;
   private Lab lab;
@@ -70,50 +79,56 @@ final class RunbooksTest {
     reader.findsTheOrder();
   }
 
+  @Test
+  void a_dead_host_with_data_and_then_a_lost_quorum() {
+    rent(7);
+    deployAndBackUp();
+    var managers = new ArrayList<>(lab.hosts().subList(0, 4));
+    managers.remove(replaceDatabaseHostBy(lab.host(4)));
+    recoverQuorum(managers);
+  }
+
   /// The deploy key still works afterwards. A migration in the database's image has last run on the
   /// dead host.
-  @Test
-  void a_dead_host_with_data() {
-    rent(5);
-    deployAndBackUp();
+  ///
+  /// @return the dead host
+  private Host replaceDatabaseHostBy(Host replacement) {
     reader.follows(guide("Team and CI"));
     reader.awaits("skep volume ls --format {{.Standby}}", " old");
     var dead = databaseHost();
     reader.replaces("n2", hostname(dead));
-    reader.replaces("192.0.2.14", lab.host(4).address());
+    reader.replaces("192.0.2.14", replacement.address());
     var steps = runbook("A dead host with data");
     assertThat(steps).hasSize(4);
-    reader.overrides(MIGRATION.formatted("node.hostname==" + hostname(dead)));
+    reader.overrides(WITH_MIGRATION.formatted("node.hostname==" + hostname(dead)));
     assertThat(reader.types("skep up -q && skep rehearse --only hosts").stdout())
         .contains("FALLBACK")
         .doesNotContain("LOST");
-    reader.overrides(MIGRATION.formatted(""));
+    reader.overrides(WITH_MIGRATION.formatted(""));
 
     dead.kill();
     reader.awaits("skep node ls", "Down");
-    reader.follows(steps.subList(0, 2)); // `a_lost_quorum` takes the way without a standby copy
+    reader.follows(steps.subList(0, 2)); // `recoverQuorum` takes the way without a standby copy
     reader.findsTheOrder();
 
     assertThat(reader.follows(steps.getLast())).contains("quorum 3/3", "0 problems");
     assertThat(reader.types("skep swarm status").ok()).contains("3/3");
     reader.writeVersion("two");
     reader.types("skep --context ci up -q").ok();
-    awaitSite(lab.host(4), "two");
+    awaitSite(replacement, "two");
+    return dead;
   }
 
-  /// The database's host is one of the two that die.
-  @Test
-  void a_lost_quorum() {
-    rent(6);
-    deployAndBackUp();
-    var others = new ArrayList<>(lab.hosts().subList(0, 3));
+  /// The database's host is one of the two that die. Hosts 5 and 6 replace them.
+  private void recoverQuorum(List<Host> managers) {
+    var others = new ArrayList<>(managers);
     var database = databaseHost();
     others.remove(database);
     reader.replaces("n1", hostname(others.getLast()));
     reader.replaces("n2", hostname(database));
     reader.replaces("n3", hostname(others.getFirst()));
-    reader.replaces("192.0.2.14", lab.host(4).address());
-    reader.replaces("192.0.2.15", lab.host(5).address());
+    reader.replaces("192.0.2.14", lab.host(5).address());
+    reader.replaces("192.0.2.15", lab.host(6).address());
     var steps = runbook("A lost quorum");
     assertThat(steps).hasSize(4);
 
@@ -127,13 +142,15 @@ final class RunbooksTest {
 
     reader.findsTheOrder();
     assertThat(reader.types("skep swarm status").ok()).contains("3/3");
-    awaitSite(lab.host(5), "one");
+    assertThat(reader.types("skep changes n2").ok()).containsPattern("remove +node");
+    awaitSite(lab.host(6), "two");
   }
 
   private void rent(int hosts) {
     lab = Lab.recreate(hosts);
     reader = new Newcomer(home, lab, lab.host(hosts));
     reader.replaces("app.example.com", "shop.lan");
+    reader.overrides(QUICK_CHECKS);
     for (int number = 1; number <= 3; number++) {
       reader.replaces("192.0.2.1" + number, lab.host(number).address());
     }
@@ -153,7 +170,8 @@ final class RunbooksTest {
   }
 
   private Host databaseHost() {
-    var node = reader.types("skep volume ls --format {{.Home}}").ok();
+    var node =
+        reader.types("skep service ps -f desired-state=running --format {{.Node}} shop_db").ok();
     return lab.host(Integer.parseInt(node.replace("docker-node", "")));
   }
 
@@ -162,7 +180,7 @@ final class RunbooksTest {
   }
 
   private void awaitSite(Host host, String version) {
-    var request = "sleep 1; curl -ks -m 5 --noproxy '*' --resolve shop.lan:443:" + host.address();
+    var request = "curl -ks -m 5 --noproxy '*' --resolve shop.lan:443:" + host.address();
     reader.awaits(request + " https://shop.lan/version", version + "\n");
   }
 
