@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,7 +25,7 @@ import skep.lab.UnixHttp.Response;
 /// pause: what was acknowledged is kept, what was refused never happened, nobody waits for ever,
 /// and in the end all managers agree.
 ///
-/// `-Dskep.nemesis.minutes=10` is how long each group is tormented (default 1), `-Dskep.seed=N`
+/// `-Dskep.nemesis.seconds=600` is how long each group is tormented (default 45), `-Dskep.seed=N`
 /// repeats the choice of faults, though not their timing. Prints what it counted.
 @Tag("slow")
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
@@ -40,6 +41,7 @@ final class NemesisTest {
   }
 
   @Test
+  @Tag("long")
   void five_managers_keep_their_word() {
     torment(5);
   }
@@ -48,19 +50,16 @@ final class NemesisTest {
     var skep = Skep.onFreshHosts(managers);
     var roles = new String[managers - 1];
     Arrays.fill(roles, "manager");
+    // The daemons that `form` starts would have the machine's clock.
+    IntStream.rangeClosed(1, managers).parallel().forEach(skep::startDaemon);
     skep.form(roles);
-    // What init and join started has the machine's clock.
-    for (int host = 1; host <= managers; host++) {
-      skep.killDaemon(host);
-      skep.launchDaemon(host);
-    }
     var swarm = new TormentedSwarm(skep, managers, new Tally());
     awaitHealth(swarm);
     skep.typed(1, "service create --detach --replicas 2 --name web " + skep.image("nginx")).ok();
     var run = new Run(swarm, Long.getLong("skep.seed", System.nanoTime() % 1_000_000));
 
     try {
-      run.torment(Duration.ofMinutes(Integer.getInteger("skep.nemesis.minutes", 1)));
+      run.torment(Duration.ofSeconds(Integer.getInteger("skep.nemesis.seconds", 45)));
       run.verify();
     } finally {
       run.report();

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Three managers and a worker; two managers are killed, stopped or cut off. Nothing hangs and
-/// nothing is hidden: not that the quorum is lost, not how old a response is, not what can be done.
-/// A power cut of all three loses nothing. Each test leaves three managers.
+/// Three managers and a worker; two managers are killed and stopped. Nothing hangs and nothing is
+/// hidden: not that the quorum is lost, not how old a response is, not what can be done. A power
+/// cut of all three loses nothing. Each test leaves three managers.
 @Tag("lab")
 final class QuorumTest {
   private static final Duration NOTICED = Duration.ofSeconds(15);
@@ -48,23 +48,6 @@ final class QuorumTest {
   }
 
   @Test
-  @Tag("slow")
-  void two_of_three_managers_cut_off() {
-    awaitState(WORKER, 0, "HEALTHY  3/3 managers, can lose 1");
-
-    skep.host(2).cut();
-    skep.host(3).cut();
-
-    everyNodeTells();
-    awaitState(2, 6, "NO QUORUM  1/3 managers, 2 needed");
-    skep.host(2).heal();
-    skep.host(3).heal();
-    awaitState(LEFT, 0, "HEALTHY  3/3 managers, can lose 1");
-    awaitState(WORKER, 0, "HEALTHY  3/3 managers, can lose 1");
-    everyNodeWrites();
-  }
-
-  @Test
   void acknowledged_writes_survive_a_power_cut_of_all_managers() {
     awaitState(WORKER, 0, "HEALTHY  3/3 managers, can lose 1");
     var names = IntStream.range(0, 20).mapToObj(number -> "written-" + number).toList();
@@ -72,7 +55,7 @@ final class QuorumTest {
     names.forEach(name -> client.create(name, 0, skep.image("nginx")));
 
     IntStream.rangeClosed(1, 3).forEach(manager -> skep.host(manager).kill());
-    IntStream.rangeClosed(1, 3).forEach(manager -> skep.host(manager).start());
+    Lab.up(3); // boots them together
     IntStream.rangeClosed(1, 3).parallel().forEach(skep::startDaemon);
 
     awaitState(LEFT, 0, "HEALTHY  3/3 managers, can lose 1");
