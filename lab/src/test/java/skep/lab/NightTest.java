@@ -4,31 +4,29 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A bad night in three minutes, read afterwards from each of three managers.
+/// A bad night in a minute or two, read afterwards from each of three managers. `leak` is killed
+/// for memory, `loop` keeps failing, most requests to `flaky` fail, `web` responds with 502 for a
+/// moment and is redeployed, and then the leader loses its power.
 ///
-/// | minute | events |
-/// |---|---|
-/// | 0 | `leak` begins to grow; `loop` fails 50 times; a third of `flaky`'s requests fail from now on |
-/// | 1 | `leak` is killed for memory; `web` responds with 502 for some seconds |
-/// | 2 | `web` is redeployed; the leader loses its power |
+/// All tasks and requests go to the followers, because a power cut loses a node's current minute.
 @Tag("slow")
 final class NightTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
-  private static final List<Integer> HOSTS = List.of(1, 2, 3);
+  private static final List<Integer> FOLLOWERS = List.of(2, 3);
+  private static final String SILENT = "\"SilentNodes\":[\"docker-node01\"]";
 
   /// `/cgi-bin/fail` responds with 500. Nothing listens while `/tmp/down` exists.
   private static final String SERVER =
@@ -42,148 +40,143 @@ final class NightTest {
       done
       """;
 
-  /// `tail` keeps a line without an end: 2 MiB more every 5 s, and the limit is 32 MiB.
-  private static final String LEAK =
-      "while :; do head -c 2097152 /dev/zero; sleep 5; done | tail -n 1";
+  /// `tail` keeps a line without an end in its memory.
+  private static final String HOLD_20_MIB = "(head -c 20971520 /dev/zero; sleep 600) | tail -n 1";
 
-  private record Request(int minute, int host, String route, int status) {}
+  private static final String LEAK = "sleep 2; cat /dev/zero | tail -n 1";
+
+  /// With the rest of the minute, the next leader has the time to notice all problems.
+  private static final int LATEST_SECOND_OF_CUT = 35;
+
+  private record Request(String route, int status) {}
 
   private final Skep skep = Skep.onFreshHosts();
-  private final List<Request> requests = new CopyOnWriteArrayList<>();
-  private Instant start = Instant.EPOCH;
+  private final List<Request> requests = new ArrayList<>();
+  private final Instant start = Instant.now().truncatedTo(ChronoUnit.MINUTES);
+
+  /// The minute of the power cut, which is the last one.
+  private Instant last = start;
 
   @Test
   void the_night_is_visible_afterwards_from_every_manager() {
     skep.form("manager", "manager");
+    assertThat(skep.leader()).isEqualTo(1);
     serve("web");
     serve("flaky");
-    for (int host : HOSTS) {
-      Await.within(
-          TIMEOUT,
-          "the routes are served on h" + host,
-          () -> status(host, "web.test", "/") == 200 && status(host, "flaky.test", "/") == 200);
-    }
-    assertThat(status(1, "flaky.test", "/cgi-bin/fail")).isEqualTo(500);
-    start = Instant.now().plusSeconds(62).truncatedTo(ChronoUnit.MINUTES);
-    var client = CompletableFuture.runAsync(this::sendRequests, Thread::startVirtualThread);
-
-    at(0, 1);
+    create("big", "--limit-memory 32m", HOLD_20_MIB);
     create("leak", "--limit-memory 32m --restart-condition none", LEAK);
-    create("loop", "--replicas 10 --restart-delay 100ms --restart-max-attempts 4", "exit 3");
-    at(1, 15);
+    create("loop", "--replicas 3 --restart-delay 100ms --restart-max-attempts 1", "exit 3");
+    for (int host : FOLLOWERS) {
+      await(
+          "h" + host + " serves the routes",
+          () -> status(host, "web.probe", "/") == 200 && status(host, "flaky.probe", "/") == 200);
+    }
+    interruptAndRedeployWeb();
+    await("all tasks have failed", () -> failures("loop") == 6 && failures("leak") == 1);
+    requestFlakyUntil(
+        () -> skep.typed(1, "why flaky").stdout().matches("(?s).*problem: .*flaky.*"));
+
+    requestFlakyUntil(() -> second() >= 2 && second() <= LATEST_SECOND_OF_CUT);
+    last = Instant.now().truncatedTo(ChronoUnit.MINUTES);
+    skep.host(1).kill();
+    requestFlakyUntil(() -> second() >= 55);
+    await("the minute has ended", () -> Instant.now().isAfter(last.plusSeconds(61)));
+    skep.host(1).start();
+    skep.startDaemon(1);
+
+    await("all frames have arrived", () -> tryGet(2, minute()).contains(SILENT));
+    System.out.println(skep.typed(2, "stats --since 10m").stdout());
+    var history = "history?" + range(start);
+    for (int host : List.of(1, 3)) {
+      await("h" + host + " has the same", () -> tryGet(host, history).equals(get(2, history)));
+    }
+    List.of(1, 2, 3).forEach(this::assertNight);
+  }
+
+  private void interruptAndRedeployWeb() {
+    request("web.test", "/");
     inWeb("touch /tmp/down; kill $(cat /tmp/pid)");
-    at(1, 25);
+    await("web is down", () -> request("web.test", "/") == 502);
     inWeb("rm /tmp/down");
-    at(2, 1);
+    await("web is back", () -> request("web.test", "/") == 200);
     skep.ok(1, "service", "update", "-d", "--image", skep.image("nginx:2"), "web");
-    client.join();
-    int leader = skep.leader();
-    skep.host(leader).kill();
-    assertThat(Instant.now()).as("the power cut").isBefore(time(2, 50));
-    at(3, 1);
-    skep.host(leader).start();
-    skep.startDaemon(leader);
-
-    int survivor = leader % HOSTS.size() + 1;
-    at(3, 10);
-    var table = "stats --since %d --until %d".formatted(seconds(0), seconds(3));
-    for (var name : List.of("", " leak", " web")) {
-      System.out.println(skep.typed(survivor, table + name).stdout());
-    }
-    System.out.println(get(survivor, "incidents?" + range(0, 3)));
-    assertNight(survivor, leader);
-    var night = get(survivor, "history?" + range(0, 3));
-    for (int host : HOSTS) {
-      Await.within(
-          TIMEOUT,
-          "h%d has the same".formatted(host),
-          () -> night.equals(tryGet(host, range(0, 3))));
-      assertNight(host, leader);
-    }
   }
 
-  private void assertNight(int host, int cut) {
-    assertThat(number(host, "leak", 0, "MemoryKills")).isZero();
-    assertThat(number(host, "leak", 1, "MemoryKills")).isPositive();
-    assertThat(number(host, "leak", 0, "MemoryBytes")).isBetween(16L << 20, 32L << 20);
-    assertThat(number(host, "leak", 0, "MemoryLimitBytes")).isEqualTo(32L << 20);
-    assertThat(minute(host, 1)).containsPattern("\"Name\":\"leak\"[^}]*out of memory");
-
-    assertThat(number(host, "loop", 0, "Restarts")).isPositive();
-    assertThat(number(host, "loop", 0, "Restarts") + number(host, "loop", 1, "Restarts"))
-        .isEqualTo(50);
-
-    for (int minute = 0; minute < 3; minute++) {
-      for (var route : List.of("web.test", "flaky.test")) {
-        int index = minute;
-        var sent =
-            requests.stream()
-                .filter(one -> one.minute == index && one.route.equals(route))
-                .filter(one -> index < 2 || one.host != cut)
-                .toList();
-        assertThat(sent).isNotEmpty().noneMatch(one -> one.status == 0);
-        assertThat(
-                List.of(
-                    number(host, route, minute, "Requests"), number(host, route, minute, "Errors")))
-            .as("requests and errors of %s in minute %d", route, minute)
-            .containsExactly(
-                (long) sent.size(), sent.stream().filter(one -> one.status >= 500).count());
-      }
+  private void assertNight(int host) {
+    assertThat(number(host, "big", "MemoryBytes")).isBetween(16L << 20, 32L << 20);
+    assertThat(number(host, "big", "MemoryLimitBytes")).isEqualTo(32L << 20);
+    assertThat(number(host, "big", "MemoryKills")).isZero();
+    assertThat(number(host, "leak", "MemoryKills")).isPositive();
+    assertThat(number(host, "loop", "Restarts")).isEqualTo(6);
+    for (var route : List.of("web.test", "flaky.test")) {
+      var sent = requests.stream().filter(one -> one.route.equals(route)).toList();
+      assertThat(sent).noneMatch(one -> one.status == 0);
+      assertThat(List.of(number(host, route, "Requests"), number(host, route, "Errors")))
+          .as("requests and errors of %s", route)
+          .containsExactly(
+              (long) sent.size(), sent.stream().filter(one -> one.status >= 500).count());
     }
-    assertThat(number(host, "web.test", 0, "Errors")).isZero();
-    assertThat(number(host, "web.test", 1, "Errors")).isGreaterThan(5);
-    assertThat(minute(host, 1)).containsPattern("\"Name\":\"flaky.test\"[^}]*requests failed");
 
-    assertThat(minute(host, 1)).containsPattern("\"Name\":\"web\"[^}]*nginx:1\"");
-    assertThat(minute(host, 2)).containsPattern("\"Name\":\"web\"[^}]*nginx:2\"");
-
-    var dead = "docker-node0" + cut;
-    assertThat(total(host, "web", 1)).contains("\"Partial\":false");
-    assertThat(total(host, "web", 2)).contains("\"Partial\":true");
-    assertThat(total(host, dead, 1)).contains("CPUPercent", "DiskFreeBytes");
-    assertThat(total(host, dead, 2)).doesNotContain("CPUPercent", "Requests");
-    assertThat(minute(host, 2))
-        .contains("\"SilentNodes\":[\"%s\"]".formatted(dead))
-        .doesNotContain("\"Leader\":\"" + dead);
-    assertThat(get(host, "incidents?" + range(0, 3)))
+    assertThat(get(host, minute()))
+        .containsPattern("\"Name\":\"leak\"[^}]*out of memory")
+        .containsPattern("\"Name\":\"flaky.test\"[^}]*requests failed")
+        .containsPattern("\"Name\":\"web\"[^}]*nginx:2\"")
+        .contains(SILENT)
+        .doesNotContain("\"Leader\":\"docker-node01");
+    assertThat(total(host, "web", last)).contains("\"Partial\":true");
+    assertThat(total(host, "docker-node02", last)).contains("CPUPercent", "DiskFreeBytes");
+    assertThat(total(host, "docker-node01", last)).doesNotContain("CPUPercent", "Requests");
+    assertThat(get(host, "incidents?" + range(start)))
         .containsPattern(
-            "\"Since\":\"%s[^}]*\"Kind\":\"node\",\"Name\":\"%s\""
-                .formatted(time(2, 0).toString().replace("Z", ""), dead));
+            "\"Since\":\"%s[^}]*\"Kind\":\"node\",\"Name\":\"docker-node01\""
+                .formatted(last.toString().replace("Z", "")));
   }
 
+  /// Requests to the second route, which show that the service is ready, are not counted.
   private void serve(String name) {
-    create(name, "--replicas 2 --publish %s.test:80/http".formatted(name), SERVER);
+    create(
+        name, "--publish %1$s.test:80/http --publish %1$s.probe:80/http".formatted(name), SERVER);
   }
 
   private void create(String name, String flags, String script) {
     var words =
-        "service create -d --name %s %s %s sh -c"
+        "service create -d --name %s --constraint node.hostname!=docker-node01 %s %s sh -c"
             .formatted(name, flags, skep.image("nginx:1"))
             .replace(' ', '\0');
     skep.ok(1, (words + '\0' + script).split("\0", -1));
   }
 
+  private long failures(String service) {
+    return skep.ok(1, "service", "ps", service)
+        .lines()
+        .filter(row -> row.contains(" Failed "))
+        .count();
+  }
+
   private void inWeb(String script) {
-    for (int host : HOSTS) {
+    for (int host : FOLLOWERS) {
       for (var container : skep.containers(host, "web")) {
         skep.host(host).exec("docker", "exec", container, "sh", "-c", script).ok();
       }
     }
   }
 
-  /// Pauses around the start of each minute, so that each request belongs to one.
-  private void sendRequests() {
-    int sent = 0;
-    for (int minute : IntStream.range(0, 3).toArray()) {
-      at(minute, 4);
-      while (Instant.now().isBefore(time(minute, minute < 2 ? 57 : 25))) {
-        int host = HOSTS.get(sent % HOSTS.size());
-        var path = sent++ / HOSTS.size() % 3 == 0 ? "/cgi-bin/fail" : "/";
-        requests.add(new Request(minute, host, "web.test", status(host, "web.test", "/")));
-        requests.add(new Request(minute, host, "flaky.test", status(host, "flaky.test", path)));
-        LockSupport.parkNanos(Duration.ofMillis(150).toNanos());
-      }
-    }
+  /// Two of three requests fail.
+  private void requestFlakyUntil(BooleanSupplier isDone) {
+    await(
+        "the requests to flaky have had their effect",
+        () -> {
+          List.of("/", "/cgi-bin/fail", "/cgi-bin/fail")
+              .forEach(path -> request("flaky.test", path));
+          return isDone.getAsBoolean();
+        });
+  }
+
+  /// Sends a request to the followers in turn, and returns its status.
+  private int request(String route, String path) {
+    int status = status(FOLLOWERS.get(requests.size() % FOLLOWERS.size()), route, path);
+    requests.add(new Request(route, status));
+    return status;
   }
 
   /// 0: no response.
@@ -201,22 +194,21 @@ final class NightTest {
     }
   }
 
-  private Instant time(int minute, int second) {
-    return start.plusSeconds(minute * 60L + second);
+  private static long second() {
+    return Instant.now().getEpochSecond() % 60;
   }
 
-  private long seconds(int minute) {
-    return time(minute, 0).getEpochSecond();
+  private static void await(String what, BooleanSupplier condition) {
+    Await.within(TIMEOUT, what, condition);
   }
 
-  private void at(int minute, int second) {
-    while (Instant.now().isBefore(time(minute, second))) {
-      LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-    }
+  /// Up to the end of the last minute.
+  private String range(Instant since) {
+    return "since=%d&until=%d".formatted(since.getEpochSecond(), last.getEpochSecond() + 60);
   }
 
-  private String range(int from, int until) {
-    return "since=%d&until=%d".formatted(seconds(from), seconds(until));
+  private String minute() {
+    return "minute?at=" + last.getEpochSecond();
   }
 
   private String get(int host, String query) {
@@ -224,27 +216,22 @@ final class NightTest {
   }
 
   /// Empty while the manager starts.
-  private String tryGet(int host, String range) {
+  private String tryGet(int host, String query) {
     try {
-      return get(host, "history?" + range);
-    } catch (AssertionError | RuntimeException _) {
+      return get(host, query);
+    } catch (IllegalStateException | UncheckedIOException _) {
       return "";
     }
   }
 
-  private String minute(int host, int minute) {
-    return get(host, "minute?at=" + seconds(minute));
-  }
-
-  /// The numbers of one subject in one minute, as JSON.
-  private String total(int host, String name, int minute) {
+  /// The numbers of one subject, as JSON.
+  private String total(int host, String name, Instant since) {
     return find(
-        "\"Total\":(\\{[^}]*})",
-        get(host, "history?name=%s&%s".formatted(name, range(minute, minute + 1))));
+        "\"Total\":(\\{[^}]*})", get(host, "history?name=%s&%s".formatted(name, range(since))));
   }
 
-  private long number(int host, String name, int minute, String field) {
-    return Long.parseLong(find("\"" + field + "\":(\\d+)", total(host, name, minute)));
+  private long number(int host, String name, String field) {
+    return Long.parseLong(find("\"" + field + "\":(\\d+)", total(host, name, start)));
   }
 
   private static String find(String pattern, String text) {
