@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Test;
 
 /// The lab keeps its word: its hosts are separate machines, and what is done to one of them is what
 /// would befall a real one. Each test leaves all hosts up and plugged in.
-@Tag("lab")
 @Tag("slow")
 final class LabTest {
   private static final Duration SOON = Duration.ofMinutes(1);
@@ -104,13 +103,15 @@ final class LabTest {
   }
 
   @Test
-  void a_killed_host_falls_silent_and_comes_back_with_its_files() {
+  void a_killed_host_ends_even_frozen_containers_and_comes_back_with_its_files() {
     var victim = lab().host(3);
     victim.exec("sh", "-c", "echo kept >/root/kept; setsid sleep 4321 &").ok();
     startNginx(victim, "doomed", 8082);
     var url = "http://" + victim.address() + ":8082";
     Await.within(SOON, url + " answers", () -> fetches(lab().host(1), url));
     assertThat(victim.exec("pgrep", "-xf", "sleep 4321").exit()).isZero();
+    startNginx(victim, "frozen", 8084);
+    victim.exec("docker", "pause", "frozen").ok();
     victim.sync();
 
     victim.kill();
@@ -119,10 +120,10 @@ final class LabTest {
     victim.start();
     assertThat(victim.exec("cat", "/root/kept").ok()).isEqualTo("kept");
     assertThat(victim.exec("pgrep", "-xf", "sleep 4321").exit()).isEqualTo(1);
-    assertThat(victim.exec("docker", "inspect", "-f", "{{.State.Status}}", "doomed").ok())
-        .isEqualTo("exited");
+    assertThat(victim.exec("docker", "inspect", "-f", "{{.State.Status}}", "doomed", "frozen").ok())
+        .isEqualTo("exited\nexited");
     assertThat(pings(lab().host(1), victim)).isTrue();
-    victim.exec("docker", "rm", "doomed").ok();
+    victim.exec("docker", "rm", "doomed", "frozen").ok();
   }
 
   /// A journal commit may have kept the name of an unsynced file, but not its content.
@@ -143,21 +144,6 @@ final class LabTest {
 
     assertThat(victim.exec("sh", "-c", read).stdout()).isEqualTo("kept\n".repeat(3));
     victim.exec("sh", "-c", inEach.formatted("rm -f $d/synced $d/unsynced")).ok();
-  }
-
-  @Test
-  void a_power_cut_ends_frozen_containers_too() {
-    var victim = lab().host(3);
-    startNginx(victim, "frozen", 8084);
-    victim.exec("docker", "pause", "frozen").ok();
-    victim.sync();
-
-    victim.kill();
-    victim.start();
-
-    assertThat(victim.exec("docker", "inspect", "-f", "{{.State.Status}}", "frozen").ok())
-        .isEqualTo("exited");
-    victim.exec("docker", "rm", "frozen").ok();
   }
 
   @Test

@@ -39,7 +39,7 @@ final class ReplTest {
     try (var screen = shell()) {
       screen.line("docker node ls").shows("node1 +Ready +Active +Leader");
       screen
-          .line("docker service create --name web --replicas 3 -p 8089:80 nginx")
+          .line("docker service create --name web --replicas 3 nginx")
           .shows("verify: Service \\w+ converged")
           .shows("service web running 3/3|services 1: 1 ok");
       screen.line("docker service ls | grep web").shows("web +replicated +3/3 +nginx");
