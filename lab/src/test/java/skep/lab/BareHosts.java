@@ -1,62 +1,99 @@
 package skep.lab;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// The lab's hosts as if nobody had installed skep by hand, for who bootstraps them; what was there
-/// comes back with {@link #close}, for the tests of other classes.
+/// New hosts without skep, for a test that installs it. Closing deletes them.
 record BareHosts(Lab lab) implements AutoCloseable {
-  private static final String COMMAND = "/usr/local/bin/skep";
-  private static final String KEPT = "/root/skep.kept";
+  /// Where a host has the cgroups in which its launcher would have trained the daemon's AOT cache.
+  static final String TRAINING_CGROUPS = "/run/lab-training";
+
+  /// The launcher of every release trains its AOT caches through `nice`. That costs more CPU time
+  /// than the caches save in a test, so this `nice` refuses it.
+  private static final String SPARE_TRAINING =
+      """
+      cat >/usr/local/bin/nice <<'END'
+      #!/bin/sh
+      case $* in *'__train daemon') cat /proc/self/cgroup >%s ;; esac
+      case $* in *__train*) exit 1 ;; esac
+      exec /usr/bin/nice "$@"
+      END
+      chmod 755 /usr/local/bin/nice
+      sync -f /
+      """
+          .formatted(TRAINING_CGROUPS);
+
+  /// Everything that a node adds to its host's kernel and Engine, and skep's own directory.
+  private static final String LEFTOVERS =
+      """
+      { nft list tables; iptables -S; ip rule; ip route show table all; ip -o link; ip netns; ls /opt; } |
+        grep -E 'skep|sk[xl]?-|0x5ce|23786|198[.]18[.]'
+      docker ps -aq --filter label=skep.swarm.id
+      docker network ls -q --filter label=skep.network.id
+      """;
 
   static BareHosts three() {
     return many(3);
   }
 
-  static BareHosts many(int count) {
-    var bare = new BareHosts(Skep.onFreshHosts(count).lab());
-    bare.lab.hosts().forEach(BareHosts::clean);
-    return bare;
+  /// @param options of `lab up`
+  static BareHosts many(int count, String... options) {
+    var lab = Lab.recreate(count, options);
+    lab.hosts().forEach(host -> host.exec("sh", "-ec", SPARE_TRAINING).ok());
+    return new BareHosts(lab);
   }
 
-  private static void clean(Host host) {
-    stop(host);
-    host.exec("sh", "-c", "[ -e %2$s ] || mv %1$s %2$s".formatted(COMMAND, KEPT)).ok();
-  }
-
-  /// Whatever a bootstrap has begun on it, brought to its end or not.
-  private static void stop(Host host) {
-    host.exec(
-            "sh",
-            "-c",
-            "s=$(cat /run/skep-supervisor.pid 2>/dev/null); [ -z \"$s\" ] || kill -9 $s; "
-                + Skep.KILL_ALL
-                + "[ ! -e "
-                + KEPT
-                + " ] || rm -f "
-                + COMMAND
-                + "; rm -rf /opt/skep /run/skep /run/skep-* /etc/init.d/skep /var/log/skep.log;"
-                + " find /var/lib/skep -mindepth 1 -delete; rm -rf /tmp/skep-*")
-        .ok();
+  static BareHosts withSystemd(int count) {
+    assumeTrue(Files.isExecutable(Path.of("/lib/systemd/systemd")), "apt install systemd");
+    return many(count, "--systemd");
   }
 
   Host host(int number) {
     return lab.host(number);
   }
 
+  /// Runs a shell script on a host, and returns its output. Every command in it must succeed.
+  String sh(int number, String script) {
+    return host(number).exec("sh", "-ec", script).ok();
+  }
+
+  /// Waits until a shell command succeeds on a host.
+  void await(int number, String condition) {
+    Await.within(
+        Duration.ofMinutes(2),
+        "on h%d: %s".formatted(number, condition),
+        () -> host(number).exec("sh", "-c", condition).exit() == 0);
+  }
+
+  /// Installs a jar and its launcher by hand.
+  void install(int number, Path jar) {
+    host(number).install(jar, "/usr/local/lib/skep.jar");
+    host(number).install(Skep.launcherOf(jar), "/usr/local/bin/skep");
+  }
+
+  /// `root@ADDRESS`
+  String login(int number) {
+    return "root@" + host(number).address();
+  }
+
   /// An inventory of the hosts as managers m1, m2, ... of the swarm `lab`.
-  ///
-  /// @param more lines of YAML before the hosts
-  String inventory(String... more) {
-    var text = new StringBuilder("cluster: lab\nssh: {user: root}\n");
-    for (var line : more) {
-      text.append(line).append('\n');
-    }
-    text.append("hosts:\n");
+  String inventory() {
+    return inventory(lab.hosts().size());
+  }
+
+  /// The same with workers after the first `managers` hosts.
+  String inventory(int managers) {
+    var text = new StringBuilder("cluster: lab\nssh: {user: root}\nhosts:\n");
     for (int number = 1; number <= lab.hosts().size(); number++) {
       text.append(
-          "  - {name: m%d, address: %s, role: manager}\n"
-              .formatted(number, host(number).address()));
+          "  - {name: m%d, address: %s, role: %s}\n"
+              .formatted(
+                  number, host(number).address(), number <= managers ? "manager" : "worker"));
     }
     return text.toString();
   }
@@ -81,6 +118,11 @@ record BareHosts(Lab lab) implements AutoCloseable {
         .collect(Collectors.joining());
   }
 
+  /// What is there of skep on a host; empty after a reset.
+  String leftovers(int number) {
+    return host(number).exec("sh", "-c", LEFTOVERS).ok();
+  }
+
   /// The jar that each host's daemon runs.
   List<String> jars() {
     return lab.hosts().stream()
@@ -92,9 +134,6 @@ record BareHosts(Lab lab) implements AutoCloseable {
 
   @Override
   public void close() {
-    for (var host : lab.hosts()) {
-      stop(host);
-      host.exec("sh", "-c", "[ ! -e %2$s ] || mv %2$s %1$s".formatted(COMMAND, KEPT)).ok();
-    }
+    Skep.scrap(lab);
   }
 }

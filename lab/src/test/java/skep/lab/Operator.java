@@ -2,6 +2,7 @@ package skep.lab;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,6 +61,13 @@ record Operator(Path home, Path jar, Path sshConfig) {
     return Result.of(LIMIT, command(words));
   }
 
+  /// The same for a line without quotes.
+  ///
+  /// @param environment `NAME=value`
+  Result type(String line, String... environment) {
+    return Result.of(LIMIT, command(List.of(environment), line.split(" ")));
+  }
+
   /// Ends the kept logins, which would otherwise outlive the test.
   void disconnect() {
     skep("context", "disconnect").ok();
@@ -80,11 +88,26 @@ record Operator(Path home, Path jar, Path sshConfig) {
 
   /// @param environment `NAME=value`
   List<String> command(List<String> environment, String... words) {
+    shareRuntimes();
     var command = new ArrayList<>(List.of("env", "HOME=" + home, "SKEP_SSH_CONFIG=" + sshConfig));
     command.add("SKEP_RUNTIME_MIRROR=off"); // unless the test has a TemurinServer
     command.addAll(environment);
     command.addAll(Skep.launchOften(jar, words));
     return command;
+  }
+
+  /// Lets all operators use the runtime that `jlink` made for the first one, unless this home has
+  /// runtimes of its own.
+  private void shareRuntimes() {
+    try {
+      Files.createSymbolicLink(
+          Files.createDirectories(home.resolve(".cache/skep")).resolve("runtimes"),
+          Files.createDirectories(Path.of("target/runtimes").toAbsolutePath()));
+    } catch (FileAlreadyExistsException _) {
+      // The link was made before, or the test has made a directory.
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /// A file of the operator's.
