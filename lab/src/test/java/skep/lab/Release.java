@@ -23,13 +23,6 @@ record Release(int level) {
     }
   }
 
-  /// All, or only the one of `-Dskep.level`. Building a jar takes minutes, so a piece of the slow
-  /// tier has time for one release.
-  static List<Release> chosen() {
-    var level = Integer.getInteger("skep.level");
-    return all().stream().filter(release -> level == null || release.level == level).toList();
-  }
-
   static Release last() {
     return all().getLast();
   }

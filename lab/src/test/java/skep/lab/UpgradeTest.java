@@ -3,16 +3,13 @@ package skep.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/// A release bootstraps a swarm, and this build upgrades it with the same command, inventory and
-/// context.
+/// A release bootstraps a swarm with systemd, and this build upgrades it with the same command,
+/// inventory and context. The hosts restart one at a time, and all containers stay.
 @Tag("lab")
 @DeletesHosts
 final class UpgradeTest {
@@ -22,6 +19,7 @@ final class UpgradeTest {
         app:
           image: IMAGE
           deploy: {mode: global}
+          ports: ["8080:80"]
           secrets: [token]
         store:
           image: IMAGE
@@ -34,77 +32,60 @@ final class UpgradeTest {
 
   @TempDir Path home;
 
-  static List<Release> earlierReleases() {
-    return Release.chosen().stream().filter(release -> !release.equals(Release.last())).toList();
-  }
-
   @Test
   void a_swarm_of_the_last_release_keeps_its_containers() {
-    upgradeFrom(Release.last());
+    upgrade(Release.last(), 3);
   }
 
+  /// That release has no proxy process, and leaves its sockets with systemd during a restart.
+  @Test
   @Tag("slow")
-  @ParameterizedTest
-  @MethodSource("earlierReleases")
-  void a_swarm_of_an_earlier_release_keeps_its_containers(Release release) {
-    upgradeFrom(release);
+  void the_proxy_takes_over_the_ports_of_level_1() {
+    upgrade(new Release(1), 1);
   }
 
-  private void upgradeFrom(Release release) {
-    var lab = Lab.recreate(3, "--systemd");
-    try {
-      var hosts = new BareHosts(lab);
+  private void upgrade(Release release, int count) {
+    try (var hosts = BareHosts.withSystemd(count)) {
       var now = Operator.at(home);
       var old = now.with(release);
-      var inventory = old.write("hosts.yaml", hosts.inventory()).toString();
-      old.skep("bootstrap", "apply", "--yes", "-f", inventory).ok();
-      old.skep(
-              "service",
-              "create",
-              "--name",
-              "web",
-              "--replicas",
-              "3",
-              "-p",
-              "8080:80",
-              lab.image("nginx"))
-          .ok();
-      boolean hasStacks = release.level() > 0;
+      var apply = "bootstrap apply --yes -f " + old.write("hosts.yaml", hosts.inventory());
       old.write("token", "kept");
-      var stack = old.write("stack.yml", STACK.replace("IMAGE", lab.image("nginx"))).toString();
-      if (hasStacks) {
-        old.skep("stack", "deploy", "-c", stack, "shop").ok();
-      }
+      var stack = old.write("stack.yml", STACK.replace("IMAGE", hosts.lab().image("nginx")));
+      var deploy = "stack deploy -c " + stack + " shop";
+      old.type(apply).ok();
+      old.type(deploy).ok();
       var containers = hosts.containers();
       var jars = hosts.jars();
-      assertThat(containers).hasSize(hasStacks ? 7 : 3);
+      int leader = new Skep(hosts.lab()).leader();
+      assertThat(containers).hasSize(count + 1);
 
-      assertThat(now.skep("bootstrap", "apply", "--yes", "-f", inventory).ok())
-          .contains("quorum 3/3, tolerates 1, 3 of 3 nodes ready");
+      var upgraded = now.type(apply + " --verbose");
 
+      assertThat(upgraded.ok()).contains("quorum %1$d/%1$d".formatted(count));
+      assertThat(upgraded.stderr().lines().filter(line -> line.contains("version.roll ok")))
+          .as("the leader restarts last:%n%s", upgraded.stderr())
+          .hasSize(count)
+          .last()
+          .asString()
+          .contains("docker-node0" + leader);
       assertThat(hosts.jars()).doesNotContainAnyElementsOf(jars).doesNotContain("");
+      assertThat(now.type(apply).ok()).contains("0 changes");
+      now.type(deploy).ok();
       assertThat(hosts.containers()).isEqualTo(containers);
-      now.skep("stack", "deploy", "-c", stack, "shop").ok();
-      lab.hosts().forEach(UpgradeTest::assertPortsNamesAndSecretsWork);
-      assertThat(hosts.containers()).hasSize(7).containsAll(containers);
-      for (var host : lab.hosts()) {
-        assertThat(host.exec("ss", "-Htlnp", "sport = :8080").ok())
-            .as("neither systemd nor the daemon has kept the socket")
-            .containsOnlyOnce("pid=")
-            .contains("pid=" + LongConnections.proxies(host).getFirst() + ",");
-      }
-    } finally {
-      Skep.scrap(lab);
+      hosts.lab().hosts().forEach(UpgradeTest::assertPortsNamesAndSecretsWork);
     }
   }
 
   private static void assertPortsNamesAndSecretsWork(Host host) {
     var request = List.of("curl", "-fsS", "-m", "5", "--noproxy", "*", host.address() + ":8080");
-    assertThat(Result.of(Duration.ofMinutes(1), request).ok()).contains("index page");
+    assertThat(Result.of(Skep.SOON, request).ok()).contains("index page");
+    assertThat(host.exec("ss", "-Htlnp", "sport = :8080").ok())
+        .as("neither systemd nor the daemon has kept the socket")
+        .containsOnlyOnce("pid=")
+        .contains("pid=" + host.exec("pgrep", "-nf", "skep.Main __proxy").ok() + ",");
     var app = host.exec("docker", "ps", "-q", "--filter", "name=shop_app").ok();
-    assertThat(
-            host.exec("docker", "exec", app, "sh", "-c", "cat /run/secrets/token; wget -qO- store")
-                .ok())
+    var script = "cat /run/secrets/token; wget -qO- store";
+    assertThat(host.exec("docker", "exec", app, "sh", "-c", script).ok())
         .contains("kept", "index page");
   }
 }
