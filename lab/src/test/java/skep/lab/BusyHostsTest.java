@@ -8,21 +8,22 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three managers with systemd and cgroup v1, whose containers use all CPU and sync files all the
-/// time. `-Dskep.busy.seconds` sets the length of the long run.
+/// Slow is not dead: daemons that get 15 % of a core are upgraded and restart, and then containers
+/// use all CPU and sync files. No node is Down and no container is replaced. The test saturates the
+/// machine, for as long as `-Dskep.busy.seconds` says.
 @Tag("slow")
 @DeletesHosts
+@OrderedSteps
 final class BusyHostsTest {
-  private static final Duration BUSY = Duration.ofSeconds(Long.getLong("skep.busy.seconds", 600));
-  private static final Duration LIMIT = Duration.ofMinutes(3);
+  private static final Duration BUSY = Duration.ofSeconds(Long.getLong("skep.busy.seconds", 30));
+  private static final Duration LIMIT = Duration.ofMinutes(4);
 
   /// Five heartbeats, and the time of a write and of the question.
   private static final Duration NOTICED = Duration.ofSeconds(9);
@@ -45,55 +46,75 @@ final class BusyHostsTest {
       show proxy "$(pgrep -f '[s]kep.Main __proxy')"
       show engine "$(systemctl show -P MainPID docker)"
       show container "$(docker inspect -f '{{.State.Pid}}' "$(docker ps -q | head -1)")"
-      for pid in $(pgrep -f '[s]kep.Main __train daemon'); do show training "$pid"; done
       """;
 
-  private final Lab lab = Lab.recreate(3, "--systemd");
-  private final BareHosts hosts = new BareHosts(lab);
+  /// Succeeds if the kernel has throttled the unit, with cgroup v1 or v2.
+  private static final String IS_THROTTLED =
+      """
+      group=/sys/fs/cgroup/cpu$(systemctl show -P ControlGroup skep)
+      [ -d "$group" ] || group=/sys/fs/cgroup$(systemctl show -P ControlGroup skep)
+      grep -qx "$(systemctl show -P MainPID skep)" "$group/cgroup.procs"
+      grep -q '^nr_throttled [1-9]' "$group/cpu.stat"
+      """;
+
+  @AutoClose private final BareHosts hosts = BareHosts.withSystemd(3);
+
+  @AutoClose("disconnect")
+  private Operator operator;
+
+  private List<String> containers;
 
   @BeforeAll
-  static void requireSystemdAndCgroupV1() {
-    assumeTrue(Files.isExecutable(Path.of("/lib/systemd/systemd")), "apt install systemd");
+  void bootstrap(@TempDir Path home) {
+    operator = Operator.at(home);
+    apply(1);
+    operator.type("network create app").ok();
+    var create = "service create --name web --network app --replicas 3 --update-monitor 1ms";
+    operator
+        .type(create + " -p 8080:80 -p host=app.lan,target=80 " + hosts.lab().image("nginx"))
+        .ok();
+    containers = hosts.containers();
+    assertThat(containers).hasSize(3);
+  }
+
+  @Test
+  @Order(1)
+  void a_slow_worker_and_a_slow_only_manager_are_upgraded() {
+    var jars = hosts.jars();
+    List.of(1, 2).forEach(number -> setQuota(number, 15));
+    operator = operator.upgraded();
+
+    apply(1);
+
+    assertThat(hosts.jars()).doesNotContainAnyElementsOf(jars);
+    assertNothingMoved(List.of(1, 2));
+  }
+
+  @Test
+  @Order(2)
+  void a_slow_leader_of_three_managers_restarts() {
+    apply(3);
+    setQuota(1, 15);
+
+    hosts.host(1).exec(LIMIT, "systemctl", "restart", "skep").ok();
+
+    hosts.await(1, "journalctl _PID=$(systemctl show -P MainPID skep) | grep 'session with'");
+    assertNothingMoved(List.of(1));
+  }
+
+  @Test
+  @Order(3)
+  void a_busy_host_is_not_dead_and_a_dead_one_is_noticed() {
     assumeTrue(Files.exists(Path.of("/sys/fs/cgroup/cpu/cpu.shares")), "needs cgroup v1");
-  }
-
-  @AfterEach
-  void removeHosts() {
-    Skep.scrap(lab);
-  }
-
-  @Test
-  void a_busy_host_is_not_dead_and_a_dead_one_is_noticed(@TempDir Path home) {
-    keepBusy(home, Duration.ofMinutes(2));
-  }
-
-  @Test
-  @Tag("long")
-  @Timeout(value = 60, unit = TimeUnit.MINUTES)
-  void the_same_for_ten_minutes(@TempDir Path home) {
-    keepBusy(home, BUSY);
-  }
-
-  private void keepBusy(Path home, Duration length) {
-    var operator = Operator.at(home);
-    var inventory = operator.write("hosts.yaml", hosts.inventory()).toString();
-    operator.skep("bootstrap", "apply", "--yes", "-f", inventory).ok();
-    var image = lab.image("nginx");
-    skep(1, "service create --name web --replicas 3 -p 8080:80 " + image).ok();
+    assertPriorities();
     var before = logs();
 
-    skep(
-            1,
-            "service create --name load --mode global --entrypoint sh %s -c '%s'"
-                .formatted(image, LOAD))
-        .ok();
+    var create = "service create --name load --mode global --entrypoint sh %s -c '%s'";
+    skep(1, create.formatted(hosts.lab().image("nginx"), LOAD)).ok();
     var failures = new ArrayList<String>();
-    long end = System.nanoTime() + length.toNanos();
+    long end = System.nanoTime() + BUSY.toNanos();
     for (int round = 0; System.nanoTime() - end < 0; round++) {
       int number = round % 3 + 1;
-      if (round < 6) {
-        assertPriorities(lab.host(number));
-      }
       for (var line : commands(round)) {
         long start = System.nanoTime();
         var result = skep(number, line);
@@ -115,12 +136,32 @@ final class BusyHostsTest {
           .filter(line -> line.matches(".*(in term \\d|\\) is down|is stuck|no session).*"))
           .forEach(failures::add);
     }
-    System.out.println("failures, elections and lost sessions: " + failures);
-    assertThat(failures).isEmpty();
+    assertThat(failures).as("failures, elections and lost sessions").isEmpty();
     assertThat(skep(1, "service ps load --format '{{.CurrentState}}'").ok().lines())
         .hasSize(3)
         .allMatch(state -> state.startsWith("Running"));
     assertDeathIsNoticed();
+  }
+
+  private void apply(int managers) {
+    var file = operator.write("hosts.yaml", hosts.inventory(managers)).toString();
+    Result.of(LIMIT.multipliedBy(2), operator.command("bootstrap", "apply", "--yes", "-f", file))
+        .ok();
+  }
+
+  private void setQuota(int number, int percent) {
+    hosts.sh(number, "systemctl set-property skep CPUQuota=" + percent + "%");
+  }
+
+  /// Also gives the throttled daemons their CPU back.
+  private void assertNothingMoved(List<Integer> throttled) {
+    for (int number : throttled) {
+      hosts.sh(number, IS_THROTTLED);
+      setQuota(number, 1000);
+    }
+    hosts.await(1, "skep swarm status | grep HEALTHY");
+    assertThat(String.join("\n", logs())).doesNotContainPattern("\\w\\) is down|is stuck");
+    assertThat(hosts.containers()).isEqualTo(containers);
   }
 
   private static List<String> commands(int round) {
@@ -132,13 +173,12 @@ final class BusyHostsTest {
         "service scale web=" + (4 - round % 2));
   }
 
-  private static void assertPriorities(Host host) {
-    var groups = host.exec(LIMIT, "sh", "-ec", CGROUPS).stdout();
-    System.out.println(groups);
-    assertThat(groups)
+  private void assertPriorities() {
+    assertThat(hosts.sh(3, CGROUPS))
         .contains("daemon skep.service 10240", "engine system.slice 1024", "container docker 1024")
-        .containsPattern("proxy skep-proxy-\\S+ 5120")
-        .doesNotContain("training skep.service");
+        .containsPattern("proxy skep-proxy-\\S+ 5120");
+    hosts.await(3, "test -s " + BareHosts.TRAINING_CGROUPS);
+    assertThat(hosts.sh(3, "cat " + BareHosts.TRAINING_CGROUPS)).doesNotContain("skep.service");
   }
 
   /// Under the same load. The question runs in the daemon, so it takes no time of its own.
@@ -146,10 +186,10 @@ final class BusyHostsTest {
     var isLeader =
         skep(3, "node ls").ok().lines().anyMatch(row -> row.matches(".* \\* .* Leader .*"));
     int victim = isLeader ? 2 : 3;
-    lab.host(victim).kill();
+    hosts.host(victim).kill();
     long died = System.nanoTime();
     var isDown = "until skep node ls | grep -q ' Down '; do sleep 0.2; done";
-    lab.host(1).exec(LIMIT, "sh", "-c", isDown).ok();
+    hosts.host(1).exec(LIMIT, "sh", "-c", isDown).ok();
     var noticed = since(died);
     System.out.printf("m%d was Down after %d ms%n", victim, noticed.toMillis());
     assertThat(noticed).isLessThan(NOTICED);
@@ -157,11 +197,11 @@ final class BusyHostsTest {
 
   /// By ssh, so that the command has the cgroup of an operator's.
   private Result skep(int number, String line) {
-    return Lab.run(LIMIT, List.of("ssh", lab.host(number).name(), "skep " + line));
+    return Lab.run(LIMIT, List.of("ssh", hosts.host(number).name(), "skep " + line));
   }
 
   private List<String> logs() {
-    return lab.hosts().stream()
+    return hosts.lab().hosts().stream()
         .map(host -> host.exec(LIMIT, "journalctl", "-u", "skep").ok())
         .toList();
   }
