@@ -10,14 +10,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A manager with ufw and one with firewalld, behind 1:1 NAT, under the hardened unit and without
-/// ping. `-Dskep.firewalld` names a directory with firewalld's Debian packages.
+/// skep reports what a firewall blocks, opens ports on request, and leaves the rules as it found
+/// them. One manager has ufw and one firewalld; both are behind 1:1 NAT, under the hardened unit
+/// and without ping. `-Dskep.firewalld` names a directory with firewalld's Debian packages.
 @Tag("slow")
 @DeletesHosts
 class FirewallTest {
@@ -26,21 +27,24 @@ class FirewallTest {
   private static final String FIREWALLD_RULES =
       "firewall-cmd --list-all; firewall-cmd --permanent --list-all";
 
-  @TempDir Path home;
-  private Lab lab;
+  @TempDir static Path home;
+  @AutoClose private BareHosts hosts;
+
+  @AutoClose("disconnect")
   private Operator operator;
+
   private Host ufw;
   private Host firewalld;
 
   @BeforeEach
   void start() throws IOException {
-    lab = Lab.recreate(2, "--apart");
-    operator = Operator.at(home);
-    ufw = lab.host(1);
-    firewalld = lab.host(2);
-    sh(ufw, "ufw allow 22/tcp"); // This test runs more bootstraps than the limit on SSH allows.
     var packages = System.getProperty("skep.firewalld", "");
     assumeTrue(!packages.isEmpty(), "needs -Dskep.firewalld=DIRECTORY");
+    hosts = BareHosts.many(2, "--apart");
+    operator = Operator.at(home);
+    ufw = hosts.host(1);
+    firewalld = hosts.host(2);
+    sh(ufw, "ufw allow 22/tcp"); // This test runs more bootstraps than the limit on SSH allows.
     try (var files = Files.newDirectoryStream(Path.of(packages), "*.deb")) {
       files.forEach(file -> firewalld.install(file, "/root/" + file.getFileName()));
     }
@@ -56,12 +60,6 @@ class FirewallTest {
         until firewall-cmd --state; do sleep 1; done
         systemctl restart docker
         """);
-  }
-
-  @AfterEach
-  void stop() {
-    Skep.scrap(lab);
-    Operator.at(home).disconnect();
   }
 
   @Test
@@ -82,7 +80,13 @@ class FirewallTest {
     assertThat(sh(firewalld, FIREWALLD_RULES)).isEqualTo(firewalldBefore);
   }
 
+  /// As in two clouds, each host finds an SSH server at the other's private address, but with
+  /// another host key. That must not count as a private network.
   private void preflightPrintsTheCommands() {
+    var redirect = "iptables -t nat -I OUTPUT -p tcp --dport 22 -j REDIRECT -d ";
+    sh(ufw, redirect + firewalld.address());
+    sh(firewalld, redirect + ufw.address());
+
     var check =
         skep(
             "bootstrap check ubuntu@%s ubuntu@%s"
@@ -90,6 +94,7 @@ class FirewallTest {
     assertThat(check.exit()).isNotZero();
     assertThat(check.stdout())
         .contains(
+            "SSH address " + ufw.publicAddress(),
             "sudo ufw allow from ",
             "sudo firewall-cmd --zone=trusted --add-source=",
             "--open-firewall");
@@ -103,7 +108,7 @@ class FirewallTest {
         skep(
             "service create --name web --mode global --network app -p 8080:80"
                 + " -p published=8081,target=80,accelerate=nft --label skep.route.web.test=80/http "
-                + lab.image("nginx"));
+                + hosts.lab().image("nginx"));
     assertThat(created.stderr()).contains("sudo ufw allow 8080/tcp", "sudo ufw allow 80/tcp");
     assertThat(skep("ingress ls").ok()).contains("0/1").doesNotContain("1/1");
     assertThat(skep("route ls").ok()).contains("blocked").doesNotContain("serving");
@@ -126,7 +131,7 @@ class FirewallTest {
     skep("bootstrap add --yes --role manager --allow-even ubuntu@" + firewalld.publicAddress())
         .ok();
     assertThat(skep("service update --publish-add 8082:80 web").stderr()).doesNotContain("blocks");
-    for (var host : lab.hosts()) {
+    for (var host : hosts.lab().hosts()) {
       for (int port : new int[] {80, 8080, 8081, 8082}) {
         assertThat(isOpen(host, port)).as("%s:%d", host.name(), port).isTrue();
       }
@@ -173,14 +178,15 @@ class FirewallTest {
     var file =
         operator.write(
             "stack.yml",
-            "services: {db: {image: '%s', ports: ['8083:80']}}".formatted(lab.image("nginx")));
+            "services: {db: {image: '%s', ports: ['8083:80']}}"
+                .formatted(hosts.lab().image("nginx")));
     assertThat(skep("stack deploy -d -c " + file + " shop").stderr())
         .contains("sudo ufw allow 8083/tcp", "sudo firewall-cmd --zone=public --add-port=8083/tcp");
     assertThat(isOpen(firewalld, 8083)).isFalse();
   }
 
   private Result skep(String line) {
-    return operator.skep(line.split(" "));
+    return operator.type(line);
   }
 
   private static String sh(Host host, String script) {

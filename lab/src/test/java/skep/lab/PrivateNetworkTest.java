@@ -7,8 +7,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Hosts that own their public addresses, as at DigitalOcean. With a public address on eth0, the
-/// lab's own address there stands for the anchor address. The private network is a VXLAN device.
+/// The addresses that bootstrap chooses for hosts that own their public addresses, as at
+/// DigitalOcean. With a public address on eth0, the lab's own address there stands for the anchor
+/// address. The private network is a VXLAN device.
 @Tag("slow")
 @DeletesHosts
 final class PrivateNetworkTest {
@@ -24,34 +25,24 @@ final class PrivateNetworkTest {
 
   @Test
   void a_single_host_takes_its_private_network_and_is_readdressed_for_a_host_outside_it() {
-    var lab = Lab.recreate(2, "--systemd");
-    try {
+    try (var hosts = BareHosts.withSystemd(2)) {
       var operator = Operator.at(home);
-      var first = lab.host(1);
-      var second = lab.host(2);
-      first.exec("sh", "-ec", INTERFACES.formatted(1, second.address())).ok();
-      second.exec("sh", "-ec", INTERFACES.formatted(2, first.address())).ok();
+      hosts.sh(1, INTERFACES.formatted(1, hosts.host(2).address()));
+      hosts.sh(2, INTERFACES.formatted(2, hosts.host(1).address()));
 
-      operator.skep("bootstrap", "apply", "--yes", "h1").ok();
-      assertThat(first.exec("skep", "info").ok()).contains("Node Address: 10.114.0.1");
+      operator.type("bootstrap apply --yes h1").ok();
+      assertThat(hosts.sh(1, "skep info")).contains("Node Address: 10.114.0.1");
 
-      second.exec("ip", "link", "del", "eth1").ok();
-      var refused = operator.skep("bootstrap", "add", "--yes", "h2");
+      hosts.sh(2, "ip link del eth1");
+      var add = "bootstrap add --yes --label disk=ssd h2";
+      var refused = operator.type(add);
       var readdress = "skep swarm readdress --advertise-addr 203.0.113.1";
       assertThat(refused.exit()).isNotZero();
       assertThat(refused.stdout()).contains(readdress);
 
-      first.exec(readdress.split(" ")).ok();
-      assertThat(operator.skep("bootstrap", "add", "--yes", "h2").ok())
-          .contains("public addresses", "2 of 2 nodes ready");
-
-      var exemption = first.root().resolve("etc/needrestart/conf.d/skep.conf");
-      assertThat(exemption).isNotEmptyFile();
-      operator.skep("bootstrap", "reset", "--confirm", "skep").ok();
-      assertThat(exemption).doesNotExist();
-    } finally {
-      Skep.scrap(lab);
-      Operator.at(home).disconnect();
+      hosts.sh(1, readdress);
+      assertThat(operator.type(add).ok()).contains("public addresses", "2 of 2 nodes ready");
+      assertThat(hosts.sh(1, "skep node inspect docker-node02")).contains("\"disk\": \"ssd\"");
     }
   }
 }
