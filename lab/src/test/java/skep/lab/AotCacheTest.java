@@ -10,22 +10,26 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An AOT cache that the launcher has made never keeps the program from starting.
 @Tag("slow")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class AotCacheTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
   private static final String QEMU = "/usr/bin/qemu-x86_64";
 
-  @TempDir Path home;
+  @TempDir static Path home;
 
   /// The launcher finds a `java` that stays the same file, with or without an emulator.
-  @BeforeEach
-  void makeCache() throws IOException {
+  @BeforeAll
+  static void makeCache() throws IOException {
     var java = Files.createDirectory(home.resolve("bin")).resolve("java");
     Files.writeString(java, "#!/bin/sh\nexec $EMULATOR %s \"$@\"\n".formatted(DemoSwarm.java()));
     Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
@@ -33,11 +37,11 @@ final class AotCacheTest {
     Await.within(TIMEOUT, "the AOT cache is made", () -> cache().isPresent());
   }
 
-  private Result version(String variable) {
+  private static Result version(String variable) {
     return run(variable, "--version");
   }
 
-  private Result run(String variable, String... arguments) {
+  private static Result run(String variable, String... arguments) {
     var launcher =
         Stream.of(
             "env",
@@ -50,7 +54,7 @@ final class AotCacheTest {
     return Result.of(TIMEOUT, Stream.concat(launcher, Stream.of(arguments)).toList());
   }
 
-  private Optional<String> cache() {
+  private static Optional<String> cache() {
     return Stream.ofNullable(home.toFile().list())
         .flatMap(Stream::of)
         .filter(name -> name.endsWith(".aot"))
@@ -58,6 +62,7 @@ final class AotCacheTest {
   }
 
   @Test
+  @Order(1)
   void it_works_on_a_cpu_with_fewer_features() {
     assumeTrue(System.getProperty("os.arch").equals("amd64"), "needs an x86-64 machine");
     assumeTrue(Files.isExecutable(Path.of(QEMU)), "needs: apt install qemu-user");
@@ -70,6 +75,7 @@ final class AotCacheTest {
   }
 
   @Test
+  @Order(2)
   void a_crash_deletes_it() {
     // The JVM aborts at the first exception, and reading a missing file throws one.
     var crash =

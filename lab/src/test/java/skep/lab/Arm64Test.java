@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// An amd64 manager and a worker whose daemon is an arm64 JVM under qemu-user. The worker's kernel,
 /// Engine and containers stay amd64.
 @Tag("slow")
+@Tag("long")
 @DeletesHosts
 final class Arm64Test {
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
