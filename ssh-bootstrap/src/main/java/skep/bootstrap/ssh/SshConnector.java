@@ -1,21 +1,15 @@
 package skep.bootstrap.ssh;
 
-import com.jcraft.jsch.ChannelDirectTCPIP;
 import com.jcraft.jsch.JSch;
 import com.jcraft.jsch.JSchAlgoNegoFailException;
 import com.jcraft.jsch.JSchException;
 import com.jcraft.jsch.JSchHostKeyException;
-import com.jcraft.jsch.Proxy;
 import com.jcraft.jsch.Session;
-import com.jcraft.jsch.SocketFactory;
 import com.jcraft.jsch.UIKeyboardInteractive;
 import com.jcraft.jsch.UserInfo;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
-import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -56,6 +50,7 @@ public final class SshConnector implements AutoCloseable {
   private final Secrets secrets;
   private final Map<String, Opened> jumps = new TreeMap<>();
   private final boolean isOpenSshForced;
+  private final Duration jumpAliveInterval;
   private final KeyConfirmations confirmations = new KeyConfirmations();
 
   /// A security key signs for one login at a time.
@@ -70,6 +65,16 @@ public final class SshConnector implements AutoCloseable {
 
   /// @param environment with `SKEP_OPENSSH=1`, the system's `ssh` is used for every host
   public SshConnector(SshConfig config, Secrets secrets, Map<String, String> environment) {
+    this(config, secrets, environment, ALIVE_INTERVAL);
+  }
+
+  /// @param jumpAliveInterval between the keep-alive messages to a host behind a jump host
+  SshConnector(
+      SshConfig config,
+      Secrets secrets,
+      Map<String, String> environment,
+      Duration jumpAliveInterval) {
+    this.jumpAliveInterval = jumpAliveInterval;
     this.config = config;
     this.secrets = secrets;
     this.isOpenSshForced = environment.getOrDefault("SKEP_OPENSSH", "").equals("1");
@@ -231,10 +236,13 @@ public final class SshConnector implements AutoCloseable {
       session.setDaemonThread(true);
       session.setServerAliveInterval((int) ALIVE_INTERVAL.toMillis());
       session.setServerAliveCountMax(ALIVE_COUNT);
-      if (!through.isEmpty()) {
-        session.setProxy(new JumpProxy(through.getLast().session()));
-      }
+      var proxy =
+          through.isEmpty()
+              ? Optional.<JumpProxy>empty()
+              : Optional.of(new JumpProxy(through.getLast().session()));
+      proxy.ifPresent(session::setProxy);
       session.connect((int) target.client().connectTimeout().toMillis());
+      proxy.ifPresent(jump -> jump.keepAlive(session, jumpAliveInterval, ALIVE_COUNT));
       var late = newKey(keys).filter(confirmations::isLate);
       if (late.isPresent()) {
         session.disconnect();
@@ -321,53 +329,6 @@ public final class SshConnector implements AutoCloseable {
   @Override
   public synchronized void close() {
     jumps.values().forEach(jump -> jump.session().disconnect());
-  }
-
-  /// Connects to a host through another one.
-  static final class JumpProxy implements Proxy {
-    private final Session through;
-    private @Nullable ChannelDirectTCPIP channel;
-    private InputStream in = InputStream.nullInputStream();
-    private OutputStream out = OutputStream.nullOutputStream();
-
-    JumpProxy(Session through) {
-      this.through = through;
-    }
-
-    @Override
-    public void connect(SocketFactory unused, String host, int port, int timeout)
-        throws JSchException, IOException {
-      var opened = (ChannelDirectTCPIP) through.openChannel("direct-tcpip");
-      channel = opened;
-      opened.setHost(host);
-      opened.setPort(port);
-      in = opened.getInputStream();
-      out = opened.getOutputStream();
-      opened.connect(timeout);
-    }
-
-    @Override
-    public InputStream getInputStream() {
-      return in;
-    }
-
-    @Override
-    public OutputStream getOutputStream() {
-      return out;
-    }
-
-    @Override
-    public @Nullable Socket getSocket() {
-      return null;
-    }
-
-    @Override
-    public void close() {
-      var opened = channel;
-      if (opened != null) {
-        opened.disconnect();
-      }
-    }
   }
 
   /// Answers the server's questions during the login, from the operator's secrets. A host with an

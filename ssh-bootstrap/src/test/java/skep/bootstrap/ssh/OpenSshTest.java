@@ -279,7 +279,7 @@ class OpenSshTest {
   }
 
   @Test
-  void the_way_through_another_host_is_taken() throws Exception {
+  void the_way_through_another_host_is_taken_and_its_loss_is_noticed() throws Exception {
     var key = sshd().key("ecdsa", "");
     var beyond = directory.resolve("beyond");
     Files.createDirectories(beyond);
@@ -302,6 +302,15 @@ class OpenSshTest {
         assertThat(host.run(Script.asUser("echo \"$SSH_CONNECTION\"")).out())
             .contains(" " + second.port());
         assertThat(host.newKeys()).hasSize(2);
+      }
+
+      try (var impatient = new SshConnector(config, knowing(""), Map.of(), Duration.ofMillis(100));
+          var host = impatient.connect("inner", Login.BY_CONFIGURATION, NEW_IS_SHOWN)) {
+        assertThatThrownBy(() -> host.run(Script.asUser("kill -STOP $PPID")))
+            .as("a server that falls silent behind the jump host")
+            .hasMessageContaining("connection broke");
+      } finally {
+        second.process().descendants().forEach(ProcessHandle::destroyForcibly);
       }
     }
   }
