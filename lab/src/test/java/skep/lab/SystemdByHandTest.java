@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,7 @@ final class SystemdByHandTest {
   private static final String SERVICES =
       """
       create='skep service create --update-monitor 1ms --name'
-      $create site -p 8080:80 -p host=app.lan,target=80 IMAGE
+      $create site -p 8080:80 IMAGE
       skep network create --opt encrypted vault
       $create reader --network vault --read-only --mount type=bind,src=/usr,dst=/usr \
         --mount type=bind,src=/usr/lib,dst=/lib --mount type=bind,src=/usr/lib64,dst=/lib64 \
@@ -49,7 +50,7 @@ final class SystemdByHandTest {
 
   private static final String REQUESTS =
       "curl -sSf -m 30 http://127.0.0.1:8080/"
-          + " && curl -sSfk -m 30 --resolve app.lan:443:127.0.0.1 https://app.lan/";
+          + " && curl -sSfk -m 30 --resolve app.test:443:127.0.0.1 https://app.test/";
 
   /// Stands in for the program that writes the AOT cache, which may take long to end.
   private static final String LINGERING_PROGRAM =
@@ -64,6 +65,11 @@ final class SystemdByHandTest {
 
   @AutoClose private final BareHosts hosts = BareHosts.withSystemd(1);
   private final Host host = hosts.host(1);
+
+  @BeforeAll
+  void requirePebble() {
+    assumeTrue(Files.isExecutable(Path.of("/usr/bin/pebble")), "apt install pebble");
+  }
 
   @Test
   @Order(1)
@@ -80,7 +86,6 @@ final class SystemdByHandTest {
   @Test
   @Order(2)
   void certificates_and_notices_pass_the_proxy_once_the_host_trusts_the_root() {
-    assumeTrue(Files.isExecutable(Path.of("/usr/bin/pebble")), "apt install pebble");
     sh(
         """
         echo %s | skep swarm update --detach --acme-url https://outside.test:14000/dir \
