@@ -36,13 +36,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @DeletesHosts
 @OrderedSteps
 final class UpgradeChainTest {
-  /// This build takes a snapshot after 1,000 commits, as do all releases but level 0.
-  private static final int MOST_COMMITS = 2_000;
-
-  /// This build keeps 100 entries from before its snapshot. A follower that lacks more gets the
-  /// snapshot.
-  private static final int FEWEST_COMMITS = 120;
-
   private static final Duration SOON = Duration.ofMinutes(2);
   private static final Pattern TOKEN = Pattern.compile("\"Manager\":\"(SKEPTKN-[^\"]+)\"");
   private static final Pattern NAME = Pattern.compile("\"Spec\":\\{\"Name\":\"(web|kept-\\d+)\"");
@@ -61,6 +54,7 @@ final class UpgradeChainTest {
   private final UpgradedProject last = new UpgradedProject(hosts, Release.last(), "0.0.0.0:");
   private final Set<String> services = new TreeSet<>();
   private final Map<Release, Set<String>> backedUp = new LinkedHashMap<>();
+  private int briefCount;
 
   @BeforeAll
   void form() {
@@ -87,18 +81,22 @@ final class UpgradeChainTest {
     var containers = hosts.containers();
     if (release.level() == 0) {
       restart(2, Skep.jar());
+      lead(2);
+      // The oldest release falls behind, and gets a snapshot from this build.
+      skep.stopDaemon(1);
+      IntStream.range(0, 60).forEach(_ -> writeBriefly(0));
+      writeUntilSnapshot(2);
+      start(1, release.jar());
+      lead(1);
     } else {
       skep.stopDaemon(3);
       skep.shell(3, Skep.KILL_ALL); // The manual asks to stop the proxy of a node that goes back.
       start(3, release.jar());
+      lead(2);
+      restart(1, release.jar());
+      lead(1);
+      writeUntilSnapshot(3);
     }
-
-    // The release on h1 gets a snapshot from this build, and the one on h3 writes its own.
-    lead(2);
-    skep.stopDaemon(1);
-    writeUntilSnapshot(release.level() == 0 ? List.of(2) : List.of(2, 3));
-    start(1, release.jar());
-    lead(1);
     hosts.sh(3, "skep swarm backup --key-file /srv/key /srv/backup-" + release.level());
     backedUp.put(release, Set.copyOf(services));
     assertThat(hosts.containers()).isEqualTo(containers);
@@ -191,7 +189,11 @@ final class UpgradeChainTest {
     skep.startDaemon(number);
   }
 
+  /// Announces the restart as `bootstrap` does, because the oldest releases do not do it
+  /// themselves.
   private void restart(int number, Path jar) {
+    var target = "/skep/nodes/docker-node0%d/await?seconds=110".formatted(number);
+    skep.socket(number).exchange("POST", target, "");
     skep.stopDaemon(number);
     start(number, jar);
   }
@@ -213,31 +215,26 @@ final class UpgradeChainTest {
     }
   }
 
-  /// Writes to the leader h2 until these hosts have taken a snapshot, which replaces the log's
-  /// file.
-  private void writeUntilSnapshot(List<Integer> numbers) {
-    writeBriefly(FEWEST_COMMITS);
-    var files = numbers.stream().map(this::logInode).toList();
-    int commits = 0;
-    for (int i = 0; i < numbers.size(); i++) {
-      while (logInode(numbers.get(i)).equals(files.get(i))) {
-        assertThat(commits).as("commits without a snapshot").isLessThan(MOST_COMMITS);
-        writeBriefly(100);
-        commits += 100;
-      }
-    }
+  /// A manager takes a snapshot when its log has grown large, and then replaces the log's file.
+  private void writeUntilSnapshot(int number) {
+    var inode = "stat -c %i /var/lib/skep/raft/raft.log";
+    var before = hosts.sh(number, inode);
+    await(
+        "h" + number + " takes a snapshot",
+        () -> {
+          IntStream.range(0, 10).forEach(_ -> writeBriefly(400_000));
+          return !hosts.sh(number, inode).equals(before);
+        });
   }
 
-  private String logInode(int number) {
-    return hosts.sh(number, "stat -c %i /var/lib/skep/raft/raft.log");
-  }
-
-  private void writeBriefly(int commits) {
-    var leader = skep.socket(2);
-    for (int i = 0; i < commits; i += 2) {
-      leader.exchange("POST", "/services/create", spec("brief", 0));
-      leader.exchange("DELETE", "/services/brief", "");
-    }
+  /// Makes two commits. This build keeps 100 from before its snapshot for a follower that is
+  /// behind.
+  private void writeBriefly(int bytes) {
+    var name = "brief-" + briefCount++;
+    var padded = spec(name, 0).replace("blue", "x".repeat(bytes));
+    var socket = skep.socket(2);
+    socket.exchange("POST", "/services/create", padded);
+    socket.exchange("DELETE", "/services/" + name, "");
   }
 
   private void create(int number, String name, int replicas) {
