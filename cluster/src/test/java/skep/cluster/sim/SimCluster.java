@@ -230,6 +230,11 @@ final class SimCluster {
     /// The whole copies on its disk, by id.
     final Map<String, Map<String, Long>> copyStore = new TreeMap<>();
 
+    boolean isCopyStoreFull;
+
+    /// Whether each step of its copy jobs takes the same time, and never fails by chance.
+    boolean isCopierSteady;
+
     private Duration clockSkew = Duration.ZERO;
     private @Nullable SimLoop managerLoop;
     private @Nullable SimLoop agentLoop;

@@ -22,6 +22,7 @@ import skep.model.Volume.Storage;
 /// checks are tested.
 record SimCopier(SimCluster cluster, SimCluster.Host host, SimLoop loop, Random random)
     implements CopyWorker {
+  static final Duration STEADY_STEP = Duration.ofMillis(400);
 
   @Override
   public CopyAttempt start(CopyJob job) {
@@ -50,7 +51,8 @@ record SimCopier(SimCluster cluster, SimCluster.Host host, SimLoop loop, Random 
   }
 
   private void later(Runnable step) {
-    loop.schedule(Duration.ofMillis(random.nextInt(random.nextInt(6) == 0 ? 15_000 : 1_500)), step);
+    var delay = Duration.ofMillis(random.nextInt(random.nextInt(6) == 0 ? 15_000 : 1_500));
+    loop.schedule(host.isCopierSteady ? STEADY_STEP : delay, step);
   }
 
   private SimCluster.Host target(CopyJob job) {
@@ -62,8 +64,11 @@ record SimCopier(SimCluster cluster, SimCluster.Host host, SimLoop loop, Random 
 
   private Optional<String> refusal(CopyJob job) {
     var target = target(job);
-    if (random.nextInt(6) == 0) {
+    if (!host.isCopierSteady && random.nextInt(6) == 0) {
       return Optional.of("input/output error");
+    }
+    if (target.isCopyStoreFull && job.action() != CopyAction.DROP) {
+      return Optional.of("no space left on device");
     }
     if (job.action() == CopyAction.INSTALL) {
       return host.copyStore.containsKey(job.copy().id()) || hasMarkers(job)
