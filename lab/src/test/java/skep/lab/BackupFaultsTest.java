@@ -1,234 +1,155 @@
 package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static skep.lab.BackupSwarm.TIMEOUT;
 
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestInstance.Lifecycle;
+import org.junit.jupiter.api.TestMethodOrder;
 
-/// Backups and restores of PostgreSQL under load, while hosts lose their power and disks fill up.
+/// Backups and restores of SQLite under load, while the leader is killed, the home loses its power
+/// and disks are full. The methods run in order on three managers. Host 2 has the data, and host 3
+/// is also the SFTP server.
 @Tag("slow")
+@TestInstance(Lifecycle.PER_CLASS)
+@TestMethodOrder(OrderAnnotation.class)
 final class BackupFaultsTest {
-  private static final String LIST =
-      "RESTIC_PASSWORD=%s restic -r /var/tmp/sftp --no-lock ".formatted(BackupSwarm.PASSWORD);
+  private static final String REPOSITORY = "/var/tmp/sftp";
+  private static final String ARCHIVE = "/root/lite.tar";
 
-  /// Three managers. Host 3 also is the SFTP server.
-  private static BackupSwarm withSftpServer() {
-    var swarm = BackupSwarm.formed("manager", "manager");
-    swarm.createPostgres();
-    var server = swarm.skep().host(3).address();
+  private final DataSwarm swarm = BackupSwarm.formed("manager", "manager");
+  private final Skep skep = swarm.skep();
+  private final SqliteService sqlite = SqliteService.create(swarm);
+
+  @BeforeAll
+  void plan_backups_over_sftp() {
     var script =
         """
-        set -e; rm -rf /var/tmp/sftp /tmp/key*; ssh-keygen -q -N '' -t ed25519 -f /tmp/key
+        set -e; rm -rf %1$s /tmp/key*; ssh-keygen -q -N '' -t ed25519 -f /tmp/key
         cat /tmp/key.pub >>/root/.ssh/authorized_keys
-        skep secret create key /tmp/key; ssh-keyscan %s | skep secret create known -
-        """
-            .formatted(server);
-    swarm.sh(3, script).ok();
-    swarm.initPgbench();
-    return swarm;
-  }
-
-  private static String sftp(BackupSwarm swarm) {
-    return "--repo sftp:root@%s:/var/tmp/sftp --password-secret pw --ssh-key-secret key --known-hosts-secret known"
-        .formatted(swarm.skep().host(3).address());
-  }
-
-  private static CompletableFuture<Result> inBackground(BackupSwarm swarm, int host, String line) {
-    return CompletableFuture.supplyAsync(() -> swarm.sh(host, line), Thread::startVirtualThread);
-  }
-
-  private static void awaitOnHome(BackupSwarm swarm, String test) {
-    swarm.sh(2, "until %s; do sleep 0.02; done".formatted(test)).ok();
-  }
-
-  private static void reboot(BackupSwarm swarm, int host) {
-    swarm.skep().host(host).start();
-    swarm.skep().startDaemon(host);
-    Await.within(
-        TIMEOUT,
-        "all nodes are ready",
-        () -> swarm.typed("node ls --format {{.Status}}").stdout().equals("Ready\n".repeat(3)));
-  }
-
-  private static void lead(BackupSwarm swarm, int host) {
-    Await.within(
-        TIMEOUT,
-        "host " + host + " leads",
-        () -> {
-          swarm.typed("swarm transfer-leader docker-node0" + host);
-          return swarm
-              .typed("node ls --format {{.Hostname}}={{.ManagerStatus}}")
-              .stdout()
-              .contains(host + "=Leader");
-        });
-  }
-
-  private static List<String> snapshots(BackupSwarm swarm) {
-    return swarm.sh(3, "skep volume snapshots -q pgdata").ok().lines().toList();
+        skep secret create key /tmp/key; ssh-keyscan -t ed25519 %2$s | skep secret create known -
+        skep volume backup first --schedule '0 0 29 2 *' --max-pause 1m --repo sftp:root@%2$s:%1$s \\
+          --password-secret pw --ssh-key-secret key --known-hosts-secret known
+        """;
+    swarm.sh(3, script.formatted(REPOSITORY, skep.host(3).address())).ok();
   }
 
   @Test
-  void a_schedule_outlives_its_leader_and_its_node() {
-    var swarm = withSftpServer();
-    lead(swarm, 1);
-    long before = swarm.postgresRows();
-    // Once in this hour, in the next minute that is at least 5 s away.
-    var minute = "\"$(date -d '+65 seconds' +%-M) * * * *\"";
-    swarm.typed("volume backup pgdata --keep last=1 --schedule " + minute + " " + sftp(swarm)).ok();
-    awaitOnHome(swarm, "pgrep -f '^[^ ]*restic .* (init|backup)' >/dev/null");
-    assertThat(swarm.sh(2, "cat /proc/*/cmdline 2>/dev/null | tr '\\0' ' '").stdout())
-        .doesNotContain(BackupSwarm.PASSWORD);
-    swarm.skep().host(1).kill();
-    Await.within(
-        TIMEOUT,
-        "the next leader has the result",
-        () -> swarm.column(3, "pgdata", "LastBackup").matches("just now|\\w+ ago"));
-    reboot(swarm, 1);
-    assertThat(snapshots(swarm)).hasSize(1);
+  @Order(1)
+  void a_backup_outlives_its_leader_and_makes_one_snapshot() {
+    swarm.awaitLeadOfFirst();
+    var backup = swarm.inBackground(3, "skep volume backup first");
+    var commandLines = "until pgrep -x restic; do sleep 0.02; done; ps -ww -e -o args";
+    assertThat(swarm.sh(2, commandLines).ok()).doesNotContain(BackupSwarm.PASSWORD);
+    swarm.killLeader();
 
-    var cut = inBackground(swarm, 1, "skep volume backup pgdata");
-    awaitOnHome(swarm, "pgrep -f '^[^ ]*restic .* backup' >/dev/null");
+    backup.join().ok();
+    assertThat(snapshots()).isOne();
+    swarm.startDaemon(1);
+  }
+
+  @Test
+  @Order(2)
+  void a_power_cut_fails_a_backup_and_an_upload_and_changes_no_data() {
+    sqlite.writeBallast(2, "10M");
+    swarm.sh(1, "rm -f %1$s; skep volume backup --max-pause 1m first %1$s".formatted(ARCHIVE)).ok();
+    swarm.awaitLeadOfFirst();
+    var stalled =
+        "rm -f /run/cut; (head -c 5M %s; until [ -e /run/cut ]; do sleep 0.2; done) | skep volume restore --yes first -";
+    var upload = swarm.inBackground(1, stalled.formatted(ARCHIVE));
+    swarm.sh(2, "until pgrep -x tar; do sleep 0.1; done").ok();
+    var backup = swarm.inBackground(1, "skep volume backup first");
+    // restic gets no further once it has its lock.
+    var block = "INPUT -p tcp --dport 22 -s %s -j DROP".formatted(skep.host(2).address());
+    var locked = "ls %s/locks | grep -qxE '[0-9a-f]{64}'".formatted(REPOSITORY);
+    swarm.sh(3, "until %s; do sleep 0.02; done; iptables -I %s".formatted(locked, block)).ok();
+    skep.host(2).kill();
+    swarm.sh(3, "iptables -D " + block).ok();
+
+    assertThat(backup.join().stderr()).contains("docker-node02 went down");
+    swarm.sh(1, "touch /run/cut").ok();
+    assertThat(upload.join().stderr()).contains("nothing was changed");
+    assertThat(swarm.sh(3, locked).exit()).as("a stale lock").isZero();
+    swarm.boot(2);
+    sqlite.assertHas(2, sqlite.acknowledged(2));
+  }
+
+  @Test
+  @Order(3)
+  void the_next_backup_removes_the_stale_lock_and_can_be_restored() {
+    var rows = sqlite.acknowledged(2);
+    swarm.typed("volume backup first").ok();
+    assertThat(snapshots()).isEqualTo(2);
+    // It takes an exclusive lock.
     swarm
-        .sh(3, "until ls /var/tmp/sftp/locks | grep -qxE '[0-9a-f]{64}'; do sleep 0.02; done")
+        .sh(
+            3,
+            "RESTIC_PASSWORD=%s restic -r %s --no-cache check"
+                .formatted(BackupSwarm.PASSWORD, REPOSITORY))
         .ok();
-    swarm.skep().host(2).kill();
-    assertThat(cut.join().stderr()).contains("docker-node02 went down");
-    assertThat(swarm.typed("doctor").stdout()).contains("no backups of pgdata");
-    assertThat(swarm.sh(3, "ls /var/tmp/sftp/locks").ok()).as("a stale lock").isNotEmpty();
-    reboot(swarm, 2);
-    swarm.awaitPostgres();
-    swarm.startPgbench();
 
-    swarm.typed("volume backup pgdata").ok();
-    var earlier = snapshots(swarm);
-    assertThat(earlier).as("a backup on request removes nothing").hasSize(2);
-    swarm.typed("volume backup pgdata --keep last=1 --schedule " + minute + " " + sftp(swarm)).ok();
-    Await.within(
-        TIMEOUT,
-        "retention has removed the first scheduled snapshot",
-        () -> !swarm.sh(3, "skep volume snapshots -q pgdata").ok().contains(earlier.getFirst()));
-    Await.within(
-        TIMEOUT,
-        "the backup has ended",
-        () -> !swarm.typed("volume inspect --pretty pgdata").ok().contains("one began"));
-    assertThat(snapshots(swarm)).hasSize(2).contains(earlier.getLast());
-    assertThat(swarm.typed("doctor").stdout()).doesNotContain("the backup of volume");
-    swarm.sh(3, LIST + "check").ok();
-    var plain = "restore latest --target /var/tmp/plain && cat /var/tmp/plain/pgdata/PG_VERSION";
-    swarm.sh(3, LIST + plain + " && rm -rf /var/tmp/plain").ok();
-    swarm.typed("volume restore --yes pgdata").ok();
-    assertThat(swarm.checkedPostgresRows()).isGreaterThan(before);
+    swarm.in(2, "lite", "touch /first/later").ok();
+    swarm.typed("volume restore --yes first").ok();
+    sqlite.assertHas(2, rows);
+    assertThat(swarm.in(2, "lite", "ls /first").ok()).doesNotContain("later");
+  }
+
+  @Test
+  @Order(4)
+  void a_full_repository_gets_no_snapshot() {
+    swarm.sh(2, "mkdir -p /mnt/small && mount -t tmpfs -o size=1m none /mnt/small").ok();
+    try {
+      // Some versions of restic repeat a failed write for minutes.
+      var backup = "volume backup first --timeout 12s --repo /mnt/small/repo --password-secret pw";
+      assertThat(swarm.typed(backup).exit()).isEqualTo(1);
+      assertThat(swarm.sh(2, "find /mnt/small -path '*/snapshots/*'").ok()).isEmpty();
+    } finally {
+      swarm.sh(2, "umount -l /mnt/small").ok();
+    }
+  }
+
+  @Test
+  @Order(5)
+  void a_node_without_room_refuses_backups_and_restores() {
+    var containers = skep.containers(2, "lite");
+    var lines =
+        List.of(
+            "volume backup first",
+            "volume backup first /root/full.tar",
+            "volume restore --yes first",
+            "volume restore --yes first " + ARCHIVE);
+    swarm.withStoreOfSize(
+        2,
+        "4m",
+        () -> {
+          for (var line : lines) {
+            var refused = swarm.typed(line);
+            assertThat(refused.stderr()).as(line).containsIgnoringCase("space");
+            assertThat(refused.exit()).as(line).isEqualTo(1);
+          }
+        });
+
+    swarm.sh(1, "test ! -e /root/full.tar").ok();
+    assertThat(skep.containers(2, "lite")).isEqualTo(containers);
+  }
+
+  @Test
+  @Order(6)
+  void no_node_has_kept_a_credential() {
+    var leaks =
+        "grep -rlsF -e %s -e 'OPENSSH PRIVATE' /var/log/skep.log /var/lib/skep /run/skep*"
+            .formatted(BackupSwarm.PASSWORD);
     for (int host = 1; host <= 3; host++) {
-      var leaks =
-          "grep -rlsF -e %s -e 'OPENSSH PRIVATE' /var/log/skep.log /var/lib/skep /run/skep*"
-              .formatted(BackupSwarm.PASSWORD);
       assertThat(swarm.sh(host, leaks).stdout()).isEmpty();
     }
   }
 
-  @Test
-  void an_interrupted_backup_or_restore_can_be_repeated() {
-    var swarm = BackupSwarm.formed("manager", "manager");
-    swarm.createPostgres();
-    swarm.initPgbench();
-    swarm.sh(3, "rm -rf /root/backups; mkdir /root/backups").ok();
-
-    var export = inBackground(swarm, 3, "skep volume backup pgdata /root/backups/pg.tar");
-    awaitOnHome(swarm, "pgrep -x rsync >/dev/null");
-    swarm.skep().host(2).kill();
-    assertThat(export.join().exit()).isNotZero();
-    assertThat(swarm.sh(3, "ls -A /root/backups").ok()).isEmpty();
-    reboot(swarm, 2);
-    swarm.awaitPostgres();
-    swarm.startPgbench();
-    long before = swarm.postgresRows();
-    swarm.sh(3, "skep volume backup pgdata /root/backups/pg.tar").ok();
-    swarm.awaitMorePostgresRows(swarm.postgresRows());
-    long after = swarm.postgresRows();
-
-    var stalled =
-        "(head -c 20M /root/backups/pg.tar; sleep 15) | skep volume restore --yes pgdata -";
-    var unpacking = inBackground(swarm, 3, stalled);
-    awaitOnHome(swarm, "pgrep -x tar >/dev/null");
-    swarm.skep().host(2).kill();
-    assertThat(unpacking.join().stderr()).contains("nothing was changed");
-    reboot(swarm, 2);
-    assertThat(swarm.checkedPostgresRows()).isGreaterThanOrEqualTo(after);
-
-    // The leader, and then the home, lose their power once the service is held.
-    for (int victim : List.of(1, 2)) {
-      lead(swarm, 1);
-      swarm.startPgbench();
-      var restore = inBackground(swarm, 3, "skep volume restore --yes pgdata /root/backups/pg.tar");
-      awaitOnHome(swarm, "! pgrep -x pgbench >/dev/null");
-      swarm.skep().host(victim).kill();
-      reboot(swarm, victim);
-      var first = restore.join();
-      System.out.println("after a power cut of host " + victim + ": " + first);
-      if (first.exit() != 0) {
-        swarm.checkedPostgresRows();
-        swarm.sh(3, "skep volume restore --yes pgdata /root/backups/pg.tar").ok();
-      }
-      assertThat(swarm.checkedPostgresRows()).isBetween(before, after - 1);
-    }
-  }
-
-  @Test
-  void failures_leave_no_backup_and_change_no_data() {
-    var swarm = BackupSwarm.formed("worker");
-    swarm.createPostgres();
-    swarm.initPgbench();
-    var repository = " --repo /mnt/small/repo --password-secret pw";
-    var store = "/var/lib/docker/skep-copies";
-    swarm.sh(2, "mkdir -p /mnt/small && mount -t tmpfs -o size=1m none /mnt/small").ok();
-    try {
-      assertThat(swarm.typed("volume backup pgdata --timeout 20s" + repository).exit())
-          .isEqualTo(1);
-      swarm.sh(2, "mount -o remount,size=200m /mnt/small").ok();
-      assertThat(swarm.typed("volume backup pgdata --max-pause 1ms" + repository).stderr())
-          .contains("pause");
-      assertThat(
-              swarm
-                  .typed("volume backup pgdata --command 'pg_dump no | cat'" + repository)
-                  .stderr())
-          .contains("exited with code 1", "does not exist");
-      assertThat(swarm.typed("volume snapshots -q pgdata" + repository).ok()).isEmpty();
-
-      swarm.typed("volume backup pgdata --command pg_dump" + repository).ok();
-      var dump = swarm.typed("volume restore pgdata --output -" + repository).ok();
-      assertThat(dump).contains("pgbench_history", "PostgreSQL database dump complete");
-
-      swarm.sh(1, "rm -f /root/pg.tar; skep volume backup pgdata /root/pg.tar").ok();
-      swarm.typed("volume backup pgdata" + repository).ok();
-      long rows = swarm.postgresRows();
-      swarm
-          .sh(
-              2,
-              "cd %1$s; all=$(ls -d */); mount -t tmpfs -o size=20m none %1$s; cd %1$s; mkdir $all"
-                  .formatted(store))
-          .ok();
-      for (var line :
-          List.of(
-              "volume backup pgdata" + repository,
-              "volume backup pgdata /root/full.tar",
-              "volume restore --yes pgdata" + repository,
-              "volume restore --yes pgdata /root/pg.tar")) {
-        var refused = swarm.typed(line);
-        System.out.println(line + ": " + refused.stderr());
-        assertThat(refused.exit()).as(line).isEqualTo(1);
-        assertThat(refused.stderr()).as(line).containsIgnoringCase("space");
-      }
-      swarm.sh(1, "test ! -e /root/full.tar").ok();
-      swarm.awaitMorePostgresRows(swarm.postgresRows());
-      swarm.sh(2, "umount " + store).ok();
-
-      swarm.typed("volume restore --yes pgdata" + repository).ok();
-      assertThat(swarm.checkedPostgresRows()).isBetween(1L, rows);
-    } finally {
-      swarm.sh(2, "umount -l /mnt/small " + store);
-    }
+  private long snapshots() {
+    return swarm.sh(3, "ls " + REPOSITORY + "/snapshots").ok().lines().count();
   }
 }

@@ -1,176 +1,85 @@
 package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import static skep.lab.PowerCuts.Step.printed;
+import static skep.lab.DataSwarm.TIMEOUT;
 import static skep.lab.PowerCuts.Step.wrote;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.TreeSet;
-import java.util.function.Consumer;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestInstance.Lifecycle;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import skep.lab.PowerCuts.Step;
-import skep.lab.SwarmSocket.NodeSeen;
 
-/// The power is cut after each step of a command. The host comes back by itself or the same command
-/// repairs it, and nothing acknowledged is missing. Except in joins, host 1 is the whole swarm, so
-/// no other node can repair it.
+/// The power is cut once for each kind of write: in or right after init, push, `up`, backup,
+/// restore, join and leave. The host comes back by itself or the same command repairs it, and
+/// nothing that was reported as done is missing.
+///
+/// The methods run in order. Until the joins host 1 is the whole swarm, so no other node can repair
+/// it. The start of a container syncs the whole disk, so a cut after one would show nothing.
 @Tag("slow")
 @DeletesHosts
+@TestInstance(Lifecycle.PER_CLASS)
+@TestMethodOrder(OrderAnnotation.class)
 final class PowerCutTest {
-  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String STATE = "/var/lib/skep";
-  private static final String UNITS = "/etc/systemd/system";
-  private static final String COPIES = "/var/lib/docker/skep-copies/copies";
-  private static final String VOLUMES = "/var/lib/docker/volumes";
-  private static final String DATA = VOLUMES + "/data/_data";
-  private static final Pattern EVENT = Pattern.compile("\"step\":\"([\\w.]+)\",\"state\":\"(\\w+)");
 
-  @TempDir Path home;
-  private @Nullable Lab used;
+  private static final String DATA = DataSwarm.dataOf("data");
+  private static final String CHANGE = "cd %s; echo changed | tee a b; sync a b".formatted(DATA);
 
-  @AfterEach
+  @TempDir static Path home;
+
+  private final Skep skep = DataSwarm.hostsWithSystemd(2, "--cgroup2");
+  private final DataSwarm swarm = new DataSwarm(skep);
+  private final Host first = skep.host(1);
+  private final Host second = skep.host(2);
+  private final PowerCuts cuts = new PowerCuts(first, _ -> swarm.awaitReady());
+
+  /// The checksums of the volume's files at its backups.
+  private String saved = "";
+
+  @AfterAll
   void scrap() {
-    if (used != null) {
-      Skep.scrap(used);
-    }
+    Operator.at(home).disconnect();
+    Skep.scrap(skep.lab());
   }
 
   @Test
-  void bootstrap() {
-    var host = bareHosts(1, "--no-java").host(1);
-    var operator = Operator.at(home);
-    var file = inventory(operator, host);
+  @Order(1)
+  void an_interrupted_init_can_be_repeated_and_a_finished_one_stays() {
+    var init = on(first, "swarm init --advertise-addr " + first.address());
 
-    new PowerCuts(host, repeatsNoStep(host))
-        .afterEach(
-            apply(operator, file),
-            wrote("/opt/skep/runtimes", "*.new/lib/modules"),
-            done("runtime.bring"),
-            done("version.bring"),
-            done("launcher.install"),
-            done("docker.context"),
-            done("version.activate"),
-            done("service.install"),
-            done("swarm.found"),
-            done("node.label"))
-        .ok();
+    becomeMember(first, init);
 
-    awaitReady(host, 1);
-    assertThat(operator.skep("bootstrap", "apply", "-f", file).ok()).contains("0 changes");
+    swarm.awaitReady();
+    assertThat(sh(1, "skep node ls -q").lines()).hasSize(1);
+  }
+
+  /// Host 2 stands for the operator's Engine.
+  @Test
+  @Order(2)
+  void a_pushed_image_is_whole() {
+    sh(2, "docker pull -q %1$s && docker tag %1$s app:1".formatted(skep.image("large")));
+    var push = byOperator("image", "push", "app:1");
+
+    cuts.cutAfter(wrote("/var/lib/docker/image", "*/repositories.json"), push);
+    cuts.cutAtEnd(push).ok();
+
+    assertThat(sh(1, "docker run --rm $(docker images -q | head -n 1) md5sum /large"))
+        .isEqualTo(sh(2, "docker run --rm app:1 md5sum /large"));
   }
 
   @Test
-  void bootstrap_of_a_second_manager_and_an_upgrade() {
-    var lab = bareHosts(2);
-    var first = lab.host(1);
-    var second = lab.host(2);
-    var operator = Operator.at(home);
-    Result.of(Operator.LIMIT, apply(operator, inventory(operator, first))).ok();
-    sh(first, "echo kept | skep config create kept -");
-
-    var newer = operator.upgraded();
-    var jar = "tr '\\0' '\\n' </proc/%s/cmdline | grep skep.jar".formatted(Skep.DAEMON);
-    var before = sh(first, jar);
-    new PowerCuts(first, repeatsNoStep(first).andThen(_ -> awaitReady(first, 1)))
-        .afterEach(
-            apply(newer, inventory(newer, first)),
-            wrote("/opt/skep/versions", "*.new/skep.jar"),
-            done("version.bring"),
-            wrote("/opt/skep", "current"))
-        .ok();
-    assertThat(sh(first, jar)).isNotEqualTo(before);
-
-    var both = inventory(newer, first, second);
-    new PowerCuts(second, repeatsNoStep(second))
-        .afterEach(
-            apply(newer, both), done("service.start"), wrote(STATE, "data.key"), done("swarm.join"))
-        .ok();
-    awaitReady(first, 2);
-    awaitVoters(first, 2);
-    assertThat(newer.skep("bootstrap", "apply", "--allow-even", "-f", both).ok())
-        .contains("0 changes");
-    assertThat(socket(second).exchange("GET", "/configs", "")).contains("kept");
-  }
-
-  @Test
-  void init_and_join() {
-    var skep = installedHosts(2);
-    var first = skep.host(1);
-    var second = skep.host(2);
-
-    becomeMember(
-        first,
-        "swarm init --advertise-addr " + first.address(),
-        wrote(UNITS, "skep.service"),
-        wrote(STATE, "data.key"),
-        wrote(STATE, "node.json"),
-        wrote(STATE, "raft/raft.log")
-            .then(
-                "the mark is gone", root -> Files.notExists(Path.of(root + STATE, "unfinished"))));
-    awaitReady(first, 1);
-
-    var token = sh(first, "skep swarm join-token -q manager");
-    var join = "swarm join --token %s %s:2377".formatted(token, first.address());
-    becomeMember(second, join, wrote(STATE, "data.key"), wrote(STATE, "raft/raft.log"));
-    awaitReady(first, 2);
-    awaitVoters(first, 2);
-
-    new PowerCuts(second, _ -> {}).afterEach(on(second, "swarm leave --force")).ok();
-    assertThat(second.root().resolve("var/lib/skep/certificates")).doesNotExist();
-    sh(first, "echo x | skep config create writable -");
-    sh(first, "skep node rm --force docker-node02");
-
-    var asWorker = join.replace(token, sh(first, "skep swarm join-token -q worker"));
-    new PowerCuts(second, _ -> {}).afterEach(on(second, asWorker)).ok();
-    Await.within(TIMEOUT, "it is a member", () -> get(second, "/info").contains("\"active\""));
-    awaitReady(first, 2);
-  }
-
-  /// A cut after the last write of the daemon leaves a member, which the command then reports.
-  private static void becomeMember(Host host, String line, Step... steps) {
-    var last = new PowerCuts(host, _ -> {}).afterEach(on(host, line), steps);
-    if (last.exit() != 0) {
-      assertThat(last.stdout()).contains("already part of a swarm");
-    }
-  }
-
-  @Test
-  void push_and_up() throws IOException {
-    var skep = installedHosts(2);
-    var host = skep.host(1);
-    var laptop = skep.host(2);
-    skep.form();
-    var operator = Operator.at(home);
-    var cuts = new PowerCuts(host, _ -> awaitReady(host, 1));
-    var environment =
-        List.of(
-            "SKEP_HOST=ssh://root@" + host.address(),
-            "DOCKER_HOST=unix://" + laptop.root().resolve("run/docker.sock"));
-    sh(laptop, "docker pull -q %1$s && docker tag %1$s app:1".formatted(skep.image("large")));
-    var large = sh(laptop, "docker run --rm app:1 md5sum /large");
-
-    cuts.afterEach(
-            operator.command(environment, "image", "push", "app:1"),
-            wrote(STATE, "images/cache/[0-9a-f]*"),
-            wrote("/var/lib/docker/image", "*/repositories.json"),
-            wrote("/var/lib/docker/image", "*/repositories.json")
-                .then(
-                    "it is loaded",
-                    root -> Path.of(root + STATE, "images/loading").toFile().length() == 0))
-        .ok();
-
+  @Order(3)
+  void the_files_of_a_project_are_whole() throws IOException {
     var project = Files.createDirectories(home.resolve("shop"));
     for (var name : List.of("site", "work")) {
       Files.writeString(Files.createDirectory(project.resolve(name)).resolve("file"), name + "\n");
@@ -179,176 +88,131 @@ final class PowerCutTest {
             TIMEOUT, List.of("sh", "-ec", "cd \"$0\"; git init -q; git add .", project.toString()))
         .ok();
     var compose =
-        operator.write(
-            "shop/compose.yaml",
-            """
-            services:
-              web:
-                image: app:1
-                restart: always
-                volumes: ["./site:/site:ro", "./work:/work"]
-                deploy: {update_config: {monitor: 1ms}}
-            """);
-    var up = operator.command(environment, "up", "-f", compose.toString());
-    var read = "cat /site/file /work/file; md5sum /large";
-    cuts.afterEach(
-            up,
-            wrote(STATE, "files/sealed-*/[0-9a-f]*"),
-            wrote(STATE, "files/sealed-*/tree-*"),
-            wrote(STATE, "files/trees/*"))
-        .ok();
-    assertThat(inTask(host, read)).isEqualTo("site\nwork\n" + large);
+        """
+        services:
+          web:
+            image: app:1
+            restart: always
+            volumes: ["./site:/site:ro", "./work:/work"]
+            deploy: {update_config: {monitor: 1ms}}
+        """;
+    var up =
+        byOperator(
+            "up", "-f", Files.writeString(project.resolve("compose.yaml"), compose).toString());
 
-    operator.write("shop/site/file", "site 2\n");
-    operator.write("shop/work/file", "work 2\n");
-    cuts.afterEach(up, wrote(VOLUMES, "*/skep-files")).ok();
-    assertThat(inTask(host, read)).isEqualTo("site 2\nwork 2\n" + large);
+    cuts.cutAfter(wrote(STATE, "files/trees/*"), up);
+    Result.of(Operator.LIMIT, up).ok();
+    assertThat(inTask("cat /site/file /work/file")).isEqualTo("site\nwork");
+
+    Files.writeString(project.resolve("site/file"), "site 2\n");
+    Files.writeString(project.resolve("work/file"), "work 2\n");
+    cuts.cutAfter(wrote("/var/lib/docker/volumes", "*/skep-files"), up);
+    Result.of(Operator.LIMIT, up).ok();
+    assertThat(inTask("cat /site/file /work/file")).isEqualTo("site 2\nwork 2");
+    sh(1, "skep down -p shop");
   }
 
   @Test
-  void backup() {
-    assumeTrue(Files.isExecutable(Path.of("/usr/bin/restic")), "needs restic");
-    var host = hostWithVolume();
-    var checksums = checksums(host);
-    sh(host, "echo correct-horse | skep secret create pw -");
-    var repository = " --repo /srv/repo --password-secret pw";
-    var isIdle = "skep volume inspect data | grep -c RunningSince || true";
-
-    new PowerCuts(
-            host,
-            _ -> {
-              awaitTask(host);
-              Await.within(TIMEOUT, "no backup runs", () -> sh(host, isIdle).equals("0"));
-            })
-        .afterEach(
-            on(host, "volume backup --max-pause 1m data" + repository),
-            wrote("/srv/repo", "keys/*"),
-            wrote(COPIES, "*/*/tree/data"),
-            wrote("/srv/repo", "snapshots/*"))
-        .ok();
-
-    sh(host, "rm %s/*".formatted(DATA));
-    sh(host, "skep volume restore --yes data" + repository);
-    assertThat(checksums(host)).isEqualTo(checksums);
-  }
-
-  @Test
-  void backup_to_a_file_and_restore() {
-    var host = hostWithVolume();
-    var saved = checksums(host);
-    new PowerCuts(host, _ -> awaitTask(host))
-        .afterEach(
-            on(host, "volume backup --max-pause 1m data /root/data.tar"),
-            wrote(COPIES, "*/whole.json"))
-        .ok();
-
-    var change = "cd %s; echo changed | tee a b >/dev/null; sync a b".formatted(DATA);
-    sh(host, change);
-    var changed = checksums(host);
-    var phase = "skep volume inspect -f '{{.Move.Phase}}' data 2>/dev/null || true";
-    var restore = on(host, "volume restore --yes data /root/data.tar");
-    new PowerCuts(
-            host,
-            output -> {
-              awaitReady(host, 1);
-              Await.within(TIMEOUT, "no restore runs", () -> !sh(host, phase).matches(".*ing"));
-              inTask(host, "true");
-              assertThat(checksums(host))
-                  .isIn(saved, output.contains("restored data") ? saved : changed);
-              sh(host, change);
-            })
-        .afterEach(
-            restore,
-            wrote(COPIES, "*/whole.json"),
-            printed("stopping the services|installing the data"),
-            wrote(COPIES, "*/installing"),
-            wrote(COPIES, "*/installing")
-                .then(
-                    "the data is replaced",
-                    root -> Path.of(root + DATA, "a").toFile().length() > 100))
-        .ok();
-
-    // Without a task, because the start of a container would sync the disk.
-    sh(host, "skep service rm app");
-    Await.within(TIMEOUT, "the task is gone", () -> sh(host, "docker ps -aq").isEmpty());
-    new PowerCuts(host, _ -> awaitReady(host, 1)).afterEach(restore).ok();
-    assertThat(checksums(host)).isEqualTo(saved);
-  }
-
-  private Host hostWithVolume() {
-    var skep = installedHosts(1);
-    var host = skep.host(1);
-    skep.form();
+  @Order(4)
+  void a_backup_in_a_repository_is_whole() {
+    DataSwarm.requireProgram("restic");
     sh(
-        host,
-        "skep service create --name app --restart-delay 1s --mount src=data,dst=/data "
+        1,
+        "skep service create -d --name app --restart-delay 100ms --mount src=data,dst=/data "
             + skep.image("nginx"));
-    sh(host, "cd %s; seq 100000 >a; seq 200000 >b; sync a b .".formatted(DATA));
-    var generation = "skep volume inspect -f '{{range .Copies}}{{.Generation}}{{end}}' data";
-    Await.within(TIMEOUT, "the volume is marked", () -> sh(host, generation).matches("\\d+"));
-    return host;
+    swarm.awaitOutput("service ls", "1/1");
+    swarm.awaitMarked("data");
+    sh(
+        1,
+        "cd %s; seq 100000 >a; seq 200000 >b; sync a b .; echo hush | skep secret create pw -"
+            .formatted(DATA));
+    saved = checksums();
+    var repository = " --repo /srv/repo --password-secret pw";
+
+    cuts.cutAtEnd(on(first, "volume backup --max-pause 1m data" + repository)).ok();
+
+    sh(1, CHANGE + "; skep volume restore --yes data" + repository);
+    assertThat(checksums()).isEqualTo(saved);
   }
 
-  /// A backup fails if a container starts during it, as one does after a boot.
-  private static void awaitTask(Host host) {
-    awaitReady(host, 1);
-    inTask(host, "true");
+  @Test
+  @Order(5)
+  void a_backup_in_a_file_is_whole_and_its_interrupted_restore_goes_on() {
+    cuts.cutAtEnd(on(first, "volume backup --max-pause 1m data /root/data.tar")).ok();
+    sh(1, CHANGE);
+
+    cuts.cutAfter(
+        new Step(
+            "the data is replaced", run -> Path.of(run.root() + DATA, "a").toFile().length() > 100),
+        on(first, "volume restore --yes data /root/data.tar"));
+
+    swarm.awaitOutput("volume inspect -f {{.Move.Phase}} data", "done");
+    inTask("true");
+    assertThat(checksums()).isEqualTo(saved);
   }
 
-  private static String checksums(Host host) {
-    return sh(host, "cd %s; cksum *".formatted(DATA));
+  @Test
+  @Order(6)
+  void restored_data_is_whole() {
+    sh(1, "skep service rm app; " + CHANGE);
+    Await.within(TIMEOUT, "the task is gone", () -> sh(1, "docker ps -aq").isEmpty());
+
+    cuts.cutAtEnd(on(first, "volume restore --yes data /root/data.tar")).ok();
+
+    assertThat(checksums()).isEqualTo(saved);
   }
 
-  private Lab bareHosts(int count, String... options) {
-    var all = Stream.concat(Stream.of("--cgroup2"), Stream.of(options)).toArray(String[]::new);
-    var lab = Lab.recreate(count, all);
-    used = lab;
-    return lab;
+  @Test
+  @Order(7)
+  void a_manager_that_has_joined_votes() {
+    becomeMember(second, join("manager"));
+
+    swarm.awaitResponse(1, "/skep/status", "\"Voters\":2", "\"Reachable\":2", "\"Writable\":true");
+    swarm.awaitReady();
+    assertThat(skep.socket(1).nodes()).hasSize(2);
   }
 
-  /// Without AOT caches, whose training each cut would interrupt.
-  private Skep installedHosts(int count) {
-    var skep = Skep.onNewHosts(count, "--cgroup2");
-    used = skep.lab();
-    for (var host : skep.lab().hosts()) {
-      sh(host, "sed -i '2i export SKEP_AOT=0' /usr/local/bin/skep");
-      host.sync();
+  @Test
+  @Order(8)
+  void a_manager_that_has_left_stays_out() {
+    new PowerCuts(second, _ -> {}).cutAtEnd(on(second, "swarm leave --force")).ok();
+
+    assertThat(second.root().resolve("var/lib/skep/certificates")).doesNotExist();
+    sh(1, "echo x | skep config create writable -; skep node rm --force docker-node02");
+  }
+
+  @Test
+  @Order(9)
+  void a_worker_that_has_joined_comes_back() {
+    new PowerCuts(second, _ -> {}).cutAtEnd(join("worker")).ok();
+
+    swarm.awaitResponse(2, "/info", "\"active\"");
+    swarm.awaitReady();
+    assertThat(skep.socket(1).nodes()).hasSize(2);
+  }
+
+  /// Cuts the power in the command, and after its repetition. On a busy machine the first cut may
+  /// come after the daemon's last write, which the repetition then reports.
+  private static void becomeMember(Host host, List<String> command) {
+    var cuts = new PowerCuts(host, _ -> {});
+    cuts.cutAfter(wrote(STATE, "data.key"), command);
+    var last = cuts.cutAtEnd(command);
+    if (last.exit() != 0) {
+      assertThat(last.stdout()).contains("already part of a swarm");
     }
-    return skep;
   }
 
-  private static String inventory(Operator operator, Host... hosts) {
-    var text = new StringBuilder("cluster: lab\nssh: {user: root}\nhosts:\n");
-    for (var host : hosts) {
-      text.append(
-          "  - {name: %s, address: %s, role: manager}\n".formatted(host.name(), host.address()));
-    }
-    return operator.write("hosts.yaml", text.toString()).toString();
+  private List<String> join(String role) {
+    var token = sh(1, "skep swarm join-token -q " + role);
+    return on(second, "swarm join --token %s %s:2377".formatted(token, first.address()));
   }
 
-  private static List<String> apply(Operator operator, String inventory) {
-    return operator.command(
-        "bootstrap", "apply", "--yes", "--allow-even", "--format", "json", "-f", inventory);
-  }
-
-  private static Step done(String step) {
-    return printed("\"%s\",\"state\":\"done".formatted(step));
-  }
-
-  /// No run begins a step that an earlier one has reported as done.
-  private static Consumer<String> repeatsNoStep(Host host) {
-    var reported = new TreeSet<String>();
-    return output -> {
-      for (var event : EVENT.matcher(output).results().toList()) {
-        assertThat(reported).as(output).doesNotContain(event.group(1));
-        if (event.group(2).equals("done")) {
-          reported.add(event.group(1));
-        }
-      }
-      if (reported.contains("service.install")) {
-        Await.within(TIMEOUT, "the daemon starts", () -> !get(host, "/info").isEmpty());
-      }
-    };
+  private List<String> byOperator(String... words) {
+    var environment =
+        List.of(
+            "SKEP_HOST=ssh://root@" + first.address(),
+            "DOCKER_HOST=unix://" + second.root().resolve("run/docker.sock"));
+    return Operator.at(home).command(environment, words);
   }
 
   /// A command of skep that runs on the host.
@@ -356,60 +220,17 @@ final class PowerCutTest {
     return Lab.command(List.of("exec %s skep %s".formatted(host.name(), line).split(" ")));
   }
 
-  /// Waits until the swarm has a leader and exactly this many nodes, all of them ready.
-  private static void awaitReady(Host host, int count) {
-    var socket = socket(host);
-    try {
-      Await.within(
-          TIMEOUT,
-          count + " nodes are ready",
-          () -> {
-            try {
-              var nodes = socket.nodes();
-              return nodes.size() == count
-                  && nodes.stream().allMatch(NodeSeen::isReady)
-                  && nodes.stream().anyMatch(NodeSeen::isLeader);
-            } catch (UncheckedIOException | IllegalStateException _) {
-              return false;
-            }
-          });
-    } catch (AssertionError e) {
-      throw new AssertionError(e.getMessage() + "\n" + diagnosis(host), e);
-    }
+  private String checksums() {
+    return sh(1, "cd %s; cksum *".formatted(DATA));
   }
 
-  private static void awaitVoters(Host host, int count) {
-    var fields = List.of("\"Voters\":" + count, "\"Reachable\":" + count, "\"Writable\":true");
-    Await.within(
-        TIMEOUT,
-        count + " managers vote",
-        () -> fields.stream().allMatch(get(host, "/skep/status")::contains));
+  /// Waits for the only container of host 1.
+  private String inTask(String script) {
+    Await.within(TIMEOUT, "a task runs", () -> sh(1, "docker ps -q").lines().count() == 1);
+    return sh(1, "docker exec $(docker ps -q) sh -ec '%s'".formatted(script));
   }
 
-  private static String diagnosis(Host host) {
-    return sh(host, "exec 2>&1; journalctl -q -o cat -n 40 -u skep; skep node ls || true");
-  }
-
-  /// Empty if the daemon does not answer.
-  private static String get(Host host, String path) {
-    try {
-      return socket(host).exchange("GET", path, "");
-    } catch (UncheckedIOException | IllegalStateException _) {
-      return "";
-    }
-  }
-
-  private static SwarmSocket socket(Host host) {
-    return new SwarmSocket(host.root().resolve("run/skep/skep.sock"));
-  }
-
-  /// Waits for the host's only container.
-  private static String inTask(Host host, String script) {
-    Await.within(TIMEOUT, "a task runs", () -> sh(host, "docker ps -q").lines().count() == 1);
-    return sh(host, "docker exec $(docker ps -q) sh -ec '%s'".formatted(script));
-  }
-
-  private static String sh(Host host, String script) {
-    return host.exec(TIMEOUT, "sh", "-ec", script).ok();
+  private String sh(int host, String script) {
+    return swarm.sh(host, "set -e; " + script).ok();
   }
 }

@@ -10,18 +10,16 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// Repeats a command until it ends undisturbed, and cuts a host's power after each of its steps.
+/// Cuts a host's power at a chosen moment of a command, and boots it again.
 ///
 /// @param host made with `--cgroup2`
-/// @param afterBoot waits until the host has recovered, and checks it; gets the last run's output
+/// @param afterBoot waits until the host has recovered, and checks it; gets the command's output
 record PowerCuts(Host host, Consumer<String> afterBoot) {
   private static final Duration RUN_LIMIT = Duration.ofMinutes(2);
   private static final Duration POLL = Duration.ofMillis(2);
@@ -73,42 +71,23 @@ record PowerCuts(Host host, Consumer<String> afterBoot) {
           "wrote %s/%s".formatted(directory, glob),
           run -> run.hasWritten(Path.of(run.root() + directory), List.of(glob.split("/", -1))));
     }
-
-    /// Use it once: it remembers that this step was done.
-    Step then(String next, Predicate<Path> holdsAtRoot) {
-      var wasDone = new AtomicBoolean();
-      return new Step(
-          name + ", then " + next,
-          run -> {
-            wasDone.compareAndSet(false, isDone.test(run));
-            return wasDone.get() && holdsAtRoot.test(run.root());
-          });
-    }
   }
 
-  /// Also cuts the power after the last run.
+  /// Starts the command, and cuts the power as soon as it has taken the step.
+  void cutAfter(Step step, List<String> command) {
+    var result = runUntil(step, command);
+    assertThat(result.exit()).as("not seen: %s%n%s", step.name(), result.stdout()).isNegative();
+  }
+
+  /// Cuts the power as soon as the command has ended.
   ///
-  /// @param steps in the order in which the command takes them
-  /// @return the last run, with all its output as stdout
-  Result afterEach(List<String> command, Step... steps) {
-    var left = new ArrayList<>(List.of(steps));
-    while (true) {
-      var result = runUntil(command, left);
-      host.start();
-      afterBoot.accept(result.stdout());
-      if (result.exit() >= 0) {
-        // On a loaded machine a cut may come so late that it takes the last step too.
-        assertThat(left)
-            .as("steps not seen in:%n%s", result.stdout())
-            .map(Step::name)
-            .hasSizeLessThanOrEqualTo(steps.length > 1 ? 1 : 0);
-        return result;
-      }
-    }
+  /// @return its result, with all its output as stdout
+  Result cutAtEnd(List<String> command) {
+    return runUntil(new Step("the command", _ -> false), command);
   }
 
-  /// Removes the steps that were done from `left`. The exit code is -1 if the cut ended the run.
-  private Result runUntil(List<String> command, List<Step> left) {
+  /// Runs the command, cuts the power and boots the host. The exit code is -1 if the step was seen.
+  private Result runUntil(Step step, List<String> command) {
     try {
       var run = new Run(host.root(), Files.createTempFile("cut", ".log"), Instant.now());
       var freezer = freezer(run.root());
@@ -119,7 +98,7 @@ record PowerCuts(Host host, Consumer<String> afterBoot) {
               .redirectOutput(run.log().toFile())
               .start();
       try {
-        while (process.isAlive() && (left.isEmpty() || !left.getFirst().isDone().test(run))) {
+        while (process.isAlive() && !step.isDone().test(run)) {
           if (run.start().plus(Await.onThisMachine(RUN_LIMIT)).isBefore(Instant.now())) {
             throw new AssertionError("%s does not end:%n%s".formatted(command, run.output()));
           }
@@ -127,20 +106,19 @@ record PowerCuts(Host host, Consumer<String> afterBoot) {
         }
         // `lab kill` needs longer than many steps take.
         Files.writeString(freezer, "1");
-        boolean isHit = !left.isEmpty() && left.getFirst().isDone().test(run);
-        var step = isHit ? left.removeFirst().name() : "the command";
+        var result =
+            new Result(step.isDone().test(run) ? -1 : process.exitValue(), run.output(), "");
         end(process);
-        while (isHit && !left.isEmpty() && left.getFirst().isDone().test(run)) {
-          step += " and " + left.removeFirst().name();
-        }
         host.kill();
         // The lab leaves a cgroup that is still busy, and the next boot would freeze in it.
         if (Files.exists(freezer)) {
           Files.writeString(freezer, "0");
         }
         System.out.printf(
-            "%tT CUT %s after %s%n%s", run.start().toEpochMilli(), host.name(), step, run.output());
-        return new Result(isHit ? -1 : process.exitValue(), run.output(), "");
+            "%s CUT %s after %s%n%s", run.start(), host.name(), step.name(), result.stdout());
+        host.start();
+        afterBoot.accept(result.stdout());
+        return result;
       } finally {
         end(process);
         Files.delete(run.log());

@@ -2,107 +2,128 @@ package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestInstance.Lifecycle;
+import org.junit.jupiter.api.TestMethodOrder;
 
-/// A project with a host directory, a renamed volume and many files, on one host: scheduled backups
-/// and verifications, a stop of retention, and `up --restore` after its data is lost.
+/// A project with a host directory, a renamed volume and many files is backed up and verified. Its
+/// data is lost, which stops retention, and `up --restore` brings it back. The methods run in order
+/// on one host.
 @Tag("slow")
+@TestInstance(Lifecycle.PER_CLASS)
+@TestMethodOrder(OrderAnnotation.class)
 final class ProjectBackupsTest {
-  private static String composeFile(String image) {
-    return """
+  /// It has the plan that covers all volumes of `web`.
+  private static final String UPLOADS = "host--srv--lab-uploads";
+
+  private static final String SERVICES =
+      """
       services:
         web:
-          image: %s
-          stop_grace_period: 1s
+          image: IMAGE
           volumes: ["data:/data", "cache:/cache", "/srv/lab-uploads:/up"]
+          deploy: {update_config: {monitor: 1ms}}
       volumes: {data: {}, cache: {}}
-      """
-        .formatted(image);
-  }
+      """;
 
   private static final String SETTINGS =
       """
       x-skep-backup:
         repo: /srv/lab-repo
         password-secret: pw
-        schedule: "* * * * *"
+        schedule: "0 0 29 2 *"
         keep: last=5
+        max-pause: 1m
         exclude: [cache]
-        verify-schedule: "@weekly"
+        verify-schedule: "@yearly"
         verify-command: {web: test -s /up/photo}
       """;
 
-  private static final String IN_WEB =
-      "docker exec $(docker ps -qf label=com.docker.swarm.service.name=shop_web) ";
-
-  private final BackupSwarm swarm = BackupSwarm.formed();
+  private final DataSwarm swarm = BackupSwarm.formed();
 
   @Test
-  void a_project_is_backed_up_verified_and_restored() {
-    write(">", composeFile(swarm.skep().image("nginx")));
-    sh("rm -rf /srv/lab-uploads /srv/lab-repo; skep up -q").ok();
-    sh(IN_WEB + "sh -c 'echo a >/up/photo; echo c >/cache/x; cd /data; seq 12000 | xargs touch'")
-        .ok();
+  @Order(1)
+  void up_warns_of_data_that_no_schedule_covers() {
+    swarm.sh(1, "rm -rf /srv/lab-{uploads,repo} /srv/backed-up; mkdir -p /srv/backed-up/shop").ok();
+    append(SERVICES.replace("IMAGE", swarm.skep().image("nginx")));
+    sh("skep up -q").ok();
+    inWeb("echo a >/up/photo; echo c >/cache/x; cd /data; seq 12000 | xargs touch");
     sh("sed -i 's/\"data:/\"rows:/; s/{data:/{rows:/' compose.yaml; skep up -q --keep-data").ok();
+
     var byFlags = "skep volume backup shop_cache --repo /srv/lab-repo --password-secret pw ";
     assertThat(sh(byFlags + "--schedule @yearly --command date; skep up -q").ok())
         .contains("no backup schedule covers");
     sh("skep volume backup shop_cache --schedule off").ok();
-
-    write(">>", SETTINGS);
+    append(SETTINGS);
     assertThat(sh("skep up -q").ok()).doesNotContain("warning");
-    var writer = "while sleep 0.1; do date >>/data/log; done";
-    sh(IN_WEB.replace("exec", "exec -d") + "sh -c '" + writer + "'").ok();
-    await("skep volume ls --format {{.LastBackup}} | sed \"s,just now,0s ago,\"", " ago");
+  }
+
+  @Test
+  @Order(2)
+  void many_files_are_backed_up_while_they_are_written_and_pass_the_verification() {
+    inWeb("date >/data/log; while sleep 0.1; do date >>/data/log; done >/dev/null 2>&1 &");
+    swarm.awaitOutput("volume inspect --pretty " + UPLOADS, "at '0 0 29 2 *'");
+
+    sh("skep volume backup " + UPLOADS).ok();
     sh("skep volume verify shop_data").ok();
     assertThat(sh("skep volume backup shop_data --resume-retention").exit()).isEqualTo(4);
+  }
 
-    var lose = "until skep down; do sleep 2; done; skep volume rm --yes $(skep volume ls -q)";
-    sh(lose).ok();
+  @Test
+  @Order(3)
+  void a_host_directory_with_files_is_left_alone() {
+    loseVolumes();
     var occupied = sh("skep up -q --restore");
     assertThat(occupied.exit()).isNotZero();
     assertThat(occupied.stdout()).contains("/srv/lab-uploads has files");
-    sh("rm -r /srv/lab-uploads").ok();
     assertThat(sh("skep up -q --restore --restore-skip nope").exit()).isEqualTo(2);
-    sh("skep up -q --restore").ok();
-    assertThat(sh(IN_WEB + "sh -c 'ls /data | wc -l; ls /cache'; cat /srv/lab-uploads/photo").ok())
-        .isEqualTo("12001\na");
 
-    sh(lose).ok();
-    // Retention has been stopped since the first loss, and may have seen another backup.
-    var skipped =
-        sh("skep up -q --restore --restore-at 0s --restore-skip host--srv--lab-uploads").ok();
-    assertThat(skipped).contains("restoring shop_rows on");
-    assertThat(sh(IN_WEB + "cat /up/photo").ok()).isEqualTo("a");
-    await("skep volume ls", "RETENTION STOPPED");
+    sh("echo newer >/srv/lab-uploads/photo").ok();
+    assertThat(sh("skep up -q --restore --restore-skip " + UPLOADS).ok())
+        .contains("restoring shop_rows on");
+    assertThat(inWeb("cat /up/photo")).isEqualTo("newer");
+  }
+
+  @Test
+  @Order(4)
+  void a_missing_host_directory_is_restored_with_the_renamed_volume() {
+    loseVolumes();
+    sh("rm -r /srv/lab-uploads; skep up -q --restore").ok();
+
+    assertThat(inWeb("ls /data | wc -l; ls /cache; cat /up/photo")).isEqualTo("12001\na");
+    assertThat(sh("cat /srv/lab-uploads/photo").ok()).isEqualTo("a");
+  }
+
+  @Test
+  @Order(5)
+  void retention_is_stopped_until_its_plan_resumes_it() {
+    swarm.awaitOutput("volume ls", "RETENTION STOPPED");
     assertThat(sh("skep volume backup shop_rows --resume-retention").stdout())
         .contains("no backup plan of its own");
-    sh("skep volume backup host--srv--lab-uploads --resume-retention").ok();
+
+    sh("skep volume backup --resume-retention " + UPLOADS).ok();
     assertThat(sh("skep volume ls").ok()).doesNotContain("RETENTION STOPPED");
     assertThat(sh("skep swarm backup --resume-retention").stdout()).contains("is not stopped");
   }
 
-  private void write(String redirection, String text) {
-    sh("cat %scompose.yaml <<'END'\n%sEND".formatted(redirection, text)).ok();
+  private void loseVolumes() {
+    sh("skep down && skep volume rm --yes $(skep volume ls -q)").ok();
   }
 
-  private void await(String command, String text) {
-    try {
-      Await.within(
-          Duration.ofMinutes(3),
-          text,
-          () -> swarm.sh(1, "sleep 2; " + command).stdout().contains(text));
-    } finally {
-      sh("skep volume inspect --pretty $(skep volume ls -q)");
-    }
+  private void append(String text) {
+    sh("cat >>compose.yaml <<'END'\n%sEND".formatted(text)).ok();
+  }
+
+  private String inWeb(String script) {
+    return swarm.in(1, "shop_web", script).ok();
   }
 
   /// Runs in the project's directory, with both streams as the output.
   private Result sh(String script) {
-    var result = swarm.sh(1, "exec 2>&1; mkdir -p /srv/shop; cd /srv/shop; " + script);
-    System.out.printf("$ %s%n%s", script, result.stdout());
-    return result;
+    return swarm.sh(1, "exec 2>&1; cd /srv/backed-up/shop; " + script);
   }
 }

@@ -1,43 +1,134 @@
 package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static skep.lab.DatabaseSwarm.VOLUME;
-import static skep.lab.DatabaseSwarm.node;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static skep.lab.DataSwarm.TIMEOUT;
+import static skep.lab.DataSwarm.node;
 
 import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestInstance.Lifecycle;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `bootstrap rm` and `replace` take PostgreSQL along, on systemd hosts.
+/// A worker with data leaves a bootstrapped swarm, and the data stays: by `bootstrap replace` and
+/// `rm` with `--move-volumes`, and after its death by doing only what the dashboard says. The
+/// methods run in order; host 1 is the manager, and hosts 2 and 3 replace each other.
 @Tag("slow")
 @DeletesHosts
+@TestInstance(Lifecycle.PER_CLASS)
+@TestMethodOrder(OrderAnnotation.class)
 final class RetireHostTest {
-  @TempDir Path directory;
+  @TempDir static Path home;
+
+  @AutoClose private final BareHosts hosts = BareHosts.three();
+  private final Skep skep = new Skep(hosts.lab());
+  private final DataSwarm swarm = new DataSwarm(skep);
+
+  @BeforeAll
+  void start_a_service_with_data() {
+    byOperator("bootstrap apply --yes %s %s".formatted(login(1), login(2)));
+    swarm.typed("volume create --node %s data".formatted(node(2))).ok();
+    swarm
+        .typed("service create -d --name db --mount src=data,dst=/data " + skep.image("nginx"))
+        .ok();
+    swarm.awaitOutput("service ls", "1/1");
+    swarm.in(2, "db", "echo kept >/data/row").ok();
+    swarm.awaitMarked("data");
+  }
+
+  @AfterAll
+  void disconnect() {
+    Operator.at(home).disconnect();
+  }
 
   @Test
-  void the_data_leaves_before_its_host() {
-    try (var swarm = DatabaseSwarm.up(directory)) {
-      var lab = swarm.lab();
-      var operator = swarm.operator();
-      swarm.bootstrap(operator, "worker");
-      swarm.skep("node pause " + node(lab.host(1))).ok();
-      swarm.skep("volume create --node %s %s".formatted(node(lab.host(2)), VOLUME)).ok();
-      swarm.deploy("stop-first").ok();
-      try (var rows = new RowWriter(lab.hosts())) {
-        rows.assertNothingLost("the first deploy");
-        assertThat(operator.skep("bootstrap", "rm", "--move-volumes", "--dry-run", "h2").ok())
-            .contains("first moves volume " + VOLUME);
+  @Order(1)
+  void the_data_goes_to_the_host_that_replaces_its_own() {
+    swarm.typed("node pause " + node(1)).ok();
 
-        operator.skep("bootstrap", "rm", "--move-volumes", "--yes", "h2").ok();
-        swarm.awaitOn(lab.host(3));
-        rows.assertNothingLost("bootstrap rm");
+    byOperator("bootstrap replace --move-volumes --yes %s %s".formatted(node(2), login(3)));
 
-        var again = "root@" + lab.host(2).address();
-        operator.skep("bootstrap", "replace", "--move-volumes", "--yes", "h3", again).ok();
-        swarm.awaitOn(lab.host(2));
-        rows.assertNothingLost("bootstrap replace");
+    assertDataOn(3);
+    swarm.typed("node activate " + node(1)).ok();
+  }
+
+  @Test
+  @Order(2)
+  void the_line_of_a_dead_host_leads_through_promotion_and_replacement() {
+    assumeTrue(Tmux.isThere(), "no tmux on this machine");
+    try (var tmux = Tmux.open(120, 36, Map.of("LANG", "C.UTF-8"))) {
+      tmux.type(String.join(" ", Operator.at(home).command("dash")) + "\n");
+      swarm.makeStandbyCopy("data");
+      hosts.host(3).kill();
+      try {
+        promoteAndReplace(tmux);
+      } finally {
+        System.out.println(tmux.screen());
+        hosts.host(3).start();
       }
     }
+    assertDataOn(1);
+    assertThat(swarm.typed("changes").ok().replaceAll(" +", " "))
+        .containsSubsequence(
+            "down node " + node(3),
+            "promote volume volume data",
+            "promotion done volume data",
+            "remove node " + node(3));
+  }
+
+  private void promoteAndReplace(Tmux tmux) {
+    tmux.await(TIMEOUT, "i repair");
+    tmux.press("i");
+    assertThat(tmux.await(TIMEOUT, "1  promote the standby copy of data on " + node(1)))
+        .contains("Loses what was written after");
+    tmux.press("1");
+    assertThat(tmux.await(TIMEOUT, "Type the name of the volume")).contains("LOST: everything");
+    tmux.type("data\n");
+    assertThat(tmux.await(TIMEOUT, "Enter close")).doesNotContain("FAILED: exit");
+    tmux.press("Enter");
+
+    tmux.await(TIMEOUT, "1  replace " + node(3));
+    tmux.press("1");
+    tmux.type(hosts.host(2).address() + "\n");
+    tmux.await(TIMEOUT, "[y/N]");
+    tmux.type("y\n");
+    assertThat(tmux.await(Operator.LIMIT, "Enter close")).doesNotContain("FAILED");
+    tmux.press("Enter");
+    tmux.await(TIMEOUT, node(2));
+    assertThat(tmux.await(TIMEOUT, "HEALTHY")).doesNotContainPattern("worker +DOWN");
+  }
+
+  @Test
+  @Order(3)
+  void the_data_leaves_before_its_host_is_removed() {
+    swarm.typed("volume mv data " + node(2)).ok();
+    assertThat(byOperator("bootstrap rm --move-volumes --dry-run " + node(2)))
+        .contains("first moves volume data");
+
+    byOperator("bootstrap rm --move-volumes --yes " + node(2));
+
+    assertDataOn(1);
+  }
+
+  private void assertDataOn(int host) {
+    Await.within(TIMEOUT, "the task runs on h" + host, () -> skep.running("db", host) == 1);
+    assertThat(swarm.in(host, "db", "cat /data/row").ok()).isEqualTo("kept");
+  }
+
+  private String login(int host) {
+    return "root@" + hosts.host(host).address();
+  }
+
+  private static String byOperator(String line) {
+    return Operator.at(home).skep(line.split(" ")).ok();
   }
 }

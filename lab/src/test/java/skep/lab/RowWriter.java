@@ -1,86 +1,56 @@
 package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static skep.lab.DataSwarm.TIMEOUT;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 
-/// A client of PostgreSQL that inserts numbered rows through the published port of each host in
-/// turn. Like an application, it creates its table in an empty database.
+/// A client of PostgreSQL that inserts numbered rows through a host's published port. Like an
+/// application, it creates its table in an empty database.
 final class RowWriter implements AutoCloseable {
-  private static final Duration PAUSE = Duration.ofMillis(100);
-  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration PAUSE = Duration.ofMillis(250);
 
-  private final List<Host> hosts;
+  private final Host host;
   private final List<String> acknowledged = new CopyOnWriteArrayList<>();
   private final Thread thread;
   private volatile boolean isClosed;
 
-  RowWriter(List<Host> hosts) {
-    this.hosts = hosts;
+  RowWriter(Host host) {
+    this.host = host;
     this.thread = Thread.ofPlatform().daemon().start(this::write);
   }
 
   private void write() {
     for (int row = 0; !isClosed; row++) {
       var insert =
-          "create table if not exists acknowledged (n int); insert into acknowledged values ("
-              + row
-              + ")";
-      if (sql(hosts.get(row % hosts.size()), insert).exit() == 0) {
+          "create table if not exists acknowledged (n int); insert into acknowledged values (%d)";
+      if (sql(3, insert.formatted(row)).exit() == 0) {
         acknowledged.add(Integer.toString(row));
       }
       LockSupport.parkNanos(PAUSE.toNanos());
     }
   }
 
-  private static Result sql(Host host, String statement) {
-    return Result.of(
-        TIMEOUT,
-        List.of(
-            "timeout",
-            "3",
-            "psql",
-            "-XAt",
-            "-U",
-            "postgres",
-            "-h",
-            host.address(),
-            "-c",
-            statement));
+  private Result sql(int seconds, String statement) {
+    var psql =
+        "exec timeout %d psql -XAt -U postgres -h %s -c \"$0\"".formatted(seconds, host.address());
+    return Result.of(TIMEOUT, List.of("sh", "-c", psql, statement));
   }
 
-  /// Waits until the database takes new rows, then looks for every row that it ever acknowledged.
-  void assertNothingLost(String after) {
-    assertHas(acknowledged, after);
-  }
-
-  /// The rows that were acknowledged so far.
-  List<String> acknowledged() {
+  /// Waits until the database takes a new row, and returns all that it has ever acknowledged.
+  List<String> awaitRow() {
+    int before = acknowledged.size();
+    Await.within(TIMEOUT, "PostgreSQL takes a row", () -> acknowledged.size() > before);
     return List.copyOf(acknowledged);
   }
 
-  /// Waits until the database takes new rows, then looks for these.
-  void assertHas(List<String> rows, String after) {
-    int before = acknowledged.size();
-    Await.within(TIMEOUT, "writes succeed after " + after, () -> acknowledged.size() >= before + 3);
-    var lost = new TreeSet<>(rows);
-    Await.within(
-        TIMEOUT,
-        "reads succeed after " + after,
-        () ->
-            hosts.stream()
-                .anyMatch(
-                    host -> {
-                      var stored = sql(host, "select n from acknowledged");
-                      stored.stdout().lines().forEach(lost::remove);
-                      return stored.exit() == 0;
-                    }));
-    assertThat(lost).as("rows lost after " + after).isEmpty();
-    System.out.printf("%d rows are there after %s%n", rows.size(), after);
+  /// The database takes new rows, and has these.
+  void assertHas(List<String> rows) {
+    awaitRow();
+    assertThat(sql(60, "select n from acknowledged").ok().lines()).containsAll(rows);
   }
 
   @Override

@@ -38,7 +38,7 @@ record S3Server(Host host, String pid) implements AutoCloseable {
 
   void awaitReady() {
     Await.within(
-        BackupSwarm.TIMEOUT,
+        DataSwarm.TIMEOUT,
         "S3 answers",
         () -> host.exec("curl", "-s", "--noproxy", "*", "-m", "2", url()).exit() == 0);
   }
