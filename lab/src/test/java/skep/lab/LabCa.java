@@ -29,15 +29,17 @@ record LabCa(Skep skep) {
     skep.shell(
             1,
             """
-            pkill -9 '^pebble'
+            [ ! -e /run/pebble.pids ] || xargs kill -9 </run/pebble.pids
             openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 \
               -subj /CN=acme.test -addext subjectAltName=DNS:acme.test \
               -keyout /tmp/pebble.key -out /tmp/pebble.pem
             echo '%s' >/tmp/pebble.json
             setsid pebble-challtestsrv -defaultIPv4 %s -defaultIPv6 '' -http01 '' -https01 '' \
               -tlsalpn01 '' >/tmp/dns.log 2>&1 </dev/null &
+            echo $! >/run/pebble.pids
             PEBBLE_VA_NOSLEEP=1 setsid pebble -config /tmp/pebble.json -dnsserver 127.0.0.1:8053 \
               >/tmp/pebble.log 2>&1 </dev/null &
+            echo $! >>/run/pebble.pids
             """
                 .formatted(config, address))
         .ok();
