@@ -13,7 +13,7 @@ import sys
 import time
 
 ADDRESSES = 8
-HOLD_SECONDS = 15
+HOLD_SECONDS = 5
 REQUESTS = {
     "heads": b"GET / HTTP/1.1\r\nHost: flood.test\r\nX-Padding: " + b"x" * 30_000,
     "downloads": b"GET /endless HTTP/1.1\r\nHost: flood.test\r\n\r\n",

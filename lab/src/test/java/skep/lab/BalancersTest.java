@@ -12,8 +12,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// The recipes of `balancers.md`, with the lab's addresses. Host 1 is outside the swarm and has the
-/// CA, HAProxy and the client. Host 2 is the manager, host 3 a worker.
+/// The recipes of `balancers.md` for HAProxy, keepalived and lego keep a site up through a drain
+/// and the death of its only manager. Host 1 is outside the swarm and has the CA, HAProxy and the
+/// client. Host 2 is the manager, host 3 a worker.
 @Tag("slow")
 @Timeout(600)
 @DeletesHosts
@@ -116,7 +117,7 @@ final class BalancersTest {
     skep.host(2).exec(LIMIT, "/etc/cron.daily/wildcard").ok();
     skep.typed(
             2,
-            "service create --name web --mode global --label skep.route.%s=80 %s"
+            "service create --name web --mode global --update-monitor 1ms --label skep.route.%s=80 %s"
                 .formatted(NAME, skep.image("nginx")))
         .ok();
     Await.within(LIMIT, "HTTPS works", () -> ca.https(3, NAME).exit() == 0);

@@ -7,8 +7,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Connections to published ports that go through the tunnels of three real hosts, whose kernels
-/// may lack WireGuard: then the program `wireguard-go` answers for the kernel.
+/// With `--encrypt-ports`, requests to published ports cannot be read between two real hosts, and
+/// none is lost when it is switched. Where the kernel lacks WireGuard, `wireguard-go` stands in.
 @Tag("lab")
 @Tag("slow")
 final class EncryptedPortsTest {
@@ -34,25 +34,19 @@ final class EncryptedPortsTest {
     boolean isInKernel = skep.shell(1, "ip link add probe type wireguard").exit() == 0;
     skep.shell(1, "ip link del probe");
     try {
-      skep.form("manager", "worker");
+      skep.form("worker");
       // Its rules are on every node, where the tunnel is too.
       skep.ok(1, "network", "create", "--attachable", "app");
-      skep.ok(
-          1,
-          "service",
-          "create",
-          "--name=web",
-          "--network=app",
-          "--publish=8080:80",
-          "--constraint=node.hostname==docker-node02",
-          skep.image("nginx"));
+      var create =
+          "service create -d --name web --network app -p 8080:80 --constraint node.role==worker ";
+      skep.typed(1, create + skep.image("nginx")).ok();
       awaitPage(skep, 1);
-      assertThat(sent(skep, "clear")).contains("this is");
+      assertThat(sent(skep)).contains("this is");
 
       if (!isInKernel) {
         assertThat(skep.typed(1, UPDATE).stderr())
             .contains("docker-node01 has no WireGuard in its kernel");
-        for (int host = 1; host <= 3; host++) {
+        for (int host = 1; host <= 2; host++) {
           skep.shell(host, WITH_WIREGUARD).ok();
           skep.killDaemon(host);
           skep.startDaemon(host);
@@ -62,27 +56,24 @@ final class EncryptedPortsTest {
             SOON,
             "all nodes report their kernel",
             () ->
-                skep.ok(1, "node", "inspect", "self", "docker-node02", "docker-node03")
+                skep.ok(1, "node", "inspect", "self", "docker-node02")
                         .split("\"TunnelInKernel\": true", -1)
                         .length
-                    == 4);
+                    == 3);
       }
 
-      skep.shell(
-              1,
-              "rm -f /tmp/lost /tmp/asked; touch /tmp/ask; (while [ -e /tmp/ask ]; do"
-                  + " curl -sm 3 -o /dev/null localhost:8080 || echo lost >>/tmp/lost;"
-                  + " echo asked >>/tmp/asked; done) >/dev/null 2>&1 &")
-          .ok();
-      skep.ok(1, UPDATE.split(" "));
-      assertThat(sent(skep, "secret")).doesNotContain("this is").isNotEmpty();
-      assertThat(openThroughTunnels(skep, 22)).as("sshd of other nodes").isEmpty();
-      skep.ok(1, (UPDATE + "=false").split(" "));
-      assertThat(sent(skep, "clear")).contains("this is");
-      skep.ok(1, UPDATE.split(" "));
-      skep.shell(1, "rm /tmp/ask").ok();
-      assertThat(skep.shell(1, "cat /tmp/lost").stdout()).isEmpty();
-      assertThat(skep.shell(1, "cat /tmp/asked").ok().lines()).hasSizeGreaterThan(20);
+      var request = "curl -sSm 3 localhost:8080; sleep 0.02";
+      try (var client = ShellLoop.start(skep.host(1), request)) {
+        skep.typed(1, UPDATE).ok();
+        assertThat(sent(skep)).doesNotContain("this is");
+        assertThat(openThroughTunnels(skep, 22)).as("sshd of other nodes").isEmpty();
+        skep.typed(1, UPDATE + "=false").ok();
+        assertThat(sent(skep)).contains("this is");
+        skep.typed(1, UPDATE).ok();
+        assertThat(client.stop())
+            .hasSizeGreaterThan(20)
+            .allMatch(line -> line.startsWith("this is"));
+      }
       assertThat(skep.run(1, "doctor").stdout())
           .contains("published ports are encrypted between all nodes");
 
@@ -90,12 +81,11 @@ final class EncryptedPortsTest {
         skep.killDaemon(host);
         skep.startDaemon(host);
         awaitPage(skep, 1);
-        awaitPage(skep, 3);
       }
-      assertThat(sent(skep, "secret")).doesNotContain("this is").isNotEmpty();
+      assertThat(sent(skep)).doesNotContain("this is");
     } finally {
-      for (int host = 1; host <= 3; host++) {
-        skep.shell(host, "rm -f /usr/local/sbin/ip /tmp/ask");
+      for (int host = 1; host <= 2; host++) {
+        skep.shell(host, "rm -f /usr/local/sbin/ip");
       }
     }
   }
@@ -104,9 +94,9 @@ final class EncryptedPortsTest {
   private static String openThroughTunnels(Skep skep, int port) {
     return skep.shell(
             1,
-            "for n in 1 2 3; do timeout 2 bash -c \"</dev/tcp/198.18.0.$n/%d\" 2>/dev/null && echo $n;"
+            "for n in 1 2; do timeout 2 bash -c \"</dev/tcp/198.18.0.$n/%d\" 2>/dev/null && echo $n &"
                     .formatted(port)
-                + " done; true")
+                + " done; wait")
         .ok();
   }
 
@@ -118,23 +108,8 @@ final class EncryptedPortsTest {
   }
 
   /// What can be read of the packets that reach the task's host while host 1 answers a client.
-  private static String sent(Skep skep, String name) {
-    var file = "/tmp/sent-" + name;
-    skep.shell(
-            2,
-            "rm -f %1$s; timeout 60 tcpdump -Uni eth0 -w %1$s not port 2377 and not port 7800"
-                    .formatted(file)
-                + " >/tmp/tcpdump 2>&1 &")
-        .ok();
-    Await.within(SOON, "it listens", () -> skep.shell(2, "test -e " + file).exit() == 0);
-    for (int i = 0; i < 5; i++) {
-      awaitPage(skep, 1);
-    }
-    Await.within(
-        SOON,
-        "packets are seen",
-        () -> skep.shell(2, "test $(stat -c %s " + file + ") -gt 3000").exit() == 0);
-    skep.shell(2, "kill $(pgrep -f '[s]ent-" + name + "')");
-    return skep.shell(2, "strings " + file).ok();
+  private static String sent(Skep skep) {
+    return PacketCapture.text(
+        skep.host(2), "not port 2377 and not port 7800", () -> awaitPage(skep, 1));
   }
 }

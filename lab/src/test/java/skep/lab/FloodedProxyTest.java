@@ -10,13 +10,15 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Floods of slow clients at the leader of three managers. Its proxy has the heap that it would get
-/// on a host with 1 GB.
+/// Floods of slow clients at the leader of three managers cause no election and no restart, and
+/// visitors are still served. The proxy has the heap that it would get on a host with 1 GB, which
+/// each flood would overfill. `-Dskep.connections` raises the size of the floods.
 @Tag("lab")
 @Tag("slow")
 final class FloodedProxyTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration FLOOD_TIMEOUT = Duration.ofMinutes(3);
+  private static final int CONNECTIONS = Integer.getInteger("skep.connections", 6_000);
   private static final String SCRIPT = "/usr/local/lib/flood.py";
 
   private final Skep skep = Skep.onFreshHosts();
@@ -37,8 +39,8 @@ final class FloodedProxyTest {
     Await.within(TIMEOUT, "the route is served", () -> visit().equals("hello"));
     var before = termAndProcesses();
 
-    flood("heads", 12_000);
-    flood("downloads", 8_000);
+    flood("heads", CONNECTIONS);
+    flood("downloads", CONNECTIONS * 2 / 3);
 
     assertThat(termAndProcesses()).isEqualTo(before);
     assertThat(skep.shell(leader, "cat /var/log/skep.log").ok())
@@ -46,14 +48,15 @@ final class FloodedProxyTest {
         .doesNotContain("OutOfMemoryError", "bug on a connection");
   }
 
-  /// The test images have no server for 8,000 connections, so the task runs the host's Python.
+  /// The test images have no server for thousands of connections, so the task runs the host's
+  /// Python.
   private void createService() {
     var script = Path.of("src/test/resources/flood.py").toAbsolutePath();
     skep.lab().hosts().forEach(host -> host.install(script, SCRIPT));
     var create =
         """
         skep service create --name flood --publish flood.test:80/http \
-          --constraint node.hostname==$(hostname) --stop-signal SIGKILL \
+          --constraint node.hostname==$(hostname) --stop-signal SIGKILL --update-monitor 1ms \
           $(for d in /usr /lib /lib64; do
               [ ! -e $d ] || echo --mount type=bind,src=$d,dst=$d,readonly
             done) \

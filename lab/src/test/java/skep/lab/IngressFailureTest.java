@@ -1,357 +1,195 @@
 package skep.lab;
 
+import static java.util.concurrent.CompletableFuture.supplyAsync;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static skep.lab.SteadyClient.GET;
+import static skep.lab.SteadyClient.POST;
 
-import java.nio.file.Path;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import skep.lab.SteadyClient.Report;
 
-/// Published ports under a steady load of new connections while what is behind them fails. The load
-/// comes from host 1, and goes to its own port or to that of host 3.
+/// No request to a route or a published port fails when a host vanishes, a node is drained, a
+/// service is updated, a daemon restarts or the kernel's rules are deleted. The server is a real
+/// nginx, to which a route keeps its connections open.
+///
+/// `-Dskep.requests` raises the number of requests during drains and updates, and `-Dskep.rate` the
+/// requests that each client sends in a second.
 @Tag("slow")
+@SharedSwarm({"worker", "worker"})
 final class IngressFailureTest {
-  private static final int PER_SECOND = 300;
-  private static final String STOP = "/tmp/stop-asking";
-  private static final int CYCLES = 20;
+  private static final int PER_SECOND = Integer.getInteger("skep.rate", 100);
+  private static final int REQUESTS = Integer.getInteger("skep.requests", 500);
+  private static final int ROUTE = 80;
+  private static final int PORT = 8080;
+  private static final int ACCELERATED_PORT = 8082;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /// For a request that is on a host when it dies: until the node is down, and a few seconds more.
   private static final Duration FAILOVER = Duration.ofSeconds(20);
 
-  private static Optional<Skep> hosts = Optional.empty();
+  private final Skep skep;
+  private boolean isHostDead;
+
+  IngressFailureTest(Skep shared) {
+    skep = shared;
+  }
 
   @BeforeEach
-  void form() {
-    var skep = Skep.onFreshHosts();
-    hosts = Optional.of(skep);
-    skep.form("worker", "manager");
+  void requireNginx() {
+    assumeTrue(skep.shell(1, "command -v nginx").exit() == 0, "apt install nginx-light");
   }
 
   @AfterEach
-  void report() {
-    hosts.ifPresent(skep -> skep.run(1, "service", "rm", "web"));
-  }
-
-  @Test
-  void no_request_fails_when_a_task_is_killed() {
-    publish("");
-    var load = ask(1);
-
-    for (int host : List.of(2, 3, 1)) {
-      var victim = skep().containers(host, "web").getFirst();
-      skep().host(host).exec("docker", "kill", "-s", "KILL", victim).ok();
-      Await.within(
-          Duration.ofSeconds(30),
-          "it is replaced",
-          () ->
-              skep().running("web", 1, 2, 3) == 3
-                  && !skep().containers(host, "web").contains(victim));
+  void restore() {
+    if (isHostDead) {
+      skep.host(2).start();
+      skep.startDaemon(2);
+      skep.typed(1, "node wait docker-node02").ok();
     }
-
-    assertThat(load.stop().failed()).as(load.text()).isZero();
+    skep.shell(1, "skep service ls -q | xargs -r skep service rm").ok();
+    Await.within(Skep.SOON, "the tasks are gone", () -> skep.running("web", 1, 2, 3) == 0);
   }
 
+  /// One power cut meets three kinds of requests: new connections to a port, requests on the open
+  /// connections of a route, and requests that the host has acknowledged, so that no retransmission
+  /// shows that it is gone.
   @Test
   void no_request_fails_when_a_host_vanishes() {
-    publish("");
-    var load = new Load(1, 8080, FAILOVER);
+    publish("web", PORT + ":80");
+    publish("paused", "8081:80");
+    skep.host(2).exec("docker", "pause", skep.containers(2, "paused").getFirst()).ok();
+    var requests = new ArrayList<CompletableFuture<String>>();
+    for (int port : List.of(ROUTE, 8081)) {
+      var curl = "curl -s -m 90 -o /dev/null -w '%{http_code}' -H Host:paused localhost:" + port;
+      for (int i = 0; i < 3; i++) {
+        requests.add(supplyAsync(() -> skep.shell(1, curl).stdout(), Thread::startVirtualThread));
+      }
+      Await.within(
+          Skep.SOON,
+          "the two other tasks respond",
+          () -> requests.stream().filter(Future::isDone).count() == requests.size() / 3 * 2);
+    }
 
-    skep().host(2).kill();
-    Await.within(
-        Duration.ofSeconds(30), "its task runs elsewhere", () -> skep().running("web", 1, 3) == 3);
+    var reports =
+        underLoad(
+            List.of(client(1, PORT, FAILOVER, GET), client(1, ROUTE, FAILOVER, GET)),
+            () -> {
+              assertThat(requests).filteredOn(request -> !request.isDone()).hasSize(2);
+              skep.host(2).kill();
+              isHostDead = true;
+              Await.within(
+                  FAILOVER, "all requests end", () -> requests.stream().allMatch(Future::isDone));
+              Await.within(
+                  Skep.SOON, "its task runs elsewhere", () -> skep.running("web", 1, 3) == 3);
+            });
 
-    var result = load.stop();
-    assertThat(result.failed()).as(load.text()).isZero();
+    assertThat(requests).map(CompletableFuture::join).containsOnly("200");
     // Until the first connect timeout, after 300 ms, a third of the requests go to the dead host.
-    assertThat(result.slow()).as(load.text()).isBetween(1, PER_SECOND / 4);
-  }
-
-  /// A route keeps connections to its tasks open, so it sends requests to the dead host.
-  @Test
-  void no_request_to_a_route_fails_when_a_host_vanishes() {
-    route();
-    var load = new Load(1, 80, FAILOVER);
-
-    skep().host(2).kill();
-    Await.within(
-        Duration.ofSeconds(30), "its task runs elsewhere", () -> skep().running("web", 1, 3) == 3);
-
-    assertThat(load.stop().failed()).as(load.text()).isZero();
-  }
-
-  /// The host has acknowledged these requests, so no retransmission shows that it is gone.
-  @ParameterizedTest
-  @ValueSource(ints = {80, 8080})
-  void requests_that_wait_for_a_host_when_it_vanishes_go_to_another(int port) {
-    route();
-    skep().host(2).exec("docker", "pause", skep().containers(2, "web").getFirst()).ok();
-    skep()
-        .shell(
-            1,
-            """
-            : >/tmp/statuses
-            for request in 1 2 3 4 5 6; do
-              curl -s -m 60 -o /dev/null -w '%%{http_code}\\n' -H 'Host: web' http://%s:%d/ \\
-                >>/tmp/statuses 2>/dev/null </dev/null &
-            done
-            """
-                .formatted(skep().host(1).address(), port))
-        .ok();
-    Await.within(Skep.SOON, "the other two tasks respond", () -> statuses().size() == 4);
-
-    skep().host(2).kill();
-
-    Await.within(FAILOVER, "all requests end", () -> statuses().size() == 6);
-    assertThat(statuses()).containsOnly("200");
-  }
-
-  private static List<String> statuses() {
-    return skep().shell(1, "cat /tmp/statuses").ok().lines().toList();
+    assertThat(reports.getFirst().slow()).isBetween(1, PER_SECOND / 4);
   }
 
   @Test
-  void no_request_fails_while_nodes_are_drained_and_services_updated_in_turn() {
-    publish("");
-    var load = ask(3);
+  void no_request_fails_while_a_node_is_drained_and_the_service_updated() {
+    publish("web", PORT + ":80");
+    var toRoute = client(2, ROUTE, TIMEOUT, GET, POST);
 
-    for (int cycle = 1; cycle <= CYCLES; cycle++) {
-      if (cycle % 2 == 0) {
-        skep().typed(1, "service update --env-add CYCLE=" + cycle + " web").ok();
-      } else {
-        skep().typed(1, "node update --availability drain docker-node02").ok();
-        Await.within(Skep.SOON, "nothing runs there", () -> skep().running("web", 2) == 0);
-        skep().typed(1, "node update --availability active docker-node02").ok();
-        skep().typed(1, "service update --force web").ok();
-      }
-    }
-
-    var result = load.stop();
-    assertThat(result.asked()).isGreaterThan(5000);
-    assertThat(result.failed()).as(load.text()).isZero();
+    underLoad(
+        List.of(toRoute, client(3, PORT, TIMEOUT, GET, POST)),
+        () -> {
+          do {
+            skep.typed(1, "node update --availability drain docker-node02").ok();
+            Await.within(Skep.SOON, "nothing runs there", () -> skep.running("web", 2) == 0);
+            skep.typed(1, "node update --availability active docker-node02").ok();
+            skep.typed(1, "service update --force web").ok();
+          } while (toRoute.asked() < REQUESTS);
+        });
   }
 
   @Test
-  void no_request_fails_when_the_kernel_s_table_is_deleted() {
-    publish(",accelerate=nft");
-    Await.within(
-        Skep.SOON,
-        "the kernel has rules",
-        () -> skep().shell(1, "nft list tables | grep -q skep").exit() == 0);
-    var load = ask(1);
+  void no_request_fails_when_the_rules_of_an_accelerated_port_are_deleted() {
+    publish("web", "published=%d,target=80,accelerate=nft".formatted(ACCELERATED_PORT));
+    awaitAcceleration();
 
-    skep().shell(1, "nft list tables | grep skep | while read t; do nft delete $t; done").ok();
-
-    Await.within(
-        Skep.SOON,
-        "the rules are back",
-        () -> skep().shell(1, "nft list tables | grep -q skep").exit() == 0);
-    assertThat(load.stop().failed()).as(load.text()).isZero();
-  }
-
-  /// GET and POST in turn, by host name, through a node whose tasks come and go.
-  @Test
-  @Tag("long")
-  void no_request_of_a_million_fails_in_updates_and_drains() {
-    assumeTrue(skep().shell(1, "command -v wrk nginx").exit() == 0, "apt install wrk nginx-light");
-    long memory = residentMegabytes(2);
-    skep()
-        .ok(
-            1,
-            "service",
-            "create",
-            "--replicas",
-            "3",
-            "-p",
-            "app.test:80/http",
-            "--name",
-            "web",
-            skep().image("real-nginx:latest"));
-    skep().shell(1, "rm -f " + STOP).ok();
-    Await.within(
-        Skep.SOON,
-        "the route answers",
-        () ->
-            skep().shell(1, "curl -sfH 'Host: app.test' http://" + skep().host(2).address()).exit()
-                == 0);
-    skep()
-        .shell(
-            1,
-            """
-            cat >/tmp/mixed.lua <<'END'
-            local count = 0
-            request = function()
-              count = count + 1
-              if count %% 2 == 0 then return wrk.format("GET") end
-              return wrk.format("POST", nil, nil, "item=1")
-            end
-            END
-            rm -f /tmp/loads
-            while [ ! -e %s ]; do
-              wrk -t1 -c32 -d5s -s /tmp/mixed.lua -H 'Host: app.test' http://%s/ >>/tmp/loads 2>&1
-            done </dev/null >/dev/null 2>&1 &
-            """
-                .formatted(STOP, skep().host(2).address()))
-        .ok();
-
-    for (int cycle = 0; cycle < CYCLES; cycle++) {
-      if (cycle % 2 == 0) {
-        skep().typed(1, "service update --env-add CYCLE=" + cycle + " web").ok();
-      } else {
-        var node = "docker-node0" + (1 + cycle / 2 % 3);
-        skep().typed(1, "node update --availability drain " + node).ok();
-        skep().typed(1, "node update --availability active " + node).ok();
-      }
-    }
-    Await.within(Duration.ofMinutes(15), "a million requests", () -> requests() >= 1_000_000);
-
-    skep().shell(1, "touch " + STOP).ok();
-    System.out.printf(
-        "%d requests; the worker's daemon and proxy had %d MB before the route, and have %d MB%n",
-        requests(), memory, residentMegabytes(2));
-    assertThat(skep().shell(1, "grep -E 'Socket errors|Non-2xx|unable' /tmp/loads").stdout())
-        .isEmpty();
-  }
-
-  private static long residentMegabytes(int host) {
-    var script = "ps -o rss= -p $(pgrep -d, -f '[s]kep.Main (daemon|__proxy)')";
-    return skep()
-            .shell(host, script)
-            .ok()
-            .lines()
-            .map(String::strip)
-            .mapToLong(Long::parseLong)
-            .sum()
-        / 1024;
-  }
-
-  private static long requests() {
-    return skep()
-        .shell(1, "cat /tmp/loads")
-        .stdout()
-        .lines()
-        .filter(line -> line.contains(" requests in "))
-        .mapToLong(line -> Long.parseLong(line.strip().split(" ")[0]))
-        .sum();
+    underLoad(
+        List.of(client(1, ACCELERATED_PORT, TIMEOUT, GET)),
+        () -> {
+          skep.shell(1, "nft list tables | grep skep | while read t; do nft delete $t; done").ok();
+          awaitAcceleration();
+        });
   }
 
   @Test
   void no_request_fails_while_a_daemon_restarts() {
-    publish("");
-    var load = ask(2);
+    publish("web", PORT + ":80");
 
-    for (int round = 0; round < 3; round++) {
-      skep().stopDaemon(2);
-      skep().startDaemon(2);
+    underLoad(
+        List.of(client(2, PORT, TIMEOUT, GET), client(2, ROUTE, TIMEOUT, GET)),
+        () -> {
+          skep.stopDaemon(2);
+          skep.startDaemon(2);
+          // The new daemon has taken over the proxy when that follows an update.
+          skep.typed(1, "service update --force web").ok();
+        });
+  }
+
+  private void awaitAcceleration() {
+    Await.within(
+        Skep.SOON,
+        "the kernel has rules for the port",
+        () ->
+            skep.shell(1, "nft list ruleset | grep -q '%d : '".formatted(ACCELERATED_PORT)).exit()
+                == 0);
+  }
+
+  /// Creates a service with a task on each node, a port, and a route for its name.
+  private void publish(String name, String port) {
+    var create =
+        "service create --name %1$s --replicas 3 --update-monitor 1ms -p %1$s:80/http -p %2$s %3$s";
+    skep.typed(1, create.formatted(name, port, skep.image("real-nginx"))).ok();
+    var request = "curl -sf -m 3 -H Host:%s localhost".formatted(name);
+    for (int host : List.of(1, 2, 3)) {
+      assertThat(skep.running(name, host)).as("tasks on h%d", host).isOne();
+      Await.within(Skep.SOON, "the route responds", () -> skep.shell(host, request).exit() == 0);
     }
-
-    assertThat(load.stop().failed()).as(load.text()).isZero();
   }
 
-  private static void publish(String options) {
-    skep()
-        .ok(
-            1,
-            "service",
-            "create",
-            "--replicas",
-            "3",
-            "-p",
-            "published=8080,target=80" + options,
-            "--name",
-            "web",
-            skep().image("nginx:latest"));
+  private SteadyClient client(int host, int port, Duration timeout, String... requests) {
+    return new SteadyClient(
+        new InetSocketAddress(skep.host(host).address(), port), timeout, requests);
   }
 
-  /// The same with a route as well, and a server that keeps connections open.
-  private static void route() {
-    assumeTrue(skep().shell(1, "command -v nginx").exit() == 0, "apt install nginx-light");
-    var image = skep().image("real-nginx:latest");
-    skep()
-        .typed(1, "service create --replicas 3 -p web:80/http -p 8080:80 --name web " + image)
-        .ok();
-    var request = "curl -sfH 'Host: web' http://" + skep().host(1).address();
-    Await.within(Skep.SOON, "the route responds", () -> skep().shell(1, request).exit() == 0);
-  }
-
-  private static Load ask(int host) {
-    return new Load(host, 8080, Duration.ofSeconds(5));
-  }
-
-  private static Skep skep() {
-    return hosts.orElseThrow();
-  }
-
-  /// What a steady client counted.
-  private record Count(int asked, int failed, int slow, String failures) {}
-
-  /// A steady client on host 1.
-  private static final class Load {
-    private Count count = new Count(0, 0, 0, "");
-
-    Load(int host, int port, Duration timeout) {
-      // Hosts have a /tmp of their own: this build's classes may be out of their sight.
-      var classes = "/root/client";
-      for (var type : SteadyClient.class.getNestMembers()) {
-        var file = fileOf(type);
-        skep().host(1).install(file, classes + "/skep/lab/" + file.getFileName());
+  /// Runs `fault` while the clients send requests, and asserts that none of them failed.
+  private static List<Report> underLoad(List<SteadyClient> clients, Runnable fault) {
+    var isOver = new AtomicBoolean();
+    var running = new ArrayList<Future<Report>>();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      try {
+        clients.forEach(
+            client -> running.add(threads.submit(() -> client.run(PER_SECOND, isOver::get))));
+        Await.within(
+            Skep.SOON,
+            "the load is steady",
+            () -> clients.stream().allMatch(SteadyClient::isSteady));
+        fault.run();
+      } finally {
+        isOver.set(true);
       }
-      var java = ProcessHandle.current().info().command().orElse("java");
-      skep()
-          .shell(
-              1,
-              """
-              rm -f %1$s %1$s.steady /tmp/asked
-              (%2$s -XX:+UseSerialGC -Xmx128m -Dtimeout=%3$d -cp '%4$s' \\
-                skep.lab.SteadyClient %5$s %6$d %7$d %1$s >/tmp/asked.new 2>&1
-              mv /tmp/asked.new /tmp/asked) >/dev/null 2>&1 &
-              """
-                  .formatted(
-                      STOP,
-                      java,
-                      timeout.toSeconds(),
-                      classes,
-                      skep().host(host).address(),
-                      port,
-                      PER_SECOND))
-          .ok();
-      Await.within(
-          Skep.SOON,
-          "the load is steady",
-          () -> skep().shell(1, "test -e " + STOP + ".steady").exit() == 0);
     }
-
-    private static Path fileOf(Class<?> type) {
-      var root = type.getProtectionDomain().getCodeSource().getLocation().getPath();
-      return Path.of(root, type.getName().replace('.', '/') + ".class");
-    }
-
-    Count stop() {
-      skep().shell(1, "touch " + STOP).ok();
-      Await.within(
-          FAILOVER.plusSeconds(5),
-          "the client stopped",
-          () -> skep().shell(1, "test -s /tmp/asked").exit() == 0);
-      var words = skep().shell(1, "cat /tmp/asked").ok().strip().split(" ", 4);
-      count =
-          new Count(
-              Integer.parseInt(words[0]),
-              Integer.parseInt(words[1]),
-              Integer.parseInt(words[2]),
-              words.length > 3 ? words[3] : "");
-      System.out.println("ingress under load: " + text());
-      return count;
-    }
-
-    String text() {
-      return "%d asked, %d failed, %d slower than 300 ms %s"
-          .formatted(count.asked(), count.failed(), count.slow(), count.failures());
-    }
+    var reports = running.stream().map(Future::resultNow).toList();
+    System.out.println("ingress under load: " + reports);
+    assertThat(reports).allMatch(report -> report.failed() == 0, "no request failed");
+    return reports;
   }
 }

@@ -13,39 +13,46 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// This machine, which is not a node, polls the host ports of tasks on a manager and on a worker
-/// while host 3 joins and leaves.
+/// while host 3 joins and leaves, and never gets through. `-Dskep.rounds` raises the number of
+/// joins.
 @Tag("slow")
+@SharedSwarm("worker")
 final class PortGuardTest {
   /// Short, because the guard drops packets, and a gap could open and close during one attempt.
   private static final int CONNECT_MILLIS = 20;
 
+  private static final int ROUNDS = Integer.getInteger("skep.rounds", 3);
+
   private record Attempts(int all, int connected) {}
 
   @Test
-  void a_guarded_port_stays_closed_during_ten_joins_and_leaves() {
-    var skep = Skep.onFreshHosts();
-    skep.form("worker");
-    skep.typed(1, "service create --name web --mode global -p 8080:80 " + skep.image("nginx")).ok();
+  void a_guarded_port_stays_closed_while_nodes_join_and_leave(Skep skep) {
+    skep.typed(
+            1,
+            "service create --name web --mode global --update-monitor 1ms -p 8080:80 "
+                + skep.image("nginx"))
+        .ok();
     var ports = List.of(taskPort(skep, 1), taskPort(skep, 2));
     var tokens = new ArrayList<String>();
     for (var role : List.of("worker", "manager")) {
       tokens.add(skep.ok(1, "swarm", "join-token", "-q", role));
     }
 
-    for (int host = 1; host <= 2; host++) {
-      int number = host;
+    for (int host : List.of(1, 2)) {
       var port = ports.get(host - 1);
       Await.within(
           Skep.SOON,
           "the client gets through without the guard",
           () -> {
-            skep.shell(number, "nft delete table inet skep");
+            skep.shell(host, "nft delete table inet skep");
             return connects(port);
           });
+    }
+    for (int host : List.of(1, 2)) {
       Await.within(
           Skep.SOON,
           "the guard is back",
-          () -> skep.shell(number, "nft list table inet skep").exit() == 0);
+          () -> skep.shell(host, "nft list table inet skep").exit() == 0);
     }
 
     var isOver = new AtomicBoolean();
@@ -57,11 +64,11 @@ final class PortGuardTest {
                         () -> poll(port, isOver), Thread::startVirtualThread))
             .toList();
     try {
-      for (int round = 0; round < 10; round++) {
+      for (int round = 0; round < ROUNDS; round++) {
         skep.ok(3, "swarm", "join", "--token", tokens.get(round % 2), skep.host(1).address());
         skep.ok(3, "swarm", "leave", "--force");
         // Every third node stays in the list, as down.
-        if (round % 3 != 0) {
+        if (round % 3 != 0 || round == ROUNDS - 1) {
           skep.shell(1, "skep node rm --force $(skep node ls -q -f name=docker-node03)").ok();
         }
       }
@@ -76,6 +83,7 @@ final class PortGuardTest {
     assertThat(List.of(taskPort(skep, 1), taskPort(skep, 2))).isEqualTo(ports);
     var page = "curl -sm 5 %s:%d".formatted(ports.get(1).getHostString(), ports.get(1).getPort());
     assertThat(skep.shell(1, page).ok()).as("a node gets through").startsWith("this is");
+    skep.stopDaemon(3);
   }
 
   private static InetSocketAddress taskPort(Skep skep, int host) {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /// The takeover from a real Traefik, which is the judge of what its labels mean. It serves a stack
 /// and orders a certificate. Then skep must give the same responses with the same certificate.
 @Tag("slow")
+@SharedSwarm("worker")
 final class TraefikTest {
   private static final Path FILES = Path.of("src/test/resources/https");
   private static final String ADMIN = "admin.test.example.com";
@@ -30,11 +31,9 @@ final class TraefikTest {
           "(date|content-length|content-type|task accept-encoding|task x-forwarded-server):.*");
 
   @Test
-  void every_node_answers_as_traefik_did() throws IOException {
+  void every_node_answers_as_traefik_did(Skep skep) throws IOException {
     var program = System.getProperty("skep.traefik", "");
     assumeTrue(!program.isEmpty(), "-Dskep.traefik=PATH names the program of Traefik 3");
-    var skep = Skep.onFreshHosts();
-    skep.form("worker", "worker");
     var ca = LabCa.start(skep, 1, Duration.ofDays(90), List.of(ADMIN));
     ca.useAt(LabCa.PORT);
     deploy(skep, Path.of(program));
@@ -46,7 +45,7 @@ final class TraefikTest {
     skep.ok(1, "certificate", "import", "/root/traefik/acme.json");
     skep.ok(1, "service", "rm", "old_traefik");
 
-    for (int host : List.of(1, 2, 3)) {
+    for (int host : List.of(1, 2)) {
       Await.within(
           SERVED,
           "skep answers on host " + host,
