@@ -5,16 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /// Services that find each other by name on three real hosts: web and api are in the network
-/// `front`, api and db in the network `back`.
+/// `front`, api and db in the network `back`. The class also writes the {@link FootprintReport}.
 @Tag("lab")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class NamesTest {
   private static final String DOCKER = "docker -H unix:///run/skep/skep.sock ";
   private static final Duration CONVERGED = Duration.ofMinutes(2);
@@ -29,14 +33,15 @@ final class NamesTest {
     for (var network : List.of("front", "back")) {
       skep.shell(1, DOCKER + "network create -d overlay " + network).ok();
     }
-    create("web", 1, "--network front --constraint node.hostname==docker-node01");
-    create("db", 1, "--network back --constraint node.hostname==docker-node02");
-    create("api", 3, "--network front --network back");
+    create("web", "--network front --constraint node.hostname==docker-node01");
+    create("db", "--network back --constraint node.hostname==docker-node02");
+    create("api", "--replicas 3 --network front --network back");
+    skep.typed(1, "service wait web db api").ok();
   }
 
   @Test
+  @Order(1)
   void web_reaches_api_and_api_reaches_db() {
-    Await.within(CONVERGED, "api runs", () -> skep.running("api", 1, 2, 3) == 3);
     var tasks = new TreeSet<String>();
     int hostOfApi = 0;
     for (int host : List.of(1, 2, 3)) {
@@ -53,8 +58,8 @@ final class NamesTest {
           var responses = inside(1, "web", "for i in 1 2 3; do curl -sm 3 http://api/; done");
           return responses.size() == 3 && tasks.equals(new TreeSet<>(responses));
         });
-    assertThat(inside(hostOfApi, "api", "curl -sm 3 http://db/"))
-        .containsExactly(skep.containers(2, "db").getFirst().substring(0, 12));
+    var db = new ServiceContainers(skep).id(2, "db").substring(0, 12);
+    assertThat(inside(hostOfApi, "api", "curl -sm 3 http://db/")).containsExactly(db);
     assertThat(inside(1, "web", "getent hosts db")).as("db is in another network").isEmpty();
     assertThat(inside(1, "web", "getent ahostsv4 TASKS.api.front | grep -c STREAM"))
         .containsExactly("3");
@@ -90,12 +95,12 @@ final class NamesTest {
 
   @Test
   void a_task_that_moved_is_reached_at_once() {
-    create("moving", 1, "--network front --constraint node.hostname!=docker-node01");
-    int from = skep.running("moving", 2) == 1 ? 2 : 3;
+    create("moving", "--network front --constraint node.hostname!=docker-node01");
     Await.within(
-        Skep.SOON,
+        CONVERGED,
         "it is reached",
         () -> inside(1, "web", "curl -sm 1 http://moving/").size() == 1);
+    int from = skep.running("moving", 2) == 1 ? 2 : 3;
     var old = inside(1, "web", "curl -sm 1 http://moving/").getFirst();
 
     skep.typed(1, "node update --availability drain docker-node0" + from).ok();
@@ -123,32 +128,24 @@ final class NamesTest {
   }
 
   @Test
+  @Order(Integer.MAX_VALUE) // it leaves the host dead
   void tasks_of_a_dead_host_leave_the_names() {
-    Await.within(CONVERGED, "three tasks", () -> skep.running("api", 3) > 0);
-    var address = "'{{(index .NetworkSettings.Networks \"front\").IPAddress}}' ";
-    var dead =
-        skep.shell(3, "docker inspect -f " + address + skep.containers(3, "api").getFirst())
-            .ok()
-            .strip();
+    create("each", "--mode global --network front");
+    var dead = new ServiceContainers(skep).address(3, "each");
+    BooleanSupplier isListed = () -> inside(1, "web", "lookup tasks.each").contains(dead);
+    Await.within(Skep.SOON, "the task is listed", isListed);
+
     skep.host(3).kill();
     long killed = System.nanoTime();
 
-    Await.within(
-        Duration.ofSeconds(6),
-        "names lead to live tasks only",
-        () ->
-            inside(1, "web", "getent ahostsv4 tasks.api | grep STREAM").stream()
-                .noneMatch(line -> line.startsWith(dead + " ")));
+    Await.within(Duration.ofSeconds(6), "the task is not listed", () -> !isListed.getAsBoolean());
     System.out.printf("a dead task left after %d ms%n", (System.nanoTime() - killed) / 1_000_000);
-
-    skep.host(3).start();
-    skep.startDaemon(3);
   }
 
   @Test
   void a_container_started_by_hand_finds_services_and_is_found() {
     skep.ok(1, "network", "create", "--attachable", "tools");
-    create("asked", 1, "--network tools --constraint node.hostname==docker-node01");
+    create("asked", "--network tools --constraint node.hostname==docker-node01");
     var run = "docker run -d --name %s --network %s --network-alias db " + skep.image("nginx");
     Await.within(
         CONVERGED, "it starts", () -> skep.shell(2, run.formatted("pg", "tools")).exit() == 0);
@@ -175,34 +172,19 @@ final class NamesTest {
     skep.shell(2, "docker rm -f pg").ok();
   }
 
-  private static void create(String name, int replicas, String options) {
+  private static void create(String name, String options) {
     skep.shell(
             1,
-            "%s service create -d --no-resolve-image --name %s --replicas %d %s %s"
-                .formatted(DOCKER, name, replicas, options, skep.image("nginx:latest")))
+            "%s service create -d --no-resolve-image --update-monitor 1ms --name %s %s %s"
+                .formatted(DOCKER, name, options, skep.image("nginx:latest")))
         .ok();
-    Await.within(CONVERGED, name + " runs", () -> skep.running(name, 1, 2, 3) == replicas);
   }
 
-  /// Runs a script with the network and the resolver of a service's container, and this machine's
-  /// programs. Of a page of the test image only the container's id is left.
+  /// The lines that a script prints in a container's network. Of a page of the test image only the
+  /// container's id is left.
   private static List<String> inside(int host, String service, String script) {
-    // A slow machine starts a daemon so late that its node counted as down: tasks are new then.
-    var running = new ArrayList<String>();
-    Await.within(
-        CONVERGED, service + " runs", () -> running.addAll(skep.containers(host, service)));
-    var id = running.getFirst();
-    return skep.shell(
-            host,
-            """
-            cat >/tmp/inside <<'END'
-            %2$s
-            END
-            file=$(docker inspect -f '{{.ResolvConfPath}}' %1$s)
-            nsenter -n -t $(docker inspect -f '{{.State.Pid}}' %1$s) \\
-              unshare -m sh -c "mount --bind $file /etc/resolv.conf; . /tmp/inside"
-            """
-                .formatted(id, script))
+    return new ServiceContainers(skep)
+        .inNetwork(host, service, script)
         .stdout()
         .lines()
         .map(line -> line.replaceFirst("^this is (\\S+) index page$", "$1"))

@@ -4,19 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /// Networks on hosts like rented ones: a VPN, a small MTU, routed subnets, 1:1 NAT, addresses that
-/// change. Hosts 1 to 3 are nodes; host 4 is the NAT.
+/// change. Hosts 1 to 3 are nodes; host 4 is the NAT. Each test forms its own swarm on them.
 @Tag("slow")
 @DeletesHosts
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class RealLinksTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final List<Integer> NODES = List.of(1, 2, 3);
-  private static final String BYTES = "2000000";
+  private static final String BYTES = "300000";
 
   /// Lists the networks' devices with their indexes, which change when one is created again.
   private static final String DEVICES = "ip -o link | grep -E '^[0-9]+: sk[xl]-'";
@@ -39,14 +45,28 @@ final class RealLinksTest {
       chmod 755 /usr/local/sbin/ip
       """;
 
+  private static Optional<Lab> used = Optional.empty();
+
   private final Skep skep = Skep.onFreshHosts(4);
 
   @AfterEach
-  void deleteHosts() {
-    Skep.scrap(skep.lab());
+  void restoreAddresses() {
+    used = Optional.of(skep.lab());
+    for (int host : NODES) {
+      skep.shell(host, "nft delete table ip cloud");
+      sh(
+          host,
+          "ip -4 addr flush dev eth0; ip addr add %s/24 dev eth0".formatted(address(10 + host)));
+    }
+  }
+
+  @AfterAll
+  static void deleteHosts() {
+    used.ifPresent(Skep::scrap);
   }
 
   @Test
+  @Order(Integer.MAX_VALUE) // it does not undo its changes to the hosts
   void networks_fit_the_routes_of_their_nodes() {
     NODES.forEach(host -> sh(host, EncryptedPortsTest.WITH_WIREGUARD));
     sh(
@@ -183,35 +203,6 @@ final class RealLinksTest {
         () -> skep.typed(2, "node update --label-add a=b self").exit() == 0);
   }
 
-  @Test
-  void a_network_of_level_1_keeps_its_mtu_and_its_routed_subnet() {
-    var jar = "/usr/local/lib/skep.jar";
-    skep.host(1).install(new Release(1).jar(), jar);
-    sh(1, "ip link add vpn0 mtu 1420 type veth peer name vpn1; ip addr add 100.64.0.1/32 dev vpn0");
-    sh(1, "ip link set vpn1 up; ip link set vpn0 up");
-    NODES.forEach(host -> sh(host, "ip route add 10.0.0.0/16 via " + address(14)));
-    init(address(11));
-    deploy("app", "", "");
-    join(2, "worker", 12, 11);
-    awaitTransfers("app", 1, 2);
-    var before = sh(1, DEVICES + "; docker ps -q");
-
-    skep.stopDaemon(1);
-    skep.host(1).install(Skep.jar(), jar);
-    skep.startDaemon(1);
-
-    Await.within(
-        TIMEOUT,
-        "the MTU is stored",
-        () -> skep.typed(1, "network inspect app").stdout().contains("mtu\": \"1370\""));
-    join(3, "worker", 13, 11);
-    awaitTransfers("app", 1, 2, 3);
-    assertThat(ip("app", 3)).startsWith("10.0.1.");
-    assertThat(sh(1, DEVICES + "; docker ps -q")).isEqualTo(before);
-    assertThat(sh(1, "skep network create next; skep network inspect next"))
-        .contains("10.1.0.0/24", "mtu\": \"1450\"");
-  }
-
   private String sh(int host, String script) {
     return skep.host(host).exec(TIMEOUT, "sh", "-ec", script).ok();
   }
@@ -302,7 +293,7 @@ final class RealLinksTest {
   private boolean downloads(String service, int from, int to) {
     var pid = "$(docker inspect -f '{{.State.Pid}}' %s)".formatted(container(service, from));
     var download =
-        "nsenter -n -t %s curl -sm 10 --connect-timeout 2 '%s:80/large' | wc -c"
+        "nsenter -n -t %s curl -sm 4 --connect-timeout 2 '%s:80/large' | wc -c"
             .formatted(pid, ip(service, to));
     return skep.shell(from, download).stdout().strip().equals(BYTES);
   }

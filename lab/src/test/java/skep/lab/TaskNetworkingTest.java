@@ -2,7 +2,6 @@ package skep.lab;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -32,11 +31,13 @@ final class TaskNetworkingTest {
           server.sendto(head + record * is_a, client)
       """;
 
-  private static Optional<Skep> hosts = Optional.empty();
+  private static Skep skep;
+  private static ServiceContainers tasks;
 
   @BeforeAll
-  static void prepare(Skep skep) {
-    hosts = Optional.of(skep);
+  static void prepare(Skep shared) {
+    skep = shared;
+    tasks = new ServiceContainers(skep);
     skep.ok(1, "network", "create", "--attachable", "balancer");
     write(1, "/tmp/dns.py", DNS_SERVER);
     skep.shell(1, "cp /etc/resolv.conf /tmp/resolv.conf").ok();
@@ -44,8 +45,10 @@ final class TaskNetworkingTest {
 
   @AfterAll
   static void restore() {
-    hosts.ifPresent(
-        skep -> skep.shell(1, "cat /tmp/resolv.conf >/etc/resolv.conf; xargs kill </tmp/dns.pids"));
+    if (skep != null) {
+      skep.shell(
+          1, "cat /tmp/resolv.conf >/etc/resolv.conf; xargs kill </tmp/dns.pids; rm /tmp/dns.pids");
+    }
   }
 
   @Test
@@ -76,20 +79,22 @@ final class TaskNetworkingTest {
         networks: {balancer: {external: true}}
         """);
     var plain = "docker run -d --name plain --hostname by-hand --network balancer ";
-    skep().shell(1, plain + skep().image("nginx")).ok();
-    container(1, "blog_app");
-    container(2, "store_self");
+    skep.shell(1, plain + skep.image("nginx")).ok();
+    var plainAddress =
+        skep.shell(1, "docker inspect -f '{{.NetworkSettings.Networks.balancer.IPAddress}}' plain")
+            .ok();
+    tasks.id(1, "blog_app");
+    tasks.id(2, "store_self");
     var expected =
         String.join(
             "\n",
             "app " + virtualIp("store_app"),
             "db " + virtualIp("store_db"),
-            "mq-docker-node01 " + address(1, container(1, "store_mq")),
-            "mq-docker-node02 " + address(2, container(2, "store_mq")),
-            "not-yet " + address(1, container(1, "store_late")),
-            "by-hand " + address(1, "plain"));
-    var pool =
-        List.of(address(1, container(1, "store_pool")), address(2, container(2, "store_pool")));
+            "mq-docker-node01 " + tasks.address(1, "store_mq"),
+            "mq-docker-node02 " + tasks.address(2, "store_mq"),
+            "not-yet " + tasks.address(1, "store_late"),
+            "by-hand " + plainAddress);
+    var pool = List.of(tasks.address(1, "store_pool"), tasks.address(2, "store_pool"));
     var each = "for n in app db mq-docker-node01 mq-docker-node02 not-yet by-hand";
 
     var softly = new SoftAssertions();
@@ -107,8 +112,7 @@ final class TaskNetworkingTest {
         Skep.SOON,
         "a health check reaches its own service",
         () ->
-            skep()
-                .ok(1, "service", "ps", "--format", "{{.CurrentState}}", "store_self")
+            skep.ok(1, "service", "ps", "--format", "{{.CurrentState}}", "store_self")
                 .startsWith("Running"));
   }
 
@@ -131,16 +135,15 @@ final class TaskNetworkingTest {
           CONVERGED,
           "the output of " + service,
           () ->
-              skep()
-                  .ok(1, "service", "why", service)
+              skep.ok(1, "service", "why", service)
                   .contains("health check exited with 1: no quorum"));
     }
-    skep().ok(1, "stack", "rm", "ill");
+    skep.ok(1, "stack", "rm", "ill");
   }
 
   @Test
   void dns_options_mean_what_they_mean_in_a_plain_container() {
-    skep().shell(1, "echo nameserver 127.0.0.153 >/etc/resolv.conf").ok();
+    skep.shell(1, "echo nameserver 127.0.0.153 >/etc/resolv.conf").ok();
     serveDns("", "127.0.0.153", "192.0.2.1");
     deploy(
         "dns",
@@ -158,7 +161,7 @@ final class TaskNetworkingTest {
             extra_hosts: ['far:192.0.2.7', 'far6:fd00::7']
         networks: {inner: {internal: true}}
         """);
-    var pid = "$(docker inspect -f '{{.State.Pid}}' %s)".formatted(container(1, "dns_own"));
+    var pid = "$(docker inspect -f '{{.State.Pid}}' %s)".formatted(tasks.id(1, "dns_own"));
     serveDns("nsenter -n -t " + pid, "127.0.0.1", "192.0.2.2");
     var probe =
         "sh -c 'hostname; hostname -f; cat /proc/sys/kernel/domainname; grep far /etc/hosts;"
@@ -168,7 +171,7 @@ final class TaskNetworkingTest {
             + " --dns-option ndots:2 --add-host far:192.0.2.7 --add-host far6:fd00::7";
     var plain =
         "docker run --rm --network balancer %s %s %s"
-            .formatted(options, skep().image("nginx"), probe);
+            .formatted(options, skep.image("nginx"), probe);
 
     var softly = new SoftAssertions();
     softly.assertThat(inside(1, "dns_usual", "lookup outside.test")).isEqualTo("192.0.2.1");
@@ -177,9 +180,8 @@ final class TaskNetworkingTest {
     softly.assertThat(inside(1, "dns_own", "lookup peer")).isEqualTo(virtualIp("dns_usual"));
     softly.assertThat(inside(1, "dns_usual", "lookup peer")).isEqualTo(virtualIp("dns_own"));
     softly
-        .assertThat(
-            skep().shell(1, "docker exec " + container(1, "dns_options") + " " + probe).ok())
-        .isEqualTo(skep().shell(1, plain).ok());
+        .assertThat(skep.shell(1, "docker exec " + tasks.id(1, "dns_options") + " " + probe).ok())
+        .isEqualTo(skep.shell(1, plain).ok());
     softly.assertAll();
   }
 
@@ -225,16 +227,16 @@ final class TaskNetworkingTest {
         networks: {a: {internal: true}, b: {}, c: {}}
         """
             .formatted(servers));
-    List.of("mixed", "inner", "routed").forEach(service -> container(2, "bound_" + service));
+    List.of("mixed", "inner", "routed").forEach(service -> tasks.id(2, "bound_" + service));
     var ask = "curl -sm 2 -o /dev/null -w '%%{http_code}' %s";
     Await.within(
         CONVERGED,
         "the proxies listen",
-        () -> !skep().shell(3, ask.formatted(skep().host(1).address())).stdout().equals("000"));
+        () -> !skep.shell(3, ask.formatted(skep.host(1).address())).stdout().equals("000"));
 
     var softly = new SoftAssertions();
     for (int host : List.of(1, 2)) {
-      var address = skep().host(host).address();
+      var address = skep.host(host).address();
       for (var target :
           List.of(
               "%s:8081",
@@ -245,14 +247,14 @@ final class TaskNetworkingTest {
               "-H Host:r81.test %s",
               "-H Host:r82.test %s")) {
         var request = ask.formatted("--retry 3 --retry-all-errors " + target.formatted(address));
-        softly.assertThat(skep().shell(3, request).stdout()).as(request).isEqualTo("200");
+        softly.assertThat(skep.shell(3, request).stdout()).as(request).isEqualTo("200");
       }
       var loopback = ask.formatted(address + ":8089");
-      softly.assertThat(skep().shell(3, loopback).stdout()).as(loopback).isEqualTo("000");
+      softly.assertThat(skep.shell(3, loopback).stdout()).as(loopback).isEqualTo("000");
     }
     for (int port = 9081; port <= 9083; port++) {
-      var request = ask.formatted(skep().host(2).address() + ":" + port);
-      softly.assertThat(skep().shell(3, request).stdout()).as(request).isEqualTo("200");
+      var request = ask.formatted(skep.host(2).address() + ":" + port);
+      softly.assertThat(skep.shell(3, request).stdout()).as(request).isEqualTo("200");
     }
     softly.assertAll();
   }
@@ -265,56 +267,31 @@ final class TaskNetworkingTest {
         x-two: &two {image: IMAGE, deploy: {placement: {constraints: [node.hostname==docker-node02]}}}
         x-each: &each {image: IMAGE, deploy: {mode: global}}
         """;
-    write(1, "/tmp/stack.yml", (anchors + yaml).replace("IMAGE", skep().image("nginx")));
-    skep().ok(1, "stack", "deploy", "--detach", "-c", "/tmp/stack.yml", stack);
+    write(1, "/tmp/stack.yml", (anchors + yaml).replace("IMAGE", skep.image("nginx")));
+    skep.ok(1, "stack", "deploy", "--detach", "-c", "/tmp/stack.yml", stack);
   }
 
   private static void write(int host, String path, String text) {
-    skep().shell(host, "cat >%s <<'END'\n%s\nEND".formatted(path, text)).ok();
+    skep.shell(host, "cat >%s <<'END'\n%s\nEND".formatted(path, text)).ok();
   }
 
   private static void serveDns(String prefix, String address, String answer) {
     var start =
         "%s python3 /tmp/dns.py %s %s >/dev/null 2>&1 & echo $! >>/tmp/dns.pids"
             .formatted(prefix, address, answer);
-    skep().shell(1, start).ok();
+    skep.shell(1, start).ok();
     Await.within(
         Skep.SOON,
         "the DNS server listens",
-        () -> skep().shell(1, prefix + " ss -uln").ok().contains(address + ":53 "));
-  }
-
-  private static String container(int host, String service) {
-    Await.within(CONVERGED, service + " runs", () -> skep().running(service, host) > 0);
-    return skep().containers(host, service).getFirst();
-  }
-
-  private static String address(int host, String container) {
-    var format = "'{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' ";
-    return skep().shell(host, "docker inspect -f " + format + container).ok().strip();
+        () -> skep.shell(1, prefix + " ss -uln").ok().contains(address + ":53 "));
   }
 
   private static String virtualIp(String service) {
     var format = "{{(index .Endpoint.VirtualIPs 0).Addr}}";
-    return skep().ok(1, "service", "inspect", "-f", format, service).strip().split("/", 2)[0];
+    return skep.ok(1, "service", "inspect", "-f", format, service).strip().split("/", 2)[0];
   }
 
-  /// Runs a script with the network and the resolver of a service's container, and this machine's
-  /// programs. `lookup NAME` prints IPv4 addresses.
   private static String inside(int host, String service, String script) {
-    var lookup = "lookup() { getent ahostsv4 $1 | awk '/STREAM/ {print $1}'; }\n";
-    write(host, "/tmp/inside", lookup + script);
-    var enter =
-        """
-        file=$(docker inspect -f '{{.ResolvConfPath}}' %1$s)
-        nsenter -n -t $(docker inspect -f '{{.State.Pid}}' %1$s) \\
-          unshare -m sh -c "mount --bind $file /etc/resolv.conf; . /tmp/inside"
-        """
-            .formatted(container(host, service));
-    return skep().shell(host, enter).stdout().strip();
-  }
-
-  private static Skep skep() {
-    return hosts.orElseThrow();
+    return tasks.inNetwork(host, service, script).stdout().strip();
   }
 }
