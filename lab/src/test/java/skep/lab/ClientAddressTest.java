@@ -5,19 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
-/// The addresses that servers see of their clients, and the names of services of `skep up`. The
-/// nodes h1 and h2 have ufw; h1 has a new Engine without `userland-proxy`, h2 this machine's with
-/// it. h3 is the client.
+/// The addresses that servers see of their clients on each path, and the names of services of `skep
+/// up`, on both kinds of Engine. The nodes h1 and h2 have ufw; h1 has the new Engine without
+/// `userland-proxy`, and h2 the old one with it. h3 is the client.
 @Tag("lab")
 @Tag("slow")
-@SuppressWarnings("NullAway.Init") // set before each test needs them
 @DeletesHosts
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ClientAddressTest {
-  private static final Duration CONVERGED = Duration.ofMinutes(2);
+  private static final Duration FOLLOWED = Duration.ofSeconds(20);
 
   /// Responds with its peer's address on the ports 25 (TCP), 53 (UDP) and 81 (HTTP). It runs on a
   /// host, in a container's network.
@@ -89,7 +94,7 @@ final class ClientAddressTest {
             - sh
             - -c
             - | # httpd takes only numeric addresses
-              echo cached >/tmp/index.html; sleep 10
+              echo cached >/tmp/index.html; sleep 3
               exec httpd -f -h /tmp -p $$(ping -c 1 cache | head -n 1 | grep -o '10[.][0-9.]*'):81
         front: {<<: *any, deploy: *one}
         worker: {<<: *any, deploy: *one, networks: [back]}
@@ -103,103 +108,43 @@ final class ClientAddressTest {
         six: {enable_ipv6: true, ipam: {config: [{subnet: 'fd00:6::/64'}]}}
       """;
 
+  private static Skep skep;
+  private static ServiceContainers tasks;
+  private static Result firstUp;
+
   private final SoftAssertions softly = new SoftAssertions();
-  private Skep skep;
+
+  @BeforeAll
+  static void deployOnNewHosts() {
+    prepareHosts();
+    firstUp = deploy();
+  }
 
   @AfterEach
-  void scrap() {
+  void reportFailures() {
+    if (!softly.errorsCollected().isEmpty()) {
+      for (int host : List.of(1, 2)) {
+        var state = "nft list table ip skep_mask; ip rule; docker ps -a; tail /var/log/skep.log";
+        System.out.printf("h%d: %s%n", host, skep.shell(host, state));
+      }
+    }
+    softly.assertAll();
+  }
+
+  @AfterAll
+  static void scrap() {
     if (skep != null) {
       Skep.scrap(skep.lab());
     }
   }
 
   @Test
-  void tasks_see_clients_or_nodes_and_find_their_own_names() {
-    prepareHosts();
-    var up = deploy();
-    softly.assertThat(up.stderr()).contains("shop_mail sees the real client of 2525/tcp, 5353/udp");
-    softly.assertThat(up.stderr()).doesNotContain("shop_each sees");
-
-    List<Runnable> steps =
-        List.of(
-            this::checkClients,
-            this::checkOtherServices,
-            this::checkNames,
-            this::checkLabelAndRepair,
-            this::checkTunnel,
-            this::checkWithoutDaemon);
-    for (var step : steps) {
-      if (softly.errorsCollected().isEmpty()) {
-        softly.check(step::run);
-      }
-    }
-    if (!softly.errorsCollected().isEmpty()) {
-      softly.fail(
-          "%s", skep.shell(1, "skep stack ps --no-trunc shop; skep service logs shop_cache"));
-      for (int host : List.of(1, 2)) {
-        var state =
-            "nft list table ip skep_mask; ip rule; docker ps -a; tail -n 20 /var/log/skep.log";
-        softly.fail("h%d:\n%s", host, skep.shell(host, state));
-      }
-    }
-    softly.assertAll();
-  }
-
-  @Test
-  void a_port_with_a_wildcard_address_is_open_for_that_family_only() {
-    prepareHosts();
-    var project =
-        """
-        x-any: &any
-          image: IMAGE
-          stop_grace_period: 1s
-          deploy: {placement: {constraints: [node.hostname==docker-node02]}}
-        services:
-          mesh: {<<: *any, ports: ['V4:2525:25', 'V6:3525:25', 'V4:5353:53/udp', 'V6:3353:53/udp']}
-          own:
-            <<: *any
-            ports:
-              - {target: 25, published: 2526, mode: host, host_ip: 0.0.0.0}
-              - {target: 25, published: 2527, mode: host, host_ip: '::'}
-        """
-            .replace("IMAGE", skep.image("nginx"));
-    skep.shell(1, "mkdir -p /tmp/shop").ok();
-    write(1, "/tmp/shop/compose.yaml", project.replaceAll("V[46]:", ""));
-    skep.typed(1, "up --no-wait -f /tmp/shop/compose.yaml").ok();
-    serve(2, "shop_mesh");
-    serve(2, "shop_own");
-    sees(3, "tcp fd77::2 2525", address(2));
-    var container = container(2, "shop_mesh");
-
-    write(1, "/tmp/shop/compose.yaml", project.replace("V4", "0.0.0.0").replace("V6", "[::]"));
-    var up = skep.typed(1, "up --no-wait -f /tmp/shop/compose.yaml");
-
-    softly.assertThat(up.toString()).contains("port 2525:25: host addresses all -> IPv4 only");
-    var refused = "[Errno 111] Connection refused";
-    for (var port : List.of("tcp %s 2525", "udp %s 5353", "tcp %s 2526")) {
-      sees(3, port.formatted("fd77::2"), refused);
-      sees(3, port.formatted(address(2)), address(3));
-    }
-    for (var port : List.of("tcp %s 3525", "udp %s 3353", "tcp %s 2527")) {
-      sees(3, port.formatted(address(2)), refused);
-      softly.assertThat(ask(3, port.formatted("fd77::2"))).as(port).matches("[\\d.]+");
-    }
-    softly.assertThat(container(2, "shop_mesh")).isEqualTo(container);
+  @Order(1)
+  void tasks_of_a_project_see_clients_of_their_own_node_and_otherwise_a_node() {
     softly
-        .assertThat(skep.shell(2, "find /var/lib/skep -name 'ingress.json*' -printf %f").ok())
-        .as("a table that earlier releases do not read")
-        .isEqualTo("ingress.json.level-45");
-
-    skep.shell(1, "sysctl -qw net.ipv6.conf.all.disable_ipv6=1").ok();
-    skep.typed(1, "service update --publish-add [::]:4526:25 shop_mesh").ok();
-    Await.within(
-        Skep.SOON,
-        "the node without IPv6 names the cause",
-        () -> skep.ok(1, "ingress", "inspect", "4526").contains("needs IPv6, which is disabled"));
-    softly.assertAll();
-  }
-
-  private void checkClients() {
+        .assertThat(firstUp.stderr())
+        .contains("shop_mail sees the real client of 2525/tcp, 5353/udp")
+        .doesNotContain("shop_each sees");
     var client = address(3);
     sees(3, "tcp " + address(2) + " 2525", client);
     sees(3, "udp " + address(2) + " 5353", client);
@@ -228,18 +173,22 @@ final class ClientAddressTest {
     }
   }
 
-  /// In Docker's default network.
-  private void checkOtherServices() {
+  @Test
+  @Order(1)
+  void tasks_in_the_default_network_see_clients_only_on_request() {
     sees(3, "tcp " + address(1) + " 4525", address(1));
     sees(3, "udp " + address(1) + " 4353", address(1));
     sees(3, "tcp " + address(2) + " 4525", address(2));
     sees(3, "udp " + address(1) + " 4354", address(3));
     sees(3, "tcp " + address(1) + " 4526", address(3));
+    sees(3, "tcp " + address(2) + " 4526", address(2));
     softly.assertThat(ask(1, "http 127.0.0.1 4080")).isEqualTo("172.17.0.1");
     softly.assertThat(skep.run(1, "doctor").stdout()).doesNotContain("gateway", "degraded");
   }
 
-  private void checkNames() {
+  @Test
+  @Order(1)
+  void services_of_a_project_find_their_own_names_and_unhealthy_services() {
     Await.within(
         Skep.SOON,
         "the server has bound its name",
@@ -256,14 +205,38 @@ final class ClientAddressTest {
     }
   }
 
-  private void checkTunnel() {
-    skep.typed(1, "swarm update --encrypt-ports").ok();
-    sees(3, "tcp " + address(1) + " 2525", "198.18.0.1");
-    sees(3, "tcp " + address(2) + " 2525", address(3));
-    sees(3, "http " + address(2) + " 80", address(2));
+  /// The new Engine connects networks so late that a first lookup can come too early.
+  @Test
+  @Order(1)
+  void a_plain_container_on_the_old_engine_finds_a_service_at_its_first_lookup() {
+    tasks.id(1, "shop_front");
+    Await.within(
+        Skep.SOON,
+        "a task finds it",
+        () -> inside(2, "shop_mail", "timeout 3 wget -qO- http://front").contains("index page"));
+
+    var run = "docker run --rm --network shop_default %s timeout 10 wget -qO- http://front";
+    assertThat(skep.shell(2, run.formatted(skep.image("nginx"))).ok()).contains("index page");
   }
 
-  private void checkLabelAndRepair() {
+  /// The old Engine ends that chain with RETURN, and the new one leaves it empty.
+  @Test
+  @Order(1)
+  void bridged_packets_are_accepted_before_the_end_of_dockers_chain() {
+    var filter = "cat /proc/sys/net/bridge/bridge-nf-call-iptables";
+    for (int host : List.of(1, 2)) {
+      boolean isFiltering = skep.shell(host, filter).stdout().strip().equals("1");
+      var rules = skep.shell(host, "iptables -S DOCKER-USER").ok().split("-j RETURN", -1)[0];
+      softly
+          .assertThat(rules.contains("--physdev-is-bridged -j ACCEPT"))
+          .as("h%d: %s", host, rules)
+          .isEqualTo(isFiltering);
+    }
+  }
+
+  @Test
+  @Order(2)
+  void a_label_changes_the_address_without_a_new_task_and_deleted_rules_come_back() {
     var container = skep.containers(1, "plain");
     var request = "tcp " + address(1) + " 4525";
     skep.typed(1, "service update -d --label-add skep.client-address=gateway plain").ok();
@@ -277,7 +250,75 @@ final class ClientAddressTest {
     sees(3, "tcp fd77::1 4525", address(1));
   }
 
-  private void checkWithoutDaemon() {
+  @Test
+  @Order(3)
+  void a_port_with_a_wildcard_address_is_open_for_that_family_only() {
+    var project =
+        """
+        x-any: &any
+          image: IMAGE
+          stop_grace_period: 1s
+          deploy: {placement: {constraints: [node.hostname==docker-node02]}}
+        services:
+          mesh: {<<: *any, ports: ['V4:6525:25', 'V6:6526:25', 'V4:6353:53/udp', 'V6:6354:53/udp']}
+          own:
+            <<: *any
+            ports:
+              - {target: 25, published: 6527, mode: host, host_ip: 0.0.0.0}
+              - {target: 25, published: 6528, mode: host, host_ip: '::'}
+        """;
+    var family = new ProjectOnHost(skep, "family");
+    family.compose(project.replaceAll("V[46]:", "")).run("skep up --no-wait").ok();
+    serve(2, "family_mesh");
+    serve(2, "family_own");
+    sees(3, "tcp fd77::2 6525", address(2));
+    var container = tasks.id(2, "family_mesh");
+
+    var up =
+        family
+            .compose(project.replace("V4", "0.0.0.0").replace("V6", "[::]"))
+            .run("skep up --no-wait");
+
+    softly.assertThat(up.toString()).contains("port 6525:25: host addresses all -> IPv4 only");
+    var refused = "[Errno 111] Connection refused";
+    for (var port : List.of("tcp %s 6525", "udp %s 6353", "tcp %s 6527")) {
+      sees(3, port.formatted("fd77::2"), refused);
+      sees(3, port.formatted(address(2)), address(3));
+    }
+    for (var port : List.of("tcp %s 6526", "udp %s 6354", "tcp %s 6528")) {
+      sees(3, port.formatted(address(2)), refused);
+      softly.assertThat(ask(3, port.formatted("fd77::2"))).as(port).matches("[\\d.]+");
+    }
+    softly.assertThat(tasks.id(2, "family_mesh")).isEqualTo(container);
+    softly
+        .assertThat(skep.shell(2, "find /var/lib/skep -name 'ingress.json*' -printf %f").ok())
+        .as("a table that earlier releases do not read")
+        .isEqualTo("ingress.json.level-45");
+  }
+
+  @Test
+  @Order(4)
+  void clients_of_another_node_appear_as_its_address_in_the_tunnel() {
+    skep.typed(1, "swarm update --encrypt-ports").ok();
+    sees(3, "tcp " + address(1) + " 2525", "198.18.0.1");
+    sees(3, "tcp " + address(2) + " 2525", address(3));
+    sees(3, "http " + address(2) + " 80", address(2));
+  }
+
+  @Test
+  @Order(5)
+  void a_node_without_ipv6_says_why_it_cannot_serve_an_ipv6_port() {
+    skep.shell(1, "sysctl -qw net.ipv6.conf.all.disable_ipv6=1").ok();
+    skep.typed(1, "service update -d --publish-add [::]:6529:25 family_mesh").ok();
+    Await.within(
+        Skep.SOON,
+        "the node without IPv6 names the cause",
+        () -> skep.ok(1, "ingress", "inspect", "6529").contains("needs IPv6, which is disabled"));
+  }
+
+  @Test
+  @Order(6)
+  void addresses_and_names_stay_while_the_daemon_is_dead() {
     skep.killDaemon(2);
     sees(3, "tcp " + address(2) + " 2525", address(3));
     var own = inside(2, "shop_cache", "ip -4 -o addr");
@@ -285,11 +326,12 @@ final class ClientAddressTest {
     softly.assertThat(own).as("the standby resolver").contains("inet " + found + "/");
   }
 
-  private void prepareHosts() {
-    skep = Skep.onNewHosts(3, "--containerd-store", "h1");
+  private static void prepareHosts() {
+    skep = Skep.onNewHosts(3, "--old-engine", "h2");
+    tasks = new ServiceContainers(skep);
     skep.shell(1, "sed -i 's|^{|{\"userland-proxy\": false, |' /etc/docker/daemon.json").ok();
-    Lab.run(CONVERGED, List.of("engine", "h1", "stop")).ok();
-    Lab.run(CONVERGED, List.of("engine", "h1", "start")).ok();
+    skep.host(1).stopEngine();
+    skep.host(1).startEngine();
     for (int host = 1; host <= 3; host++) {
       write(host, "/tmp/server.py", SERVER);
       write(host, "/tmp/client.py", CLIENT);
@@ -305,8 +347,8 @@ final class ClientAddressTest {
               host,
               """
           sysctl -qw net.ipv4.conf.all.src_valid_mark=1 net.ipv4.conf.all.rp_filter=1
-          ufw allow from %s; ufw allow from 198.18.0.0/16; ufw allow 80,2525,2526,2527,3525,4525,4526/tcp
-          ufw allow 3353,4353,4354,5353/udp; ufw logging off; ufw --force enable
+          ufw allow from %s; ufw allow from 198.18.0.0/16; ufw allow 80,2525,2526,2527,3525,4525,4526,6525:6528/tcp
+          ufw allow 3353,4353,4354,5353,6353,6354/udp; ufw logging off; ufw --force enable
           """
                   .formatted(address(3 - host)))
           .ok();
@@ -314,10 +356,8 @@ final class ClientAddressTest {
     skep.form("worker");
   }
 
-  private Result deploy() {
-    skep.shell(1, "mkdir -p /tmp/shop").ok();
-    write(1, "/tmp/shop/compose.yaml", PROJECT.replace("IMAGE", skep.image("nginx")));
-    var up = skep.run(1, "up", "--no-wait", "-f", "/tmp/shop/compose.yaml");
+  private static Result deploy() {
+    var up = new ProjectOnHost(skep, "shop").compose(PROJECT).run("skep up --no-wait");
     assertThat(up.exit()).as(up.toString()).isZero();
     skep.typed(
             1,
@@ -335,49 +375,42 @@ final class ClientAddressTest {
     return up;
   }
 
-  private void serve(int host, String service) {
+  private static void serve(int host, String service) {
     skep.shell(
             host,
             """
         nsenter -n -t $(docker inspect -f '{{.State.Pid}}' %s) \\
           setsid python3 /tmp/server.py >>/tmp/server.log 2>&1 </dev/null &
         """
-                .formatted(container(host, service)))
+                .formatted(tasks.id(host, service)))
         .ok();
   }
 
-  /// Waits, because tables and rules follow a change within seconds.
+  /// Waits, because tables and rules follow a change within seconds. After three failures it asks
+  /// only once, so that a broken path does not cost minutes.
   private void sees(int from, String request, String expected) {
-    var seen = ask(from, request);
-    for (int i = 0;
-        i < (softly.errorsCollected().size() < 3 ? 8 : 1) && !seen.equals(expected);
-        i++) {
-      skep.shell(from, "sleep 1");
-      seen = ask(from, request);
+    var limit = softly.errorsCollected().size() < 3 ? FOLLOWED : Duration.ZERO;
+    try {
+      Await.within(limit, request, () -> ask(from, request).equals(expected));
+    } catch (AssertionError _) {
+      softly.fail("h%d: %s: expected %s, but got %s", from, request, expected, ask(from, request));
     }
-    softly.assertThat(seen).as("h%d: %s", from, request).isEqualTo(expected);
   }
 
-  private String ask(int from, String request) {
+  private static String ask(int from, String request) {
     return skep.shell(from, "python3 -S /tmp/client.py " + request).ok();
   }
 
-  private String inside(int host, String service, String script) {
-    var result =
-        skep.host(host).exec("docker", "exec", container(host, service), "sh", "-c", script);
+  private static String inside(int host, String service, String script) {
+    var result = tasks.exec(host, service, script);
     return (result.stdout() + result.stderr()).strip();
   }
 
-  private String container(int host, String service) {
-    Await.within(CONVERGED, service + " runs", () -> skep.running(service, host) > 0);
-    return skep.containers(host, service).getFirst();
-  }
-
-  private String address(int host) {
+  private static String address(int host) {
     return skep.host(host).address();
   }
 
-  private void write(int host, String path, String text) {
+  private static void write(int host, String path, String text) {
     skep.shell(host, "cat >%s <<'END'\n%s\nEND".formatted(path, text)).ok();
   }
 }
