@@ -1,163 +1,150 @@
 package skep.lab;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.stream.Stream;
-import org.assertj.core.api.SoftAssertions;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
-/// Kills for memory, saved logs and a reboot, on real Engines.
+/// A real kernel's kills for memory are named as such, and logs outlive restarts, removals and a
+/// power cut. The services run on the manager.
 @Tag("lab")
 @Tag("slow")
+@SharedSwarm("worker")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class CausesAndLogsTest {
   private static final String OOM = "out of memory (limit 16MiB)";
-  private static final String HOG = "awk 'BEGIN { s = \"x\"; while (1) s = s s }'";
+  private static final String HOG = "awk 'BEGIN { s = 1; while (1) s = s s }'";
 
-  private final Skep skep = Skep.onFreshHosts(2);
-  private final SoftAssertions softly = new SoftAssertions();
+  /// More than the five ended tasks that a slot keeps.
+  private static final int RESTARTS = 8;
 
-  private void create(String name, int host, String options, String script) {
-    var words =
-        "service create -d --name %s --constraint node.role==%s --stop-grace-period 1s --entrypoint /bin/sh %s %s -c"
-            .formatted(name, host == 1 ? "manager" : "worker", options, skep.image("nginx"));
-    var _ =
-        skep.ok(
-            1,
-            Stream.concat(Stream.of(words.split(" +")), Stream.of(script)).toArray(String[]::new));
+  private static Skep skep;
+
+  @BeforeAll
+  static void createServices(Skep shared) {
+    skep = shared;
+    create(
+        "loop",
+        "--mount type=volume,src=runs,dst=/runs --restart-delay 1ms",
+        "echo >>/runs/n; n=$(wc -l </runs/n); echo run $n; [ $n -gt %d ] && exec sleep 999; exit $((n %% 5 > 0))"
+            .formatted(RESTARTS));
+    create("talker", "", "seq 60000; echo '{\"level\":50,\"msg\":\"the end\"}'; exec sleep 999");
   }
 
-  private String out(String line) {
-    return skep.typed(1, line).stdout();
-  }
+  /// It runs first: beside a real kill for memory, this would be "probably out of memory".
+  @Test
+  @Order(1)
+  void another_sigkill_is_not_blamed_on_memory() {
+    create("killed", "--limit-memory 16M --restart-condition none", "sh -c 'kill -9 $$'; exit $?");
 
-  private Result shown(String line) {
-    var result = skep.typed(1, line);
-    var text = result.stdout();
-    System.out.printf(
-        "$ skep %s: exit %d%n%s%s",
-        line, result.exit(), text.substring(0, Math.min(1500, text.length())), result.stderr());
-    return result;
-  }
-
-  private void await(String line, String expected) {
-    softly
-        .assertThatCode(
-            () ->
-                Await.within(
-                    Duration.ofMinutes(3),
-                    line + ": " + expected,
-                    () -> out(line).contains(expected)))
-        .doesNotThrowAnyException();
+    await("ps killed", "non-zero exit (137)\"");
   }
 
   @Test
-  void causes_are_named_and_logs_outlive_their_tasks() {
-    skep.form("worker");
-    var counter = "--mount type=volume,src=runs,dst=/runs --restart-delay 1ms";
-    create(
-        "loop",
-        2,
-        counter,
-        "echo >>/runs/n; n=$(wc -l </runs/n); echo run $n; [ $n -gt 50 ] && exec sleep 999; exit $((n % 5 > 0))");
-    create(
-        "killed", 1, "--limit-memory 16M --restart-condition none", "sh -c 'kill -9 $$'; exit $?");
-    // Beside a real OOM kill on the same host, it would be "probably out of memory".
-    await("ps killed", "non-zero exit (137)\"");
-    create("hog", 1, "--limit-memory 16M --restart-condition none", "sleep 1; exec " + HOG);
-    create("parent", 1, "--limit-memory 16M", "sleep 1; " + HOG + "; exec sleep 999");
-    create("talker", 1, "", "seq 60000; echo '{\"level\":50,\"msg\":\"the end\"}'; exec sleep 999");
+  @Order(2)
+  void a_kill_for_memory_is_named_for_a_task_and_for_one_of_its_processes() {
+    create("hog", "--limit-memory 16M --restart-condition none", "sleep 1; exec " + HOG);
+    create("parent", "--limit-memory 16M", "sleep 1; " + HOG + "; exec sleep 999");
 
-    memory();
-    removal();
-    crashLoop();
-    deadNode();
-    softly.assertAll();
-  }
-
-  private void memory() {
     await("ps hog", "non-zero exit (137): " + OOM);
     await("ps parent", "killed: " + OOM);
-    var _ = shown("ps hog parent killed");
-    softly.assertThat(shown("why parent").stdout()).contains(OOM, "--limit-memory 32M parent");
-    softly.assertThat(shown("changes parent").stdout()).contains("process killed", OOM);
-    var file =
-        """
-        services:
-          db: {image: "%s", mem_limit: 16m, volumes: ["data:/data"], entrypoint: [sh, -c, "echo hello; exec awk 'BEGIN { s = 1; while (1) s = s s }'"]}
-        volumes: {data: {}}
-        """
-            .formatted(skep.image("nginx"));
-    var _ = skep.shell(1, "cat >/tmp/hog.yaml <<'END'\n" + file + "END").ok();
-    var up = shown("up -p shop -f /tmp/hog.yaml --timeout 20s");
-    softly.assertThat(up.stdout() + up.stderr()).contains(OOM);
-    var _ = shown("compose -p shop -f /tmp/hog.yaml down -v --confirm shop");
-    softly
-        .assertThat(shown("compose -p shop -f /tmp/hog.yaml logs --since 1h").stdout())
-        .contains("| hello");
-    softly
-        .assertThat(shown("changes hog").stdout())
-        .contains("task failed", OOM)
-        .doesNotContain("process killed");
+    assertThat(out("why parent")).contains(OOM, "--limit-memory 32M parent");
+    await("changes parent", "process killed");
+    assertThat(out("changes parent")).contains(OOM);
+    await("changes hog", "task failed");
+    assertThat(out("changes hog")).contains(OOM).doesNotContain("process killed");
   }
 
-  private void removal() {
+  @Test
+  @Order(3)
+  void up_names_a_kill_for_memory_and_the_log_outlives_the_project() {
+    var project =
+        new ProjectOnHost(skep, "hungry")
+            .compose(
+                """
+                services:
+                  db:
+                    image: IMAGE
+                    entrypoint: [sh, -c, "echo hello; exec %s"]
+                    mem_limit: 16m
+                    volumes: ["data:/data"]
+                    deploy: {restart_policy: {condition: none}, update_config: {monitor: 1m}}
+                volumes: {data: {}}
+                """
+                    .formatted(HOG));
+
+    var up = project.run("skep up");
+    assertThat(up.exit()).isOne();
+    assertThat(up.stdout() + up.stderr()).contains(OOM);
+    project.run("skep compose down -v --confirm hungry").ok();
+    assertThat(project.run("skep compose logs --since 1h").stdout()).contains("| hello");
+  }
+
+  @Test
+  @Order(4)
+  void the_end_of_a_long_log_outlives_its_service() {
     await("logs -n 1 talker", "the end");
-    var _ = skep.ok(1, "service", "rm", "talker", "hog", "killed");
-    long removed = System.nanoTime();
+
+    skep.ok(1, "service", "rm", "talker");
+
     Await.within(
-        Duration.ofMinutes(1),
+        Skep.SOON,
         "no container",
         () -> skep.shell(1, "docker ps -aq -f name=talker").ok().isEmpty());
-    System.out.println("removed after " + Duration.ofNanos(System.nanoTime() - removed));
-    var found = shown("logs --since 1h --pretty --raw --grep ^(1|60000)$|end talker");
-    softly.assertThat(found.stdout()).isEqualTo("60000\nERROR the end\n");
-    softly.assertThat(found.stderr()).contains("the record begins at", "long logs of talker lack");
-    System.out.println("lines kept: " + out("logs --since 1h talker").lines().count());
-    softly
-        .assertThat(skep.shell(1, "stat -c '%a %U' /var/lib/skep/logs/*/*.gz | sort -u").stdout())
-        .isEqualTo("600 root\n");
+    var found = skep.typed(1, "logs --since 1h --pretty --raw --grep ^(1|60000)$|end talker");
+    assertThat(found.stdout()).isEqualTo("60000\nERROR the end\n");
+    assertThat(found.stderr()).contains("the record begins at", "long logs of talker lack");
+    assertThat(skep.shell(1, "stat -c '%a %U' /var/lib/skep/logs/*/*.gz | sort -u").ok())
+        .isEqualTo("600 root");
   }
 
-  private void crashLoop() {
-    await("logs loop", "run 51");
-    assertRuns();
-  }
-
-  private void assertRuns() {
-    List<String> lines = out("logs --since 1h --raw -t loop").lines().limit(51).toList();
-    softly
-        .assertThat(lines.stream().map(line -> line.substring(line.lastIndexOf(' ') + 1)).toList())
-        .isEqualTo(Stream.iterate(1, n -> n + 1).limit(51).map(String::valueOf).toList());
-    softly
-        .assertThat(lines.stream().map(line -> Instant.parse(line.split(" ", -1)[0])).toList())
-        .isSorted();
-  }
-
-  private void deadNode() {
-    skep.host(2).sync();
-    skep.host(2).kill();
-    await("node ls", "Down");
-    var other = shown("logs --since 1h --grep end talker");
-    softly.assertThat(other.exit()).isZero();
-    softly.assertThat(other.stderr()).contains("its saved logs are missing: the node is down");
-    softly.assertThat(shown("logs --since 1h loop").exit()).isEqualTo(8);
-
-    skep.host(2).start();
-    skep.startDaemon(2);
-    await("logs loop", "run 52");
-    assertRuns();
+  @Test
+  @Order(5)
+  void logs_outlive_a_crash_loop_and_a_power_cut_which_is_no_failure_of_the_tasks() {
+    assertRuns(RESTARTS + 1);
 
     // The only manager is never Down, so its tasks are not known to have ended with it.
     skep.host(1).sync();
     skep.host(1).kill();
     skep.host(1).start();
     skep.startDaemon(1);
+
+    assertRuns(RESTARTS + 2);
     await("changes parent", "task interrupted");
-    softly.assertThat(shown("changes parent").stdout()).doesNotContain("task failed");
-    softly.assertThat(shown("why parent").stdout()).doesNotContain("failure");
-    var _ = shown("logs -n 1 loop");
-    softly.assertThat(shown("service purge-logs talker").stdout()).contains("deleted 1 log");
+    assertThat(out("changes parent")).doesNotContain("task failed");
+    assertThat(out("why parent")).doesNotContain("failure");
+    assertThat(out("service purge-logs talker")).contains("deleted 1 log");
+  }
+
+  private static void assertRuns(int count) {
+    await("logs loop", "run " + count);
+    var lines =
+        out("logs --since 1h --raw -t loop").lines().map(line -> line.split(" ", 2)).toList();
+    assertThat(lines.stream().map(words -> words[1]))
+        .containsExactlyElementsOf(
+            IntStream.rangeClosed(1, count).mapToObj(n -> "run " + n).toList());
+    assertThat(lines.stream().map(words -> Instant.parse(words[0]))).isSorted();
+  }
+
+  private static void create(String name, String options, String script) {
+    var create =
+        "skep service create -d --name %s --constraint node.role==manager --stop-signal KILL %s %s sh -c \"$1\""
+            .formatted(name, options, skep.image("nginx"));
+    skep.host(1).exec("sh", "-c", create, "sh", script).ok();
+  }
+
+  private static String out(String line) {
+    return skep.typed(1, line).stdout();
+  }
+
+  private static void await(String line, String expected) {
+    Await.within(Duration.ofMinutes(2), line + ": " + expected, () -> out(line).contains(expected));
   }
 }

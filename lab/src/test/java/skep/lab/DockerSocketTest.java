@@ -2,6 +2,8 @@ package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -102,7 +104,8 @@ final class DockerSocketTest {
   void doctor_names_services_whose_containers_have_the_engines_socket() {
     docker(
         1,
-        "service create -d --constraint node.role==manager --name old --label skep.socket-access=engine"
+        "service create -d --constraint node.role==manager --name old --update-monitor 1ms"
+            + " --label skep.socket-access=engine"
             + " --mount type=bind,src=/var/run/docker.sock,dst=/var/run/docker.sock IMAGE");
     Await.within(Skep.SOON, "it runs", () -> skep.running("old", 1) == 1);
     assertThat(skep.run(1, "doctor").stdout()).doesNotContain("old has the Docker Engine");
@@ -125,13 +128,20 @@ final class DockerSocketTest {
   @Test
   void events_of_containers_and_services_come_together() {
     var events =
-        docker(
-            1,
-            "events --until $(($(date +%s) + 6)) --format '{{.Type}} {{.Action}}' > /tmp/events & "
-                + "sleep 1; docker service create -d --name seen IMAGE; "
-                + "docker run --rm IMAGE true; wait; cat /tmp/events");
+        "events --since %s --format '{{.Type}} {{.Action}}' "
+            .formatted(Instant.now().getEpochSecond());
+    var follower = docker(1, events + ">/tmp/events 2>&1 </dev/null & echo $!");
+    try {
+      docker(1, "service create -d --name seen IMAGE; docker run --rm IMAGE true");
+      for (var event : List.of("service create", "container die")) {
+        Await.within(Skep.SOON, event, () -> skep.shell(1, "cat /tmp/events").ok().contains(event));
+      }
+    } finally {
+      skep.shell(1, "kill " + follower);
+    }
 
-    assertThat(events).contains("service create", "container die");
+    assertThat(docker(1, events + "--until $(($(date +%s) + 1))"))
+        .contains("service create", "container die");
     assertThat(docker(1, "info --format '{{.Swarm.LocalNodeState}} {{.Images}}'"))
         .matches("active [1-9]\\d*");
   }

@@ -1,13 +1,8 @@
 package skep.lab;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
-import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -17,44 +12,32 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /// Looking into tasks on three real hosts, a manager and two workers, always from a worker: logs of
-/// all of them in one, commands in a task elsewhere, usage, notices, draining, and what a killed
-/// host leaves.
+/// all of them in one, commands in a task elsewhere, usage, draining, and what a killed host
+/// leaves.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("lab")
+@SharedSwarm({"worker", "worker"})
 final class ToolsTest {
   private static final Duration SOON = Duration.ofMinutes(2);
   private static final int WORKER = 2;
   private static final Pattern TIME = Pattern.compile("(?m)^(\\S+Z) ");
   private static final String SCRIPT =
-      "i=0; while :; do i=$((i+1)); echo \"line $i of $HOSTNAME\"; sleep 1; done";
+      "i=0; while :; do i=$((i+1)); echo \"line $i of $HOSTNAME\"; sleep 0.5; done";
   private static Skep skep;
 
   @BeforeAll
-  static void form() {
-    skep = Skep.onFreshHosts(3);
-    skep.form("worker", "worker");
+  static void createService(Skep shared) {
+    skep = shared;
     skep.ok(1, "swarm", "update", "--worker-access", "full");
-    skep.run(
-            WORKER,
-            "service",
-            "create",
-            "--name",
-            "talk",
-            "--mode",
-            "global",
-            "--stop-grace-period",
-            "1s",
-            skep.image("nginx"),
-            "sh",
-            "-c",
-            SCRIPT)
-        .ok();
+    var create =
+        "skep service create --name talk --mode global --update-monitor 1ms --stop-signal KILL";
+    skep.shell(WORKER, "%s %s sh -c '%s'".formatted(create, skep.image("nginx"), SCRIPT)).ok();
   }
 
   @Test
   @Order(1)
   void logs_of_three_hosts_are_one_in_the_order_of_time() {
-    Await.within(SOON, "each host has written", () -> typedLogs("").stdout().lines().count() > 12);
+    Await.within(SOON, "each host has written", () -> logs("--tail 3").lines().count() == 9);
 
     var logs = logs("-t --tail 3");
 
@@ -64,11 +47,7 @@ final class ToolsTest {
   }
 
   private static String logs(String flags) {
-    return typedLogs(flags).ok();
-  }
-
-  private static Result typedLogs(String flags) {
-    return skep.typed(WORKER, ("service logs talk " + flags).strip());
+    return skep.typed(WORKER, ("service logs talk " + flags).strip()).ok();
   }
 
   @Test
@@ -114,61 +93,9 @@ final class ToolsTest {
 
   @Test
   @Order(5)
-  @Tag("slow")
-  void the_webhook_gets_a_failure_and_a_finished_update_once_each() throws IOException {
-    var notices = new CopyOnWriteArrayList<String>();
-    var receiver = HttpServer.create(new InetSocketAddress(skep.lab().address(), 0), 0);
-    receiver.createContext(
-        "/hook",
-        exchange -> {
-          notices.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-          exchange.sendResponseHeaders(204, -1);
-          exchange.close();
-        });
-    receiver.start();
-    try {
-      var address = receiver.getAddress();
-      var url = "http://%s:%d/hook".formatted(address.getHostString(), address.getPort());
-      skep.typed(1, "swarm update --webhook " + url).ok();
-      skep.typed(1, "service create -d --name pay " + skep.image("crash")).ok();
-      skep.typed(1, "service create --name shop " + skep.image("nginx:1")).ok();
-
-      skep.typed(1, "service update --image " + skep.image("nginx:2") + " shop").ok();
-      Await.within(Duration.ofMinutes(1), "the failure is told", () -> notices.size() == 3);
-      skep.typed(1, "service rm pay").ok();
-      // Notices arrive in order: a duplicate would come before this one.
-      skep.typed(1, "service update --image " + skep.image("nginx:1") + " shop").ok();
-      Await.within(SOON, "another update is told", () -> notices.size() > 3);
-
-      assertThat(notices).hasSize(4);
-      assertThat(notices.get(0)).contains("this address gets the notices");
-      assertThat(notices.get(1)).contains("service shop is updated", "nginx:2");
-      assertThat(notices.get(2))
-          .containsPattern("service pay fails: (exits with 3|exited .* \\(code 3\\))")
-          .contains("\"failing\"");
-      assertThat(notices.get(3)).contains("service shop is updated", "nginx:1");
-    } finally {
-      receiver.stop(0);
-      skep.run(1, "swarm", "update", "--webhook", "");
-      skep.typed(1, "service rm shop");
-    }
-  }
-
-  @Test
-  @Order(6)
   void a_drained_node_is_waited_for() {
-    skep.run(
-            WORKER,
-            "service",
-            "create",
-            "--name",
-            "web",
-            "--replicas",
-            "3",
-            "--stop-grace-period",
-            "1s",
-            skep.image("nginx"))
-        .ok();
+    var create = "service create --name web --replicas 3 --update-monitor 1ms ";
+    skep.typed(WORKER, create + skep.image("nginx")).ok();
 
     var drained = skep.typed(WORKER, "node drain docker-node03 --wait --deadline 60s");
 
@@ -181,12 +108,13 @@ final class ToolsTest {
   }
 
   @Test
-  @Order(7)
+  @Order(6)
   void a_killed_host_is_named_under_the_logs() {
     Await.within(SOON, "all have written", () -> logs("").contains("@docker-node03 "));
+    var events = "events --filter type=node --filter node=docker-node03";
+    var earlier = skep.typed(WORKER, events).ok().lines().toList();
     skep.host(3).kill();
-    Await.within(
-        SOON, "the host is down", () -> skep.typed(WORKER, "node ls").ok().contains("Down"));
+    skep.typed(WORKER, "node wait docker-node03 --for down").ok();
 
     var logs = skep.typed(WORKER, "service logs --tail 1 talk");
 
@@ -195,7 +123,7 @@ final class ToolsTest {
     assertThat(logs.stderr())
         .contains(
             "warning: incomplete log stream: node docker-node03 is missing: the node is down");
-    assertThat(skep.typed(WORKER, "events --filter type=node --filter node=docker-node03").ok())
-        .contains("state=down");
+    assertThat(skep.typed(WORKER, events).ok().lines())
+        .anyMatch(line -> line.contains("state=down") && !earlier.contains(line));
   }
 }

@@ -2,15 +2,15 @@ package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Long lines, terminals and a followed project, on a real Engine.
+/// A real Engine stores long lines in pieces. They come out whole, also from a terminal and from
+/// saved logs, and a followed project gains the services that are created later.
 @Tag("lab")
 @Tag("slow")
+@SharedSwarm("worker")
 final class WholeLogsTest {
-  private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final String SCRIPT =
       """
       pad() { head -c $1 /dev/zero | tr '\\0' x; }
@@ -22,42 +22,61 @@ final class WholeLogsTest {
       exec sleep 999
       """;
 
-  private final Skep skep = Skep.onFreshHosts(1);
+  private static final String COMPOSE =
+      """
+      x-any: &any
+        image: IMAGE
+        stop_signal: KILL
+        deploy: {placement: {constraints: [node.role==manager]}}
+      services:
+        plain: {<<: *any, entrypoint: [sh, /talk], volumes: ["./talk:/talk:ro"]}
+        term: {<<: *any, entrypoint: [sh, /talk], volumes: ["./talk:/talk:ro"], tty: true}
+      """;
 
-  private String sh(String line) {
-    return skep.shell(1, "mkdir -p /root/shop && cd /root/shop && " + line).ok().replace("\r", "");
+  private static final String LATE =
+      "  late: {<<: *any, entrypoint: [sh, -c, 'echo born; echo lives; exec sleep 999']}\n";
+
+  private final ProjectOnHost project;
+
+  WholeLogsTest(Skep shared) {
+    project = new ProjectOnHost(shared, "whole");
   }
 
-  private void addService(String name, String more) {
-    sh(
-        "echo '  %s: {image: \"%s\", stop_grace_period: 1s, %s}' >>compose.yaml"
-            .formatted(name, skep.image("nginx"), more));
+  private String sh(String line) {
+    return project.run(line).ok().replace("\r", "");
   }
 
   @Test
   void lines_are_whole_and_a_followed_project_gains_services() {
-    skep.form();
-    sh("echo services: >compose.yaml; cat >talk <<'END'\n" + SCRIPT + "END");
-    var talk = "entrypoint: [sh, /talk], volumes: [\"./talk:/talk:ro\"]";
-    addService("plain", talk);
-    addService("term", talk + ", tty: true");
+    project.write("talk", SCRIPT).compose(COMPOSE);
     sh("skep up --no-in-place");
-    Await.within(LIMIT, "all lines", () -> sh("skep logs shop").lines().count() == 10);
-    assertWhole("shop_plain");
-    assertWhole("shop_term");
+    Await.within(Skep.SOON, "all lines", () -> sh("skep logs whole").lines().count() == 10);
+    assertWhole("whole_plain");
+    assertWhole("whole_term");
 
-    sh("setsid timeout 170 skep logs -f -n 0 shop </dev/null >/tmp/stack 2>&1 & true");
-    sh("setsid timeout 170 skep compose logs -f -n 0 </dev/null >/tmp/compose 2>&1 & true");
-    addService("late", "entrypoint: [sh, -c, \"echo born; exec sleep 999\"]");
-    sh("sleep 5; skep up");
-    Await.within(LIMIT, "a new service", () -> births("/tmp/stack") + births("/tmp/compose") == 2);
+    var followers =
+        sh("skep logs -f -n 1 whole </dev/null >/tmp/stack 2>&1 & echo $!")
+            + " "
+            + sh("skep compose logs -f -n 1 </dev/null >/tmp/compose 2>&1 & echo $!");
+    try {
+      Await.within(
+          Skep.SOON,
+          "both follow",
+          () -> project.run("test -s /tmp/stack -a -s /tmp/compose").exit() == 0);
+      project.compose(COMPOSE + LATE);
+      sh("skep up --no-in-place");
+      Await.within(
+          Skep.SOON, "a new service", () -> births("/tmp/stack") + births("/tmp/compose") == 2);
 
-    sh("skep compose down");
-    Await.within(LIMIT, "no container", () -> sh("docker ps -aq -f name=shop_").isEmpty());
-    assertWhole("--since 1h shop_plain");
-    assertWhole("--since 1h shop_term");
-    sh("skep up --no-in-place");
-    Await.within(LIMIT, "the same name again", () -> births("/tmp/stack") == 2);
+      sh("skep compose down");
+      Await.within(Skep.SOON, "no container", () -> sh("docker ps -aq -f name=whole_").isEmpty());
+      assertWhole("--since 1h whole_plain");
+      assertWhole("--since 1h whole_term");
+      sh("skep up --no-in-place");
+      Await.within(Skep.SOON, "the same name again", () -> births("/tmp/stack") == 2);
+    } finally {
+      project.run("kill " + followers);
+    }
   }
 
   private long births(String file) {
