@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `skep demo` of the packaged program on a terminal, as a user without root. Needs no hosts.
+/// `skep demo` of the packaged program on a terminal, as a user without root: its dashboard shows
+/// traffic, a lost node and a lost quorum, and leads to the prompt. It needs no hosts.
 @Tag("lab")
 @Tag("slow")
 final class DemoScreenTest {
@@ -23,7 +24,8 @@ final class DemoScreenTest {
   @TempDir Path home;
 
   @Test
-  void it_shows_a_stack_with_traffic_loses_a_node_and_has_a_prompt() throws IOException {
+  void it_shows_a_stack_with_traffic_loses_a_node_and_its_quorum_and_has_a_prompt()
+      throws IOException {
     assumeTrue(Screen.isThere(), "no tmux on this machine");
     try (var screen = new Screen(80, 24, Map.of(), command())) {
       screen
@@ -43,6 +45,21 @@ final class DemoScreenTest {
       screen.press("2", "K").shows(LONG, "not killed: node1 serves this terminal");
       screen.press("G", "K").shows(LONG, "node5 +worker +(DISCONNECTED|DOWN)");
       screen.press("R").shows(LONG, "revived node5").shows(LONG, "node5 +worker +ready");
+
+      screen.press("Up", "Up").shows(LONG, "> node3 ").press("K").shows(LONG, "quorum 2/3");
+      screen
+          .press("Up")
+          .shows(LONG, "> node2 ")
+          .press("K")
+          .shows(LONG, "NO QUORUM .* old .* READ-ONLY");
+      screen.press("a").shows(LONG, "no quorum").press("Escape");
+      screen
+          .press(":")
+          .line("ov")
+          .shows(LONG, "node2 +UNREACHABLE")
+          .shows(LONG, "Ways out, safest first")
+          .shows(LONG, "skep swarm recover");
+      screen.press("R").shows(LONG, "quorum 3/3");
 
       screen.press("P").shows(LONG, "^demo .*›");
       screen.line("service ls --format {{.Name}}:listed").shows(LONG, "^shop_web:listed");
