@@ -40,7 +40,7 @@ final class DashTest {
       screen.shows("web 3 -> 6: 3 tasks to start").shows("cancel \\(default\\)");
       screen.press("y").shows("web +6/6 +running");
 
-      assertRestored(screen.press("q", "y"));
+      assertRestored(screen.press("q", "y"), 0);
     }
   }
 
@@ -50,7 +50,7 @@ final class DashTest {
       screen.press("C-z").shows("Stopped").shows("exit code \\d+");
       screen.line("clear; fg; report").shows("HEALTHY");
 
-      assertRestored(screen.press("C-c", "C-c"));
+      assertRestored(screen.press("C-c", "C-c"), 0);
     }
   }
 
@@ -60,7 +60,7 @@ final class DashTest {
       var pid = Files.readString(directory.resolve("pid")).strip();
       Result.of(Skep.SOON, List.of("kill", "-TERM", pid)).ok();
 
-      assertRestored(screen);
+      assertRestored(screen, 143);
     }
   }
 
@@ -81,8 +81,8 @@ final class DashTest {
     }
   }
 
-  private void assertRestored(Screen screen) {
-    screen.shows("exit code 0");
+  private void assertRestored(Screen screen, int exitCode) {
+    screen.shows("exit code " + exitCode);
     assertThat(directory.resolve("after")).hasSameTextualContentAs(directory.resolve("before"));
   }
 }
