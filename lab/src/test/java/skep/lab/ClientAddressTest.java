@@ -94,7 +94,7 @@ final class ClientAddressTest {
             - sh
             - -c
             - | # httpd takes only numeric addresses
-              echo cached >/tmp/index.html; sleep 3
+              echo cached >/tmp/index.html; sleep 10
               exec httpd -f -h /tmp -p $$(ping -c 1 cache | head -n 1 | grep -o '10[.][0-9.]*'):81
         front: {<<: *any, deploy: *one}
         worker: {<<: *any, deploy: *one, networks: [back]}
@@ -174,7 +174,7 @@ final class ClientAddressTest {
   }
 
   @Test
-  @Order(1)
+  @Order(2)
   void tasks_in_the_default_network_see_clients_only_on_request() {
     sees(3, "tcp " + address(1) + " 4525", address(1));
     sees(3, "udp " + address(1) + " 4353", address(1));
@@ -187,7 +187,7 @@ final class ClientAddressTest {
   }
 
   @Test
-  @Order(1)
+  @Order(3)
   void services_of_a_project_find_their_own_names_and_unhealthy_services() {
     Await.within(
         Skep.SOON,
@@ -207,7 +207,7 @@ final class ClientAddressTest {
 
   /// The new Engine connects networks so late that a first lookup can come too early.
   @Test
-  @Order(1)
+  @Order(4)
   void a_plain_container_on_the_old_engine_finds_a_service_at_its_first_lookup() {
     tasks.id(1, "shop_front");
     Await.within(
@@ -221,7 +221,7 @@ final class ClientAddressTest {
 
   /// The old Engine ends that chain with RETURN, and the new one leaves it empty.
   @Test
-  @Order(1)
+  @Order(5)
   void bridged_packets_are_accepted_before_the_end_of_dockers_chain() {
     var filter = "cat /proc/sys/net/bridge/bridge-nf-call-iptables";
     for (int host : List.of(1, 2)) {
@@ -235,7 +235,7 @@ final class ClientAddressTest {
   }
 
   @Test
-  @Order(2)
+  @Order(6)
   void a_label_changes_the_address_without_a_new_task_and_deleted_rules_come_back() {
     var container = skep.containers(1, "plain");
     var request = "tcp " + address(1) + " 4525";
@@ -251,7 +251,7 @@ final class ClientAddressTest {
   }
 
   @Test
-  @Order(3)
+  @Order(7)
   void a_port_with_a_wildcard_address_is_open_for_that_family_only() {
     var project =
         """
@@ -297,7 +297,7 @@ final class ClientAddressTest {
   }
 
   @Test
-  @Order(4)
+  @Order(8)
   void clients_of_another_node_appear_as_its_address_in_the_tunnel() {
     skep.typed(1, "swarm update --encrypt-ports").ok();
     sees(3, "tcp " + address(1) + " 2525", "198.18.0.1");
@@ -306,7 +306,7 @@ final class ClientAddressTest {
   }
 
   @Test
-  @Order(5)
+  @Order(9)
   void a_node_without_ipv6_says_why_it_cannot_serve_an_ipv6_port() {
     skep.shell(1, "sysctl -qw net.ipv6.conf.all.disable_ipv6=1").ok();
     skep.typed(1, "service update -d --publish-add [::]:6529:25 family_mesh").ok();
@@ -317,7 +317,7 @@ final class ClientAddressTest {
   }
 
   @Test
-  @Order(6)
+  @Order(10)
   void addresses_and_names_stay_while_the_daemon_is_dead() {
     skep.killDaemon(2);
     sees(3, "tcp " + address(2) + " 2525", address(3));
