@@ -14,7 +14,7 @@ final class ApiComparisonTest {
 
   @Test
   void skep_answers_as_an_engine_in_swarm_mode_does() {
-    var skep = Skep.onFreshHosts();
+    var skep = Skep.onFreshHosts(2);
     skep.form();
     var engine = skep.host(2);
     engine.exec("docker", "swarm", "init", "--advertise-addr", engine.address()).ok();

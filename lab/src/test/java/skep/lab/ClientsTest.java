@@ -30,8 +30,8 @@ final class ClientsTest {
 
   @BeforeAll
   static void form() {
-    skep = Skep.onFreshHosts();
-    skep.form("worker", "worker");
+    skep = Skep.onFreshHosts(2);
+    skep.form("worker");
     for (var name : List.of("swarm.yml", "prometheus.yml", "dashboards.py")) {
       skep.host(1).install(Path.of("src/test/resources", name), RESOURCES + "/");
     }
@@ -78,7 +78,11 @@ final class ClientsTest {
     // It asks for addresses in networks, where it would reach the tasks.
     skep.typed(1, "network create monitored").ok();
     skep.typed(1, "swarm update --metrics-addr 127.0.0.1:9323").ok();
-    skep.typed(1, "service create --name seen --network monitored " + skep.image("nginx")).ok();
+    skep.typed(
+            1,
+            "service create --update-monitor 1ms --name seen --network monitored "
+                + skep.image("nginx"))
+        .ok();
     var command =
         "setsid prometheus --config.file=%s --storage.tsdb.path=/tmp/tsdb >/tmp/prometheus.log 2>&1 &"
             .formatted(RESOURCES.resolve("prometheus.yml"));
@@ -89,7 +93,7 @@ final class ClientsTest {
         "targets of all kinds",
         () -> {
           var targets = skep.shell(1, "curl -s localhost:9090/api/v1/targets").stdout();
-          return targets.contains("\"__meta_dockerswarm_node_hostname\":\"docker-node03\"")
+          return targets.contains("\"__meta_dockerswarm_node_hostname\":\"docker-node02\"")
               && targets.contains("\"__meta_dockerswarm_service_name\":\"seen\"")
               && targets.contains("\"__meta_dockerswarm_task_state\":\"running\"");
         });
@@ -117,7 +121,7 @@ final class ClientsTest {
             .collect(Collectors.joining());
     skep.typed(
             1,
-            "service create --name dashboard --label skep.socket-access=full"
+            "service create --update-monitor 1ms --name dashboard --label skep.socket-access=full"
                 + " --constraint node.role==manager "
                 + mounts
                 + skep.image("nginx"))

@@ -1,7 +1,6 @@
 package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.time.Duration;
 import java.util.List;
@@ -10,17 +9,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// docker-java's own swarm tests on skep's socket. They need an Engine with API 1.44, so the hosts
-/// need Docker 25 or later.
+/// Runs docker-java's own swarm tests against skep's socket, with Maven. They need Engine 25 or
+/// later.
 @Tag("slow")
 final class DockerJavaTest {
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
   @Test
   void docker_javas_own_swarm_tests_pass() {
-    var skep = Skep.onFreshHosts();
-    var version = skep.host(1).exec("docker", "version", "-f", "{{.Server.APIVersion}}").ok();
-    assumeTrue(Integer.parseInt(version.substring(2)) >= 44, () -> "API " + version);
+    var skep = Skep.onFreshHosts(2);
     for (int host : new int[] {1, 2}) {
       skep.startDaemon(host);
       skep.host(host).exec("docker", "tag", skep.image("nginx"), "busybox:latest").ok();

@@ -49,10 +49,11 @@ final class GeneratedStack {
     return version;
   }
 
-  List<Step> steps(int count) {
+  /// Each kind of change once, in the order that the seed chooses.
+  List<Step> steps() {
     var steps = new ArrayList<>(List.of(Step.values()));
     Collections.shuffle(steps, random);
-    return steps.subList(0, count);
+    return steps;
   }
 
   void apply(Step step) {

@@ -7,7 +7,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,9 +16,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import skep.lab.GeneratedStack.Step;
 
 /// Takes generated stacks through the same changes on skep and on Docker Swarm, two hosts each, and
@@ -103,34 +102,33 @@ final class TaskComparisonTest {
     hosts.ifPresent(skep -> Skep.scrap(skep.lab()));
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {1, 2})
-  void tasks_see_the_same(long seed) {
-    compare(seed, 2);
+  @Test
+  void tasks_see_the_same_after_each_kind_of_change() {
+    compare(1);
   }
 
   static LongStream moreSeeds() {
     var chosen = System.getProperty("skep.seeds", "");
     return chosen.isEmpty()
-        ? LongStream.rangeClosed(3, 42)
+        ? LongStream.rangeClosed(2, 42)
         : Stream.of(chosen.split(",")).mapToLong(Long::parseLong);
   }
 
   @Tag("long")
   @ParameterizedTest
   @MethodSource("moreSeeds")
-  void with_more_seeds_and_steps_too(long seed) {
-    compare(seed, 4);
+  void with_more_seeds_too(long seed) {
+    compare(seed);
   }
 
-  private static void compare(long seed, int steps) {
+  private static void compare(long seed) {
     var stack = new GeneratedStack(seed, skep().image("moving:" + seed));
     var done = new ArrayList<Step>();
     try {
       publish(stack, seed);
       both(swarm -> swarm.deploy(stack));
       awaitSame(stack, done);
-      for (var step : stack.steps(steps)) {
+      for (var step : stack.steps()) {
         done.add(step);
         stack.apply(step);
         switch (step) {
@@ -167,26 +165,18 @@ final class TaskComparisonTest {
 
   /// Waits until Docker runs the stack's tasks, and skep's see the same as these.
   private static void awaitSame(GeneratedStack stack, List<Step> done) {
-    var deadline = Instant.now().plus(Await.onThisMachine(CONVERGED));
-    while (true) {
-      var seen = swarms().parallelStream().map(swarm -> swarm.probe(stack)).toList();
-      var docker = seen.getLast();
-      var running = docker.stream().map(TaskComparisonTest::identity).sorted().toList();
-      boolean isReady =
-          running.equals(stack.tasks())
-              && docker.stream().allMatch(TaskComparisonTest::findsItself);
-      if (isReady && seen.getFirst().equals(docker)) {
-        return;
-      }
-      if (Instant.now().isAfter(deadline)) {
-        assertThat(running).as("Docker's tasks after %s", done).isEqualTo(stack.tasks());
-        assertThat(docker).allMatch(TaskComparisonTest::findsItself);
-        assertThat(facts(seen.getFirst()))
-            .as("%s after %s:%n%s", stack.name(), done, stack.file(true))
-            .containsExactlyInAnyOrderElementsOf(facts(docker));
-        return;
-      }
-    }
+    Project.eventually(
+        () -> {
+          var seen = swarms().parallelStream().map(swarm -> swarm.probe(stack)).toList();
+          var docker = seen.getLast();
+          assertThat(docker.stream().map(TaskComparisonTest::identity).sorted())
+              .as("Docker's tasks after %s", done)
+              .containsExactlyElementsOf(stack.tasks());
+          assertThat(docker).allMatch(TaskComparisonTest::findsItself);
+          assertThat(facts(seen.getFirst()))
+              .as("%s after %s:%n%s", stack.name(), done, stack.file(true))
+              .containsExactlyInAnyOrderElementsOf(facts(docker));
+        });
   }
 
   /// Two probes that found nothing would be equal too.
