@@ -11,11 +11,28 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What runs after an update or a restart, on two real hosts.
+/// What runs on two real hosts after an update or a restart of the Engine, and when the registry
+/// moves a tag, is slow, limits its rate or is gone.
 @Tag("lab")
 @SharedSwarm("worker")
 final class UpdatesTest {
   private static final String DOCKER = "docker -H unix:///run/skep/skep.sock ";
+
+  /// Pushes an image with three layers of 4 MB and one with a small layer, and removes both here.
+  private static final String PUSH_LAYERS =
+      """
+      set -e
+      add() {
+        docker run --name layer --network none "$1" sh -c "head -c $3 /dev/urandom >/$4"
+        docker commit -c 'CMD ["/bin/serve"]' layer "$2"
+        docker rm layer
+      }
+      add $base $large 4000000 a; add $large $large 4000000 b; add $large $large 4000000 c
+      add $base $small 1000 d
+      docker push -q $large; docker push -q $small
+      docker rmi $large $small
+      """;
+
   private static Skep skep;
 
   @BeforeAll
@@ -61,11 +78,11 @@ final class UpdatesTest {
       image = registry.image();
       skep.shell(2, "docker pull " + image).ok();
       registry.moveTo("2");
-      service("create --name web --mode global --no-resolve-image " + image);
+      service("create --name web --mode global --update-monitor 1ms --no-resolve-image " + image);
       assertThat(images()).containsExactly(second, second).doesNotContain(first);
     }
 
-    var offline = service("update --force --update-parallelism 0 --update-monitor 1s web");
+    var offline = service("update --force --update-parallelism 0 --update-monitor 1ms web");
     assertThat(images()).containsExactly(second, second);
     assertThat(offline.stderr())
         .contains(image + " is the cached image sha256:", "the pull failed");
@@ -78,7 +95,7 @@ final class UpdatesTest {
     var second = imageId("2");
     try (var registry = new RegistryProxy(skep.lab())) {
       var update = "update --image " + registry.image() + " web";
-      service("create --name web --update-monitor 1s --no-resolve-image " + registry.image());
+      service("create --name web --update-monitor 1ms --no-resolve-image " + registry.image());
       var kept = containers();
       service(update);
       assertThat(containers()).as("it runs that digest").isEqualTo(kept);
@@ -107,9 +124,51 @@ final class UpdatesTest {
     }
   }
 
+  /// `DockerImagesTest` shows that such a pull may wait for longer than one that has stalled.
+  @Test
+  @Tag("slow")
+  void a_pull_waits_in_the_engines_download_queue() throws IOException {
+    var names =
+        "base=%s large=%s small=%s\n"
+            .formatted(skep.image("nginx"), skep.image("layers"), skep.image("layer"));
+    skep.shell(1, names + PUSH_LAYERS).ok();
+    try (var registry = new RegistryProxy(skep.lab())) {
+      // The three layers could take all of the Engine's download slots for 80 s.
+      registry.throttleEachResponse(50_000);
+      service("create -d --name web --constraint node.role==manager " + registry.image("layers"));
+      var tasks = "curl -s --unix-socket /run/skep/skep.sock http://skep/tasks";
+      Project.eventually(
+          () ->
+              assertThat(skep.shell(1, tasks).ok())
+                  .containsPattern("preparing: downloading \\S+ .B of \\S+ MB, \\d+ kB/s"));
+
+      var file =
+          "{name: queued, services: {web: {image: '%s', deploy: {placement: {constraints: [node.role==manager]}}}}}"
+              .formatted(registry.image("layer"));
+      skep.shell(
+              1,
+              """
+              cd /tmp; echo "%s" >queued.yaml; : >queued.log
+              setsid sh -c 'skep up -f queued.yaml; echo exit $?' >queued.log 2>&1 </dev/null &
+              """
+                  .formatted(file))
+          .ok();
+      awaitInQueuedLog("downloading: queued behind other images");
+      registry.throttleEachResponse(Long.MAX_VALUE);
+      awaitInQueuedLog("exit 0");
+      assertThat(service("ps -q queued_web").ok()).hasLineCount(1);
+    }
+  }
+
+  private static void awaitInQueuedLog(String text) {
+    Project.eventually(() -> assertThat(skep.shell(1, "cat /tmp/queued.log").ok()).contains(text));
+  }
+
   @Test
   void a_loopback_port_stays_there_and_other_clients_replace_no_task() {
-    service("create --name web -p 127.0.0.1:5432:80 -p [::1]:5432:80 " + skep.image("nginx"));
+    service(
+        "create --name web --update-monitor 1ms -p 127.0.0.1:5432:80 -p [::1]:5432:80 "
+            + skep.image("nginx"));
     var kept = containers();
     assertOnLoopback(5432);
 
@@ -137,7 +196,7 @@ final class UpdatesTest {
   @Tag("slow")
   void a_start_first_update_takes_over_a_host_port() {
     service(
-        "create --name web --mode global --update-order start-first --update-monitor 1s -p mode=host,host-ip=127.0.0.1,published=81,target=80 "
+        "create --name web --mode global --update-order start-first --update-monitor 1ms -p mode=host,host-ip=127.0.0.1,published=81,target=80 "
             + skep.image("nginx:1"));
 
     service("update --image " + skep.image("nginx:2") + " web");
@@ -152,7 +211,7 @@ final class UpdatesTest {
   @Tag("slow")
   void a_restart_of_the_engine_completes_no_task() {
     var on = " --constraint node.role==worker --restart-delay 1s " + skep.image("nginx");
-    service("create --name web --restart-condition on-failure" + on);
+    service("create --name web --update-monitor 1ms --restart-condition on-failure" + on);
     service("create -d --name job --mode replicated-job" + on);
     service("create --name done --mode replicated-job --entrypoint /bin/true" + on);
 
@@ -194,7 +253,7 @@ final class UpdatesTest {
       skep.host(2).stopEngine();
       skep.host(2).startEngine();
       service(
-          "create --name web --constraint node.role==worker -p 8000-8099:80-179 "
+          "create --name web --update-monitor 1ms --constraint node.role==worker -p 8000-8099:80-179 "
               + skep.image("nginx"));
 
       assertThat(skep.shell(2, "pgrep -c docker-proxy").stdout().strip()).isEqualTo("0");
