@@ -1,55 +1,90 @@
 package skep.lab;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.stream.Stream;
 
-/// A Compose project in root's home on host 1 of a bootstrapped swarm, where its commands are
-/// typed.
-record Project(Lab lab, String name) implements AutoCloseable {
+/// A Compose project in `/srv` of host 1, where its commands are typed.
+record Project(Lab lab, String name) {
+  private static final Duration LIMIT = Duration.ofMinutes(4);
   private static final Duration RECOVERED = Duration.ofMinutes(2);
 
   /// Its files find the lab's registry in the variable `REGISTRY`.
   static Project copy(Lab lab, Path directory) {
-    var home = lab.host(1).root().resolve("root");
-    Result.of(Operator.LIMIT, List.of("cp", "-r", directory.toString(), home.toString())).ok();
+    var parent = lab.host(1).root().resolve("srv");
+    Result.of(LIMIT, List.of("cp", "-r", directory.toString(), parent.toString())).ok();
     var project = new Project(lab, directory.getFileName().toString());
     project.type("echo REGISTRY=" + lab.registry() + " >.env").ok();
     return project;
   }
 
+  /// A new directory with only a Compose file.
+  ///
+  /// @param compose in which `IMAGES/` stands for the prefix of the lab's test images
+  static Project create(Lab lab, String name, String compose) {
+    lab.host(1).exec("sh", "-ec", "rm -rf /srv/%1$s; mkdir -p /srv/%1$s".formatted(name)).ok();
+    var project = new Project(lab, name);
+    project.write(compose);
+    return project;
+  }
+
+  /// Replaces the Compose file, see {@link #create}.
+  void write(String compose) {
+    var text = compose.replace("IMAGES/", lab.image(""));
+    var file = "/srv/" + name + "/compose.yaml";
+    lab.host(1).exec("sh", "-c", "printf %s \"$1\" >" + file, "sh", text).ok();
+  }
+
   /// Runs a line of shell in the project's directory, and prints it with its output.
   Result type(String line) {
-    System.out.printf("%s %s$ %s%n", Instant.now(), name, line);
-    var result = lab.host(1).exec(Operator.LIMIT, "sh", "-ec", "cd ~/" + name + "; " + line);
-    System.out.printf("%s%s[exit %d]%n", result.stdout(), result.stderr(), result.exit());
+    var began = Instant.now();
+    var result = lab.host(1).exec(LIMIT, "sh", "-ec", "cd /srv/" + name + "; " + line);
+    System.out.printf(
+        "%s %s$ %s%n%s%s[exit %d after %d s]%n",
+        began,
+        name,
+        line,
+        result.stdout(),
+        result.stderr(),
+        result.exit(),
+        Duration.between(began, Instant.now()).toSeconds());
     return result;
   }
 
-  /// Sets the variable `TZ`, and asserts that `up` replaces the containers of these services.
-  void redeploy(String... services) {
-    var before = containers(services);
-    type("echo TZ=Etc/GMT >>.env; skep up").ok();
-    assertThat(containers(services)).hasSameSizeAs(before).doesNotContainAnyElementsOf(before);
+  /// Runs a script that must succeed in a container of a service, through that host's own Engine.
+  String in(String service, String script) {
+    return in(service, "", script);
   }
 
-  /// Reboots every host on which a container of the project runs.
-  void reboot() {
-    var hosts =
-        lab.hosts().stream()
-            .filter(host -> !containers(host, "com.docker.stack.namespace=" + name).isEmpty())
-            .toList();
-    assertThat(hosts).isNotEmpty();
-    System.out.printf("%s rebooting %s%n", Instant.now(), hosts);
-    hosts.parallelStream().forEach(Host::shutDown);
-    hosts.forEach(Host::start);
+  /// @param user empty for the container's own
+  String in(String service, String user, String script) {
+    for (var host : lab.hosts()) {
+      var ids = containers(host, service);
+      if (!ids.isEmpty()) {
+        return host.exec("docker", "exec", "--user=" + user, ids.getFirst(), "sh", "-c", script)
+            .ok();
+      }
+    }
+    throw new AssertionError("no container of %s_%s runs".formatted(name, service));
   }
 
-  /// Repeats `assertions` until they hold, for a server that is still starting.
+  /// The hosts on which a service runs.
+  List<Host> hosts(String service) {
+    return lab.hosts().stream().filter(host -> !containers(host, service).isEmpty()).toList();
+  }
+
+  /// The ids of a service's running containers on all hosts.
+  List<String> containers(String service) {
+    return lab.hosts().stream().flatMap(host -> containers(host, service).stream()).toList();
+  }
+
+  private List<String> containers(Host host, String service) {
+    var filter = "label=com.docker.swarm.service.name=" + name + "_" + service;
+    return host.exec("docker", "ps", "-q", "--no-trunc", "-f", filter).ok().lines().toList();
+  }
+
+  /// Repeats `assertions` until they hold, and otherwise fails with their own message.
   static void eventually(Runnable assertions) {
     try {
       Await.within(RECOVERED, "the assertions hold", () -> hold(assertions));
@@ -65,29 +100,5 @@ record Project(Lab lab, String name) implements AutoCloseable {
     } catch (AssertionError _) {
       return false;
     }
-  }
-
-  private List<String> containers(String... services) {
-    return lab.hosts().stream()
-        .flatMap(
-            host ->
-                Stream.of(services)
-                    .flatMap(
-                        one ->
-                            containers(host, "com.docker.swarm.service.name=" + name + "_" + one)
-                                .stream()))
-        .toList();
-  }
-
-  private List<String> containers(Host host, String label) {
-    return host.exec("docker", "ps", "-q", "-f", "label=" + label).ok().lines().toList();
-  }
-
-  /// Prints the last state, which explains a failure, and removes the project.
-  @Override
-  public void close() {
-    type("timeout 20 skep stack ps " + name + " || true");
-    type("timeout 20 skep logs --tail 8 " + name + " 2>&1 | cut -c -240");
-    type("skep down");
   }
 }

@@ -1,202 +1,231 @@
 package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static skep.lab.Project.eventually;
-import static skep.lab.ProjectSwarm.curl;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Applications with Compose files like their vendors', and nothing in them for skep. Each is
-/// written to through its own interface, and read through every node: at once, after a redeploy
-/// that replaces its containers, and after a reboot.
+/// Real applications keep their data on two hosts with systemd. Their Compose files are like their
+/// vendors', with nothing in them for skep. Each is written to through its own interface, and read
+/// through every node after each step.
+///
+/// WordPress, RabbitMQ and Gitea behind Traefik follow their manuals, with skep as `docker
+/// compose`. Postfix and PostgreSQL have named volumes and are deployed by `skep up`.
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @DeletesHosts
+@SuppressWarnings("NullAway.Init") // set before the first test
 final class RealApplicationsTest {
-  private static final String BLOG = "Host: blog.example.test";
-  private static final String FORGE = "Host: git.example.test";
-  private static final String FORGE_USER = "ann:example-password";
+  private static final List<String> IMAGES =
+      List.of(
+          "wordpress", "mariadb", "rabbitmq", "traefik", "gitea", "postgres", "postfix", "dovecot");
+
+  /// The vendor moves the tag of `$image` in the registry.
+  private static final String RELEASE =
+      """
+      old=$(docker create $image); docker commit -c 'ENV RELEASE=2' $old $image; docker rm -v $old
+      docker push -q $image; docker rmi $image
+      """;
+
+  private static final String MIGRATION_RUNS =
+      "psql -U ledger -Atc 'select version from migration_runs order by 1'";
+
+  /// @param main the service that has the application's own image, and its name
+  private record Manual(Project project, String main, ApplicationClient client) {}
 
   @AutoClose private ProjectSwarm swarm;
+  private List<Manual> manuals;
+  private Project mail;
+  private Project ledger;
+  private final ApplicationClient postfix = new ApplicationClient.Postfix();
 
   @BeforeAll
-  void bootstrap(@TempDir Path scratch) {
-    swarm = ProjectSwarm.bootstrap(scratch, "--containerd-store", "h1,h2,h3");
+  void form(@TempDir Path scratch) {
+    assumeTrue(applicationImages("missing").isEmpty(), "needs `lab/application-images fetch`");
+    var skep = Skep.onNewHosts(2, "--systemd");
+    swarm = new ProjectSwarm(skep.lab(), scratch);
+    applicationImages("push", skep.lab().registry());
+    skep.form("worker");
+    skep.ok(1, "compose", "install", "--system");
+    manuals =
+        List.of(
+            new Manual(project("blog"), "wordpress", new ApplicationClient.WordPress()),
+            new Manual(project("broker"), "rabbitmq", new ApplicationClient.RabbitMq()),
+            new Manual(project("forge"), "gitea", new ApplicationClient.Gitea()));
+    mail = project("mail");
+    ledger = project("ledger");
   }
 
   @Test
-  void wordpress_keeps_a_post_and_an_upload() {
-    try (var blog = swarm.project("blog", "wordpress", "mariadb")) {
-      blog.type("skep up").ok();
-      var form =
-          "weblog_title=Lab&user_name=admin&admin_email=admin@example.test"
-              + "&admin_password=example&admin_password2=example&pw_weak=1";
-      var installer = "http://" + node(1) + ":8080/wp-admin/install.php?step=2";
-      assertThat(curl("-H", BLOG, "-d", form, installer).ok()).contains("Success!");
-      callWordPress(
-          "wp.newPost",
-          member("post_title", "A post in the database") + member("post_status", "publish"));
-      var bits = "<base64>" + base64("a file in the volume") + "</base64>";
-      var upload =
-          callWordPress("wp.uploadFile", member("name", "note.txt") + member("bits", bits))
-              .replaceFirst("(?s).*(/wp-content/uploads/[^<]*).*", "$1");
-
-      assertKept(
-          blog,
-          List.of("wordpress", "db"),
-          node -> {
-            var site = "http://" + node + ":8080";
-            assertThat(curl("-H", BLOG, site + "/").ok()).contains("A post in the database");
-            assertThat(curl("-H", BLOG, site + upload).ok()).isEqualTo("a file in the volume");
-          });
-    }
+  @Order(1)
+  void postgres_finishes_a_slow_import_and_postfix_relays_for_no_outside_client() {
+    atOnce(
+        List.<Runnable>of(
+            () -> ledger.type("skep up").ok(),
+            () -> {
+              mail.type("skep up").ok();
+              postfix.write(mail, node(1));
+              readEverywhere(postfix);
+            }),
+        Runnable::run);
+    ProjectSwarm.curl("-d", "written", ledgerAt(node(1))).ok();
+    assertLedger("version 1", "imported first", "imported last", "written");
   }
 
   @Test
-  void rabbitmq_keeps_a_user_a_queue_and_a_message() {
-    try (var broker = swarm.project("broker", "rabbitmq")) {
-      broker.type("skep up").ok();
-      var user = "{\"password\": \"example\", \"tags\": \"management\"}";
-      eventually(() -> rabbit(node(1), "admin", "PUT", "users/ann", user));
-      var everything = "{\"configure\": \".*\", \"write\": \".*\", \"read\": \".*\"}";
-      rabbit(node(1), "admin", "PUT", "permissions/%2F/ann", everything);
-      rabbit(node(2), "ann", "PUT", "queues/%2F/orders", "{\"durable\": true}");
-      var message =
-          """
-          {"routing_key": "orders", "properties": {"delivery_mode": 2},
-           "payload": "two pizzas", "payload_encoding": "string"}
-          """;
-      assertThat(rabbit(node(3), "ann", "POST", "exchanges/%2F/amq.default/publish", message))
-          .contains("\"routed\":true");
-
-      var peek = "{\"count\": 1, \"ackmode\": \"ack_requeue_true\", \"encoding\": \"auto\"}";
-      assertKept(
-          broker,
-          List.of("rabbitmq"),
-          node ->
-              assertThat(rabbit(node, "ann", "POST", "queues/%2F/orders/get", peek))
-                  .contains("two pizzas"));
-    }
+  @Order(2)
+  void a_failing_migration_runs_once_while_the_old_version_serves() throws Exception {
+    swarm.assertNoRequestFails(
+        swarm.lab().hosts(),
+        8000,
+        1, // each request starts psql
+        () -> {
+          var failed = ledger.type("VERSION=2 skep up");
+          assertThat(failed.exit()).isEqualTo(1);
+          assertThat(failed.stdout() + failed.stderr())
+              .contains("relation \"entrys\" does not exist");
+          assertLedger("version 1", "imported first", "imported last", "written");
+          assertThat(ledger.in("db", MIGRATION_RUNS).lines()).containsExactly("1", "2");
+        });
   }
 
   @Test
-  void postfix_keeps_its_mail_and_relays_for_no_outside_client() throws IOException {
-    var letter = swarm.scratch().resolve("letter");
-    Files.writeString(letter, "Subject: greetings\r\n\r\nA letter from outside\r\n");
-    try (var mail = swarm.project("mail", "postfix", "dovecot")) {
-      mail.type("skep up").ok();
-      eventually(() -> send(letter, node(1), "ann@example.test").ok());
-      // Postfix does relay for its own subnet, so a refusal shows that a client is outside it.
-      var dialogue = "HELO dovecot\\nMAIL FROM:<>\\nRCPT TO:<bob@elsewhere.test>\\nQUIT\\n";
-      var client = "exec 3<>/dev/tcp/postfix/25; read <&3; printf '" + dialogue + "' >&3; cat <&3";
-      assertThat(mail.type("skep exec mail_dovecot bash -c \"" + client + "\"").ok())
-          .contains("250 2.1.5 Ok");
+  @Order(3)
+  void named_volumes_keep_their_data_when_up_replaces_the_containers() {
+    ledger.type("echo VERSION=3 >>.env").ok();
+    atOnce(
+        List.<Runnable>of(
+            () -> redeploy(ledger, "db", "web"), () -> redeploy(mail, "postfix", "dovecot")),
+        Runnable::run);
 
-      assertKept(
-          mail,
-          List.of("postfix", "dovecot"),
-          node -> {
-            assertThat(curl("-u", "ann:example", "imap://" + node + "/INBOX;UID=1").ok())
-                .contains("A letter from outside");
-            assertThat(send(letter, node, "bob@elsewhere.test").stderr())
-                .as("relaying through " + node)
-                .contains("554 5.7.1 <bob@elsewhere.test>: Relay access denied");
-          });
-    }
+    ProjectSwarm.curl("-d", "later", ledgerAt(node(2))).ok();
+    assertLastLedger();
+    readEverywhere(postfix);
   }
 
   @Test
-  void traefik_finds_gitea_which_keeps_a_commit() {
-    try (var forge = swarm.project("forge", "traefik", "gitea", "postgres")) {
-      forge.type("skep up").ok();
-      eventually(() -> curl("-H", FORGE, "http://" + node(1) + "/api/v1/version").ok());
-      forge
-          .type(
-              "skep exec forge_gitea gitea admin user create --username ann"
-                  + " --password example-password --email ann@example.test"
-                  + " --must-change-password=false")
-          .ok();
-      postToGitea("user/repos", "{\"name\": \"notes\", \"private\": true, \"auto_init\": true}");
-      postToGitea(
-          "repos/ann/notes/contents/a.txt", "{\"content\": \"" + base64("a commit") + "\"}");
+  @Order(4)
+  void the_manuals_install_the_other_applications() {
+    atOnce(
+        manuals,
+        manual -> {
+          var owner = manual.main().equals("gitea") ? "chown 1000:1000 data; " : "";
+          manual.project().type("mkdir data; " + owner + "docker compose up -d").ok();
+          manual.client().write(manual.project(), node(2));
+          readEverywhere(manual.client());
+        });
+  }
 
-      assertKept(
-          forge,
-          List.of("gitea"),
-          node -> {
-            var file = "http://" + node + "/api/v1/repos/ann/notes/raw/a.txt";
-            assertThat(curl("-H", FORGE, "-u", FORGE_USER, file).ok()).isEqualTo("a commit");
-          });
+  @Test
+  @Order(5)
+  void they_come_back_from_a_tar_file_of_their_directory() {
+    atOnce(
+        manuals,
+        manual -> {
+          manual
+              .project()
+              .type(
+                  """
+                  docker compose down; tar --numeric-owner -cf "$PWD.tar" .
+                  docker compose down -v; rm -rf ./*
+                  tar --numeric-owner -xpf "$PWD.tar"; docker compose up -d
+                  """)
+              .ok();
+          readEverywhere(manual.client());
+        });
+  }
+
+  @Test
+  @Order(6)
+  void they_are_upgraded_when_their_tag_has_moved() {
+    atOnce(
+        manuals,
+        manual -> {
+          var project = manual.project();
+          var image = "image=%s/apps/%s\n".formatted(swarm.lab().registry(), manual.main());
+          project.type(image + RELEASE + "docker compose pull; docker compose up -d").ok();
+          var release = "docker exec %s-%s-1 printenv RELEASE";
+          assertThat(project.type(release.formatted(project.name(), manual.main())).ok())
+              .isEqualTo("2");
+          readEverywhere(manual.client());
+        });
+  }
+
+  @Test
+  @Order(7)
+  void all_keep_their_data_through_a_reboot() {
+    atOnce(swarm.lab().hosts(), Host::shutDown);
+    swarm.lab().hosts().forEach(Host::start);
+
+    manuals.forEach(manual -> readEverywhere(manual.client()));
+    readEverywhere(postfix);
+    eventually(this::assertLastLedger);
+    assertThat(ledger.in("db", MIGRATION_RUNS).lines()).containsExactly("1", "2", "3");
+  }
+
+  /// Sets the variable `TZ`, and asserts that `up` replaces the containers of these services.
+  private static void redeploy(Project project, String... services) {
+    var before = Stream.of(services).flatMap(one -> project.containers(one).stream()).toList();
+    project.type("echo TZ=Etc/GMT >>.env; skep up").ok();
+    assertThat(Stream.of(services).flatMap(one -> project.containers(one).stream()))
+        .hasSameSizeAs(before)
+        .doesNotContainAnyElementsOf(before);
+  }
+
+  private void readEverywhere(ApplicationClient client) {
+    swarm.lab().hosts().forEach(host -> eventually(() -> client.read(host.address())));
+  }
+
+  private void assertLastLedger() {
+    assertLedger("version 3", "imported first", "imported last", "written", "later");
+  }
+
+  private void assertLedger(String... lines) {
+    for (var host : swarm.lab().hosts()) {
+      assertThat(ProjectSwarm.curl(ledgerAt(host.address())).ok().lines()).containsExactly(lines);
     }
   }
 
-  /// @param replaced the services that a redeploy changes
-  /// @param read asserts what the node at an address answers
-  private void assertKept(Project project, List<String> replaced, Consumer<String> read) {
-    Runnable readEverywhere = () -> swarm.lab().hosts().stream().map(Host::address).forEach(read);
-    eventually(readEverywhere);
-    project.redeploy(replaced.toArray(String[]::new));
-    eventually(readEverywhere);
-    project.reboot();
-    eventually(readEverywhere);
-  }
-
-  private String callWordPress(String method, String members) {
-    var call = new StringBuilder("<methodCall><methodName>" + method + "</methodName><params>");
-    for (var value : List.of("1", "admin", "example", "<struct>" + members + "</struct>")) {
-      call.append("<param><value>").append(value).append("</value></param>");
-    }
-    call.append("</params></methodCall>");
-    var url = "http://" + node(2) + ":8080/xmlrpc.php";
-    var response = curl("-H", BLOG, "-d", call.toString(), url).ok();
-    assertThat(response).contains("<methodResponse>").doesNotContain("<fault>");
-    return response;
-  }
-
-  private static String member(String name, String value) {
-    return "<member><name>" + name + "</name><value>" + value + "</value></member>";
-  }
-
-  private static String rabbit(String node, String user, String method, String path, String json) {
-    var url = "http://" + node + ":15672/api/" + path;
-    return curl("-u", user + ":example", "-X", method, "--json", json, url).ok();
-  }
-
-  /// Its standard error has the server's replies.
-  private static Result send(Path letter, String node, String recipient) {
-    return curl(
-        "-v",
-        "--mail-from",
-        "eve@client.test",
-        "--mail-rcpt",
-        recipient,
-        "-T",
-        letter.toString(),
-        "smtp://" + node);
-  }
-
-  private void postToGitea(String path, String json) {
-    var url = "http://" + node(2) + "/api/v1/" + path;
-    curl("-H", FORGE, "-u", FORGE_USER, "--json", json, url).ok();
-  }
-
-  private static String base64(String text) {
-    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+  private static String ledgerAt(String node) {
+    return "http://" + node + ":8000/";
   }
 
   private String node(int number) {
     return swarm.lab().host(number).address();
+  }
+
+  private Project project(String name) {
+    return Project.copy(swarm.lab(), Path.of("src/test/resources/projects", name));
+  }
+
+  private static String applicationImages(String... words) {
+    var start = Stream.concat(Stream.of("./application-images"), Stream.of(words));
+    return Result.of(Operator.LIMIT, Stream.concat(start, IMAGES.stream()).toList()).ok();
+  }
+
+  private static <T> void atOnce(List<T> items, Consumer<T> action) {
+    CompletableFuture.allOf(
+            items.stream()
+                .map(
+                    item ->
+                        CompletableFuture.runAsync(
+                            () -> action.accept(item), Thread::startVirtualThread))
+                .toArray(CompletableFuture<?>[]::new))
+        .join();
   }
 }

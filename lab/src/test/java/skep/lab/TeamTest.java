@@ -5,6 +5,7 @@ import static skep.lab.ProjectSwarm.curl;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,182 +16,232 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Users with limited rights, on a machine that has only their key. The lines for CI are those of
-/// the manual.
+/// A user with limited rights, on a machine that has only a key, works through the hosts' real sshd
+/// until the key is revoked. It deploys the example by the manual's lines for CI, and no request
+/// fails in a good deploy or a bad one.
+///
+/// Host 1 is bootstrapped, host 2 has systemd too, and host 3 has none. The user builds with the
+/// legacy builder of host 3, which has an old Engine.
 @Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@DeletesHosts
+@SuppressWarnings("NullAway.Init") // set before the first test
 final class TeamTest {
   private static final Path PAGE = Path.of("../docs/hosts/team.md");
-  private static final String KEYS = "/var/lib/skep-access/.ssh/authorized_keys";
+  private static final String HAS_KEYS = "test -s /var/lib/skep-access/.ssh/authorized_keys";
+  private static final String HAS_ACCOUNT = "id skep-access";
   private static final Duration SOON = Skep.SOON;
+  private static final int PORT = 8081;
 
-  @TempDir Path home;
+  @AutoClose private ProjectSwarm swarm;
+  private Skep skep;
+  private Laptop ci;
+
+  @BeforeAll
+  void form(@TempDir Path home) throws IOException {
+    swarm = new ProjectSwarm(Skep.onNewHosts(2, "--systemd").lab(), home);
+    skep = Skep.onFreshHosts(3, "--old-engine", "h3");
+    skep.shell(1, "rm /usr/local/bin/skep").ok();
+    Operator.at(home).skep("bootstrap", "apply", "--yes", "root@" + skep.host(1).address()).ok();
+    skep.join(2, "worker");
+    ci = new Laptop(home, skep.lab());
+    ci.checkOutExample();
+  }
 
   @Test
-  void a_deploy_key_runs_the_example_through_a_change_of_leader_until_it_is_revoked()
+  @Order(1)
+  void the_first_user_gives_managers_an_account_that_has_no_shell() throws IOException {
+    assertThat(holds(1, HAS_ACCOUNT)).isFalse();
+
+    assertThat(addUser()).contains("docker-node01");
+
+    assertThat(skep.shell(1, "find /var/lib/skep-access ! -user root -o -perm /022").ok())
+        .isEmpty();
+    assertThat(ci.docker(1, "node ls").ok()).contains("docker-node02");
+    assertThat(ci.docker(1, "ps").stderr()).contains("no Docker Engine");
+    assertThat(ci.sh("bin/ssh skep-access@" + skep.host(1).address() + " id").stderr())
+        .contains("has no shell");
+    assertThat(holds(2, HAS_ACCOUNT)).isFalse();
+  }
+
+  @Test
+  @Order(2)
+  void the_account_follows_the_role_of_its_host() throws IOException {
+    skep.ok(1, "node", "promote", "docker-node02");
+    skep.join(3, "manager");
+    Await.within(SOON, "h2 and h3 have the key", () -> holds(2, HAS_KEYS) && holds(3, HAS_KEYS));
+    assertThat(addUser()).contains("docker-node01 or docker-node02 or docker-node03");
+
+    skep.shell(3, "mount --bind /dev/null /usr/bin/perl").ok();
+    assertThat(ci.docker(3, "node ls").ok()).as("without perl").contains("docker-node03");
+    skep.shell(3, "echo AllowUsers root >>/etc/ssh/sshd_config").ok();
+    assertThat(skep.run(1, "doctor").stdout())
+        .contains("on docker-node03: in /etc/ssh/sshd_config, add skep-access to AllowUsers");
+    skep.shell(3, "sed -i /AllowUsers/d /etc/ssh/sshd_config; umount /usr/bin/perl").ok();
+
+    skep.ok(1, "node", "demote", "docker-node03");
+    Await.within(SOON, "h3 has no keys", () -> !holds(3, HAS_KEYS));
+    assertThat(ci.docker(3, "node ls").exit()).isNotZero();
+    skep.ok(3, "swarm", "leave", "--force");
+    Await.within(SOON, "h3 has no account", () -> !holds(3, HAS_ACCOUNT));
+
+    skep.ok(1, "node", "rm", "--force", "docker-node03");
+    skep.join(3, "manager");
+  }
+
+  @Test
+  @Order(3)
+  void the_key_deploys_the_example_and_serves_every_interface() throws IOException {
+    skep.ok(1, "node", "drain", "docker-node01");
+    ci.job(deployment()).ok();
+    curl("-d", "text=hello", url(2)).ok();
+
+    // More connections at once than sshd allows sessions on one login.
+    var forwarded =
+        ci.job(
+            """
+            skep cp guestbook_proxy:/etc/passwd ../copy; cat ../copy
+            skep forward guestbook_proxy %1$d:80 & forward=$!
+            trap 'kill $forward' EXIT
+            curl -s --retry 60 --retry-connrefused --retry-delay 1 --noproxy '*' 127.0.0.1:%1$d
+            python3 -c '
+            import socket
+            held = [socket.create_connection(("127.0.0.1", %1$d), 60) for _ in range(14)]
+            for s in held:
+                s.sendall(b"GET / HTTP/1.1\\r\\nHost: a\\r\\n\\r\\n"); print(s.recv(15))
+            '
+            """
+                .formatted(freePort()));
+    assertThat(forwarded.ok()).contains("root:");
+    assertThat(forwarded.ok().lines().filter(line -> line.contains("200 OK"))).hasSize(14);
+    try (var terminal = Tmux.open(120, 40, Map.of())) {
+      terminal.type("sh " + ci.script("skep"));
+      terminal.press("Enter");
+      terminal.await(SOON, "You are ci: role deploy, stack guestbook");
+      terminal.type("dash");
+      terminal.press("Enter");
+      terminal.await(SOON, "migrate");
+    }
+    ci.docker(2, "service scale -d guestbook_web=2").ok();
+    assertThat(ci.docker(2, "stack ls").ok()).contains("guestbook");
+    assertThat(changes()).contains("ci create", "ci cp", "ci forward").doesNotContain("refused");
+
+    var mount = "service update --mount-add type=bind,src=/,dst=/h guestbook_web";
+    assertThat(ci.docker(2, mount).exit()).isNotZero();
+  }
+
+  @Test
+  @Order(4)
+  void no_request_fails_in_a_good_deploy_and_a_bad_one_after_the_leader_has_died()
       throws Exception {
-    try (var swarm = ProjectSwarm.bootstrap(home)) {
-      var lab = swarm.lab();
-      var root = new Skep(lab);
-      var ci = new Laptop(home, lab);
-      ci.checkOutExample();
-      var added =
-          root.ok(
-              1,
-              "user",
-              "add",
-              "ci",
-              "--key",
-              ci.publicKey(),
-              "--role=deploy",
-              "--stack=guestbook,shop-pr-*",
-              "--port=8081-8082",
-              "--image=" + lab.registry() + "/library/");
-      assertThat(added).contains("docker-node01 or docker-node02 or docker-node03");
-      root.ok(1, "node", "drain", "docker-node01");
+    var deployment = deployment();
+    assertThat(skep.leader()).isEqualTo(1);
+    skep.host(1).kill();
 
-      ci.job(deployment()).ok();
-      curl("-d", "text=hello", url(lab, 8081)).ok();
-      assertThat(root.leader()).isEqualTo(1);
-      lab.host(1).kill();
-      ci.job(
-              "sed -i s/first/second/ nginx.conf; sed -i 's/\"Guestbook\"/\"Good\"/' web/app.py\n"
-                  + deployment())
-          .ok();
-      assertThat(curl("-i", url(lab, 8081)).ok())
-          .contains("X-Guestbook: second", "<h1>Good", "<li>hello");
+    swarm.assertNoRequestFails(
+        List.of(skep.host(2), skep.host(3)),
+        PORT,
+        2,
+        () -> {
+          var change =
+              "sed -i s/first/second/ nginx.conf; sed -i 's/\"Guestbook\"/\"Good\"/' web/app.py\n";
+          ci.job(change + deployment).ok();
+          assertGoodVersionServes();
 
-      ci.skipHost(1);
-      ci.job("export PORT=8082 PR=7 PREVIEW_PASSWORD=preview\n" + block(2)).ok();
-      assertThat(curl(url(lab, 8082)).ok()).contains("<h1>Good").doesNotContain("<li>hello");
-      ci.job("export PORT=8082 PR=7\n" + block(3)).ok();
-      assertThat(
-              ci.job(
-                      "skep run web echo ran; skep cp guestbook_proxy:/etc/passwd ../copy; cat ../copy")
-                  .ok())
-          .contains("ran", "root:");
-      ci.docker(2, "service scale guestbook_web=3").ok();
-      assertThat(ci.docker(2, "stack ls").ok()).contains("guestbook").doesNotContain("shop-pr");
-      assertThat(
-              ci.docker(2, "service update --mount-add type=bind,src=/,dst=/h guestbook_web")
-                  .exit())
-          .isNotZero();
-
-      var open =
-          List.of(
-              ci.background("logs", () -> ci.job("skep logs -f db >../logs 2>&1")),
-              ci.background(
-                  "exec", () -> ci.job("skep exec proxy sh -c 'echo in; sleep 600' >../exec")),
-              ci.background(
-                  "docker", () -> ci.docker(2, "service logs -f guestbook_db >docker 2>&1")));
-      root.ok(3, "user", "rm", "ci");
-      for (var command : open) {
-        command.get(Await.onThisMachine(SOON).toSeconds(), TimeUnit.SECONDS);
-      }
-      assertThat(open.get(0).get().exit()).isNotZero();
-      assertThat(open.get(1).get().exit()).isNotZero();
-      // Docker's client still has its multiplexed connection.
-      assertThat(ci.docker(2, "service ls").stderr()).contains("this SSH key was removed");
-      assertThat(ci.job("skep ps").stderr()).contains("removed or expired");
-      assertThat(root.ok(2, "changes", "--format", "{{.User}} {{.Action}}"))
-          .contains("ci create", "ci scale", "ci refused", "ci exec", "ci cp");
-      System.out.println(Files.readString(home.resolve("logs")).lines().toList().getLast());
-
-      lab.host(1).start();
-      Operator.at(home).skep("bootstrap", "reset", "--confirm=skep").ok();
-      assertThat(root.shell(3, "id skep-access || ls /var/lib/skep-access").exit()).isNotZero();
-    }
+          // The web server never listens. The default start timeout is 15 minutes.
+          ci.skipHost(1);
+          var fault =
+              """
+              sed -i 's/"Good"/"Bad"/; s/ThreadingHTTPServer(.*/signal.pause()/' web/app.py
+              echo 'services: {web: {deploy: {labels: {skep.compose.start-timeout: 5s}}}}' >compose.override.yaml
+              """;
+          var failed = ci.job(fault + deployment);
+          assertThat(failed.exit()).isEqualTo(1);
+          assertThat(failed.stdout() + failed.stderr()).contains("guestbook_web", "8000");
+          assertGoodVersionServes();
+        });
   }
 
   @Test
-  void the_account_follows_the_role_of_its_host_and_serves_every_interface() throws Exception {
-    var skep = Skep.onNewHosts(3);
-    try {
-      skep.lab().hosts().parallelStream()
-          .forEach(host -> skep.startDaemon(host.name().charAt(1) - '0'));
-      skep.form("worker");
-      var ann = new Laptop(home, skep.lab());
-      Files.createDirectory(home.resolve("project"));
-      skep.ok(
-          1,
-          "service",
-          "create",
-          "-d",
-          "--name=shop_web",
-          "--label=com.docker.stack.namespace=shop",
-          skep.image("nginx"));
-      assertThat(skep.shell(1, "id skep-access").exit()).isNotZero();
-      System.out.println(
-          skep.ok(
-              1, "user", "add", "ann", "--key", ann.publicKey(), "--role=deploy", "--stack=shop"));
-      assertThat(skep.shell(1, "find /var/lib/skep-access ! -user root -o -perm /022").ok())
-          .isEmpty();
-      assertThat(ann.docker(1, "service ls").ok()).contains("shop_web");
-      assertThat(ann.docker(1, "ps").stderr()).contains("no Docker Engine");
-      assertThat(ann.sh("bin/ssh skep-access@" + skep.host(1).address() + " id").stderr())
-          .contains("has no shell");
-      assertThat(skep.shell(2, "id skep-access").exit()).isNotZero();
+  @Order(5)
+  void a_revocation_ends_what_is_open() throws Exception {
+    var open =
+        List.of(
+            ci.background("logs", () -> ci.job("skep logs -f db >../logs 2>&1")),
+            ci.background(
+                "exec", () -> ci.job("skep exec proxy sh -c 'echo in; sleep 600' >../exec")),
+            ci.background(
+                "docker", () -> ci.docker(2, "service logs -f guestbook_db >docker 2>&1")));
 
-      skep.ok(1, "node", "promote", "docker-node02");
-      skep.join(3, "manager");
-      for (int host : List.of(2, 3)) {
-        Await.within(
-            SOON,
-            "h" + host + " has the key",
-            () -> skep.shell(host, "test -s " + KEYS).exit() == 0);
-      }
-      // More connections at once than sshd allows sessions on one login.
-      var forwarded =
-          ann.job(
-              """
-              skep service wait shop_web
-              skep forward shop_web 18097:80 & forward=$!
-              trap 'kill $forward' EXIT
-              curl -s --retry 60 --retry-connrefused --retry-delay 1 --noproxy '*' 127.0.0.1:18097
-              python3 -c '
-              import socket
-              held = [socket.create_connection(("127.0.0.1", 18097), 60) for _ in range(14)]
-              for s in held:
-                  s.sendall(b"GET / HTTP/1.1\\r\\nHost: a\\r\\n\\r\\n"); print(s.recv(15))
-              '
-              """);
-      assertThat(forwarded.ok().lines().filter(line -> line.contains("200 OK"))).hasSize(14);
-      try (var terminal = Tmux.open(120, 40, Map.of())) {
-        terminal.type("sh " + ann.script("skep"));
-        terminal.press("Enter");
-        terminal.await(SOON, "You are ann: role deploy, stack shop.");
-        terminal.type("dash");
-        terminal.press("Enter");
-        System.out.println(terminal.await(SOON, "shop_web"));
-      }
+    skep.ok(3, "user", "rm", "ci");
 
-      skep.shell(2, "mount --bind /dev/null \"$(command -v perl)\"").ok();
-      assertThat(ann.docker(2, "node ls").ok()).contains("docker-node03");
-      skep.shell(2, "echo AllowUsers root >>/etc/ssh/sshd_config").ok();
-      assertThat(skep.run(1, "doctor").stdout())
-          .contains("on docker-node02: in /etc/ssh/sshd_config, add skep-access to AllowUsers");
+    for (var command : open) {
+      command.get(Await.onThisMachine(SOON).toSeconds(), TimeUnit.SECONDS);
+    }
+    assertThat(open.get(0).get().exit()).isNotZero();
+    assertThat(open.get(1).get().exit()).isNotZero();
+    // Docker's client still has its multiplexed connection.
+    assertThat(ci.docker(2, "service ls").stderr()).contains("this SSH key was removed");
+    assertThat(ci.job("skep ps").stderr()).contains("removed or expired");
+    assertThat(changes()).contains("ci refused", "ci exec");
+  }
 
-      skep.ok(1, "node", "demote", "docker-node02");
-      Await.within(SOON, "h2 has no keys", () -> skep.shell(2, "test -s " + KEYS).exit() != 0);
-      assertThat(ann.docker(2, "node ls").exit()).isNotZero();
-      skep.ok(2, "swarm", "leave", "--force");
-      Await.within(SOON, "h2 has no account", () -> skep.shell(2, "id skep-access").exit() != 0);
-      assertThat(skep.ok(1, "changes", "--format", "{{.User}} {{.Action}}"))
-          .contains("ann forward")
-          .doesNotContain("refused");
-    } catch (AssertionError e) {
-      System.out.println(skep.shell(1, "tail -n 30 /var/log/skep.log").stdout());
-      throw e;
-    } finally {
-      Skep.scrap(skep.lab());
+  @Test
+  @Order(6)
+  void a_reset_removes_the_account() {
+    skep.host(1).start();
+    assertThat(holds(1, HAS_ACCOUNT)).isTrue();
+
+    Operator.at(swarm.scratch())
+        .skep("bootstrap", "reset", "--confirm=skep", "root@" + skep.host(1).address())
+        .ok();
+
+    assertThat(holds(1, HAS_ACCOUNT + " || ls /var/lib/skep-access")).isFalse();
+  }
+
+  private String addUser() throws IOException {
+    var grants = "--role=deploy --stack=guestbook --port=%d --image=%s/library/";
+    return skep.shell(
+            1,
+            "skep user add ci --key '%s' ".formatted(ci.publicKey())
+                + grants.formatted(PORT, skep.lab().registry()))
+        .ok();
+  }
+
+  private boolean holds(int host, String test) {
+    return skep.shell(host, test).exit() == 0;
+  }
+
+  private String changes() {
+    return skep.ok(2, "changes", "--format", "{{.User}} {{.Action}}");
+  }
+
+  private void assertGoodVersionServes() {
+    for (int host : List.of(2, 3)) {
+      assertThat(curl("-i", url(host)).ok())
+          .contains("X-Guestbook: second", "<h1>Good", "<li>hello");
     }
   }
 
-  private static String url(Lab lab, int port) {
-    return "http://%s:%d/".formatted(lab.host(2).address(), port);
+  private String url(int host) {
+    return "http://%s:%d/".formatted(skep.host(host).address(), PORT);
+  }
+
+  private static int freePort() throws IOException {
+    try (var socket = new ServerSocket(0)) {
+      return socket.getLocalPort();
+    }
   }
 
   /// A code block of the section on CI, from 0.
@@ -224,7 +275,7 @@ final class TeamTest {
               .formatted(home));
       Files.writeString(
           Files.createDirectories(home.resolve("skep")).resolve("skep"),
-          "#!/bin/sh\nexec %s \"$@\"\n".formatted(String.join(" ", Skep.launch(Skep.jar()))));
+          "#!/bin/sh\nexec %s \"$@\"\n".formatted(String.join(" ", Skep.launchOften(Skep.jar()))));
       var addresses = lab.hosts().stream().map(Host::address).collect(Collectors.joining(" "));
       sh("chmod +x bin/ssh skep/skep; ssh-keygen -q -t ed25519 -N '' -f key; ssh-keyscan -T 30 -t ed25519 %s >hosts"
               .formatted(addresses))
@@ -235,12 +286,12 @@ final class TeamTest {
       return Files.readString(home.resolve("key.pub")).strip();
     }
 
-    /// With the lab's registry in place of Docker Hub, and a variable for its port.
+    /// With the lab's registry in place of Docker Hub.
     void checkOutExample() {
       Result.of(Operator.LIMIT, List.of("./example-images", engine(), lab.registry())).ok();
       sh("""
          cp -r %s guestbook; ln -s guestbook project; cd guestbook
-         sed -Ei 's#(image:|FROM) #&%s/library/#; s/8081:/${PORT:-8081}:/' compose.yaml web/Dockerfile
+         sed -Ei 's#(image:|FROM) #&%s/library/#' compose.yaml web/Dockerfile
          """
               .formatted(Path.of("../examples/guestbook").toAbsolutePath(), lab.registry()))
           .ok();

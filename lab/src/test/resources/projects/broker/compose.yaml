@@ -5,9 +5,5 @@ services:
     environment:
       RABBITMQ_DEFAULT_USER: admin
       RABBITMQ_DEFAULT_PASS: example
-      TZ: ${TZ:-UTC}
     ports: ["5672:5672", "15672:15672"]
-    volumes: ["rabbitmq:/var/lib/rabbitmq"]
-
-volumes:
-  rabbitmq:
+    volumes: ["./data:/var/lib/rabbitmq"]

@@ -17,8 +17,7 @@ services:
       DB_NAME: gitea
       DB_USER: gitea
       DB_PASSWORD: example
-      TZ: ${TZ:-UTC}
-    volumes: ["gitea:/var/lib/gitea"]
+    volumes: ["./data:/var/lib/gitea"]
     labels:
       - traefik.enable=true
       - traefik.http.routers.gitea.rule=Host(`git.example.test`)
@@ -32,11 +31,8 @@ services:
     environment:
       POSTGRES_USER: gitea
       POSTGRES_PASSWORD: example
-    volumes: ["db:/var/lib/postgresql/data"]
+    volumes: ["./db:/var/lib/postgresql/data"]
     healthcheck:
       test: pg_isready -U gitea -h localhost
-      interval: 5s
-
-volumes:
-  gitea:
-  db:
+      interval: 2s
+      retries: 60

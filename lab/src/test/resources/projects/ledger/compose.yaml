@@ -7,6 +7,7 @@ services:
   db:
     image: ${REGISTRY}/apps/postgres
     restart: unless-stopped
+    stop_grace_period: 5s
     environment:
       POSTGRES_USER: ledger
       POSTGRES_PASSWORD: example

@@ -1,5 +1,5 @@
--- Outlasts the health check (3 s) and the grace period of a stop (10 s) together.
+-- Outlasts the health check (3 s) and the grace period of a stop (5 s) together.
 create table entries (id serial primary key, text text);
 insert into entries (text) values ('imported first');
-select pg_sleep(18);
+select pg_sleep(12);
 insert into entries (text) values ('imported last');
