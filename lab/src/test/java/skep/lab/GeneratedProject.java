@@ -83,7 +83,7 @@ final class GeneratedProject {
     return step == Step.FAIL ? release - 1 : release;
   }
 
-  /// The first `up`, and `count` other steps. Two neighbouring seeds have all of them at 3 each.
+  /// The first `up`, an `up` without a change, and `count` of the six other kinds of step.
   List<Step> steps(int count) {
     var all =
         new ArrayList<>(
@@ -94,8 +94,7 @@ final class GeneratedProject {
                 Step.RESTART,
                 Step.REBOOT,
                 Step.DOWN_AND_UP));
-    Collections.shuffle(all, new Random(new Random((seed + 1) / 2).nextLong()));
-    Collections.rotate(all, (int) (seed % 2) * all.size() / 2);
+    Collections.shuffle(all, random);
     var steps = new ArrayList<>(all.subList(0, count));
     steps.add(random.nextInt(count + 1), Step.UP_AGAIN);
     if (steps.contains(Step.FAIL)) {

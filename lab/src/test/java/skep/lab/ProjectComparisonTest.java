@@ -1,12 +1,9 @@
 package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,9 +13,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import skep.lab.GeneratedProject.Step;
 import skep.lab.ProjectRunner.Fact;
 import skep.lab.ProjectRunner.Tool;
@@ -26,25 +23,16 @@ import skep.lab.ProjectRunner.Tool;
 /// Takes generated projects through the same steps under `skep up` on two hosts and under Docker
 /// Compose on a third, and compares what a probe sees in every container: start order, names, host
 /// names, addresses and mounts, and the command's exit code. `-Dskep.seeds=3,4` replays seeds.
-@Tag("lab")
 @Tag("slow")
 @DeletesHosts
 final class ProjectComparisonTest {
-  private static final Duration SETTLED = Duration.ofMinutes(2);
-
   private static Optional<Skep> hosts = Optional.empty();
 
   @BeforeAll
   static void form() throws IOException {
-    var program =
-        Stream.of(System.getenv("PATH").split(":"))
-            .map(directory -> Path.of(directory, "docker-compose"))
-            .filter(Files::isExecutable)
-            .findFirst()
-            .orElseGet(() -> abort("docker-compose is not in the path"));
     var skep = Skep.onFreshHosts();
     hosts = Optional.of(skep);
-    skep.host(3).install(program.toRealPath(), "/usr/local/bin/docker-compose");
+    DockerCompose.installOn(skep.host(3));
     for (var file : List.of("run", "probe", "mark", "cgi-bin/ask")) {
       for (int number : List.of(1, 3)) {
         skep.host(number)
@@ -59,23 +47,22 @@ final class ProjectComparisonTest {
     hosts.ifPresent(skep -> Skep.scrap(skep.lab()));
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {1, 2})
-  void containers_see_the_same(long seed) {
-    compare(seed, 3);
+  @Test
+  void containers_see_the_same_after_each_kind_of_step() {
+    compare(1, 6);
   }
 
   static LongStream moreSeeds() {
     var chosen = System.getProperty("skep.seeds", "");
     return chosen.isEmpty()
-        ? LongStream.rangeClosed(3, 42)
+        ? LongStream.rangeClosed(2, 42)
         : Stream.of(chosen.split(",")).mapToLong(Long::parseLong);
   }
 
   @Tag("long")
   @ParameterizedTest
   @MethodSource("moreSeeds")
-  void with_more_seeds_and_steps_too(long seed) {
+  void with_more_seeds_too(long seed) {
     compare(seed, 4);
   }
 
@@ -89,9 +76,14 @@ final class ProjectComparisonTest {
       for (var step : project.steps(steps)) {
         project.apply(step);
         both.parallelStream().forEach(runner -> runner.run(step));
-        assertThat(settledDifferences(project, step, skep, compose))
-            .as("after %s:%n%s%n%s%n%s", step, project.file(), skep.output(), compose.output())
-            .isEmpty();
+        Project.eventually(
+            () ->
+                assertThat(differences(project, step, skep, compose))
+                    .as(
+                        "after %s:%n%s%n%s%n%s",
+                        step, project.file(), skep.output(), compose.output())
+                    .isEmpty());
+        System.out.println(Instant.now() + " the same after " + step);
         both.parallelStream().forEach(runner -> runner.mark(step));
       }
     } finally {
@@ -99,30 +91,25 @@ final class ProjectComparisonTest {
     }
   }
 
-  /// Waits until the containers are ready and see the same; if they never do, tells what differs.
-  private static List<String> settledDifferences(
+  /// Empty once the containers are ready and see the same.
+  private static List<String> differences(
       GeneratedProject project, Step step, ProjectRunner skep, ProjectRunner compose) {
-    var deadline = Instant.now().plus(Await.onThisMachine(SETTLED));
-    while (true) {
-      var seen = Stream.of(skep, compose).parallel().map(ProjectRunner::facts).toList();
-      var differences = new ArrayList<String>();
-      differences.addAll(onlyIn(Tool.SKEP, seen.getFirst(), seen.getLast(), project, step));
-      differences.addAll(onlyIn(Tool.COMPOSE, seen.getLast(), seen.getFirst(), project, step));
-      // Two probes that found nothing would be equal too.
-      var ready =
-          seen.getFirst().stream().filter(fact -> fact.text().equals("ready")).map(Fact::service);
-      if (!ready.toList().equals(project.containers())) {
-        differences.add("not all containers are ready under skep");
-      }
-      Stream.of(
-              new Fact("", "exit code " + (step == Step.FAIL ? 1 : 0)),
-              new Fact("app", "revision " + project.serving(step)))
-          .filter(fact -> !seen.getFirst().contains(fact))
-          .forEach(fact -> differences.add("missing under skep, " + fact));
-      if (differences.isEmpty() || Instant.now().isAfter(deadline)) {
-        return differences;
-      }
+    var seen = Stream.of(skep, compose).parallel().map(ProjectRunner::facts).toList();
+    var differences = new ArrayList<String>();
+    differences.addAll(onlyIn(Tool.SKEP, seen.getFirst(), seen.getLast(), project, step));
+    differences.addAll(onlyIn(Tool.COMPOSE, seen.getLast(), seen.getFirst(), project, step));
+    // Two probes that found nothing would be equal too.
+    var ready =
+        seen.getFirst().stream().filter(fact -> fact.text().equals("ready")).map(Fact::service);
+    if (!ready.toList().equals(project.containers())) {
+      differences.add("not all containers are ready under skep");
     }
+    Stream.of(
+            new Fact("", "exit code " + (step == Step.FAIL ? 1 : 0)),
+            new Fact("app", "revision " + project.serving(step)))
+        .filter(fact -> !seen.getFirst().contains(fact))
+        .forEach(fact -> differences.add("missing under skep, " + fact));
+    return differences;
   }
 
   private static List<String> onlyIn(

@@ -12,7 +12,7 @@ import skep.lab.GeneratedProject.Step;
 /// containers see. Not thread-safe.
 final class ProjectRunner {
   enum Tool {
-    COMPOSE("docker-compose", "com.docker.compose.project"),
+    COMPOSE("docker compose", "com.docker.compose.project"),
     SKEP("skep", "com.docker.stack.namespace");
 
     private final String program;
@@ -64,7 +64,7 @@ final class ProjectRunner {
     }
     inProject("cat >compose.yaml <<'END'\n" + project.file() + "END").ok();
     // Without its name, skep would take the project for the previous seed's, renamed.
-    var up = tool == Tool.SKEP ? "skep up -d -p " + project.name() : "docker-compose up -d";
+    var up = tool == Tool.SKEP ? "skep up -d -p " + project.name() : "docker compose up -d";
     outcome =
         switch (step) {
           case FIRST_UP, UP_AGAIN, CHANGE_APP, CHANGE_DB, FAIL, REPAIR -> inProject(up);
@@ -73,7 +73,7 @@ final class ProjectRunner {
               inProject(
                   tool == Tool.SKEP
                       ? "skep restart %s_db".formatted(project.name())
-                      : "docker-compose restart db");
+                      : "docker compose restart db");
           case REBOOT -> {
             hosts.parallelStream().forEach(this::reboot);
             yield new Result(0, "", "");
