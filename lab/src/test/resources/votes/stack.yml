@@ -6,6 +6,9 @@ x-part: &part
   image: ${IMAGE}
   command: httpd -f -p 80 -h /www
   stop_grace_period: 1s
+  deploy: &quick
+    update_config: {parallelism: 0, monitor: 100ms, failure_action: rollback}
+    rollback_config: {parallelism: 0, monitor: 100ms}
 
 services:
   vote:
@@ -17,7 +20,7 @@ services:
       - {source: vote, target: /www/cgi-bin/vote, mode: 0755}
     depends_on: [redis]
     deploy:
-      replicas: 2
+      <<: *quick
       restart_policy: {condition: on-failure}
 
   redis:
@@ -25,6 +28,7 @@ services:
     networks: [front]
     configs: [{source: store, target: /www/cgi-bin/store, mode: 0755}]
     deploy:
+      <<: *quick
       placement: {constraints: [node.hostname != docker-node01]}
 
   worker:
@@ -42,8 +46,8 @@ services:
     configs: [{source: store, target: /www/cgi-bin/store, mode: 0755}]
     volumes: ["data:/data"]
     deploy:
-      # Not the host that the test kills: the service would wait for its volume.
-      placement: {constraints: [node.hostname == docker-node02]}
+      <<: *quick
+      placement: {constraints: [node.hostname == docker-node01]}
 
   result:
     <<: *part
@@ -56,8 +60,8 @@ services:
     secrets: [key]
     depends_on: [db]
     deploy:
-      replicas: 3
-      update_config: {parallelism: 3, monitor: 100ms, failure_action: rollback}
+      <<: *quick
+      replicas: 2
 
 networks:
   front:

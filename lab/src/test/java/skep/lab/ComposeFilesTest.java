@@ -2,23 +2,24 @@ package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
-import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What containers of `skep up` see of a Mac's files, of secrets and of `volumes_from`.
+/// What containers of `skep up` see of a Mac's files, of secrets, of `volumes_from` and of files
+/// that git does not track.
 @Tag("slow")
+@SharedSwarm("worker")
 final class ComposeFilesTest {
   private static final String MAC =
       """
       x-base: &base
-        image: PLAIN
+        image: IMAGES/plain
         command: [sh, -c, "trap exit TERM; sleep 9999 & wait"]
       services:
         number: {<<: *base, user: "1000", volumes: ["./a:/w", "./ro:/ro:ro"], secrets: [key]}
         name: {<<: *base, user: app, volumes: ["./b:/w", "./ro:/ro:ro"], secrets: [key]}
-        image: {<<: *base, image: NAMED, volumes: ["./c:/w", "./ro:/ro:ro"], secrets: [key]}
+        image: {<<: *base, image: IMAGES/named, volumes: ["./c:/w", "./ro:/ro:ro"], secrets: [key]}
         drops: {<<: *base, volumes: ["./d:/w", "./ro:/ro:ro"], secrets: [key]}
       secrets: {key: {file: ro/key}}
       """;
@@ -26,11 +27,11 @@ final class ComposeFilesTest {
   private static final String LINUX =
       """
       x-base: &base
-        image: PLAIN
+        image: IMAGES/plain
         command: [sh, -c, "trap exit TERM; sleep 9999 & wait"]
-        deploy: {placement: {constraints: [node.role == worker]}}
+        deploy: {placement: {constraints: [node.role == worker]}, update_config: {monitor: 1ms}}
       services:
-        cache: {<<: *base, image: STATEFUL, volumes: ["./conf:/conf"]}
+        cache: {<<: *base, image: IMAGES/state, volumes: ["./conf:/conf"]}
         writer: {<<: *base, volumes_from: [cache]}
         reader: {<<: *base, volumes_from: ["writer:ro"]}
         secrets: {<<: *base, secrets: [key, empty, large, certs], configs: [start]}
@@ -42,83 +43,91 @@ final class ComposeFilesTest {
       configs: {start: {file: start.sh}}
       """;
 
-  private final Skep skep = Skep.onFreshHosts();
+  private final Skep skep;
+  private final Project linux;
 
-  @Test
-  void containers_get_what_compose_gives_them() {
-    skep.form("worker", "worker");
-    buildImages();
-    create(
-        "mac",
-        MAC,
-        """
-        mkdir a b c d ro; echo private >ro/key; for d in a b c d; do echo old >$d/db; done
-        chmod 600 ro/key */db; chmod 700 ro; chown -R 501:20 .
-        """);
-    create(
-        "linux",
-        LINUX,
-        """
-        mkdir conf certs; echo 1 >conf/a.yml; echo 1 >conf/db; echo k >key; : >empty
-        echo hunter2 >certs/a.pem; yes hunter2 | head -c 1500000 >large; chmod 640 large
-        printf '#!/bin/sh\\necho ran\\n' >start.sh; chmod 755 start.sh
-        chown 999:998 key large; chmod 400 key
-        """);
-    up("linux", "").ok();
-    up("mac", "").ok();
-
-    assertSecrets();
-    assertVolumesFrom();
-    assertMacFiles();
-    assertUntrackedFiles();
+  ComposeFilesTest(Skep skep) {
+    this.skep = skep;
+    this.linux = new Project(skep.lab(), "linux");
   }
 
-  private void assertSecrets() {
-    assertThat(in("linux_secrets", "cd /run/secrets; stat -c %u:%g:%a:%s key empty large"))
+  @BeforeAll
+  static void deploy(Skep skep) {
+    buildImages(skep);
+    Project.create(skep.lab(), "linux", LINUX)
+        .type(
+            """
+            umask 22; mkdir conf certs; echo 1 >conf/a.yml; echo 1 >conf/db; echo k >key; : >empty
+            echo swordfish >certs/a.pem; yes swordfish | head -c 1500000 >large; chmod 640 large
+            printf '#!/bin/sh\\necho ran\\n' >start.sh; chmod 755 start.sh
+            chown 999:998 key large; chmod 400 key
+            skep up
+            """)
+        .ok();
+  }
+
+  @Test
+  void secrets_are_what_their_files_are() {
+    assertThat(linux.in("secrets", "cd /run/secrets; stat -c %u:%g:%a:%s key empty large"))
         .isEqualTo("999:998:400:2\n0:0:644:0\n999:998:640:1500000");
-    assertThat(in("linux_secrets", "cat /run/secrets/certs/a.pem; /start"))
-        .isEqualTo("hunter2\nran");
-    for (int host = 1; host <= 3; host++) {
-      assertThat(skep.shell(host, "grep -rl hunter2 /var/lib/skep /var/log").stdout()).isEmpty();
+    assertThat(linux.in("secrets", "cat /run/secrets/certs/a.pem; /start"))
+        .isEqualTo("swordfish\nran");
+    for (int host = 1; host <= 2; host++) {
+      assertThat(skep.shell(host, "grep -rl swordfish /var/lib/skep /var/log").stdout()).isEmpty();
       var large = skep.shell(host, "find /var/lib/skep/files -size +1400k").stdout();
       assertThat(large.lines()).as("encrypted, and only on the manager").hasSize(host == 1 ? 1 : 0);
     }
   }
 
-  private void assertVolumesFrom() {
-    in("linux_writer", "echo shared >/state/x");
-    assertThat(in("linux_cache", "cat /state/x /state/of-image")).isEqualTo("shared\nimage");
-    assertThat(in("linux_reader", "cat /state/x; touch /state/y 2>&1 || true"))
+  @Test
+  void volumes_from_shares_the_volumes_of_an_image() {
+    linux.in("writer", "echo shared >/state/x");
+    assertThat(linux.in("cache", "cat /state/x /state/of-image")).isEqualTo("shared\nimage");
+    assertThat(linux.in("reader", "cat /state/x; touch /state/y 2>&1 || true"))
         .contains("shared", "Read-only");
   }
 
-  private void assertMacFiles() {
-    var use = "cat /ro/key /run/secrets/key; echo new >>/w/db; mkdir /w/x; stat -c %u:%a /w/db";
-    assertThat(in("mac_number", use)).isEqualTo("private\nprivate\n1000:600");
-    assertThat(in("mac_name", use)).isEqualTo("private\nprivate\n70:600");
-    assertThat(in("mac_image", use)).isEqualTo("private\nprivate\n70:600");
-    assertThat(in("mac_drops", use, "--user=4321")).isEqualTo("private\nprivate\n501:666");
-    assertThat(up("mac", "").ok()).contains("mac is up to date");
+  @Test
+  void each_user_can_use_the_files_of_a_mac() {
+    var mac = Project.create(skep.lab(), "mac", MAC);
+    var up = "SKEP_FILE_OWNERS=container skep up";
+    mac.type(
+            """
+            umask 22; mkdir a b c d ro; echo private >ro/key; for d in a b c d; do echo old >$d/db; done
+            chmod 600 ro/key */db; chmod 700 ro; chown -R 501:20 .
+            """
+                + up)
+        .ok();
+
+    var use =
+        "set -e; cat /ro/key /run/secrets/key; echo new >>/w/db; mkdir /w/x; stat -c %u:%a /w/db";
+    assertThat(mac.in("number", use)).isEqualTo("private\nprivate\n1000:600");
+    assertThat(mac.in("name", use)).isEqualTo("private\nprivate\n70:600");
+    assertThat(mac.in("image", use)).isEqualTo("private\nprivate\n70:600");
+    assertThat(mac.in("drops", "4321", use)).isEqualTo("private\nprivate\n501:666");
+    assertThat(mac.type(up).ok()).contains("mac is up to date");
   }
 
-  private void assertUntrackedFiles() {
-    in("linux_cache", "echo service >/conf/db");
-    skep.shell(1, "cd /srv/linux/conf; echo 22 >a.yml; mkdir new; echo n >new/b; echo 22 >db").ok();
-    var unsent = up("linux", "");
+  @Test
+  void untracked_files_are_sent_only_on_request() {
+    linux.in("cache", "echo service >/conf/db; echo kept >/state/kept");
+    linux.type("cd conf; echo 22 >a.yml; mkdir new; echo n >new/b; echo 22 >db").ok();
+    var unsent = linux.type("skep up");
     assertThat(unsent.ok()).contains("`skep up --send ./conf`").doesNotContain("up to date");
     assertThat(unsent.stderr()).contains("a.yml, db, new/b");
 
-    var refused = up("linux", "--send ./conf");
+    var refused = linux.type("skep up --send ./conf");
     assertThat(refused.exit()).isEqualTo(4);
     assertThat(refused.stderr()).contains("./conf/db");
 
-    up("linux", "--send conf/a.yml --send conf/new").ok();
-    assertThat(in("linux_cache", "cd /conf; cat a.yml new/b db /state/x"))
-        .isEqualTo("22\nn\nservice\nshared");
-    assertThat(up("linux", "").ok()).contains("no service of linux changes", "--send ./conf/db`");
+    linux.type("skep up --send conf/a.yml --send conf/new").ok();
+    assertThat(linux.in("cache", "cd /conf; cat a.yml new/b db /state/kept"))
+        .isEqualTo("22\nn\nservice\nkept");
+    assertThat(linux.type("skep up").ok())
+        .contains("no service of linux changes", "--send ./conf/db`");
   }
 
-  private void buildImages() {
+  private static void buildImages(Skep skep) {
     skep.shell(
             1,
             """
@@ -135,37 +144,5 @@ final class ComposeFilesTest {
                     skep.image("named"),
                     skep.image("state")))
         .ok();
-  }
-
-  private void create(String project, String compose, String files) {
-    var text =
-        compose
-            .replace("PLAIN", skep.image("plain"))
-            .replace("NAMED", skep.image("named"))
-            .replace("STATEFUL", skep.image("state"));
-    var script =
-        "set -e; umask 22; rm -rf /srv/%s; mkdir -p /srv/%1$s; cd /srv/%1$s\n".formatted(project);
-    skep.shell(1, script + "cat >compose.yaml <<'END'\n" + text + "END\n" + files).ok();
-  }
-
-  private Result up(String project, String flags) {
-    var script =
-        "cd /srv/%s && SKEP_FILE_OWNERS=%s skep up --timeout 90s %s"
-            .formatted(project, project.equals("mac") ? "container" : "", flags);
-    return skep.host(1).exec(Duration.ofMinutes(5), "sh", "-c", script);
-  }
-
-  private String in(String service, String script) {
-    return in(service, script, "--user=");
-  }
-
-  private String in(String service, String script, String user) {
-    int host =
-        IntStream.rangeClosed(1, 3)
-            .filter(each -> skep.running(service, each) > 0)
-            .findFirst()
-            .orElseThrow();
-    var container = skep.containers(host, service).getFirst();
-    return skep.host(host).exec("docker", "exec", user, container, "sh", "-ec", script).ok();
   }
 }

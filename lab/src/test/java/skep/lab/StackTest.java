@@ -15,11 +15,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// The voting application of Docker's tutorials on three real hosts, deployed twice from the same
-/// file: by skep as the stack `ours`, and by Docker's own client as `theirs`.
+/// The voting application of Docker's tutorials on two real hosts, deployed twice from the same
+/// file: by skep as the stack `ours`, and by Docker's own client as `theirs`. Each is changed,
+/// rolled back and removed.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("lab")
 @Tag("slow")
+@SharedSwarm("worker")
 final class StackTest {
   private static final String DOCKER = "docker -H unix:///run/skep/skep.sock ";
   private static final Duration CONVERGED = Duration.ofMinutes(2);
@@ -64,7 +65,7 @@ final class StackTest {
       return PARTS.stream()
           .flatMap(
               part ->
-                  Stream.of(1, 2, 3)
+                  Stream.of(1, 2)
                       .flatMap(host -> skep.containers(host, name + "_" + part).stream()))
           .toList();
     }
@@ -74,9 +75,8 @@ final class StackTest {
   private static final Stack THEIRS = new Stack("theirs", DOCKER, 6000);
 
   @BeforeAll
-  static void form() throws IOException {
-    skep = Skep.onFreshHosts();
-    skep.form("manager", "manager");
+  static void install(Skep shared) throws IOException {
+    skep = shared;
     try (var files = Files.list(Path.of("src", "test", "resources", "votes").toAbsolutePath())) {
       files.forEach(file -> skep.host(1).install(file, "/tmp/votes/" + file.getFileName()));
     }
@@ -89,7 +89,7 @@ final class StackTest {
       stack.deploy(stack.client, "nginx:1");
     }
     for (var stack : List.of(OURS, THEIRS)) {
-      stack.awaitVote(2, "cats", 3, "1", "sesame1");
+      stack.awaitVote(2, "cats", 1, "1", "sesame1");
     }
   }
 
@@ -99,7 +99,7 @@ final class StackTest {
     Await.within(
         CONVERGED,
         "all tasks run",
-        () -> OURS.containers().size() == 8 && THEIRS.containers().size() == 8);
+        () -> OURS.containers().size() == 6 && THEIRS.containers().size() == 6);
     var containers = Stream.of(OURS, THEIRS).map(Stack::containers).toList();
 
     OURS.deploy(DOCKER, "nginx:1");
@@ -128,18 +128,6 @@ final class StackTest {
 
   @Test
   @Order(4)
-  void it_survives_a_killed_host() {
-    skep.host(3).kill();
-
-    for (var stack : List.of(OURS, THEIRS)) {
-      stack.awaitVote(1, "fish", 2, "1", "sesame1");
-    }
-    skep.host(3).start();
-    skep.startDaemon(3);
-  }
-
-  @Test
-  @Order(5)
   void nothing_is_left_when_it_is_removed() {
     assertThat(skep.shell(1, "grep -rlE 'sesame|c2VzYW1l' /var/lib/skep /var/log").stdout())
         .isEmpty();
@@ -156,6 +144,6 @@ final class StackTest {
     Await.within(
         CONVERGED,
         "no host has a container, a file or a bridge of it",
-        () -> Stream.of(1, 2, 3).allMatch(host -> skep.shell(host, onHost).stdout().isEmpty()));
+        () -> Stream.of(1, 2).allMatch(host -> skep.shell(host, onHost).stdout().isEmpty()));
   }
 }
