@@ -1,6 +1,7 @@
 package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static skep.lab.Project.eventually;
 
 import java.util.List;
@@ -111,7 +112,8 @@ final class ProjectFilesTest {
   @Test
   @Order(2)
   void an_old_engine_gets_the_same_files_and_keeps_the_same_data() {
-    assertThat(skep.host(3).engine().majorVersion()).as("this machine's Engine").isLessThan(26);
+    assumeTrue(
+        skep.host(3).engine().majorVersion() < 26, "needs an Engine before 26 on this machine");
     var shop = create("old", "node.hostname == docker-node03", SHOP);
 
     deployAndWrite(shop);
