@@ -84,9 +84,13 @@ interface ApplicationClient {
       assertThat(call(node, "ann", "POST", "exchanges/%2F/amq.default/publish", message))
           .contains("\"routed\":true");
       // A helper container of a manual finds it in the project's network.
-      var helper =
-          "docker run --rm --network broker_default %s wget -qO- http://admin:example@rabbitmq:15672/api/users";
-      assertThat(project.type(helper.formatted(project.lab().image("nginx"))).ok()).contains("ann");
+      assertThat(
+              project
+                  .type(
+                      "docker run --rm --network broker_default %s wget -qO- http://admin:example@rabbitmq:15672/api/users"
+                          .formatted(project.lab().image("nginx")))
+                  .ok())
+          .contains("ann");
     }
 
     @Override

@@ -28,15 +28,18 @@ final class BackupFaultsTest {
 
   @BeforeAll
   void plan_backups_over_sftp() {
-    var script =
-        """
+    swarm
+        .sh(
+            3,
+            """
         set -e; rm -rf %1$s /tmp/key*; ssh-keygen -q -N '' -t ed25519 -f /tmp/key
         cat /tmp/key.pub >>/root/.ssh/authorized_keys
         skep secret create key /tmp/key; ssh-keyscan -t ed25519 %2$s | skep secret create known -
         skep volume backup first --schedule '0 0 29 2 *' --max-pause 1m --repo sftp:root@%2$s:%1$s \\
           --password-secret pw --ssh-key-secret key --known-hosts-secret known
-        """;
-    swarm.sh(3, script.formatted(REPOSITORY, skep.host(3).address())).ok();
+        """
+                .formatted(REPOSITORY, skep.host(3).address()))
+        .ok();
   }
 
   @Test
@@ -59,9 +62,11 @@ final class BackupFaultsTest {
     sqlite.writeBallast(2, "10M");
     swarm.sh(1, "rm -f %1$s; skep volume backup --max-pause 1m first %1$s".formatted(ARCHIVE)).ok();
     swarm.awaitLeadOfFirst();
-    var stalled =
-        "rm -f /run/cut; (head -c 5M %s; until [ -e /run/cut ]; do sleep 0.2; done) | skep volume restore --yes first -";
-    var upload = swarm.inBackground(1, stalled.formatted(ARCHIVE));
+    var upload =
+        swarm.inBackground(
+            1,
+            "rm -f /run/cut; (head -c 5M %s; until [ -e /run/cut ]; do sleep 0.2; done) | skep volume restore --yes first -"
+                .formatted(ARCHIVE));
     swarm.sh(2, "until pgrep -x tar; do sleep 0.1; done").ok();
     var backup = swarm.inBackground(1, "skep volume backup first");
     // restic gets no further once it has its lock.

@@ -73,8 +73,12 @@ final class BootstrapPowerCutTest {
   }
 
   private String inventory() {
-    var text = "cluster: lab\nssh: {user: root}\nhosts: [{name: h1, address: %s, role: manager}]\n";
-    return Operator.at(home).write("hosts.yaml", text.formatted(lab.host(1).address())).toString();
+    return Operator.at(home)
+        .write(
+            "hosts.yaml",
+            "cluster: lab\nssh: {user: root}\nhosts: [{name: h1, address: %s, role: manager}]\n"
+                .formatted(lab.host(1).address()))
+        .toString();
   }
 
   private List<String> apply(Operator operator) {

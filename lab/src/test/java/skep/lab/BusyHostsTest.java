@@ -109,8 +109,11 @@ final class BusyHostsTest {
     assertPriorities();
     var before = logs();
 
-    var create = "service create --name load --mode global --entrypoint sh %s -c '%s'";
-    skep(1, create.formatted(hosts.lab().image("nginx"), LOAD)).ok();
+    skep(
+            1,
+            "service create --name load --mode global --entrypoint sh %s -c '%s'"
+                .formatted(hosts.lab().image("nginx"), LOAD))
+        .ok();
     var failures = new ArrayList<String>();
     long end = System.nanoTime() + BUSY.toNanos();
     for (int round = 0; System.nanoTime() - end < 0; round++) {

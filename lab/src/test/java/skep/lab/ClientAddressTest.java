@@ -21,6 +21,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Tag("slow")
 @DeletesHosts
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SuppressWarnings("NullAway.Init") // set before the first test
 final class ClientAddressTest {
   private static final Duration FOLLOWED = Duration.ofSeconds(20);
 
@@ -215,8 +216,13 @@ final class ClientAddressTest {
         "a task finds it",
         () -> inside(2, "shop_mail", "timeout 3 wget -qO- http://front").contains("index page"));
 
-    var run = "docker run --rm --network shop_default %s timeout 10 wget -qO- http://front";
-    assertThat(skep.shell(2, run.formatted(skep.image("nginx"))).ok()).contains("index page");
+    assertThat(
+            skep.shell(
+                    2,
+                    "docker run --rm --network shop_default %s timeout 10 wget -qO- http://front"
+                        .formatted(skep.image("nginx")))
+                .ok())
+        .contains("index page");
   }
 
   /// The old Engine ends that chain with RETURN, and the new one leaves it empty.

@@ -69,8 +69,11 @@ final class HttpsTest {
   void a_leader_that_is_killed_during_an_order_leaves_one_order() {
     assertThat(skep.leader()).isOne();
     skep.shell(1, "rm -f /tmp/held; echo /order-plz >/tmp/hold").ok();
-    var create = "service create -d --name first -p %s:80/https %s";
-    skep.typed(1, create.formatted(INTERRUPTED, skep.image("nginx"))).ok();
+    skep.typed(
+            1,
+            "service create -d --name first -p %s:80/https %s"
+                .formatted(INTERRUPTED, skep.image("nginx")))
+        .ok();
     Await.within(
         ORDERED, "the order is placed", () -> skep.shell(1, "test -e /tmp/held").exit() == 0);
 
@@ -88,8 +91,11 @@ final class HttpsTest {
   void every_node_serves_https_with_a_certificate_that_is_renewed() {
     long before = ca.orders();
     long begun = System.nanoTime();
-    var deploy = "cd /root; IMAGE=%s skep stack deploy --detach -c stack.yml web";
-    skep.shell(1, deploy.formatted(skep.image("nginx"))).ok();
+    skep.shell(
+            1,
+            "cd /root; IMAGE=%s skep stack deploy --detach -c stack.yml web"
+                .formatted(skep.image("nginx")))
+        .ok();
     awaitHttps(NAME, List.of(2));
     System.out.printf(
         "first HTTPS response after %d ms%n", (System.nanoTime() - begun) / 1_000_000);

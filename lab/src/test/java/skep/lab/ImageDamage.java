@@ -8,8 +8,13 @@ final class ImageDamage {
 
   /// Empties each file of this name in the host's unpacked layers, in either image store.
   static void emptyFiles(Host host, String name) {
-    var script =
-        "find /var/lib/docker /var/lib/containerd -type f -name %s -print -exec truncate -s 0 {} +";
-    assertThat(host.exec("sh", "-c", script.formatted(name)).stdout()).contains(name);
+    assertThat(
+            host.exec(
+                    "sh",
+                    "-c",
+                    "find /var/lib/docker /var/lib/containerd -type f -name %s -print -exec truncate -s 0 {} +"
+                        .formatted(name))
+                .stdout())
+        .contains(name);
   }
 }

@@ -79,7 +79,7 @@ final class IngressFailureTest {
       Await.within(
           Skep.SOON,
           "the two other tasks respond",
-          () -> requests.stream().filter(Future::isDone).count() == requests.size() / 3 * 2);
+          () -> requests.stream().filter(Future::isDone).count() == requests.size() / 3 * 2L);
     }
 
     var reports =
@@ -155,9 +155,11 @@ final class IngressFailureTest {
 
   /// Creates a service with a task on each node, a port, and a route for its name.
   private void publish(String name, String port) {
-    var create =
-        "service create --name %1$s --replicas 3 --update-monitor 1ms -p %1$s:80/http -p %2$s %3$s";
-    skep.typed(1, create.formatted(name, port, skep.image("real-nginx"))).ok();
+    skep.typed(
+            1,
+            "service create --name %1$s --replicas 3 --update-monitor 1ms -p %1$s:80/http -p %2$s %3$s"
+                .formatted(name, port, skep.image("real-nginx")))
+        .ok();
     var request = "curl -sf -m 3 -H Host:%s localhost".formatted(name);
     for (int host : List.of(1, 2, 3)) {
       assertThat(skep.running(name, host)).as("tasks on h%d", host).isOne();

@@ -184,8 +184,11 @@ final class IngressTest {
   }
 
   private void create(String options, String image) {
-    var create = "service create --name %s --update-monitor 1ms %s %s";
-    skep.typed(1, create.formatted(WEB, options, skep.image(image))).ok();
+    skep.typed(
+            1,
+            "service create --name %s --update-monitor 1ms %s %s"
+                .formatted(WEB, options, skep.image(image)))
+        .ok();
   }
 
   /// Each host's container says which host it is on, as the tutorial has its reader write it.

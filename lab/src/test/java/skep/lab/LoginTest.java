@@ -44,19 +44,6 @@ final class LoginTest {
       $sshd -p 2202 -oPasswordAuthentication=yes -oKbdInteractiveAuthentication=no
       """;
 
-  private static final String PROXIED =
-      """
-      Host box
-        HostName %1$s
-        HostKeyAlias box
-        ProxyCommand ssh -F %2$s -W %%h:%%p root@%1$s
-        UserKnownHostsFile %3$s
-        StrictHostKeyChecking ask
-        IdentityFile %4$s
-      Host *
-      Include %2$s
-      """;
-
   @AutoClose private final BareHosts hosts = BareHosts.many(1);
   private final String ops = "ops@" + hosts.host(1).address();
 
@@ -79,11 +66,22 @@ final class LoginTest {
     operator = Operator.at(home);
     var lab = operator.sshConfig();
     var config =
-        PROXIED.formatted(
-            hosts.host(1).address(),
-            lab,
-            otherHome.resolve("known_hosts"),
-            lab.resolveSibling("key"));
+        """
+      Host box
+        HostName %1$s
+        HostKeyAlias box
+        ProxyCommand ssh -F %2$s -W %%h:%%p root@%1$s
+        UserKnownHostsFile %3$s
+        StrictHostKeyChecking ask
+        IdentityFile %4$s
+      Host *
+      Include %2$s
+      """
+            .formatted(
+                hosts.host(1).address(),
+                lab,
+                otherHome.resolve("known_hosts"),
+                lab.resolveSibling("key"));
     proxied = new Operator(otherHome, operator.jar(), operator.write("proxied", config));
   }
 
@@ -292,8 +290,11 @@ final class LoginTest {
   @Order(10)
   void the_launcher_reads_through_a_kept_login_without_java() {
     // The launcher is given no login whose configuration a variable has chosen.
-    var create = "context create kept --keep-connection --ssh-config %s --host ssh://%s";
-    operator.type(create.formatted(operator.sshConfig(), hosts.login(1))).ok();
+    operator
+        .type(
+            "context create kept --keep-connection --ssh-config %s --host ssh://%s"
+                .formatted(operator.sshConfig(), hosts.login(1)))
+        .ok();
     var script =
         "install -D /bin/false \"$0/bin/java\"; HOME=$0 JAVA_HOME=$0 SKEP_AOT=0 SKEP_JAR=$1"
             + " sh ../launch.sh --context kept node ls";

@@ -11,8 +11,13 @@ final class PacketCapture {
   /// @param filter an expression of tcpdump
   static String text(Host host, String filter, Runnable request) {
     var file = host.exec("mktemp", "-u").ok();
-    var start = "tcpdump --immediate-mode -Uni eth0 -w %1$s %2$s 2>%1$s.log </dev/null & echo $!";
-    var pid = host.exec("sh", "-c", start.formatted(file, filter)).ok();
+    var pid =
+        host.exec(
+                "sh",
+                "-c",
+                "tcpdump --immediate-mode -Uni eth0 -w %1$s %2$s 2>%1$s.log </dev/null & echo $!"
+                    .formatted(file, filter))
+            .ok();
     try {
       Await.within(
           Skep.SOON,

@@ -159,8 +159,12 @@ final class RealApplicationsTest {
           var project = manual.project();
           var image = "image=%s/apps/%s\n".formatted(swarm.lab().registry(), manual.main());
           project.type(image + RELEASE + "docker compose pull; docker compose up -d").ok();
-          var release = "docker exec %s-%s-1 printenv RELEASE";
-          assertThat(project.type(release.formatted(project.name(), manual.main())).ok())
+          assertThat(
+                  project
+                      .type(
+                          "docker exec %s-%s-1 printenv RELEASE"
+                              .formatted(project.name(), manual.main()))
+                      .ok())
               .isEqualTo("2");
           readEverywhere(manual.client());
         });

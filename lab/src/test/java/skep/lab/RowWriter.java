@@ -25,9 +25,12 @@ final class RowWriter implements AutoCloseable {
 
   private void write() {
     for (int row = 0; !isClosed; row++) {
-      var insert =
-          "create table if not exists acknowledged (n int); insert into acknowledged values (%d)";
-      if (sql(3, insert.formatted(row)).exit() == 0) {
+      if (sql(
+                  3,
+                  "create table if not exists acknowledged (n int); insert into acknowledged values (%d)"
+                      .formatted(row))
+              .exit()
+          == 0) {
         acknowledged.add(Integer.toString(row));
       }
       LockSupport.parkNanos(PAUSE.toNanos());

@@ -82,9 +82,16 @@ record SqliteService(DataSwarm swarm) {
     assertThat(rows).isNotEmpty();
     awaitWrite(home);
     for (var volume : List.of("first", "second")) {
-      var read =
-          "/usr/bin/sqlite3 -cmd \".timeout 9000\" /%s/db \"pragma integrity_check; select n from t\"";
-      assertThat(swarm.in(home, "lite", read.formatted(volume)).ok().lines().toList())
+      assertThat(
+              swarm
+                  .in(
+                      home,
+                      "lite",
+                      "/usr/bin/sqlite3 -cmd \".timeout 9000\" /%s/db \"pragma integrity_check; select n from t\""
+                          .formatted(volume))
+                  .ok()
+                  .lines()
+                  .toList())
           .as("the rows in " + volume)
           .startsWith("ok")
           .containsAll(rows);

@@ -211,11 +211,11 @@ final class TeamTest {
   }
 
   private String addUser() throws IOException {
-    var grants = "--role=deploy --stack=guestbook --port=%d --image=%s/library/";
     return skep.shell(
             1,
             "skep user add ci --key '%s' ".formatted(ci.publicKey())
-                + grants.formatted(PORT, skep.lab().registry()))
+                + "--role=deploy --stack=guestbook --port=%d --image=%s/library/"
+                    .formatted(PORT, skep.lab().registry()))
         .ok();
   }
 

@@ -175,8 +175,12 @@ final class VolumeBackupTest {
   }
 
   private static void createS3Secrets(DataSwarm swarm) {
-    var create = "echo %s | skep secret create id - && echo %s | skep secret create key -";
-    swarm.sh(1, create.formatted(S3Server.KEY_ID, S3Server.KEY)).ok();
+    swarm
+        .sh(
+            1,
+            "echo %s | skep secret create id - && echo %s | skep secret create key -"
+                .formatted(S3Server.KEY_ID, S3Server.KEY))
+        .ok();
   }
 
   private String inS3(String bucket) {

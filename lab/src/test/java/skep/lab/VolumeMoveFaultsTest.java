@@ -54,9 +54,17 @@ final class VolumeMoveFaultsTest {
         "1g",
         () -> {
           var command = moveUntilCopying(3);
-          var shrink = "mount -o remount,size=$(($(df --output=used %1$s | tail -n 1) + 4))k %1$s";
           Await.within(
-              TIMEOUT, "the disk is full", () -> swarm.sh(3, shrink.formatted(STORE)).exit() == 0);
+              TIMEOUT,
+              "the disk is full",
+              () ->
+                  swarm
+                          .sh(
+                              3,
+                              "mount -o remount,size=$(($(df --output=used %1$s | tail -n 1) + 4))k %1$s"
+                                  .formatted(STORE))
+                          .exit()
+                      == 0);
           swarm.sh(3, CONTINUE_RSYNC).ok();
           assertFails(command, "space");
         });

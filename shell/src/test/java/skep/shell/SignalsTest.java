@@ -165,7 +165,7 @@ final class SignalsTest {
     }
   }
 
-  private enum Fault {
+  enum Fault {
     NONE,
     CLOSED_OUTPUT,
     LOST_CONNECTION

@@ -55,6 +55,7 @@ abstract class AgentFixture implements AgentListener {
   private int openCalls;
   private boolean isDown;
 
+  @SuppressWarnings("FutureReturnValueIgnored") // The gate returns the future to its caller.
   AgentFixture() {
     // No process obeys its stop signal.
     rules.put("stop", call -> engine.end(call.argument(0, String.class), 137));

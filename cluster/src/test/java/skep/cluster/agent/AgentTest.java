@@ -355,6 +355,7 @@ class AgentTest extends AgentFixture {
   }
 
   @Test
+  @SuppressWarnings("FutureReturnValueIgnored") // The gate returns the future to its caller.
   void an_engine_restart_fails_only_what_died_with_it() {
     runTask("t1");
     runTask("t2");
@@ -574,6 +575,7 @@ class AgentTest extends AgentFixture {
   }
 
   @Test
+  @SuppressWarnings("FutureReturnValueIgnored") // The gate returns the future to its caller.
   void a_task_runs_without_a_name_that_a_foreign_container_has_and_takes_it_later() {
     rules.put("rename", _ -> failedFuture(EngineException.refused("the name is in use")));
     reach(named("t1", "shop"), TaskState.RUNNING);

@@ -56,6 +56,7 @@ class FirstHealthTest extends AgentFixture {
     engine.recordCheck(ID, Health.UNHEALTHY, output);
   }
 
+  @SuppressWarnings("FutureReturnValueIgnored") // The gate returns the future to its caller.
   private void openCommand() {
     var use = new ContainerUse(Optional.of(Duration.ZERO), Optional.empty());
     rules.put("use", _ -> CompletableFuture.completedFuture(use));

@@ -25,12 +25,15 @@ import skep.model.VolumeClaim;
 class VolumeTrackerTest {
   private final SimScheduler world = new SimScheduler(1);
   @AutoClose private final EmbeddedEngine engine = new EmbeddedEngine("host1", "test");
+
+  @SuppressWarnings("FutureReturnValueIgnored") // The gate returns the future to its caller.
   private final EngineVolumes volumes =
       Gate.before(
           EngineVolumes.class,
           engine.volumes(),
           "unclaimed",
           _ -> CompletableFuture.completedFuture(List.of("data")));
+
   private final VolumeTracker tracker = new VolumeTracker(world.process("n1"), volumes, _ -> {});
 
   private Optional<String> problem(Map<String, String> claimants, long generation) {

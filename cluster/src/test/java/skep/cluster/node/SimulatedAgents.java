@@ -101,6 +101,7 @@ public final class SimulatedAgents {
   }
 
   /// The embedded engine of a large host, without servers.
+  @SuppressWarnings("FutureReturnValueIgnored") // The gate returns the future to its caller.
   private static Engine engine(String hostname) {
     var embedded =
         EmbeddedEngine.withoutServers(

@@ -10,7 +10,7 @@ import java.util.Optional;
 import skep.tui.cells.Style;
 
 /// Appearance of each style on a terminal. Text has the terminal's own background, except for
-/// blocks, alarms and the row with the cursor. `ContrastTest` holds that everything can be read.
+/// blocks, alarms and the row with the cursor. The tests of the screens check the contrast.
 public final class Palette {
   private static final TextColor OWN = ANSI.DEFAULT;
 
