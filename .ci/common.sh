@@ -1,4 +1,4 @@
-# What .ci/run and .ci/slow share. They source it in the project's directory.
+# What .ci/run, .ci/turn and .ci/slow share. They source it in the project's directory.
 # shellcheck shell=bash
 
 me=.ci/${0##*/}
