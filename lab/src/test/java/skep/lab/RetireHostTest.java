@@ -65,6 +65,8 @@ final class RetireHostTest {
   @Order(2)
   void the_line_of_a_dead_host_leads_through_promotion_and_replacement() {
     assumeTrue(Tmux.isThere(), "no tmux on this machine");
+    // The retired host stands in for a new one. skep would report its old copy as a leftover.
+    hosts.host(2).exec("docker", "volume", "rm", "data").ok();
     try (var tmux = Tmux.open(120, 36, Map.of("LANG", "C.UTF-8"))) {
       tmux.type(String.join(" ", Operator.at(home).command("dash")) + "\n");
       swarm.makeStandbyCopy("data");
