@@ -84,7 +84,7 @@ final class UpgradeChainTest {
       lead(2);
       // The oldest release falls behind, and gets a snapshot from this build.
       skep.stopDaemon(1);
-      IntStream.range(0, 60).forEach(_ -> writeBriefly(0));
+      IntStream.range(0, 60).forEach(_ -> writeBriefly());
       writeUntilSnapshot(2);
       start(1, release.jar());
       lead(1);
@@ -215,25 +215,22 @@ final class UpgradeChainTest {
     }
   }
 
-  /// A manager takes a snapshot when its log has grown large, and then replaces the log's file.
+  /// A manager takes a snapshot after 1,000 commits, and then replaces the log's file.
   private void writeUntilSnapshot(int number) {
     var inode = "stat -c %i /var/lib/skep/raft/raft.log";
     var before = hosts.sh(number, inode);
-    await(
-        "h" + number + " takes a snapshot",
-        () -> {
-          IntStream.range(0, 10).forEach(_ -> writeBriefly(400_000));
-          return !hosts.sh(number, inode).equals(before);
-        });
+    for (int commits = 0; hosts.sh(number, inode).equals(before); commits += 100) {
+      assertThat(commits).as("commits without a snapshot on h" + number).isLessThan(2_000);
+      IntStream.range(0, 50).forEach(_ -> writeBriefly());
+    }
   }
 
   /// Makes two commits. This build keeps 100 from before its snapshot for a follower that is
   /// behind.
-  private void writeBriefly(int bytes) {
+  private void writeBriefly() {
     var name = "brief-" + briefCount++;
-    var padded = spec(name, 0).replace("blue", "x".repeat(bytes));
     var socket = skep.socket(2);
-    socket.exchange("POST", "/services/create", padded);
+    socket.exchange("POST", "/services/create", spec(name, 0));
     socket.exchange("DELETE", "/services/" + name, "");
   }
 
