@@ -269,6 +269,8 @@ final class LoginTest {
   @Test
   @Order(9)
   void removing_a_user_ends_the_access_of_their_kept_login() {
+    operator.disconnect();
+    awaitNoRelay();
     var key = generateKey(operator.home().resolve("ann"), "");
     operator.type("user add ann --role admin --key " + key + ".pub").ok();
     var url = "ssh://skep-access@" + hosts.host(1).address();
