@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import skep.base.Backoff;
 import skep.base.Failures;
 import skep.cluster.loop.EventLoop;
@@ -44,6 +45,12 @@ public final class AgentSession {
   private final AgentListener listener;
   private List<String> managers;
   private int nextManager;
+
+  /// Further managers that a follower has listed. A follower may be far behind, as while it replays
+  /// its log, so only a leader's list replaces {@link #managers}.
+  private List<String> unconfirmed = List.of();
+
+  private int unconfirmedTurns;
 
   /// Newest epoch that this node has seen.
   private Epoch newest;
@@ -161,8 +168,12 @@ public final class AgentSession {
   }
 
   /// The next manager in turn. A manager that has just fallen silent comes last: if its host has no
-  /// power, trying it takes the full time limit, and the leader might mark this node Down.
+  /// power, trying it takes the full time limit, and the leader might mark this node Down. Every
+  /// second try goes to an unconfirmed manager, because all of those may be dead.
   private String nextManager() {
+    if (!unconfirmed.isEmpty() && unconfirmedTurns++ % 2 != 0) {
+      return unconfirmed.get(Math.floorMod(unconfirmedTurns / 2, unconfirmed.size()));
+    }
     var address = managers.get(Math.floorMod(nextManager++, managers.size()));
     return silent.filter(address::equals).isPresent()
         ? managers.get(Math.floorMod(nextManager++, managers.size()))
@@ -321,6 +332,7 @@ public final class AgentSession {
       connectTimeout = silence.compareTo(CONNECT_TIMEOUT) > 0 ? silence : CONNECT_TIMEOUT;
       backoff.reset();
       isHinted = false;
+      unconfirmed = List.of();
       adopt(welcome.managers());
       listener.metricsAddress(welcome.metricsAddress());
       later(period, this::beat);
@@ -333,7 +345,11 @@ public final class AgentSession {
     /// Follows a hint at once, but only once in a row: two managers may each think that the other
     /// leads.
     private void notLeader(Optional<String> leader, List<String> addresses) {
-      adopt(addresses);
+      unconfirmed =
+          Stream.concat(unconfirmed.stream(), addresses.stream())
+              .filter(listed -> !managers.contains(listed))
+              .distinct()
+              .toList();
       var reason = address + " does not lead";
       boolean isNews = leader.filter(named -> !named.equals(address)).isPresent() && !isHinted;
       if (isNews) {

@@ -330,6 +330,32 @@ class AgentTest extends AgentFixture {
     assertThat(managers.dialled).hasSizeLessThanOrEqualTo(2).endsWith("m3:1");
   }
 
+  /// After `swarm recover`, the only manager replays a log whose earlier managers are all dead.
+  @Test
+  void a_manager_that_is_behind_does_not_make_the_agent_forget_the_others() {
+    var dead = List.of("old1:1", "old2:1", "old3:1");
+    managers.down.addAll(dead);
+    managers.leader = "";
+    managers.listedWithoutLeader = Optional.of(dead);
+    world.runFor(LONG);
+
+    managers.leader = "m1:1";
+
+    await(() -> managers.session.isPresent());
+  }
+
+  @Test
+  void managers_that_only_a_follower_has_listed_are_tried_also_after_its_death() {
+    managers.leader = "";
+    managers.listedWithoutLeader = Optional.of(List.of("m1:1", "new1:1", "new2:1"));
+    world.runFor(SOON);
+
+    managers.down.addAll(FakeManagers.ADDRESSES);
+    managers.leader = "new2:1";
+
+    await(() -> managers.session.isPresent());
+  }
+
   @Test
   void a_gap_in_the_assignments_starts_a_new_session() {
     runTask("t1");

@@ -35,6 +35,10 @@ final class FakeManagers implements SessionConnector {
   final Set<String> down = new TreeSet<>();
   Exception connectFailure = new IOException("connection refused");
   String leader = "m1:1";
+
+  /// If present, a manager that does not lead knows no leader, and lists these managers.
+  Optional<List<String>> listedWithoutLeader = Optional.empty();
+
   Epoch epoch = Epoch.FIRST;
   boolean takesReports = true;
   boolean isMute;
@@ -122,7 +126,10 @@ final class FakeManagers implements SessionConnector {
 
   private void hello(Link link) {
     if (!link.address.equals(leader)) {
-      link.deliver(new AgentMessage.NotLeader(Optional.of(leader), ADDRESSES));
+      link.deliver(
+          listedWithoutLeader
+              .map(listed -> new AgentMessage.NotLeader(Optional.empty(), listed))
+              .orElse(new AgentMessage.NotLeader(Optional.of(leader), ADDRESSES)));
       return;
     }
     session = Optional.of(link);
