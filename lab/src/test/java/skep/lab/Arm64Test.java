@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Engine and containers stay amd64.
 @Tag("slow")
 @Tag("long")
-@DeletesHosts
 final class Arm64Test {
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 

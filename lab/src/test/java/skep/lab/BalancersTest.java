@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Timeout;
 /// client. Host 2 is the manager, host 3 a worker.
 @Tag("slow")
 @Timeout(600)
-@DeletesHosts
 final class BalancersTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String NAME = "shop.apps.example.com";

@@ -24,7 +24,6 @@ import skep.lab.PowerCuts.Step;
 /// done is on its disk, and the same command finishes the rest. In `ssh-bootstrap`, `KilledRunTest`
 /// ends a run at each of its calls, and `PowerCutTest` checks the order of the other syncs.
 @Tag("slow")
-@DeletesHosts
 @TestInstance(Lifecycle.PER_CLASS)
 @TestMethodOrder(OrderAnnotation.class)
 final class BootstrapPowerCutTest {

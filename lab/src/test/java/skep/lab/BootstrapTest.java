@@ -16,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// one by one until nothing of skep is left. The third is behind the second, which runs somebody
 /// else's container. `KilledRunTest` interrupts simulated runs at every call.
 @Tag("slow")
-@DeletesHosts
 @OrderedSteps
 final class BootstrapTest {
   @AutoClose private final BareHosts hosts = BareHosts.three();

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// use all CPU and sync files. No node is Down and no container is replaced. The test saturates the
 /// machine, for as long as `-Dskep.busy.seconds` says.
 @Tag("slow")
-@DeletesHosts
 @OrderedSteps
 final class BusyHostsTest {
   private static final Duration BUSY = Duration.ofSeconds(Long.getLong("skep.busy.seconds", 30));

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 /// `userland-proxy`, and h2 the old one with it. h3 is the client.
 @Tag("lab")
 @Tag("slow")
-@DeletesHosts
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SuppressWarnings("NullAway.Init") // set before the first test
 final class ClientAddressTest {

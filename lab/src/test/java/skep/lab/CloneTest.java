@@ -12,7 +12,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// `./skep` in a fresh clone of the last commit builds the program and can bootstrap with it. The
 /// build runs offline, with the libraries in root's Maven repository.
 @Tag("slow")
-@DeletesHosts
 final class CloneTest {
   private static final Duration LIMIT = Duration.ofMinutes(8);
 

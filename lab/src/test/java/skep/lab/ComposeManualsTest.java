@@ -24,7 +24,6 @@ import org.junit.jupiter.api.TestInstance;
 /// each line. skep runs as `skep compose`, and as Docker's plugin.
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@DeletesHosts
 final class ComposeManualsTest {
   private static final Path FILES = Path.of("src/test/resources/compose-manuals");
   private static final Duration LIMIT = Duration.ofMinutes(3);

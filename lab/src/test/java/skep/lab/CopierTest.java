@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The methods run in order. The data begins on host 2, which has cgroup v2, and moves to host 1,
 /// which has this machine's cgroups.
 @Tag("slow")
-@DeletesHosts
 @TestInstance(Lifecycle.PER_CLASS)
 @TestMethodOrder(OrderAnnotation.class)
 final class CopierTest {

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// them. One manager has ufw and one firewalld; both are behind 1:1 NAT, under the hardened unit
 /// and without ping. `-Dskep.firewalld` names a directory with firewalld's Debian packages.
 @Tag("slow")
-@DeletesHosts
 class FirewallTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String UFW_RULES = "ufw show added";

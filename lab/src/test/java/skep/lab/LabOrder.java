@@ -5,15 +5,14 @@ import org.junit.jupiter.api.ClassDescriptor;
 import org.junit.jupiter.api.ClassOrderer;
 import org.junit.jupiter.api.ClassOrdererContext;
 
-/// Runs classes with the same {@link SharedSwarm} in a row, and those with {@link DeletesHosts}
-/// last. New hosts are expensive: each boots and pulls its images again.
+/// Runs classes with the same {@link SharedSwarm} in a row, and then all others by name.
 public final class LabOrder implements ClassOrderer {
   @Override
   public void orderClasses(ClassOrdererContext context) {
     context
         .getClassDescriptors()
         .sort(
-            Comparator.comparing((ClassDescriptor test) -> test.isAnnotated(DeletesHosts.class))
+            Comparator.comparing((ClassDescriptor test) -> !test.isAnnotated(SharedSwarm.class))
                 .thenComparing(LabOrder::sharedRoles)
                 .thenComparing(test -> test.getTestClass().getName()));
   }

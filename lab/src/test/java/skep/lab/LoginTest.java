@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// ProxyCommand, and kept for later commands. `-Dskep.sudo=PATH` gives the host another sudo, such
 /// as sudo-rs. Keys and SSH configurations are tested in `ssh-bootstrap`.
 @Tag("slow")
-@DeletesHosts
 @OrderedSteps
 final class LoginTest {
   private static final String PASSWORD = " right \\ 'horse' $x";

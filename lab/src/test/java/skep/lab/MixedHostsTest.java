@@ -24,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// | h2 | BusyBox, no Java, and somebody else's container | a downloaded Temurin |
 /// | h3 | no Docker, which is installed from Debian | a file from `--runtime` |
 @Tag("slow")
-@DeletesHosts
 @OrderedSteps
 final class MixedHostsTest {
   private static final String PASSWORD = "right horse";

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// The jar, the tarball and the `.deb` of the built program each work on an operator's machine (h1)
 /// against a host without Java (h2), and can be removed again.
 @Tag("slow")
-@DeletesHosts
 @OrderedSteps
 final class PackagesTest {
   private static final String KEEPERS = "pgrep -f '[s]kep.Main __keeper'";

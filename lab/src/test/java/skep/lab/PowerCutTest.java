@@ -26,7 +26,6 @@ import skep.lab.PowerCuts.Step;
 /// The methods run in order. Until the joins host 1 is the whole swarm, so no other node can repair
 /// it. The start of a container syncs the whole disk, so a cut after one would show nothing.
 @Tag("slow")
-@DeletesHosts
 @TestInstance(Lifecycle.PER_CLASS)
 @TestMethodOrder(OrderAnnotation.class)
 final class PowerCutTest {

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// DigitalOcean. With a public address on eth0, the lab's own address there stands for the anchor
 /// address. The private network is a VXLAN device.
 @Tag("slow")
-@DeletesHosts
 final class PrivateNetworkTest {
   private static final String INTERFACES =
       """

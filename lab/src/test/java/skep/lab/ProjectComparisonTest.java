@@ -24,7 +24,6 @@ import skep.lab.ProjectRunner.Tool;
 /// Compose on a third, and compares what a probe sees in every container: start order, names, host
 /// names, addresses and mounts, and the command's exit code. `-Dskep.seeds=3,4` replays seeds.
 @Tag("slow")
-@DeletesHosts
 final class ProjectComparisonTest {
   private static Optional<Skep> hosts = Optional.empty();
 

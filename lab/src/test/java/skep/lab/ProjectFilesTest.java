@@ -21,7 +21,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@DeletesHosts
 final class ProjectFilesTest {
   private static final String UP = "skep up --timeout 90s";
 

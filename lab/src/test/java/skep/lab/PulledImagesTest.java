@@ -21,7 +21,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@DeletesHosts
 final class PulledImagesTest {
   private static final List<Integer> HOSTS = List.of(1, 2);
 

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@DeletesHosts
 @SuppressWarnings("NullAway.Init") // set before the first test
 final class PushedImagesTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@DeletesHosts
 @SuppressWarnings("NullAway.Init") // set before the first test
 final class RealApplicationsTest {
   private static final List<String> IMAGES =

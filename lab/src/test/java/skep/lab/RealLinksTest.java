@@ -17,7 +17,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 /// Networks on hosts like rented ones: a VPN, a small MTU, routed subnets, 1:1 NAT, addresses that
 /// change. Hosts 1 to 3 are nodes; host 4 is the NAT. Each test forms its own swarm on them.
 @Tag("slow")
-@DeletesHosts
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class RealLinksTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);

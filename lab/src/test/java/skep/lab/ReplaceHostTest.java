@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// ones. Ann has set it up from a file with SSH aliases, which becomes stale. Bob has only a
 /// context and one host's key.
 @Tag("slow")
-@DeletesHosts
 @OrderedSteps
 final class ReplaceHostTest {
   private static final String INVENTORY =

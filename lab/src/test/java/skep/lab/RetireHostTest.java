@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// `rm` with `--move-volumes`, and after its death by doing only what the dashboard says. The
 /// methods run in order; host 1 is the manager, and hosts 2 and 3 replace each other.
 @Tag("slow")
-@DeletesHosts
 @TestInstance(Lifecycle.PER_CLASS)
 @TestMethodOrder(OrderAnnotation.class)
 final class RetireHostTest {

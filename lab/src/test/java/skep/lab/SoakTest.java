@@ -24,7 +24,6 @@ import skep.lab.PassingVisitors.Visit;
 @Tag("slow")
 @Tag("long")
 @Timeout(value = 1, unit = TimeUnit.DAYS)
-@DeletesHosts
 final class SoakTest {
   private static final Duration LENGTH =
       Duration.ofMinutes(Integer.getInteger("skep.soak.minutes", 45));

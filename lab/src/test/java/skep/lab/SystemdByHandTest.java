@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 /// One host with systemd, on which `swarm init` installs the unit. The daemon obeys the operator's
 /// outgoing proxy, comes back after a power cut, and restarts unnoticed.
 @Tag("slow")
-@DeletesHosts
 @OrderedSteps
 final class SystemdByHandTest {
   private static final String HMAC_KEY = "k".repeat(64);

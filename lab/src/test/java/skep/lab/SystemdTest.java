@@ -16,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// the daemon, and everything must still work: also through a crash, a stop, a shutdown and a power
 /// cut that damages its files.
 @Tag("slow")
-@DeletesHosts
 @OrderedSteps
 final class SystemdTest {
   /// The worker saves its work some seconds after SIGTERM, through an encrypted network.

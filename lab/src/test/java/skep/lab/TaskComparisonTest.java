@@ -26,7 +26,6 @@ import skep.lab.GeneratedStack.Step;
 /// mounts. `lab/task-differences` lists the intended differences. `-Dskep.seeds=3,4` replays seeds.
 @Tag("lab")
 @Tag("slow")
-@DeletesHosts
 final class TaskComparisonTest {
   private static final Duration CONVERGED = Duration.ofMinutes(3);
   private static final List<String> INTENDED = intended();

@@ -35,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@DeletesHosts
 @SuppressWarnings("NullAway.Init") // set before the first test
 final class TeamTest {
   private static final Path PAGE = Path.of("../docs/hosts/team.md");

@@ -33,7 +33,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// | h2 | level 0 and then this build, and tasks all the time |
 /// | h3 | each release, and this build between any two of them; no tasks |
 @Tag("slow")
-@DeletesHosts
 @OrderedSteps
 final class UpgradeChainTest {
   private static final Duration SOON = Duration.ofMinutes(2);

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// A release bootstraps a swarm with systemd, and this build upgrades it with the same command,
 /// inventory and context. The hosts restart one at a time, and all containers stay.
 @Tag("lab")
-@DeletesHosts
 final class UpgradeTest {
   private static final String STACK =
       """

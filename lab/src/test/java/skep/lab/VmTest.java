@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("long")
 @Timeout(value = 2, unit = TimeUnit.HOURS)
-@DeletesHosts
 final class VmTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(30);
 

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 /// The methods run in order on two hosts with systemd. Host 2 has Docker's data root below `/home`,
 /// which the daemon's unit hides.
 @Tag("slow")
-@DeletesHosts
 @TestInstance(Lifecycle.PER_CLASS)
 @TestMethodOrder(OrderAnnotation.class)
 final class VolumeRecoveryTest {
