@@ -54,11 +54,11 @@ from_conda_forge() { # PACKAGE
   PATH=$prefix/bin:$PATH
 }
 
-# Runs Maven, and fails if a test failed or was skipped.
-run_tests() { # MAVEN_ARGUMENT...
+# Runs a command that runs Maven, and fails if a test failed or was skipped.
+run_tests() { # COMMAND...
   local status=0
   rm -rf ./*/target/surefire-reports
-  ./mvnw "$@" </dev/null || status=$?
+  "$@" </dev/null || status=$?
   .ci/reports times
   .ci/reports skips || return
   [ -z "$(.ci/reports failed)" ] || return 1
@@ -68,11 +68,9 @@ run_tests() { # MAVEN_ARGUMENT...
 # The lab's hosts run in real time on whatever this machine has left, so after a failed `run_tests`
 # one or two classes of lab/, the last module, get a second try. Both runs are in the log. A test JVM
 # that crashed has not run all its classes, and gets none.
-#
-# SELECTION is the first try's value of -Dtest, or empty if it had none.
-second_try() { # LOG SELECTION MAVEN_ARGUMENT...
-  local log=$1 selection=$2 failed class again
-  shift 2
+second_try() { # LOG MAVEN_ARGUMENT...
+  local log=$1 failed class again
+  shift
   .ci/reports skips || return
   mapfile -t failed < <(.ci/reports failed)
   if [ "${#failed[@]}" = 0 ] || [ "${#failed[@]}" -gt 2 ] || grep -q SurefireBooterForkException "$log"; then
@@ -81,10 +79,9 @@ second_try() { # LOG SELECTION MAVEN_ARGUMENT...
   for class in "${failed[@]}"; do
     [[ $class == skep.lab.* ]] || return 1
   done
-  again=$(printf '%s\n' "${failed[@]}")
-  [ -z "$selection" ] || again=$(tr , '\n' <<<"$selection" | grep -wF "$again")
+  again=$(IFS=, && echo "${failed[*]}")
   echo "$me: UNSTABLE: ${failed[*]} failed; once more"
-  run_tests "$@" "-Dtest=$(paste -sd, <<<"$again")" -Dsurefire.failIfNoSpecifiedTests=false || return
+  run_tests ./mvnw "$@" "-Dtest=$again" -Dsurefire.failIfNoSpecifiedTests=false || return
   echo "$me: UNSTABLE: ${failed[*]} failed first; the second run passed"
   printf '%s\n' "${failed[@]}" >>"$unstable"
 }
