@@ -597,6 +597,9 @@
       <properties>
         <enforcer.skip>true</enforcer.skip>
         <maven.resources.skip>true</maven.resources.skip>
+        <!-- Two runs at once must not both unpack and patch the sources in `patched`. -->
+        <mdep.skip>true</mdep.skip>
+        <maven.antrun.skip>true</maven.antrun.skip>
       </properties>
       <build>
         <plugins>
