@@ -128,7 +128,11 @@ final class VolumeRecoveryTest {
     assertThat(swarm.typed("volume rm --yes data").exit()).isNotZero();
     stop();
 
-    swarm.typed("service rm db && skep volume rm --yes data").ok();
+    // The manager from before the restore is still listed, with its copy.
+    var removal = "node rm --force " + node(1);
+    assertThat(swarm.typed("service rm db && skep volume rm --yes data").stderr())
+        .contains(removal);
+    swarm.typed(removal + " && skep volume rm --yes data").ok();
     assertThat(swarm.sh(1, "docker volume ls -q").ok()).doesNotContain("data");
     assertThat(swarm.sh(2, "docker volume ls -q").ok().lines()).doesNotContain("data");
   }
