@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @SharedSwarm("worker")
 final class PlannedGapTest {
-  /// The server writes the id of each request to its volume, from the query or the body.
+  /// The server writes the id of each request to its volume, from the query or the body. It
+  /// announces that it closes each connection, because the proxy would otherwise send the next POST
+  /// on it.
   private static final String COMPOSE =
       """
       services:
@@ -27,7 +29,7 @@ final class PlannedGapTest {
               cat >/w/cgi-bin/note <<'EOF'
               #!/bin/sh
               echo "$${QUERY_STRING:-$$(head -c "$$CONTENT_LENGTH")}" >>/data/taken
-              printf 'Content-Length: 1\\r\\n\\r\\n%s' "$$VERSION"
+              printf 'Connection: close\\r\\nContent-Length: 1\\r\\n\\r\\n%s' "$$VERSION"
               EOF
               chmod +x /w/cgi-bin/note
               ln -s /data/taken /w/taken
