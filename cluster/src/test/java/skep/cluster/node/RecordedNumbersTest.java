@@ -59,10 +59,13 @@ final class RecordedNumbersTest {
       sleepUntil(reading.plusSeconds(2));
       demo.kill("node3");
       Directories.deleteTree(demo.directory().resolve("node3").resolve("stats"));
-      sleepUntil(minute.plusSeconds(68));
+      sleepUntil(minute.plusSeconds(61));
 
+      // A node spreads its first frame as in a large swarm, because it does not know the size yet.
+      Await.await(
+          "only node3 owes its numbers",
+          () -> PastMinute.read(api(demo, 5), minute).silentNodes().equals(List.of("node3")));
       var past = PastMinute.read(api(demo, 5), minute);
-      assertThat(past.silentNodes()).containsExactly("node3");
       assertThat(past.problems()).map(PastProblem::name).contains("loop", "node3");
       var web = past.numbers(SeriesKind.SERVICE, "web").orElseThrow();
       assertThat(web.isPartial()).isTrue();
