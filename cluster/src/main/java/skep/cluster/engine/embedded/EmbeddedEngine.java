@@ -1,6 +1,5 @@
 package skep.cluster.engine.embedded;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -37,9 +36,7 @@ import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.Engine.EngineListener;
 import skep.cluster.engine.EngineImages;
 import skep.cluster.engine.EngineVolumes;
-import skep.cluster.engine.LogOwner;
 import skep.cluster.engine.MemoryVolumes;
-import skep.cluster.engine.QueueFeed;
 import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.engine.TaskContainer.Phase;
@@ -48,7 +45,6 @@ import skep.cluster.engine.TaskNetworks;
 import skep.cluster.engine.TaskStreams;
 import skep.cluster.engine.TaskStreams.ContainerUsage;
 import skep.cluster.engine.TaskStreams.EngineFeed;
-import skep.cluster.engine.TaskStreams.ExecEvent;
 import skep.cluster.engine.TaskStreams.ExecProcess;
 import skep.cluster.engine.TaskStreams.ExecRequest;
 import skep.cluster.engine.TaskStreams.LogPiece;
@@ -62,7 +58,6 @@ import skep.model.NodeDescription.Platform;
 import skep.model.NodeDescription.Plugin;
 import skep.model.NodeDescription.Resources;
 import skep.model.NodeVolumes.VolumeCopy;
-import skep.model.PortConfig;
 import skep.model.PushedImage;
 import skep.model.Task;
 
@@ -577,7 +572,6 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
 
   private void changed(String taskId) {
     if (!threads.isShutdown()) {
-
       listeners.forEach(
           listener -> timing.scheduler().accept(Duration.ZERO, () -> listener.changed(taskId)));
     }
@@ -590,171 +584,6 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
       } catch (EngineException refused) {
         return CompletableFuture.failedFuture(refused);
       }
-    }
-  }
-
-  /// A simulated container. Immutable, except for its server.
-  ///
-  /// @param server empty when the container is not running, or its engine has no servers
-  /// @param log the same for all states of the container
-  record EmbeddedContainer(
-      String id,
-      Task task,
-      Phase phase,
-      int exitCode,
-      Instant changedAt,
-      Optional<HttpServer> server,
-      EmbeddedLog log) {
-
-    /// As Docker sets it: the requested hostname, or the short container id.
-    String hostname() {
-      var asked = task.spec().containerSpec().hostname();
-      return asked.isEmpty() ? id.substring(0, 12) : asked;
-    }
-
-    EmbeddedContainer running(Optional<HttpServer> answering, Instant now) {
-      return new EmbeddedContainer(id, task, Phase.RUNNING, 0, now, answering, log);
-    }
-
-    EmbeddedContainer exited(int code, Instant now) {
-      return new EmbeddedContainer(id, task, Phase.EXITED, code, now, Optional.empty(), log);
-    }
-
-    /// All ports of the service lead to the one server; without ports, port 80 does.
-    TaskContainer seen() {
-      var ports = new ArrayList<PortConfig>();
-      if (server.isPresent()) {
-        int given = server.get().getAddress().getPort();
-        for (var asked : task.endpoint().ports()) {
-          ports.add(
-              PortConfig.of(asked.protocol(), asked.targetPort(), given, asked.publishMode()));
-        }
-        if (ports.isEmpty()) {
-          ports.add(PortConfig.of("tcp", 80, given, "host"));
-        }
-      }
-      int pid = phase == Phase.RUNNING ? Math.toIntExact(ProcessHandle.current().pid()) : 0;
-      boolean isFailing =
-          phase == Phase.RUNNING
-              && task.spec().containerSpec().healthcheck().stream()
-                  .anyMatch(
-                      check -> !check.test().isEmpty() && check.test().getLast().equals("false"));
-      return TaskContainer.created(id, task.id())
-          .withOwner(
-              new LogOwner(
-                  task.id(),
-                  task.name(),
-                  task.serviceId(),
-                  task.serviceName(),
-                  task.stack(),
-                  false))
-          .withPhase(phase)
-          .withHealth(isFailing ? Health.UNHEALTHY : Health.NONE)
-          .withFailedCheck(isFailing ? "health check exited with 1" : "")
-          .withPid(pid)
-          .withExitCode(exitCode)
-          .withChangedAt(changedAt)
-          .withPorts(List.copyOf(ports))
-          .withWritten(TaskMounts.of(task, NodeDescription.UNKNOWN).written());
-    }
-  }
-
-  /// A simulated command: `echo`, `hostname`, `cat`, `size` (of the terminal), `exit`, and those of
-  /// [EmbeddedOverlay#run].
-  static final class EmbeddedExec implements ExecProcess {
-    private static final int EVENTS_WAITING_MAX = 1_000;
-
-    private final QueueFeed<ExecEvent> events = new QueueFeed<>(EVENTS_WAITING_MAX, () -> {});
-    private final ExecRequest request;
-    private final String hostname;
-    private final Function<List<String>, CompletableFuture<Printed>> others;
-    private boolean isReading;
-
-    EmbeddedExec(
-        ExecRequest request,
-        String hostname,
-        Function<List<String>, CompletableFuture<Printed>> others) {
-      this.request = request;
-      this.hostname = hostname;
-      this.others = others;
-    }
-
-    @Override
-    public synchronized void start() {
-      var words = request.command();
-      var rest = String.join(" ", words.subList(1, words.size()));
-      switch (words.getFirst()) {
-        case "echo" -> end(rest + "\n", false, 0);
-        case "hostname" -> end(hostname + "\n", false, 0);
-        case "exit" -> end("", false, rest.isEmpty() ? 0 : Integer.parseInt(rest));
-        case "cat", "size" -> {
-          isReading = request.hasInput();
-          if (!isReading) {
-            end("", false, 0);
-          }
-        }
-        default -> {
-          var _ =
-              others
-                  .apply(words)
-                  .thenAccept(
-                      printed -> end(printed.text(), printed.isError(), printed.exitCode()));
-        }
-      }
-    }
-
-    private void end(String text, boolean isError, int code) {
-      if (!text.isEmpty()) {
-        output(text.getBytes(UTF_8), isError);
-      }
-      put(new ExecEvent.Exited(code));
-      events.end();
-    }
-
-    private void output(byte[] bytes, boolean isError) {
-      put(new ExecEvent.Output(isError && !request.isTty(), bytes));
-    }
-
-    private void put(ExecEvent event) {
-      try {
-        events.put(event);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
-    }
-
-    @Override
-    public EngineFeed<ExecEvent> events() {
-      return events;
-    }
-
-    @Override
-    public synchronized void write(byte[] bytes) {
-      if (!isReading) {
-        throw EngineException.refused("the command takes no input any more");
-      }
-      output(bytes, false);
-    }
-
-    @Override
-    public synchronized void closeInput() {
-      if (isReading) {
-        isReading = false;
-        end("", false, 0);
-      }
-    }
-
-    @Override
-    public void resize(int rows, int columns) {
-      if (request.command().getFirst().equals("size")) {
-        output("%dx%d\n".formatted(columns, rows).getBytes(UTF_8), false);
-      }
-    }
-
-    @Override
-    public synchronized void close() {
-      closeInput();
-      events.close();
     }
   }
 }
