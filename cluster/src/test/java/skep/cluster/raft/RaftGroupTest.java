@@ -82,6 +82,16 @@ class RaftGroupTest {
     until(() -> leader().group.status().reachable().size() == 3);
   }
 
+  @Test
+  void a_few_large_entries_cause_a_snapshot() throws IOException {
+    startAll(FOUNDERS);
+    var large = "a=" + "x".repeat(500_000);
+
+    IntStream.range(0, 52).forEach(_ -> leader().write(large));
+
+    until(() -> managers.values().stream().allMatch(each -> each.hasTakenSnapshot));
+  }
+
   /// The heartbeat timeout is 750 ms, so this needs a machine that is not overloaded.
   @Tag("slow")
   @ParameterizedTest
