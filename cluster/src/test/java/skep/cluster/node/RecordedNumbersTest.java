@@ -59,7 +59,7 @@ final class RecordedNumbersTest {
       sleepUntil(reading.plusSeconds(2));
       demo.kill("node3");
       Directories.deleteTree(demo.directory().resolve("node3").resolve("stats"));
-      sleepUntil(minute.plusSeconds(61));
+      sleepUntil(minute.plusSeconds(68)); // Queries leave out a minute that has only just ended.
 
       // A node spreads its first frame as in a large swarm, because it does not know the size yet.
       Await.await(
