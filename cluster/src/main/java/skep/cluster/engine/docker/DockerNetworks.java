@@ -249,6 +249,8 @@ final class DockerNetworks {
   /// Containers without this swarm's label in its attachable networks.
   List<PlainContainer> plainContainers() {
     var ids = attachable();
+    // The engine is slow to tell this, and the first starting container must not wait for it.
+    var _ = directory();
     // A container has its addresses before it counts as running.
     return listed(ids, client.listContainersCmd().withShowAll(true))
         .flatMap(container -> plainContainer(container.getId(), ids).stream())

@@ -124,12 +124,13 @@ final class PlainContainers implements AutoCloseable {
     if (!isScanScheduled) {
       isScanScheduled = true;
       AFTER_EVENT.forEach(delay -> loop.schedule(delay, this::scan));
-      var _ =
-          engine
-              .startingContainers()
-              .thenAcceptAsync(
-                  starting -> starting.forEach(container -> lead(container, MOST_READS)), loop);
     }
+    // This is done for every event, because a scan sees a container only after its start.
+    var _ =
+        engine
+            .startingContainers()
+            .thenAcceptAsync(
+                starting -> starting.forEach(container -> lead(container, MOST_READS)), loop);
   }
 
   private void scan() {

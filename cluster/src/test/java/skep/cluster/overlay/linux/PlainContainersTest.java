@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,10 @@ class PlainContainersTest {
       options ndots:0
       """;
 
+  private final SimScheduler world = new SimScheduler(1);
+  private final List<String> calls = new ArrayList<>();
+  private final List<Runnable> watchers = new ArrayList<>();
+
   @Test
   void the_resolver_of_the_node_is_asked_first() {
     assertThat(resolvConf(DOCKERS, "10.0.1.254")).isEqualTo(OURS);
@@ -46,21 +51,39 @@ class PlainContainersTest {
     assertThat(resolvConf(own, "10.0.1.254")).isEqualTo(own);
   }
 
-  @Test
-  void only_a_change_of_an_attachable_network_makes_a_table_a_reason_to_scan() {
-    var calls = new ArrayList<String>();
+  private PlainContainers recorded() {
     InvocationHandler recorder =
-        (_, method, _) -> {
+        (_, method, arguments) -> {
           calls.add(method.getName());
-          return method.getName().equals("watchNetworks")
-              ? (AutoCloseable) () -> calls.add("close")
-              : new CompletableFuture<>();
+          if (!method.getName().equals("watchNetworks")) {
+            return new CompletableFuture<>();
+          }
+          watchers.add((Runnable) arguments[0]);
+          return (AutoCloseable) () -> calls.add("close");
         };
     var engine =
         (Engine)
             Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Engine.class}, recorder);
-    var plain = new PlainContainers(engine, "n1", new SimScheduler(1).process("overlay"), () -> {});
+    return new PlainContainers(engine, "n1", world.process("overlay"), () -> {});
+  }
+
+  @Test
+  void a_container_that_starts_just_after_another_is_also_looked_for_at_once() {
+    recorded().follow(table("10.0.1.", 1));
+    calls.clear();
+
+    for (int event = 0; event < 2; event++) {
+      watchers.getFirst().run();
+      world.runFor(Duration.ofMillis(5));
+    }
+
+    assertThat(calls).containsExactly("startingContainers", "startingContainers");
+  }
+
+  @Test
+  void only_a_change_of_an_attachable_network_makes_a_table_a_reason_to_scan() {
+    var plain = recorded();
 
     for (int task = 1; task <= 30; task++) {
       plain.follow(table("10.0.1.", task));
