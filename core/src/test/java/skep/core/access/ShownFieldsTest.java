@@ -46,6 +46,26 @@ final class ShownFieldsTest {
     assertThat(ShownFields.SERVICE.of(service, Audience.CONTAINER)).isEqualTo(service);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '>',
+      textBlock =
+          """
+          USER      > {"Env":["TOKEN=hush"]}                             > {"Env":["TOKEN="]}
+          CONTAINER > {"Env":["TOKEN=hush"]}                             > {"Env":["TOKEN="]}
+          USER      > {"Env":["VIRTUAL_HOST=a"]}                         > {"Env":["VIRTUAL_HOST="]}
+          CONTAINER > {"Env":["VIRTUAL_HOST=a"]}                         > {"Env":["VIRTUAL_HOST=a"]}
+          USER      > {"Command":"run --token hush"}                     > {"Command":"***"}
+          USER      > {"Labels":{"token":"hush","traefik.enable":"1"}}   > {"Labels":{"traefik.enable":"1"}}
+          USER      > {"Labels":{"skep.route.a":"80,basic-auth=a:hush"}} > {"Labels":{"skep.route.a":"80"}}
+          USER      > {"Labels":{"skep.future":"hush","skep.owner":"a"}} > {"Labels":{"skep.owner":"a"}}
+          CONTAINER > {"Labels":{"skep.standby":"5m","skep.owner":"a"}}  > {"Labels":{}}
+          USER      > {"Source":"tree-0123456789012345678901234567890123456789"} > {"Source":"tree"}
+          """)
+  void values_that_may_be_secret_are_left_out(Audience audience, String stored, String shown) {
+    assertThat(ShownFields.ALL.of(JsonText.read(stored), audience)).isEqualTo(JsonText.read(shown));
+  }
+
   @Test
   void a_user_sees_no_token_in_the_reason_of_a_closed_route() {
     var route = Value.noFields().with("Closed", "the rule Host(`a`) && HeaderRegexp(`X`, `hush`)");

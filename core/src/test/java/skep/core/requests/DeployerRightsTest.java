@@ -101,6 +101,8 @@ class DeployerRightsTest extends DeployerFixture {
         "T.Networks=[{'Target':'shared','Aliases':['api.bank.test']}] -> --host api.bank.test",
         "T.Networks=[{'Target':'shared'}] && C.Hostname='site' -> Hostname site",
         "T.Networks=[{'Target':'none'}] && C.Labels={'skep.network-of':'blog_web'} -> service blog_web",
+        "T.Networks=[{'Target':'none'}] && C.Labels={'skep.network-of':'blog_later'} -> service blog_later",
+        "T.Networks=[{'Target':'shared'}] && C.Hostname='api.bank.test' -> Hostname api.bank.test",
         "C.Image='private.test/x:1' -> `skep user add ci --image private.test/x --image app`",
         "C.Image='blog-web' -> which somebody else has pushed",
         "C.Image='app:1@" + push("x", 'b').image().digest() + "' -> somebody else has pushed",

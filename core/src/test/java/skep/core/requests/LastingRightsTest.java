@@ -96,6 +96,17 @@ class LastingRightsTest extends DeployerFixture {
   }
 
   @Test
+  void an_administrators_file_frees_no_name_that_the_stack_still_serves() {
+    var web = spec("shop_web", GUARDED.formatted("http://auth:9900"));
+    var auth = spec("shop_auth", alias("shop_net", "auth"));
+    ask(DEPLOYER, deploy(web, auth));
+
+    ask(ADMIN, deploy(web, auth));
+
+    assertThat(service("shop_web").confinedAuthServers()).isNotEmpty();
+  }
+
+  @Test
   void a_name_without_a_service_stays_in_its_stack_also_after_a_rollback() {
     ask(DEPLOYER, deploy(spec("shop_web", GUARDED.formatted("http://bank_auth:9900"))));
     ask(DEPLOYER, update(spec("shop_web")));

@@ -4,18 +4,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.core.access.AccessRules;
+import skep.core.access.Caller;
 import skep.core.requests.ControlRequest.CreateNetwork;
+import skep.core.requests.ControlRequest.CreateVolume;
 import skep.core.requests.ControlRequest.StartMaintenance;
 import skep.core.store.Draft;
 import skep.model.ClusterObject;
+import skep.model.ClusterObject.Version;
+import skep.model.KeptImages;
 import skep.model.Maintenance.MaintenanceSpec;
 import skep.model.Network;
+import skep.model.Service.UpdateStatus;
 import skep.model.Task;
+import skep.model.User;
+import skep.model.Volume;
+import skep.model.Volume.VolumeSpec;
+import skep.model.VolumeBackup;
+import skep.spec.BackupOptions;
 
 /// Single writes of a deployer that differ only a little from allowed ones. An empty refusal in a
 /// table means that the write is allowed.
@@ -106,6 +118,103 @@ class WriteRightsTest extends DeployerFixture {
     } else {
       refused(DEPLOYER, label(volume, label, value), refusal);
     }
+  }
+
+  @Test
+  void a_volume_without_labels_cannot_take_the_name_of_another_stack() {
+    assertRefusal(refusalOf(Volume.named("blog_new", world.now())), "volume blog_new");
+  }
+
+  @Test
+  void a_volume_that_a_deployer_creates_belongs_to_the_stack_in_its_name() {
+    var plain = new VolumeSpec("", new TreeMap<>(), new TreeMap<>());
+
+    ask(DEPLOYER, new CreateVolume("shop_data", plain, Optional.empty()));
+
+    assertThat(world.state().object(Volume.KIND, "shop_data").orElseThrow().labels())
+        .containsEntry(Volume.OWNER_LABEL, "shop");
+  }
+
+  @Test
+  void a_volume_for_each_slot_does_not_reach_another_stacks_in_a_later_slot() {
+    ask(ADMIN, deploy(spec("mail_web", mount("'Source':'shop_d2'"))));
+
+    refused(
+        DEPLOYER, deploy(spec("shop_web", mount("'Source':'shop_d{{.Task.Slot}}'"))), "shop_d2");
+  }
+
+  @Test
+  void the_password_of_a_backup_that_a_command_has_planned_cannot_be_mounted() {
+    var options = BackupOptions.ofFlags(Map.of("repo", "/b", "password-secret", "shop_restic"));
+    world.put(VolumeBackup.of("shop_data").withPlan(Optional.of(options.plan())));
+    var password = "C.Secrets=[{'SecretName':'shop_restic','File':{'Name':'k'}}]";
+
+    refused(DEPLOYER, deploy(spec("shop_web", password)), "backups use");
+  }
+
+  /// No task has the privilege, but a failure of the update would bring it back.
+  @Test
+  void an_update_that_drops_a_privilege_keeps_the_deployer_out_until_it_has_ended() {
+    ask(ADMIN, deploy(spec("shop_agent", PRIVILEGED)));
+    ask(ADMIN, update(spec("shop_agent")));
+    var updating =
+        new UpdateStatus(
+            UpdateStatus.UPDATING, Optional.of(world.now()), Optional.empty(), "", 1, 0);
+    world.put(service("shop_agent").withUpdateStatus(Optional.of(updating)));
+
+    assertRefusal(AccessRules.checkEntry(CI, world.state(), service("shop_agent")), "Privileged");
+    world.settle();
+    assertRefusal(AccessRules.checkEntry(CI, world.state(), service("shop_agent")), "");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"shop, ''", "blog, may not deploy to stack blog"})
+  void the_records_of_a_stack_need_its_grant(String stack, String refusal) {
+    assertRefusal(refusalOf(new KeptImages(stack, Version.NONE, world.now(), List.of())), refusal);
+  }
+
+  @Test
+  void a_push_does_not_hide_the_registrys_image_of_an_own_service() {
+    ask(ADMIN, deploy(spec("shop_db", "C.Image='postgres:16'")));
+
+    refused(DEPLOYER, push("postgres:16", 'c'), "--image postgres");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"shop-web, ''", "app:1, somebody else has pushed"})
+  void another_deployers_image_is_replaced_only_under_the_name_of_an_own_stack(
+      String name, String refusal) {
+    var bob = new User("bob", Version.NONE, world.now(), CI.role(), List.of(), CI.grants());
+    world.put(bob);
+    ask(new Caller(Optional.of(bob)), push(name, 'c'));
+
+    if (refusal.isEmpty()) {
+      ask(DEPLOYER, push(name, 'd'));
+    } else {
+      refused(DEPLOYER, push(name, 'd'), refusal);
+    }
+  }
+
+  /// Each row has a field of the service `mail_web`, and one of the deployer's.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          Labels={'skep.route.a.all.test/in':'80'}                 | Labels={'skep.route.a.all.test':'80'}                       | overlaps a route of mail_web
+          Labels={'skep.route.a.all.test/in':'80'}                 | Labels={'skep.route.a.all.test/out':'80'}                   | ""
+          Labels={'traefik.http.routers.m.middlewares':'shop-zip'} | Labels={'traefik.http.middlewares.shop-zip.compress':'true'} | which others have too
+          Labels={'traefik.http.routers.m.middlewares':'mail-zip'} | Labels={'traefik.http.middlewares.shop-zip.compress':'true'} | ""
+          Labels={'traefik.http.routers.m.tls':'true'}             | Labels={'traefik.http.routers.m.tls':'false'}               | ""
+          Labels={'traefik.http.routers.m.tls':'true'} && EndpointSpec={'Ports':[{'TargetPort':80,'PublishedPort':80}]} | Labels={'traefik.http.routers.m.tls':'false'} | label traefik.http.routers.m.tls
+          """)
+  void a_service_takes_no_path_middleware_or_router_of_another_stack(
+      String theirs, String own, String refusal) {
+    world.service(spec("mail_web", theirs.split(" && ")));
+    var specs = List.of(spec("shop_web", own));
+
+    assertRefusal(AccessRules.foresee(CI, world.state(), "shop", specs, List.of(), true), refusal);
   }
 
   @Test
