@@ -11,6 +11,12 @@
   <artifactId>skep-cluster</artifactId>
   <name>skep cluster</name>
 
+  <properties>
+    <skep.test.forks>${skep.test.waiting.forks}</skep.test.forks>
+    <!-- The long simulations start first, so that no JVM runs alone at the end. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>skep</groupId>

@@ -13,6 +13,8 @@
 
   <properties>
     <skep.test.forks>${skep.test.waiting.forks}</skep.test.forks>
+    <!-- The classes that start processes come first, so that no JVM runs alone at the end. -->
+    <surefire.runOrder>alphabetical</surefire.runOrder>
   </properties>
 
   <dependencies>
