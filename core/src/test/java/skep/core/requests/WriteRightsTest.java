@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.core.access.AccessRules;
 import skep.core.access.Caller;
+import skep.core.access.ImageScope;
 import skep.core.requests.ControlRequest.CreateNetwork;
 import skep.core.requests.ControlRequest.CreateVolume;
 import skep.core.requests.ControlRequest.StartMaintenance;
@@ -150,6 +151,17 @@ class WriteRightsTest extends DeployerFixture {
     var password = "C.Secrets=[{'SecretName':'shop_restic','File':{'Name':'k'}}]";
 
     refused(DEPLOYER, deploy(spec("shop_web", password)), "backups use");
+  }
+
+  @Test
+  void a_node_asks_only_the_registries_of_granted_images_and_of_own_services() {
+    ask(ADMIN, deploy(spec("shop_db", "C.Image='own.test/db:1'")));
+    ask(ADMIN, deploy(spec("mail_web", "C.Image='other.test/web:1'")));
+    var scope = ImageScope.of(CI, world.state());
+
+    assertRefusal(scope.refusal("app:2"), "");
+    assertRefusal(scope.refusal("own.test/db:2"), "");
+    assertRefusal(scope.refusal("other.test/web:1"), "no grant");
   }
 
   /// No task has the privilege, but a failure of the update would bring it back.
