@@ -1,6 +1,5 @@
 package skep.cluster.engine.embedded;
 
-
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
