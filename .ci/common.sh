@@ -9,6 +9,10 @@ mkdir -p target
 # The classes that needed their second try, one a line.
 unstable=target/unstable.txt
 
+# Exists while a piece has a failure that Surefire's reports do not show, so that a timeout cannot hide it.
+# shellcheck disable=SC2034 # for .ci/slow and .ci/turn
+unreported=target/unreported-failure
+
 is_installed() { # PACKAGE
   [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null)" = installed ]
 }
@@ -82,6 +86,9 @@ second_try() { # LOG MAVEN_ARGUMENT...
   again=$(IFS=, && echo "${failed[*]}")
   echo "$me: UNSTABLE: ${failed[*]} failed; once more"
   run_tests ./mvnw "$@" "-Dtest=$again" -Dsurefire.failIfNoSpecifiedTests=false || return
+  for class in "${failed[@]}"; do
+    [[ -e lab/target/surefire-reports/TEST-$class.xml ]] || return 1
+  done
   echo "$me: UNSTABLE: ${failed[*]} failed first; the second run passed"
   printf '%s\n' "${failed[@]}" >>"$unstable"
 }
