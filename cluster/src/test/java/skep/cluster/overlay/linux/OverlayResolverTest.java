@@ -221,7 +221,8 @@ class OverlayResolverTest {
     var leg = new InetSocketAddress(InetAddress.ofLiteral(APP + "254"), port);
     var query = query("web", DnsQuery.A);
     for (int round = 0; round < 50; round++) {
-      try (var client = client(APP + "21")) {
+      // From another address, because the next socket may get this one's port, and its responses.
+      try (var client = client(APP + "22")) {
         // No more than the socket has room for.
         for (int i = 0; i < 100; i++) {
           var damaged = query.clone();
