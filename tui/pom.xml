@@ -11,6 +11,11 @@
   <artifactId>skep-tui</artifactId>
   <name>skep tui</name>
 
+  <properties>
+    <!-- This module is built beside others that take longer, and should leave them a core. -->
+    <skep.test.forks>1</skep.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>skep</groupId>
