@@ -117,7 +117,8 @@ class LauncherTest {
 
     assertThat(inspect(root, "shop", "web")).isEqualTo(found);
     assertThat(inspect(root, "shop/src", "web")).isEqualTo(found);
-    assertThat(inspect(root, "shop", "db").err()).endsWith("services of project shop: web\n");
+    var unknown = inspect(root, "shop", "db");
+    assertThat(unknown.err()).as("%s", unknown).endsWith("services of project shop: web\n");
     assertThat(inspect(root, ".", "web").exit()).isEqualTo(3);
     assertThat(in(root.resolve("shop"), "__complete -- why w").out()).startsWith("web\t");
     assertThat(inspect(root, "link", "web").exit()).isEqualTo(JAVA);
