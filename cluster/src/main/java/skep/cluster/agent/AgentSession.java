@@ -168,8 +168,8 @@ public final class AgentSession {
   }
 
   /// The next manager in turn. A manager that has just fallen silent comes last: if its host has no
-  /// power, trying it takes the full time limit, and the leader might mark this node Down. Every
-  /// second try goes to an unconfirmed manager, because all of those may be dead.
+  /// power, trying it takes the full time limit, and the leader might mark this node Down. Only
+  /// every second try goes to an unconfirmed manager, because all of those may be dead.
   private String nextManager() {
     if (!unconfirmed.isEmpty() && unconfirmedTurns++ % 2 != 0) {
       return unconfirmed.get(Math.floorMod(unconfirmedTurns / 2, unconfirmed.size()));
