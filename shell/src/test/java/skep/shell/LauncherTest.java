@@ -117,7 +117,8 @@ class LauncherTest {
 
     assertThat(inspect(root, "shop", "web")).isEqualTo(found);
     assertThat(inspect(root, "shop/src", "web")).isEqualTo(found);
-    var unknown = inspect(root, "shop", "db");
+    // A name such as `db` would now and then be a prefix of the service's random id.
+    var unknown = inspect(root, "shop", "no-db");
     assertThat(unknown.err()).as("%s", unknown).endsWith("services of project shop: web\n");
     assertThat(inspect(root, ".", "web").exit()).isEqualTo(3);
     assertThat(in(root.resolve("shop"), "__complete -- why w").out()).startsWith("web\t");
