@@ -10,9 +10,10 @@
   <name>skep</name>
 
   <modules>
+    <!-- A parallel build starts modules in this order, and most modules wait for `base`. -->
+    <module>base</module>
     <module>patched/picocli</module>
     <module>patched/microraft</module>
-    <module>base</module>
     <module>api</module>
     <module>common</module>
     <module>ingress</module>
