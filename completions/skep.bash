@@ -627,7 +627,7 @@ _skep() {
     takes=' --timeout '
     ;;
   'stack rollback')
-    flags='--detach -d --dry-run --quiet -q --timeout --to --help'
+    flags='--detach -d --dry-run --quiet -q --timeout --to --yes --help'
     takes=' --timeout --to '
     ;;
   'stack services')
@@ -835,7 +835,7 @@ _skep() {
     takes=' --confirm --timeout '
     ;;
   'rollback')
-    flags='--confirm --detach -d --dry-run --file -f --project-directory --project-name -p --quiet -q --timeout --to --help'
+    flags='--confirm --detach -d --dry-run --file -f --project-directory --project-name -p --quiet -q --timeout --to --yes --help'
     takes=' --confirm --file -f --project-directory --project-name -p --timeout --to '
     ;;
   'run')

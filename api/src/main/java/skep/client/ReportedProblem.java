@@ -31,7 +31,8 @@ public record ReportedProblem(
 
   public Problem toProblem() {
     var tone = isError ? Tone.BAD : Tone.WARNING;
-    return new Problem(
-        ProblemKind.of(kind), id, name, tone, cause, text, fix, List.of(), List.of());
+    var known = ProblemKind.of(kind);
+    var services = known.subject() == Problem.Subject.SERVICE ? List.of(name) : List.<String>of();
+    return new Problem(known, id, name, tone, cause, text, fix, services, List.of());
   }
 }

@@ -5,7 +5,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import skep.model.Deployment;
+import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Fields;
+import skep.model.ReleaseState;
 import skep.model.RevisionSource;
 
 /// An element of `GET /skep/services/{id}/revisions` and `GET /skep/stacks/{name}/revisions`,
@@ -15,6 +17,7 @@ import skep.model.RevisionSource;
 /// @param source of a rollback, that of the revision to which it returned
 /// @param deployment the latest of a stack's revision, if it was deployed and that is still kept
 /// @param rollbackTo that revision; 0 if it is no rollback, or equals no revision that is kept
+/// @param release of a stack's revision; earlier versions do not send it
 @Json
 public record RevisionInfo(
     @Json.Property("Number") long number,
@@ -22,12 +25,43 @@ public record RevisionInfo(
     @Json.Property("Changes") List<String> changes,
     @Json.Property("Source") RevisionSource source,
     @Json.Property("RollbackTo") long rollbackTo,
-    @Json.Property("Deployment") Optional<Deployment> deployment) {
+    @Json.Property("Deployment") Optional<Deployment> deployment,
+    @Json.Property("Release") Optional<ReleaseState> release) {
   @Json.Creator
   public RevisionInfo {
     changes = Fields.list(changes);
     source = Fields.or(source, RevisionSource.NONE);
     deployment = Fields.option(deployment);
+    release = Fields.option(release);
+  }
+
+  /// Without the state of the release.
+  public RevisionInfo(
+      long number,
+      Instant createdAt,
+      List<String> changes,
+      RevisionSource source,
+      long rollbackTo,
+      Optional<Deployment> deployment) {
+    this(number, createdAt, changes, source, rollbackTo, deployment, Optional.empty());
+  }
+
+  /// A revision without a verdict counts as succeeded.
+  public boolean hasSucceeded() {
+    return release
+        .map(ReleaseState::hasSucceeded)
+        .or(() -> deployment.map(it -> it.verdict() == DeploymentVerdict.SUCCEEDED))
+        .orElse(true);
+  }
+
+  /// See [ReleaseState#serving].
+  public List<String> serving() {
+    return release.map(ReleaseState::serving).orElse(List.of());
+  }
+
+  /// `4 (1a2b3c4)`
+  public String name() {
+    return number + (source.commit().isEmpty() ? "" : " (" + source.shortCommit() + ")");
   }
 
   /// Without a deployment.

@@ -10,7 +10,7 @@ import skep.model.ClusterObject.Version;
 /// not part of its [Deployment], because that can end earlier, and then never changes again.
 ///
 /// @param id the service's
-/// @param specVersion of the service with the version on trial; it follows restarts
+/// @param specVersion of the service with the version on trial; it follows edits
 @Json
 public record Canary(
     @Json.Property("ID") String id,

@@ -1,23 +1,52 @@
 package skep.model;
 
 import io.avaje.jsonb.Json;
+import java.util.Optional;
 
 /// The requests that a canary and the old tasks got in the same period. A request has failed if its
 /// status is 500 or more, or if the connection to its task failed.
+///
+/// @param visitors earlier versions do not count them
 @Json
 public record CanaryCounts(
     @Json.Property("Requests") long requests,
     @Json.Property("Failed") long failed,
     @Json.Property("OldRequests") long oldRequests,
-    @Json.Property("OldFailed") long oldFailed) {
+    @Json.Property("OldFailed") long oldFailed,
+    @Json.Property("Visitors") Optional<VisitorCounts> visitors) {
   public static final CanaryCounts NONE = new CanaryCounts(0, 0, 0, 0);
+
+  @Json.Creator
+  public CanaryCounts {
+    visitors = Fields.option(visitors);
+  }
+
+  /// Without visitors.
+  public CanaryCounts(long requests, long failed, long oldRequests, long oldFailed) {
+    this(requests, failed, oldRequests, oldFailed, Optional.empty());
+  }
+
+  public CanaryCounts withVisitors(Optional<VisitorCounts> other) {
+    return new CanaryCounts(requests, failed, oldRequests, oldFailed, other);
+  }
+
+  /// The visitors. Earlier versions draw a side for each request, so each is a visitor there.
+  ///
+  /// @param percent the canary's share
+  public VisitorCounts visitors(int percent) {
+    return visitors.orElseGet(
+        () -> new VisitorCounts(requests, failed, oldFailed, (failed + oldFailed) * percent));
+  }
 
   public CanaryCounts plus(CanaryCounts other) {
     return new CanaryCounts(
         requests + other.requests,
         failed + other.failed,
         oldRequests + other.oldRequests,
-        oldFailed + other.oldFailed);
+        oldFailed + other.oldFailed,
+        visitors
+            .map(own -> own.plus(other.visitors.orElse(VisitorCounts.NONE)))
+            .or(() -> other.visitors));
   }
 
   public long total() {
@@ -26,7 +55,12 @@ public record CanaryCounts(
 
   /// `the canary failed 6 of 11 requests, the old tasks 0 of 97`.
   public String text() {
-    return "the canary failed %d of %d requests, the old tasks %d of %d"
-        .formatted(failed, requests, oldFailed, oldRequests);
+    return text("the canary");
+  }
+
+  /// The same with another name for the new tasks.
+  public String text(String subject) {
+    return "%s failed %d of %d requests, the old tasks %d of %d"
+        .formatted(subject, failed, requests, oldFailed, oldRequests);
   }
 }

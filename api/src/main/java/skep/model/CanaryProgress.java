@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /// How far a [Canary] has come.
 ///
-/// @param startedAt when its first task began to serve
+/// @param startedAt since when it serves beside an old task without a break
 @Json
 public record CanaryProgress(
     @Json.Property("Rule") CanaryRule rule,
@@ -28,6 +28,7 @@ public record CanaryProgress(
     FAILED,
     PASSED,
     TOO_FEW_REQUESTS,
+    /// Only earlier versions end a canary in this way.
     NO_OLD_TASK;
 
     @Json.Value
@@ -42,6 +43,11 @@ public record CanaryProgress(
 
   public CanaryProgress started(Instant now) {
     return new CanaryProgress(rule, Optional.of(now), counts, outcome);
+  }
+
+  /// The time begins again when both sides serve. The counts stay.
+  public CanaryProgress interrupted() {
+    return new CanaryProgress(rule, Optional.empty(), counts, outcome);
   }
 
   public CanaryProgress with(CanaryCounts newer, CanaryOutcome result) {
@@ -65,7 +71,8 @@ public record CanaryProgress(
               : "%s; so far %s".formatted(StatusTexts.canary(rule), counts.text());
       case FAILED -> counts.text();
       case PASSED -> "no worse than before: " + counts.text();
-      case TOO_FEW_REQUESTS -> "nothing was learnt from so few requests: " + counts.text();
+      case TOO_FEW_REQUESTS ->
+          "not judged, nothing was learnt from so few visitors: " + counts.text();
       case NO_OLD_TASK -> "the canary has nothing to compare with, because no old task runs";
     };
   }

@@ -207,6 +207,7 @@ final class KnownKinds {
           KeptImages.KIND,
           RemovedService.KIND,
           Canary.KIND,
+          Trial.KIND,
           Deployment.KIND,
           HistoryEntry.KIND,
           Service.KIND,

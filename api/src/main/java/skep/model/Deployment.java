@@ -7,10 +7,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import skep.model.CanaryProgress.CanaryOutcome;
 import skep.model.ClusterObject.Access;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
 import skep.model.HistoryEntry.Author;
+import skep.model.UrlCheck.UrlOutcome;
 import skep.text.GoDuration;
 
 /// The rollout of a stack's revision, which the leader judges. A revision has several if it was
@@ -26,6 +28,7 @@ import skep.text.GoDuration;
 /// @param replacedBy the revision that took its place; 0 if none did, or the stack was removed
 /// @param request a hash of the id of the request that began it. Earlier versions drop it without
 ///   harm, so it does not raise the log's level
+/// @param urlCheck present if the verdict depends on the stack's URLs
 @Json
 @RecordBuilder
 public record Deployment(
@@ -44,7 +47,8 @@ public record Deployment(
     @Json.Property("Verdict") DeploymentVerdict verdict,
     @Json.Property("Reason") String reason,
     @Json.Property("ReplacedBy") long replacedBy,
-    @Json.Property("Request") Optional<String> request)
+    @Json.Property("Request") Optional<String> request,
+    @Json.Property("UrlCheck") Optional<UrlCheck> urlCheck)
     implements ClusterObject, DeploymentBuilder.With {
   public static final ObjectKind<Deployment> KIND =
       new ObjectKind<>("Deployment", "DEPLOYMENT", Deployment.class, Access.HIDDEN);
@@ -63,9 +67,10 @@ public record Deployment(
     verdict = Fields.need(verdict, "Verdict");
     reason = Fields.text(reason);
     request = Fields.option(request);
+    urlCheck = Fields.option(urlCheck);
   }
 
-  /// Without a request.
+  /// Without a request and a URL check.
   public Deployment(
       String id,
       Version version,
@@ -98,6 +103,7 @@ public record Deployment(
         verdict,
         reason,
         replacedBy,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -173,6 +179,8 @@ public record Deployment(
   /// @param reason why it waits or has failed, for people
   /// @param hint the next step after a failure
   /// @param canary present if the version has had one
+  /// @param comparison present if the version has served beside the one before it
+  /// @param deadline when the start timeout ends for a task that is not ready yet
   @Json
   @RecordBuilder
   public record ServiceRollout(
@@ -187,9 +195,12 @@ public record Deployment(
       @Json.Property("StableSince") Optional<Instant> stableSince,
       @Json.Property("Reason") String reason,
       @Json.Property("Hint") String hint,
-      @Json.Property("Canary") Optional<CanaryProgress> canary)
+      @Json.Property("Canary") Optional<CanaryProgress> canary,
+      @Json.Property("Comparison") Optional<Comparison> comparison,
+      @Json.Property("Deadline") Optional<Instant> deadline)
       implements ServiceRolloutBuilder.With {
 
+    @Json.Creator
     public ServiceRollout {
       id = Fields.need(id, "ID");
       name = Fields.text(name);
@@ -200,6 +211,59 @@ public record Deployment(
       reason = Fields.text(reason);
       hint = Fields.text(hint);
       canary = Fields.option(canary);
+      comparison = Fields.option(comparison);
+      deadline = Fields.option(deadline);
+    }
+
+    /// Without a comparison and a deadline.
+    public ServiceRollout(
+        String id,
+        String name,
+        Version specVersion,
+        Version since,
+        boolean isOptional,
+        boolean wantsTasks,
+        boolean isUpdate,
+        RolloutPhase phase,
+        Optional<Instant> stableSince,
+        String reason,
+        String hint,
+        Optional<CanaryProgress> canary) {
+      this(
+          id,
+          name,
+          specVersion,
+          since,
+          isOptional,
+          wantsTasks,
+          isUpdate,
+          phase,
+          stableSince,
+          reason,
+          hint,
+          canary,
+          Optional.empty(),
+          Optional.empty());
+    }
+
+    /// Whether too few visitors came to tell if the version is worse than the one before it.
+    public boolean isUnjudged() {
+      return canary
+          .map(CanaryProgress::outcome)
+          .or(() -> comparison.map(Comparison::outcome))
+          .filter(CanaryOutcome.TOO_FEW_REQUESTS::equals)
+          .isPresent();
+    }
+
+    /// When it fails or goes on, if it waits for a task, a URL or its canary.
+    public Optional<Instant> waitsUntil() {
+      if (phase.isOver()) {
+        return Optional.empty();
+      }
+      return deadline
+          .or(() -> comparison.flatMap(Comparison::urlDeadline))
+          .or(() -> comparison.flatMap(Comparison::doubtedUntil))
+          .or(() -> canary.filter(CanaryProgress::isOpen).flatMap(CanaryProgress::endsAt));
     }
   }
 
@@ -212,6 +276,38 @@ public record Deployment(
     return isRunning() && services.stream().anyMatch(each -> each.phase() == RolloutPhase.CANARY);
   }
 
+  /// Whether it has succeeded although too few visitors came to judge one of its services.
+  public boolean isUnjudged() {
+    return verdict == DeploymentVerdict.SUCCEEDED
+        && services.stream().anyMatch(ServiceRollout::isUnjudged);
+  }
+
+  /// Whether all services run, but a comparison or the check of a URL has failed.
+  public boolean hasFailedVisitors() {
+    boolean isSeen =
+        urlCheck.filter(check -> check.outcome() == UrlOutcome.FAILED).isPresent()
+            || services.stream()
+                .flatMap(it -> it.comparison().stream())
+                .anyMatch(Comparison::hasFailed);
+    return verdict == DeploymentVerdict.FAILED
+        && isSeen
+        && services.stream().noneMatch(each -> each.phase().isFailure() && !each.isOptional());
+  }
+
+  /// The next deadline of a deployment that runs.
+  public Optional<Instant> waitsUntil() {
+    if (!isRunning()) {
+      return Optional.empty();
+    }
+    return urlCheck
+        .flatMap(UrlCheck::deadline)
+        .or(
+            () ->
+                services.stream()
+                    .flatMap(each -> each.waitsUntil().stream())
+                    .min(Instant::compareTo));
+  }
+
   /// The verdict and the duration, as every interface shows them: `succeeded in 12s`, `replaced by
   /// revision 4 after 1m3s`.
   public String outcome() {
@@ -219,12 +315,13 @@ public record Deployment(
       return verdict.wire() + (isInCanary() ? " (canary)" : "");
     }
     long seconds = Math.max(0, Duration.between(startedAt, endedAt.get()).toSeconds());
-    return "%s%s %s %s"
+    return "%s%s %s %s%s"
         .formatted(
             verdict.wire().replace('-', ' '),
             replacedBy == 0 ? "" : " by revision " + replacedBy,
             verdict == DeploymentVerdict.SUCCEEDED ? "in" : "after",
-            GoDuration.format(Duration.ofSeconds(seconds)));
+            GoDuration.format(Duration.ofSeconds(seconds)),
+            isUnjudged() ? ", not judged" : "");
   }
 
   @Override
@@ -244,7 +341,11 @@ public record Deployment(
 
   @Override
   public Feature feature() {
-    return Feature.DEPLOYMENTS;
+    boolean hasTrials =
+        urlCheck.isPresent()
+            || services.stream()
+                .anyMatch(each -> each.comparison().isPresent() || each.deadline().isPresent());
+    return hasTrials ? Feature.TRIALS : Feature.DEPLOYMENTS;
   }
 
   @Override

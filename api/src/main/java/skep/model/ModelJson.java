@@ -59,6 +59,7 @@ public final class ModelJson {
           TaskState.class,
           RestartCondition.class,
           SeriesKind.class,
+          UrlCheck.UrlOutcome.class,
           User.UserRole.class,
           CopyJob.CopyAction.class,
           VolumeMove.MoveCause.class,

@@ -24,6 +24,12 @@ public record RolloutLabels(
   public static final String EXPOSE = "skep.compose.expose";
   public static final String READY = "skep.compose.ready";
 
+  /// `false`: the old and the new tasks of an update are not compared.
+  public static final String COMPARE = "skep.compose.compare";
+
+  /// `false`: the verdict of a deployment does not depend on the service's URLs.
+  public static final String CHECK_URL = "skep.compose.check-url";
+
   /// The value of the two labels about the order.
   public static final String AUTO = "auto";
 
@@ -42,10 +48,23 @@ public record RolloutLabels(
         !STARTED.equals(labels.get(READY)));
   }
 
+  public static boolean compares(Map<String, String> labels) {
+    return !"false".equals(labels.get(COMPARE));
+  }
+
+  public static boolean checksUrl(Map<String, String> labels) {
+    return !"false".equals(labels.get(CHECK_URL));
+  }
+
   /// What is wrong with the labels; empty if nothing is.
   public static Optional<String> fault(Map<String, String> labels) {
     if (!List.of("listening", STARTED).contains(labels.getOrDefault(READY, STARTED))) {
       return Optional.of("label %s must be listening or started".formatted(READY));
+    }
+    for (var name : List.of(COMPARE, CHECK_URL)) {
+      if (!List.of("true", "false").contains(labels.getOrDefault(name, "true"))) {
+        return Optional.of("label %s must be true or false".formatted(name));
+      }
     }
     if (!ports(labels).allMatch(PORT.asMatchPredicate())) {
       return Optional.of("label %s must list ports like 8000/tcp,53/udp".formatted(EXPOSE));

@@ -16,6 +16,8 @@ import skep.model.ClusterObject.Version;
 /// @param spec without registry credentials and the counter of restarts
 /// @param bytes size of the spec as JSON
 /// @param source absent for other changes than those of `skep up` and rollbacks
+/// @param untrusted present until the version has succeeded. The newest revision without it is the
+///   service's last good version
 @Json
 public record ServiceRevision(
     @Json.Property("ID") String id,
@@ -26,7 +28,8 @@ public record ServiceRevision(
     @Json.Property("StackNumber") long stackNumber,
     @Json.Property("Spec") ServiceSpec spec,
     @Json.Property("Bytes") int bytes,
-    @Json.Property("Source") Optional<RevisionSource> source)
+    @Json.Property("Source") Optional<RevisionSource> source,
+    @Json.Property("Untrusted") Optional<Boolean> untrusted)
     implements ClusterObject {
   public static final ObjectKind<ServiceRevision> KIND =
       new ObjectKind<>("ServiceRevision", "SERVICE_REVISION", ServiceRevision.class, Access.HIDDEN);
@@ -39,6 +42,41 @@ public record ServiceRevision(
     serviceId = Fields.need(serviceId, "ServiceID");
     spec = Fields.need(spec, "Spec");
     source = Fields.option(source);
+    untrusted = Fields.option(untrusted);
+  }
+
+  /// A revision that has succeeded.
+  public ServiceRevision(
+      String id,
+      Version version,
+      Instant createdAt,
+      String serviceId,
+      long number,
+      long stackNumber,
+      ServiceSpec spec,
+      int bytes,
+      Optional<RevisionSource> source) {
+    this(
+        id,
+        version,
+        createdAt,
+        serviceId,
+        number,
+        stackNumber,
+        spec,
+        bytes,
+        source,
+        Optional.empty());
+  }
+
+  public boolean isTrusted() {
+    return untrusted.isEmpty();
+  }
+
+  public ServiceRevision withTrust(boolean isTrusted) {
+    var mark = isTrusted ? Optional.<Boolean>empty() : Optional.of(true);
+    return new ServiceRevision(
+        id, version, createdAt, serviceId, number, stackNumber, spec, bytes, source, mark);
   }
 
   /// Without a source.
@@ -55,12 +93,14 @@ public record ServiceRevision(
   }
 
   public ServiceRevision withSpec(ServiceSpec other) {
-    return of(serviceId, number, stackNumber, createdAt, other).withSource(source);
+    return of(serviceId, number, stackNumber, createdAt, other)
+        .withSource(source)
+        .withTrust(isTrusted());
   }
 
   public ServiceRevision withSource(Optional<RevisionSource> other) {
     return new ServiceRevision(
-        id, version, createdAt, serviceId, number, stackNumber, spec, bytes, other);
+        id, version, createdAt, serviceId, number, stackNumber, spec, bytes, other, untrusted);
   }
 
   public static ServiceRevision of(
@@ -99,12 +139,13 @@ public record ServiceRevision(
 
   @Override
   public Feature feature() {
-    return source.isEmpty() ? Feature.REVISIONS : Feature.STACK_ORIGINS;
+    return (source.isEmpty() ? Feature.REVISIONS : Feature.STACK_ORIGINS)
+        .and(isTrusted() ? Feature.NONE : Feature.TRIALS);
   }
 
   @Override
   public ServiceRevision withVersion(Version version) {
     return new ServiceRevision(
-        id, version, createdAt, serviceId, number, stackNumber, spec, bytes, source);
+        id, version, createdAt, serviceId, number, stackNumber, spec, bytes, source, untrusted);
   }
 }

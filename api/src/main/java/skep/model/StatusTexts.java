@@ -32,6 +32,7 @@ public final class StatusTexts {
   public static final String OUT_OF_MEMORY = "out of memory";
 
   private static final String CANARY = "a canary gets ";
+  private static final String AFTER_RELEASE = "after the release of revision ";
   private static final String STOPS_FIRST = " stops before its successor starts: ";
 
   private static final Pattern VOLUMES =
@@ -69,6 +70,16 @@ public final class StatusTexts {
 
   public static boolean isCanary(String updateMessage) {
     return updateMessage.startsWith(CANARY);
+  }
+
+  /// The note of a route that fails soon after this deployment.
+  public static String afterRelease(Deployment release) {
+    var commit = release.source().shortCommit();
+    return AFTER_RELEASE + release.revision() + (commit.isEmpty() ? "" : " (" + commit + ")");
+  }
+
+  public static boolean isAfterRelease(String routeNote) {
+    return routeNote.startsWith(AFTER_RELEASE);
   }
 
   public static boolean isProxyDown(String text) {

@@ -177,6 +177,8 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       compose.restart-with  restarts with
       compose.one-shot  one-shot
       compose.canary  canary
+      compose.check-url  check of the URL
+      compose.compare  comparison with the old tasks
       compose.expose  exposed ports
       compose.update-order  automatic update order  OPAQUE
       compose.rollback-order  automatic rollback order  OPAQUE

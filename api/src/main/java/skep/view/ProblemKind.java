@@ -10,6 +10,8 @@ public enum ProblemKind {
   /// Tasks find no node, or wait for data or for another service.
   SERVICE_PENDING(Subject.SERVICE),
   UPDATE_PAUSED(Subject.SERVICE),
+  /// A deployment waits for the service, and makes no progress.
+  DEPLOYMENT_STALLED(Subject.SERVICE),
   /// The service runs, but the kernel has killed a task or a process of it.
   OOM_KILL(Subject.SERVICE),
   /// A scheduled job has missed a time, because its last run has not ended.

@@ -184,7 +184,9 @@ record IngressProblems(
         route.route().isEmpty() ? "skep route ls" : "skep route inspect --pretty " + route.route();
     boolean isBlamed =
         isFailing && health.filter(row -> UpdateBlame.isRecent(row.service(), now)).isPresent();
-    if (isFailing) {
+    if (health.isPresent() && notes.stream().anyMatch(StatusTexts::isAfterRelease)) {
+      fix = "skep rollback -p " + health.get().service().stack();
+    } else if (isFailing) {
       fix = isBlamed ? Problem.rollbackOf(route.service()) : "skep service logs " + route.service();
     }
     return Optional.of(

@@ -425,7 +425,18 @@ public final class ProblemList {
         .map(ReportedProblem::toProblem)
         .filter(
             problem -> problem.subject() != Subject.MANAGER || !explained.contains(problem.name()))
+        .filter(problem -> problem.kind() != ProblemKind.DEPLOYMENT_STALLED || !hasCause(problem))
         .forEach(problems::add);
+  }
+
+  /// Whether a service of the stalled deployment's stack has a problem of its own.
+  private boolean hasCause(Problem stall) {
+    return services.stream()
+        .filter(row -> row.service().id().equals(stall.id()))
+        .flatMap(
+            own ->
+                services.stream().filter(it -> it.service().stack().equals(own.service().stack())))
+        .anyMatch(row -> isUnwell(row) && awaitedServices(row).isEmpty());
   }
 
   /// For daemons of earlier versions, which report no problems.

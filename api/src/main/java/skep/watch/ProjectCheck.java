@@ -6,6 +6,7 @@ import static skep.view.ProjectStatus.StatusState.GAP;
 import static skep.view.ProjectStatus.StatusState.NOTE;
 import static skep.view.ProjectStatus.StatusState.OK;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import skep.view.BackupText;
 import skep.view.ProblemKind;
 import skep.view.ProjectStatus;
 import skep.view.ProjectStatus.StatusTopic;
+import skep.view.QuorumText;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 import skep.view.StackHealth;
@@ -78,15 +80,17 @@ public final class ProjectCheck {
     var revision = records.revisions().getLast();
     var text = describe(revision);
     if (revision.deployment().isEmpty()) {
-      sheet.add(StatusTopic.RELEASE, NOTE, text + ": changed without a deployment");
+      sheet.add(StatusTopic.RELEASE, NOTE, text + ": changed without a deployment" + serving());
       return;
     }
     var deployment = revision.deployment().get();
-    text += ": " + deployment.outcome() + details(deployment);
+    text += ": " + deployment.outcome() + details(deployment) + deadline(deployment) + serving();
     // A rollback helps only if the failed release has left something broken.
     boolean isBroken =
         sheet.hasFailedRelease()
-            && (project.state() == ServiceState.FAILING || project.state() == ServiceState.PAUSED);
+            && (project.state() == ServiceState.FAILING
+                || project.state() == ServiceState.PAUSED
+                || deployment.hasFailedVisitors());
     switch (deployment.verdict()) {
       case SUCCEEDED -> sheet.add(StatusTopic.RELEASE, OK, text);
       case RUNNING, REPLACED -> sheet.add(StatusTopic.RELEASE, NOTE, text);
@@ -110,6 +114,28 @@ public final class ProjectCheck {
             revision.number(),
             origin.isEmpty() ? "" : " (" + origin + ")",
             BackupText.ago(revision.createdAt(), now));
+  }
+
+  /// `; shop_web runs 4 (1a2b3c4)`
+  private String serving() {
+    return records.revisions().reversed().stream()
+        .filter(revision -> !revision.serving().isEmpty())
+        .map(
+            revision ->
+                "; %s %s %s"
+                    .formatted(
+                        String.join(", ", revision.serving()),
+                        revision.serving().size() == 1 ? "runs" : "run",
+                        revision.name()))
+        .collect(joining());
+  }
+
+  private String deadline(Deployment deployment) {
+    return deployment
+        .waitsUntil()
+        .filter(now::isBefore)
+        .map(end -> "; its deadline is in " + QuorumText.age(Duration.between(now, end)))
+        .orElse("");
   }
 
   private static String details(Deployment deployment) {

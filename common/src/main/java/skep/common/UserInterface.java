@@ -25,6 +25,9 @@ public interface UserInterface {
   /// swarm.
   boolean confirmsOrigin(String command, String stack, String swarm);
 
+  /// Whether a release that has not succeeded may be deployed.
+  boolean confirmsFailedRelease();
+
   /// Whether an unusual amount of files may be sent.
   boolean confirmsUpload();
 

@@ -38,7 +38,7 @@ public interface DataPath extends AutoCloseable {
     return List.of();
   }
 
-  /// One report for each HTTP route that has a canary.
+  /// One report for each HTTP route whose version is on trial.
   default List<CanaryReport> canaries() {
     return List.of();
   }

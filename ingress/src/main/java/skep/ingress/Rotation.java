@@ -65,7 +65,7 @@ public final class Rotation {
   }
 
   /// The task with this id if it is ready.
-  Optional<Target> find(String taskId) {
+  private Optional<Target> find(String taskId) {
     if (!taskId.isEmpty()) {
       for (var target : ready) {
         if (target.taskId().equals(taskId)) {
@@ -80,6 +80,11 @@ public final class Rotation {
   /// restarting, or this node may briefly lack source ports.
   int attempts() {
     return attempts;
+  }
+
+  /// The tasks that take turns now.
+  List<Target> ready() {
+    return List.of(ready);
   }
 
   boolean hasTasks() {

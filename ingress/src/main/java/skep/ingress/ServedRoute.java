@@ -5,11 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.DataPath.DataPathSettings;
-import skep.ingress.ServedCanary.CanaryDraw;
+import skep.ingress.ServedTrial.TrialDraw;
+import skep.ingress.ServedTrial.Visitor;
 import skep.ingress.http.ErrorPages;
 import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressFacts.RouteCounters;
@@ -26,7 +29,7 @@ public final class ServedRoute {
   /// Tasks are chosen and counted as those of a port; a connection there is a request here.
   private final ServedPort requests;
 
-  private final ServedCanary canary;
+  private final ServedTrial trial;
 
   private final AtomicLong[] responses = zeros(5);
   private final AtomicLong[] times = zeros(RouteCounters.LIMITS_MILLIS.size() + 1);
@@ -35,16 +38,21 @@ public final class ServedRoute {
   private volatile ErrorPages pages = ErrorPages.BUILT_IN;
 
   public ServedRoute(HttpRoute route, DataPathSettings settings) {
-    this.route = route;
-    this.requests = new ServedPort(asPort(route), settings);
-    this.canary = new ServedCanary(settings.nodeId());
-    canary.update(route);
+    this(route, settings, () -> ThreadLocalRandom.current().nextLong());
   }
 
-  void update(HttpRoute newer) {
+  /// @param random chooses the versions of visitors
+  public ServedRoute(HttpRoute route, DataPathSettings settings, LongSupplier random) {
+    this.route = route;
+    this.requests = new ServedPort(asPort(route), settings);
+    this.trial = new ServedTrial(settings.nodeId(), random);
+    trial.update(route);
+  }
+
+  public void update(HttpRoute newer) {
     route = newer;
     requests.update(asPort(newer));
-    canary.update(newer);
+    trial.update(newer);
   }
 
   /// @param contents of the table's pages, by id
@@ -92,16 +100,20 @@ public final class ServedRoute {
   }
 
   private Stream<Target> targets() {
-    return Stream.concat(requests.rotation().everyone().stream(), canary.targets().stream());
+    return Stream.concat(requests.rotation().everyone().stream(), trial.targets().stream());
   }
 
-  /// See {@link ServedCanary#draw}.
-  public @Nullable CanaryDraw drawCanary(String stickyTo) {
-    return canary.draw(stickyTo, requests.rotation());
+  public ServedTrial trial() {
+    return trial;
   }
 
-  Optional<CanaryReport> canaryReport() {
-    return canary.report();
+  /// See {@link ServedTrial#draw}.
+  public @Nullable TrialDraw draw(Visitor visitor) {
+    return trial.draw(visitor, requests.rotation());
+  }
+
+  public Optional<CanaryReport> canaryReport() {
+    return trial.report();
   }
 
   /// A task has begun to answer.

@@ -7,12 +7,17 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.linux.LinuxDataPath;
 import skep.ingress.table.CanaryRoute;
+import skep.ingress.table.ComparedRoute;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.HttpPorts;
@@ -20,6 +25,7 @@ import skep.ingress.table.IngressTable.HttpRoute;
 import skep.model.CanaryCounts;
 import skep.model.ClusterObject.Version;
 import skep.model.RouteLabels;
+import skep.model.VisitorCounts;
 
 /// A canary over real sockets: which requests it gets, and what is counted.
 class CanaryRoutesTest extends DataPathFixture {
@@ -34,6 +40,9 @@ class CanaryRoutesTest extends DataPathFixture {
     var web =
         new LoopbackWeb(
             exchange -> {
+              exchange.getResponseHeaders().add("X-Task", name);
+              exchange.getResponseHeaders().add("Cache-Control", "public, max-age=60, s-maxage=90");
+              exchange.getResponseHeaders().add("CDN-Cache-Control", "max-age=90");
               exchange.sendResponseHeaders(status, -1);
               exchange.close();
             });
@@ -41,18 +50,32 @@ class CanaryRoutesTest extends DataPathFixture {
   }
 
   private void serve(String label, Backend old, Optional<CanaryRoute> canary) {
+    serve(label, List.of(old), canary, Optional.empty());
+  }
+
+  private void compare(Backend old, Backend fresh) {
+    var compared = new ComparedRoute(new Version(7), false, List.of(fresh.taskId()));
+    serve("80/http", List.of(old, fresh), Optional.empty(), Optional.of(compared));
+  }
+
+  private void serve(
+      String label,
+      List<Backend> own,
+      Optional<CanaryRoute> canary,
+      Optional<ComparedRoute> compared) {
     var spec = RouteLabels.route("a.test", label);
     var route =
         new HttpRoute(
             spec,
             "s1",
             "web",
-            List.of(old),
+            own,
             List.of(),
             0,
             canary,
             Optional.empty(),
-            new TreeMap<>());
+            new TreeMap<>(),
+            compared);
     var table =
         new IngressTable(++tables, List.of(), new HttpPorts(port, port + 1), List.of(route));
     assertThat(path.apply(table).problems()).isEmpty();
@@ -62,24 +85,46 @@ class CanaryRoutesTest extends DataPathFixture {
     return Optional.of(new CanaryRoute(new Version(version), percent, List.of(task)));
   }
 
+  /// The head of the response to a POST request, in lower case.
+  private String post(String header) throws IOException {
+    var request =
+        "POST / HTTP/1.1\r\nHost: a.test\r\n%s\r\nConnection: close\r\n\r\n".formatted(header);
+    try (var socket = Client.connect(port)) {
+      socket.getOutputStream().write(request.getBytes(ISO_8859_1));
+      return new String(socket.getInputStream().readAllBytes(), ISO_8859_1)
+          .toLowerCase(Locale.ROOT);
+    }
+  }
+
   /// The statuses of so many POST requests.
   private List<String> post(int count, String cookie) throws IOException {
-    var request =
-        "POST / HTTP/1.1\r\nHost: a.test\r\nCookie: %s\r\nConnection: close\r\n\r\n"
-            .formatted(cookie);
     var statuses = new ArrayList<String>();
     for (int i = 0; i < count; i++) {
-      try (var socket = Client.connect(port)) {
-        socket.getOutputStream().write(request.getBytes(ISO_8859_1));
-        statuses.add(
-            new String(socket.getInputStream().readAllBytes(), ISO_8859_1).split(" ", 3)[1]);
-      }
+      statuses.add(post("Cookie: " + cookie).split(" ", 3)[1]);
     }
     return statuses;
   }
 
+  /// The cookies of a new visitor whom this task has served.
+  private String visitorOf(String task) throws IOException {
+    var response = "";
+    for (int i = 0; i < 100 && !response.contains("x-task: " + task); i++) {
+      response = post("Cookie: a=b");
+    }
+    return response
+        .lines()
+        .filter(line -> line.startsWith("set-cookie: "))
+        .map(line -> line.substring("set-cookie: ".length(), line.indexOf(';')))
+        .collect(Collectors.joining("; "));
+  }
+
   private CanaryCounts counts() {
-    return path.canaries().getFirst().counts();
+    return path.canaries().getFirst().counts().withVisitors(Optional.empty());
+  }
+
+  private long failedVisitors() {
+    var report = path.canaries().getFirst();
+    return report.failed().size() + report.counts().visitors(0).failed();
   }
 
   @Test
@@ -121,14 +166,78 @@ class CanaryRoutesTest extends DataPathFixture {
     assertThat(counts()).isEqualTo(new CanaryCounts(3, 3, 0, 0));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"80/http", "80/http,sticky"})
+  void a_browser_stays_on_its_version_and_fails_once_however_often_it_asks(String label)
+      throws IOException {
+    serve(label, web("old", 204), canary(7, 50, web("new", 500)));
+    var ofOld = visitorOf("old");
+    var ofNew = visitorOf("new");
+    var before = counts();
+    long failed = failedVisitors();
+
+    assertThat(post(20, ofOld)).containsOnly("204");
+    assertThat(post(20, ofNew)).containsOnly("500");
+
+    assertThat(counts()).isEqualTo(before.plus(new CanaryCounts(20, 20, 20, 0)));
+    assertThat(failedVisitors()).isEqualTo(failed).isPositive();
+  }
+
   @Test
-  void a_client_that_sticks_to_a_task_stays_there_and_is_not_counted() throws IOException {
+  void sessions_and_pages_from_before_the_trial_stay_and_a_chosen_task_proves_nothing()
+      throws IOException {
     var label = "80/http,sticky";
     var cookie = RouteLabels.route("a.test", label).cookie();
     serve(label, web("old", 204), canary(7, 50, web("new", 500)));
 
     assertThat(post(10, cookie + "=old")).containsOnly("204");
     assertThat(post(10, cookie + "=new")).containsOnly("500");
-    assertThat(counts()).isEqualTo(CanaryCounts.NONE);
+    for (int i = 0; i < 10; i++) {
+      assertThat(post("Sec-Fetch-Dest: script"))
+          .contains("x-task: old")
+          .doesNotContain("skep-visitor");
+    }
+
+    assertThat(counts()).isEqualTo(new CanaryCounts(10, 10, 20, 0));
+    assertThat(failedVisitors()).isZero();
+  }
+
+  @Test
+  void shared_caches_store_neither_the_cookie_nor_the_pages_of_the_canary() throws IOException {
+    serve("80/http", web("old", 204), canary(7, 50, web("new", 204)));
+
+    for (var header : List.of("Cookie: a=b", "Cookie: " + visitorOf("new"))) {
+      assertThat(post(header))
+          .contains("cache-control: private, max-age=60\r\n")
+          .doesNotContain("public", "cdn-cache-control");
+    }
+    assertThat(post("Cookie: " + visitorOf("old")))
+        .contains("cache-control: public", "cdn-cache-control")
+        .doesNotContain("set-cookie");
+  }
+
+  @Test
+  void a_plain_update_counts_each_request_and_sets_no_cookie() throws IOException {
+    compare(web("old", 204), web("new", 500));
+
+    int failed = Collections.frequency(post(60, "a=b"), "500");
+
+    assertThat(failed).isBetween(5, 55);
+    assertThat(path.canaries().getFirst().counts().visitors())
+        .contains(new VisitorCounts(failed, failed, 0, 50L * failed));
+    assertThat(post("Cookie: a=b")).contains("cache-control: public").doesNotContain("set-cookie");
+  }
+
+  @Test
+  void in_a_plain_update_a_task_that_is_not_ready_has_not_failed() throws IOException {
+    var old = web("old", 204);
+    compare(old, web("new", 503));
+    assertThat(post(30, "a=b")).contains("503");
+    var gone = TcpTask.naming("gone");
+    gone.close();
+    compare(old, gone.backend());
+
+    assertThat(post(30, "a=b")).containsOnly("204");
+    assertThat(counts().requests()).isZero();
   }
 }

@@ -16,7 +16,7 @@ final class Layers {
           core.access core.allocator.. core.canary core.certificates.. core.cron core.deployments
           core.devices core.firewall.. core.history core.images core.notices.. core.orchestrator..
           core.overlay.plan.. core.overlay.table.. core.reconcile.. core.rehearse.. core.revisions
-          core.routing core.scheduler.. core.volumes..
+          core.routing core.scheduler.. core.urls core.volumes..
           """);
   static final Packages EVENT_LOOP = skep("cluster.loop");
   static final Packages LOOPS_AND_PORTS =
@@ -40,7 +40,7 @@ final class Layers {
           """
           ingress.boring.. ingress.jdktls.. ingress.linux.. ingress.portable..
           cluster.acme.. cluster.api.http.. cluster.engine.docker.. cluster.engine.embedded..
-          cluster.firewall.linux.. cluster.ingress.nft.. cluster.overlay.linux.. cluster.raft..
+          cluster.firewall.linux.. cluster.ingress.nft.. cluster.overlay.linux.. cluster.probe cluster.raft..
           cluster.transport.. cluster.webhook..
           """);
   static final Packages NODE = skep("cluster.node.. ingress.proxy");

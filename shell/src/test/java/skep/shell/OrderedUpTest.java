@@ -76,7 +76,7 @@ final class OrderedUpTest {
 
     skep("stack rollback held").exits(0);
     assertThat(skep("why held_web").out()).doesNotContain("waits");
-    assertThat(running("held_web")).contains("web:1").hasLineCount(1);
+    assertThat(running("held_web")).as("a scale is kept").doesNotContain("web:3").hasLineCount(2);
 
     project("up", release("held", "4", "hello-world:4", "")).exits(0);
     assertThat(running("held_web")).contains("web:4");

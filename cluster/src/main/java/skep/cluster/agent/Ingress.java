@@ -123,7 +123,7 @@ public interface Ingress {
     return List.of();
   }
 
-  /// One report for each route that has a canary. Callable from any thread; never blocks.
+  /// One report for each route whose version is on trial. Callable from any thread; never blocks.
   default List<CanaryReport> canaries() {
     return List.of();
   }

@@ -29,7 +29,7 @@ final class IngressSubscriber {
   /// How often counters are reported and failed ports are retried.
   private static final Duration PERIOD = Duration.ofSeconds(2);
 
-  /// How often counts are reported while a canary runs. A bad one fails requests meanwhile.
+  /// How often counts are reported while a version is on trial. A bad one fails requests meanwhile.
   private static final Duration CANARY_PERIOD = Duration.ofMillis(500);
 
   /// How often to check whether draining tasks have finished their responses.
@@ -249,7 +249,7 @@ final class IngressSubscriber {
   private void countCanaries() {
     if (isCountingCanaries
         || timer.isEmpty()
-        || table.httpRoutes().stream().allMatch(route -> route.canary().isEmpty())) {
+        || table.httpRoutes().stream().noneMatch(HttpRoute::isOnTrial)) {
       return;
     }
     isCountingCanaries = true;

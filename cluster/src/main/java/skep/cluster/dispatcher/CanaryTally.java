@@ -1,19 +1,44 @@
 package skep.cluster.dispatcher;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import skep.core.canary.Canaries;
+import skep.core.canary.Trials;
 import skep.core.store.ClusterState;
 import skep.ingress.table.CanaryReport;
+import skep.model.Canary;
 import skep.model.CanaryCounts;
 import skep.model.ClusterObject.Version;
+import skep.model.Feature;
+import skep.model.Node.NodeState;
+import skep.model.VisitorCounts;
 
-/// Adds up what the nodes count for open canaries. A report is cumulative and replaces the node's
-/// last, so a new leader has the whole sums after one report of each node. Runs on the dispatcher's
-/// loop.
+/// Adds up what the nodes count for versions on trial. A report is cumulative and replaces the
+/// node's last, so a new leader has the whole sums after one report of each node. Runs on the
+/// dispatcher's loop.
 final class CanaryTally {
-  private record NodeCounts(Version specVersion, TreeMap<String, CanaryCounts> byNode) {}
+  /// A leader that was suspended first reads old reports. One that comes this much later is new.
+  private static final Duration BACKLOG = Duration.ofSeconds(1);
+
+  /// @param completeAt every node has reported its requests until then
+  record Sum(CanaryReport report, Optional<Instant> completeAt) {}
+
+  /// The reports of one node after the end of a canary's time.
+  private record Heard(Instant end, Instant first, Instant last) {
+    boolean covers(Instant time) {
+      return end.equals(time) && !last.isBefore(first.plus(BACKLOG));
+    }
+  }
+
+  private record NodeCounts(
+      Version specVersion,
+      TreeMap<String, List<CanaryReport>> byNode,
+      TreeMap<String, Heard> heard) {}
 
   private final TreeMap<String, NodeCounts> byService = new TreeMap<>();
 
@@ -22,35 +47,103 @@ final class CanaryTally {
   }
 
   /// @param reports one for each route
-  void take(ClusterState state, String nodeId, List<CanaryReport> reports) {
-    forgetEnded(state);
-    var sums = new TreeMap<String, CanaryCounts>();
+  void take(ClusterState state, String nodeId, List<CanaryReport> reports, Instant now) {
+    follow(state);
+    var own = new TreeMap<String, List<CanaryReport>>();
     for (var report : reports) {
-      if (Canaries.open(state, report.serviceId(), report.specVersion()).isPresent()) {
-        byService
-            .computeIfAbsent(
-                report.serviceId(), _ -> new NodeCounts(report.specVersion(), new TreeMap<>()))
-            .byNode()
-            .put(nodeId, sums.merge(report.serviceId(), report.counts(), CanaryCounts::plus));
+      if (isOpen(state, report.serviceId(), report.specVersion())) {
+        own.computeIfAbsent(report.serviceId(), _ -> new ArrayList<>()).add(report);
       }
     }
+    own.forEach(
+        (id, ofRoutes) ->
+            counts(id, ofRoutes.getFirst().specVersion()).byNode().put(nodeId, ofRoutes));
+    // A node whose proxy is down has nothing to count, and reports that.
+    byService.forEach(
+        (id, counts) ->
+            endOf(state, id, counts)
+                .filter(end -> !now.isBefore(end))
+                .ifPresent(
+                    end ->
+                        counts
+                            .heard()
+                            .merge(
+                                nodeId,
+                                new Heard(end, now, now),
+                                (known, next) ->
+                                    known.end().equals(end)
+                                        ? new Heard(end, known.first(), now)
+                                        : next)));
   }
 
-  /// The sum for each open canary that has reports.
-  List<CanaryReport> sums(ClusterState state) {
-    forgetEnded(state);
-    var sums = new ArrayList<CanaryReport>();
+  /// The sum for each open canary, and for each comparison that has reports.
+  ///
+  /// @param isRouted whether the nodes count the requests of this service's canary
+  List<Sum> sums(ClusterState state, Predicate<String> isRouted, Instant now) {
+    follow(state);
+    var sums = new ArrayList<Sum>();
     byService.forEach(
         (id, counts) -> {
-          var sum = counts.byNode().values().stream().reduce(CanaryCounts.NONE, CanaryCounts::plus);
-          sums.add(new CanaryReport(id, counts.specVersion(), sum));
+          var completeAt =
+              endOf(state, id, counts)
+                  .filter(end -> !now.isBefore(end))
+                  .filter(end -> haveAllReported(state, counts, end) || !isRouted.test(id));
+          var report = new CanaryReport(id, counts.specVersion(), sum(state, id, counts));
+          sums.add(new Sum(report, completeAt));
         });
     return sums;
   }
 
-  private void forgetEnded(ClusterState state) {
-    byService
-        .entrySet()
-        .removeIf(it -> Canaries.open(state, it.getKey(), it.getValue().specVersion()).isEmpty());
+  private static boolean haveAllReported(ClusterState state, NodeCounts counts, Instant end) {
+    return state.nodes().values().stream()
+        .filter(node -> node.status().state() != NodeState.DOWN)
+        .filter(node -> node.description().level() >= Feature.CANARIES.level())
+        .map(node -> counts.heard().get(node.id()))
+        .allMatch(heard -> heard != null && heard.covers(end));
+  }
+
+  /// A visitor that several nodes or routes name counts once.
+  private static CanaryCounts sum(ClusterState state, String id, NodeCounts counts) {
+    int percent =
+        state.object(Canary.KIND, id).map(canary -> canary.progress().rule().percent()).orElse(0);
+    var sum = CanaryCounts.NONE;
+    var named = new TreeMap<Long, VisitorCounts>();
+    for (var report : counts.byNode().values().stream().flatMap(List::stream).toList()) {
+      // The counts of an earlier version are of use only with the canary's share.
+      if (percent > 0 || report.counts().visitors().isPresent()) {
+        sum =
+            sum.plus(report.counts().withVisitors(Optional.of(report.counts().visitors(percent))));
+      }
+      report
+          .failed()
+          .forEach(
+              it ->
+                  named.putIfAbsent(it.id(), VisitorCounts.ofFailure(it.isOfNew(), it.percent())));
+    }
+    var visitors = named.values().stream().reduce(sum.visitors(percent), VisitorCounts::plus);
+    return sum.withVisitors(Optional.of(visitors));
+  }
+
+  private static Optional<Instant> endOf(ClusterState state, String id, NodeCounts counts) {
+    return Canaries.open(state, id, counts.specVersion()).flatMap(it -> it.progress().endsAt());
+  }
+
+  private static boolean isOpen(ClusterState state, String id, Version specVersion) {
+    return Canaries.open(state, id, specVersion).isPresent()
+        || Trials.comparing(state, id, specVersion).isPresent();
+  }
+
+  private NodeCounts counts(String id, Version specVersion) {
+    return byService.computeIfAbsent(
+        id, _ -> new NodeCounts(specVersion, new TreeMap<>(), new TreeMap<>()));
+  }
+
+  private void follow(ClusterState state) {
+    byService.entrySet().removeIf(it -> !isOpen(state, it.getKey(), it.getValue().specVersion()));
+    for (var canary : state.all(Canary.KIND).values()) {
+      if (Canaries.open(state, canary.id(), canary.specVersion()).isPresent()) {
+        var _ = counts(canary.id(), canary.specVersion());
+      }
+    }
   }
 }

@@ -59,8 +59,6 @@ import skep.view.GroupView;
 public final class Dispatcher implements SessionHandler, Store.Listener {
   private static final System.Logger LOG = System.getLogger(Dispatcher.class.getName());
 
-  /// Not below {@link skep.core.canary.CanaryJudge#LOOK_PERIOD}, because each check judges
-  /// canaries.
   private static final Duration CHECK_EVERY = Duration.ofMillis(250);
 
   private final EventLoop loop;
@@ -187,7 +185,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       case AgentMessage.OverlayServed served -> tables.served(nodeId, served);
       case AgentMessage.IngressTraffic traffic -> tables.ingress.traffic(nodeId, traffic);
       case AgentMessage.CanariesCounted(var reports) ->
-          canaries.take(store.state(), nodeId, reports);
+          canaries.take(store.state(), nodeId, reports, loop.now());
       case AgentMessage.Report(var number, var statuses) ->
           leader.report(nodeId, statuses, () -> link.send(new AgentMessage.ReportTaken(number)));
     }
@@ -477,7 +475,9 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     }
     if (leader.isReady()) {
       downSilentNodes();
-      canaries.sums(store.state()).forEach(leader::canarySeen);
+      canaries
+          .sums(store.state(), tables.ingress::hasCanary, loop.now())
+          .forEach(sum -> leader.canarySeen(sum.report(), sum.completeAt()));
     }
     check = loop.schedule(CHECK_EVERY, this::checkLiveness);
   }

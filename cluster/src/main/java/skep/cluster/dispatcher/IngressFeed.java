@@ -25,6 +25,7 @@ import skep.model.RouteSpec.Match;
 import skep.model.Service;
 import skep.model.StoredFile.Config;
 import skep.model.Task;
+import skep.model.Trial;
 
 /// The leader's ingress table, updated service by service. It is computed from the state and never
 /// stored; a new leader computes its own. Runs on the dispatcher's loop.
@@ -75,6 +76,7 @@ final class IngressFeed {
         case Task task -> touched.add(task.serviceId());
         case Service service -> touched.add(service.id());
         case Canary canary -> touched.add(canary.id());
+        case Trial trial -> touched.add(trial.id());
         case Middleware _, Maintenance _, Config _ -> touched.addAll(after.services().keySet());
         case Cluster _ when before.encryptsPorts() != after.encryptsPorts() ->
             touched.addAll(after.services().keySet());

@@ -218,9 +218,11 @@ public final class LeaderLoop implements Store.Listener {
     add(new LeaderInput.CopySeen(nodeId, outcome));
   }
 
-  /// Judges what all nodes have counted for a canary.
-  public void canarySeen(CanaryReport sum) {
-    add(new LeaderInput.CanarySeen(sum));
+  /// Judges what all nodes have counted for a version on trial.
+  ///
+  /// @param completeAt every node has reported its requests until then
+  public void canarySeen(CanaryReport sum, Optional<Instant> completeAt) {
+    add(new LeaderInput.CanarySeen(sum, completeAt));
   }
 
   /// Lists are stored only as far as services need them ({@link VolumeReports}), so a service with
@@ -686,7 +688,7 @@ public final class LeaderLoop implements Store.Listener {
 
     record CopySeen(String nodeId, CopyOutcome outcome) implements LeaderInput {}
 
-    record CanarySeen(CanaryReport sum) implements LeaderInput {}
+    record CanarySeen(CanaryReport sum, Optional<Instant> completeAt) implements LeaderInput {}
 
     record NodeDescribed(String nodeId, NodeDescription description) implements LeaderInput {}
   }

@@ -13,6 +13,7 @@ import skep.cluster.manager.LeaderLoop.LeaderInput.NodeSeen;
 import skep.cluster.manager.LeaderLoop.LeaderInput.Reported;
 import skep.cluster.session.AgentMessage.Observed;
 import skep.core.canary.Canaries;
+import skep.core.canary.Trials;
 import skep.core.orchestrator.LostContact;
 import skep.core.store.Draft;
 import skep.core.volumes.CopyJobs;
@@ -55,8 +56,10 @@ final class Observations {
           volumes(nodeId, copies, engineId);
       case LeaderInput.CopySeen(var nodeId, var outcome) ->
           CopyJobs.record(draft, nodeId, outcome, now);
-      case LeaderInput.CanarySeen(var sum) ->
-          Canaries.record(draft, sum.serviceId(), sum.specVersion(), sum.counts(), now);
+      case LeaderInput.CanarySeen(var sum, var completeAt) -> {
+        Trials.record(draft, sum.serviceId(), sum.specVersion(), sum.counts(), now);
+        Canaries.record(draft, sum.serviceId(), sum.specVersion(), sum.counts(), completeAt, now);
+      }
       case ManagerSeen(var nodeId, var raftId, var message) -> manager(nodeId, raftId, message);
     }
   }

@@ -1,10 +1,12 @@
 package skep.cluster.manager;
 
 import java.util.List;
+import java.util.stream.Stream;
 import skep.core.store.Batch;
 import skep.core.store.StoreAction;
 import skep.model.Canary;
 import skep.model.Service;
+import skep.model.Trial;
 
 /// A pass's batch while it is written to the log, in as many entries as its size needs. Each piece
 /// is consistent by itself.
@@ -33,11 +35,15 @@ record PendingBatch(Batch batch, int asked, Span whole, int from, int size, int 
   }
 
   /// The batch of a stack's deployment. All services that it changes are in one piece, with their
-  /// canaries.
+  /// canaries and trials.
   static PendingBatch ofDeployment(Batch batch, int asked) {
     var kinds = batch.actions().stream().limit(asked).map(StoreAction::kind).toList();
     int first = kinds.indexOf(Service.KIND);
-    int last = Math.max(kinds.lastIndexOf(Service.KIND), kinds.lastIndexOf(Canary.KIND));
+    int last =
+        Stream.of(Service.KIND, Canary.KIND, Trial.KIND)
+            .mapToInt(kinds::lastIndexOf)
+            .max()
+            .orElseThrow();
     var services = first < 0 ? Span.NONE : new Span(first, last + 1);
     return new PendingBatch(batch, asked, services, 0, ACTIONS_MAX, 0);
   }

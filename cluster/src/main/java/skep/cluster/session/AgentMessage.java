@@ -140,7 +140,8 @@ public sealed interface AgentMessage {
     }
   }
 
-  /// What the node has counted for canaries, one report for each route; sent only while one runs.
+  /// What the node has counted for versions on trial, one report for each route; sent only while
+  /// there is one.
   @Json
   record CanariesCounted(@Json.Property("Reports") List<CanaryReport> reports)
       implements FromAgent {

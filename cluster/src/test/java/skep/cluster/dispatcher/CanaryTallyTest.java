@@ -2,36 +2,89 @@ package skep.cluster.dispatcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import skep.cluster.dispatcher.CanaryTally.Sum;
 import skep.core.reconcile.World;
 import skep.ingress.table.CanaryReport;
+import skep.ingress.table.CanaryReport.FailedVisitor;
 import skep.model.Canary;
 import skep.model.CanaryCounts;
 import skep.model.CanaryRule;
 import skep.model.ClusterObject.Version;
 import skep.model.Service;
+import skep.model.VisitorCounts;
 
 final class CanaryTallyTest {
-  private final World world = new World().service("web", 1);
+  private final World world = new World().nodes("n1", "n2").service("web", 1);
   private final Service web = world.state().services().values().iterator().next();
   private final CanaryTally tally = new CanaryTally();
+  private final Instant end = world.now().plusSeconds(120);
 
-  private CanaryReport report(long requests) {
-    return new CanaryReport(web.id(), web.specVersion(), new CanaryCounts(requests, 0, 0, 0));
+  @BeforeEach
+  void startCanary() {
+    var canary = Canary.begun(web, CanaryRule.parse("2m"), world.now());
+    world.put(canary.with(canary.progress().started(world.now()), world.now()));
+  }
+
+  private CanaryReport report(long requests, FailedVisitor... failed) {
+    var counts = new CanaryCounts(requests, 0, 0, 0, Optional.of(VisitorCounts.NONE));
+    return new CanaryReport(web.id(), web.specVersion(), counts, List.of(failed));
+  }
+
+  private void take(String node, Instant at, CanaryReport... reports) {
+    tally.take(world.state(), node, List.of(reports), at);
+  }
+
+  private Sum sum(Instant at) {
+    return tally.sums(world.state(), _ -> true, at).getFirst();
   }
 
   @Test
   void it_adds_the_routes_of_the_last_report_of_each_node_while_the_canary_is_open() {
-    world.put(Canary.begun(web, CanaryRule.parse("2m"), world.now()));
     var outdated = new CanaryReport(web.id(), new Version(99), report(1_000).counts());
 
-    tally.take(world.state(), "n1", List.of(report(1), report(2)));
-    tally.take(world.state(), "n2", List.of(report(100), outdated));
-    tally.take(world.state(), "n1", List.of(report(10), report(20)));
-    assertThat(tally.sums(world.state())).containsExactly(report(130));
+    take("n1", world.now(), report(1), report(2));
+    take("n2", world.now(), report(100), outdated);
+    take("n1", world.now(), report(10), report(20));
+    assertThat(sum(world.now()).report()).isEqualTo(report(130));
 
     world.remove(Canary.KIND, web.id());
-    assertThat(tally.sums(world.state())).isEmpty();
+    assertThat(tally.sums(world.state(), _ -> true, world.now())).isEmpty();
+  }
+
+  @Test
+  void a_visitor_counts_once_and_each_request_through_an_earlier_version_is_one() {
+    var client = new FailedVisitor(7, true, 10);
+    var earlier = new CanaryReport(web.id(), web.specVersion(), new CanaryCounts(5, 1, 45, 2));
+
+    take("n1", world.now(), report(9, client), report(9, client));
+    take("n2", world.now(), report(9, client), earlier);
+
+    assertThat(sum(world.now()).report().counts().visitors())
+        .contains(new VisitorCounts(5, 2, 2, 40));
+  }
+
+  @Test
+  void the_counts_are_complete_when_each_node_has_reported_after_the_end() {
+    var back = end.plusSeconds(30);
+    take("n1", end.minusSeconds(5), report(1));
+    take("n2", end.minusSeconds(5), report(1));
+    assertThat(sum(back).completeAt()).as("a leader that was away").isEmpty();
+
+    take("n1", back, report(1));
+    take("n2", back, report(2));
+    take("n2", back.plusMillis(10), report(3));
+    take("n1", back.plusSeconds(1));
+    assertThat(sum(back.plusSeconds(1)).completeAt()).as("the backlog of n2").isEmpty();
+    assertThat(tally.sums(world.state(), _ -> false, back).getFirst().completeAt())
+        .as("no node counts")
+        .contains(end);
+
+    take("n2", back.plusSeconds(1), report(200));
+    assertThat(sum(back.plusSeconds(1))).isEqualTo(new Sum(report(201), Optional.of(end)));
   }
 }

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import skep.cluster.agent.Agent;
@@ -60,8 +59,7 @@ final class SimCluster {
   record Manager(
       String host, SimLoop loop, Store store, LeaderLoop leader, Dispatcher dispatcher) {}
 
-  /// The share of its requests that a task fails, by its id.
-  ToDoubleFunction<String> failureRate = _ -> 0;
+  final SimVisitors visitors;
 
   /// Starts the agent of a host, in place of the one with simulated ports.
   interface Agents {
@@ -92,6 +90,7 @@ final class SimCluster {
       RootKey key,
       NodeDescription joining) {
     this.world = world;
+    this.visitors = new SimVisitors(world.random("visitors"));
     this.network = new SimNetwork(world, this::listener);
     names.forEach(name -> hosts.put(name, new Host(name, managers.contains(name))));
     this.group = new SimGroup(world, network, managers);
@@ -247,7 +246,7 @@ final class SimCluster {
       this.name = name;
       this.isManager = isManager;
       this.engine = new SimEngine(world, name);
-      this.ingress = new SimIngress(world, name, task -> failureRate.applyAsDouble(task));
+      this.ingress = new SimIngress(world, name, visitors);
       this.session = new SessionState.Searching("new", world.now());
       this.sessionSince = world.now();
     }
@@ -299,7 +298,7 @@ final class SimCluster {
 
     private void startAgent() {
       agentLoop = world.process(name + " agent");
-      ingress = new SimIngress(world, name, task -> failureRate.applyAsDouble(task));
+      ingress = new SimIngress(world, name, visitors);
       session = new SessionState.Searching("new", world.now());
       agentLoop.skewWallClock(clockSkew);
       agents.start(this, agentLoop, network.connector(name, agentLoop));

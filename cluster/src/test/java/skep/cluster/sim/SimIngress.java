@@ -6,27 +6,31 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.ToDoubleFunction;
 import skep.cluster.agent.Ingress;
+import skep.ingress.DataPath.DataPathSettings;
+import skep.ingress.ServedRoute;
 import skep.ingress.table.CanaryReport;
 import skep.ingress.table.CanaryRoute;
 import skep.ingress.table.IngressFacts.PortCounters;
 import skep.ingress.table.IngressFacts.PortFault;
 import skep.ingress.table.IngressTable;
+import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.HttpRoute;
-import skep.model.CanaryCounts;
+import skep.model.RouteSpec.Match;
 
 /// One simulated node's ingress: takes up a table after a while. It is gone with its daemon.
 final class SimIngress implements Ingress {
+  private static final DataPathSettings SETTINGS =
+      new DataPathSettings("", Duration.ZERO, Duration.ZERO, Duration.ZERO, _ -> {});
+
   private final SimScheduler world;
   private final Random random;
-  private final ToDoubleFunction<String> failureRate;
-  private final TreeMap<String, CanaryReport> canaries = new TreeMap<>();
+  private final SimVisitors visitors;
+  private final TreeMap<Match, ServedRoute> routes = new TreeMap<>();
   private IngressTable table = IngressTable.EMPTY;
 
-  /// @param failureRate of a task's requests, by its id
-  SimIngress(SimScheduler world, String host, ToDoubleFunction<String> failureRate) {
-    this.failureRate = failureRate;
+  SimIngress(SimScheduler world, String host, SimVisitors visitors) {
+    this.visitors = visitors;
     this.world = world;
     this.random = world.random("ingress " + host + " " + world.eventCount());
   }
@@ -54,39 +58,48 @@ final class SimIngress implements Ingress {
     return done;
   }
 
-  /// Each route with a canary has had some more requests since the last call.
+  /// Each route with a version on trial has had some more requests since the last call. The proxy's
+  /// own code divides and counts them.
   @Override
   public List<CanaryReport> canaries() {
     var reports = new ArrayList<CanaryReport>();
     for (var route : table.httpRoutes()) {
-      route
-          .canary()
-          .ifPresent(
-              canary ->
-                  reports.add(
-                      canaries.compute(
-                          route.match() + " " + canary.specVersion().index(),
-                          (_, last) ->
-                              counted(
-                                  route,
-                                  canary,
-                                  last == null ? CanaryCounts.NONE : last.counts()))));
+      if (route.isOnTrial() && route.spec().targetPort() != 0) {
+        var dialled = withAddresses(route);
+        var served =
+            routes.computeIfAbsent(
+                route.match(), _ -> new ServedRoute(dialled, SETTINGS, visitors::nextLong));
+        served.update(dialled);
+        visitors.visit(served);
+        served.canaryReport().ifPresent(reports::add);
+      }
     }
     return reports;
   }
 
-  private CanaryReport counted(HttpRoute route, CanaryRoute canary, CanaryCounts before) {
-    var counts = before;
-    for (int i = 0; i < 20; i++) {
-      boolean isCanary = random.nextInt(100) < canary.percent();
-      var tasks = isCanary ? canary.backends() : route.backends();
-      var task = tasks.get(random.nextInt(tasks.size())).taskId();
-      int failed = random.nextDouble() < failureRate.applyAsDouble(task) ? 1 : 0;
-      counts =
-          counts.plus(
-              isCanary ? new CanaryCounts(1, failed, 0, 0) : new CanaryCounts(0, 0, 1, failed));
-    }
-    return new CanaryReport(route.serviceId(), canary.specVersion(), counts);
+  /// Simulated hosts have only names.
+  private static HttpRoute withAddresses(HttpRoute route) {
+    return new HttpRoute(
+        route.spec(),
+        route.serviceId(),
+        route.serviceName(),
+        withAddresses(route.backends()),
+        List.of(),
+        0,
+        route
+            .canary()
+            .map(
+                it ->
+                    new CanaryRoute(it.specVersion(), it.percent(), withAddresses(it.backends()))),
+        route.maintenance(),
+        route.pages(),
+        route.compared());
+  }
+
+  private static List<Backend> withAddresses(List<Backend> backends) {
+    return backends.stream()
+        .map(each -> new Backend(each.taskId(), each.nodeId(), "192.0.2.1", each.port(), "", 0))
+        .toList();
   }
 
   @Override

@@ -230,7 +230,8 @@ class StackDeploymentTest {
     deploy(file);
     var one = usedData().getFirst();
     deploy(file.replace("one", "two"));
-    store.actionsMax = 2;
+    // The two services and their trials.
+    store.actionsMax = 4;
     store.successesBeforeFailure = entries;
     store.failures.add(new StoreException.NotLeader("deposed"));
 

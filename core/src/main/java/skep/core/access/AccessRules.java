@@ -36,6 +36,7 @@ import skep.model.StackOrigin;
 import skep.model.StoredFile;
 import skep.model.StoredFile.FileVersion;
 import skep.model.Task;
+import skep.model.Trial;
 import skep.model.User;
 import skep.model.Volume;
 
@@ -229,7 +230,7 @@ public final class AccessRules {
       case StackOrigin _ when runsInPlace(old) || runsInPlace(now) ->
           forAdmins("stack %s, which runs in place".formatted(object.get().name()));
       // Any deployment removes those that nothing needs.
-      case ProjectSource _, StackOrigin _, Deployment _, Canary _, KeptImages _ ->
+      case ProjectSource _, StackOrigin _, Deployment _, Canary _, Trial _, KeptImages _ ->
           now.ifPresent(it -> isGranted("stack " + it.name(), it.name()));
       default -> forAdmins(subject);
     }

@@ -37,6 +37,8 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
           new KnownLabel("skep.volume-writers", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.compose.ready", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.compose.start-timeout", HARMLESS, SetBy.USERS),
+          new KnownLabel("skep.compose.compare", HARMLESS, SetBy.USERS),
+          new KnownLabel("skep.compose.check-url", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.compose.unhealthy", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.compose.asks-vip", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.discovery", HARMLESS, SetBy.USERS),

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.model.Canary;
@@ -18,9 +17,6 @@ import skep.model.Task;
 public final class Canaries {
   /// How often the log gets counts that decide nothing.
   private static final Duration STORE_PERIOD = Duration.ofSeconds(5);
-
-  /// Before the end all counts are stored, because the outcome is based on the last.
-  private static final Duration LAST_STRETCH = Duration.ofSeconds(1);
 
   private Canaries() {}
 
@@ -36,17 +32,13 @@ public final class Canaries {
     return canary.progress().outcome() == CanaryOutcome.FAILED;
   }
 
-  /// The tasks that get only a canary's share of the requests. There are none while no old task
-  /// serves, because a version on trial is better than an outage.
-  public static List<Task> onTrial(ClusterState state, Service service, Predicate<Task> isServing) {
-    if (of(state, service).isEmpty()) {
-      return List.of();
-    }
-    var tasks = state.tasksOfService(service.id()).values();
-    var fresh = tasks.stream().filter(task -> !service.isOutdated(task, state::node)).toList();
-    return tasks.stream().anyMatch(task -> isServing.test(task) && !fresh.contains(task))
-        ? fresh
-        : List.of();
+  /// The tasks that get only a canary's share of the requests, also while no old task serves.
+  public static List<Task> onTrial(ClusterState state, Service service) {
+    return of(state, service).isEmpty()
+        ? List.of()
+        : state.tasksOfService(service.id()).values().stream()
+            .filter(task -> !service.isOutdated(task, state::node))
+            .toList();
   }
 
   /// The service's canary if it is open, and of this version.
@@ -59,20 +51,39 @@ public final class Canaries {
 
   /// Judges the counts of all nodes. Those of a new leader may be below the stored ones, until all
   /// nodes have reported to it.
+  ///
+  /// @param completeAt every node has reported its requests until then. Only this ends a canary,
+  ///   because the clock also runs while nobody looks
   public static void record(
-      Draft draft, String serviceId, Version specVersion, CanaryCounts counts, Instant now) {
+      Draft draft,
+      String serviceId,
+      Version specVersion,
+      CanaryCounts counts,
+      Optional<Instant> completeAt,
+      Instant now) {
     var canary = open(draft.state(), serviceId, specVersion);
     if (canary.isEmpty()) {
       return;
     }
     var progress = canary.get().progress();
+    boolean isNews = counts.total() > progress.counts().total();
+    int percent = progress.rule().percent();
+    var outcome = CanaryJudge.outcome(counts, percent);
+    var shown = Trials.canStore(draft.state()) ? counts : counts.withVisitors(Optional.empty());
+    if (outcome != CanaryOutcome.FAILED && counts.total() < progress.counts().total()) {
+      shown = progress.counts();
+      if (shown.visitors().isPresent()) {
+        outcome = CanaryJudge.outcome(shown, percent);
+      }
+    }
+    boolean isOver =
+        completeAt.flatMap(at -> progress.endsAt().filter(end -> !at.isBefore(end))).isPresent();
     boolean isDue =
-        Duration.between(canary.get().updatedAt(), now).abs().compareTo(STORE_PERIOD) >= 0
-            || progress.endsAt().filter(now.plus(LAST_STRETCH)::isAfter).isPresent();
-    if (CanaryJudge.fails(progress.rule(), counts)) {
-      draft.put(canary.get().with(progress.with(counts, CanaryOutcome.FAILED), now));
-    } else if (isDue && counts.total() > progress.counts().total()) {
-      draft.put(canary.get().with(progress.with(counts, CanaryOutcome.OPEN), now));
+        Duration.between(canary.get().updatedAt(), now).abs().compareTo(STORE_PERIOD) >= 0;
+    if (outcome == CanaryOutcome.FAILED || isOver) {
+      draft.put(canary.get().with(progress.with(shown, outcome), now));
+    } else if (isDue && isNews) {
+      draft.put(canary.get().with(progress.with(shown, CanaryOutcome.OPEN), now));
     }
   }
 }

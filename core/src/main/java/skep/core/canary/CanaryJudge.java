@@ -1,44 +1,65 @@
 package skep.core.canary;
 
-import java.time.Duration;
+import java.util.Arrays;
 import skep.model.CanaryCounts;
 import skep.model.CanaryProgress.CanaryOutcome;
-import skep.model.CanaryRule;
+import skep.model.VisitorCounts;
 
-/// Decides whether a canary fails clearly more often than the old tasks.
+/// Decides whether a new version fails clearly more visitors than the old tasks.
 ///
-/// It uses Fisher's exact test, because a sequential probability ratio test needs an assumed
-/// failure rate. A canary of two minutes with a share of 10 % fails with about five failures
-/// against none.
+/// Chance chooses each visitor's version. So if both are equally good, a visitor that fails is one
+/// of the new version's with the probability of its share, whatever the visitors send and whenever
+/// a database fails. The evidence is the likelihood ratio against that hypothesis, averaged over
+/// several risk ratios (a mixture sequential probability ratio test). By Ville's inequality, it
+/// ever reaches N for at most one of N good versions, however often it is computed.
 public final class CanaryJudge {
-  /// The counts must not be judged more often: each look is another chance of a false alarm.
-  public static final Duration LOOK_PERIOD = Duration.ofMillis(250);
+  private static final double[] RISK_RATIOS = {2, 8, 64};
 
-  /// The most that all looks together may take back of the good versions.
-  private static final double FALSE_ALARMS = 0.01;
+  /// It takes 4 failed visitors against none at a share of 10 %, and 11 at 50 %.
+  private static final double PROOF = 500;
 
+  private static final double DOUBT = 5;
   private static final int FAILURES_MIN = 3;
-
-  /// With millions of requests, even a trivial difference is significant.
-  private static final double ODDS_RATIO_MIN = 1.5;
 
   private CanaryJudge() {}
 
-  /// Bonferroni's correction divides the false alarms among the looks.
-  public static boolean fails(CanaryRule rule, CanaryCounts counts) {
-    double served = (double) (counts.requests() - counts.failed());
-    double oldServed = (double) (counts.oldRequests() - counts.oldFailed());
-    long looks = Math.max(1, rule.duration().dividedBy(LOOK_PERIOD));
-    return counts.failed() >= FAILURES_MIN
-        && counts.failed() * oldServed >= ODDS_RATIO_MIN * counts.oldFailed() * served
-        && FisherExact.pValue(counts) < FALSE_ALARMS / looks;
+  public static boolean fails(VisitorCounts visitors) {
+    return visitors.failed() >= FAILURES_MIN && evidence(visitors) >= PROOF;
   }
 
-  /// The outcome of a canary that has lasted. Its requests are too few if it could have failed half
-  /// of them, and the old tasks none, without being taken back.
-  public static CanaryOutcome atEnd(CanaryRule rule, CanaryCounts counts) {
-    var halfBroken =
-        new CanaryCounts(counts.requests(), counts.requests() / 2, counts.oldRequests(), 0);
-    return fails(rule, halfBroken) ? CanaryOutcome.PASSED : CanaryOutcome.TOO_FEW_REQUESTS;
+  /// Whether more requests may well show that the new version fails.
+  public static boolean isDoubtful(VisitorCounts visitors) {
+    return visitors.failed() >= FAILURES_MIN && evidence(visitors) >= DOUBT;
+  }
+
+  /// With the mean share in place of each visitor's own, this is a lower bound, because the
+  /// logarithm is concave.
+  private static double evidence(VisitorCounts visitors) {
+    long all = visitors.failed() + visitors.oldFailed();
+    double share = visitors.shares() / 100.0 / all;
+    return Arrays.stream(RISK_RATIOS)
+        .map(
+            ratio ->
+                Math.exp(
+                    visitors.failed() * Math.log(ratio) - all * Math.log1p(share * (ratio - 1))))
+        .average()
+        .orElseThrow();
+  }
+
+  /// What the counts say so far. The visitors are too few if the new version could have failed half
+  /// of its own, and the old tasks none, without being taken back.
+  ///
+  /// @param percent the new version's share
+  public static CanaryOutcome outcome(CanaryCounts counts, int percent) {
+    var visitors = counts.visitors(percent);
+    if (fails(visitors)) {
+      return CanaryOutcome.FAILED;
+    }
+    long half = visitors.drawn() / 2;
+    boolean areEnough =
+        counts.oldRequests() > 0 && fails(new VisitorCounts(0, half, 0, half * percent));
+    return areEnough && !isDoubtful(visitors)
+        ? CanaryOutcome.PASSED
+        : CanaryOutcome.TOO_FEW_REQUESTS;
   }
 }

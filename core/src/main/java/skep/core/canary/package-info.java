@@ -1,4 +1,5 @@
-/// Which tasks are canaries, and what their requests say about a new version.
+/// Versions on trial: which one serves meanwhile, and what visitors' requests say about the new
+/// one.
 @NullMarked
 package skep.core.canary;
 

@@ -5,20 +5,27 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import skep.core.canary.Trials;
 import skep.core.deployments.RolloutJudge.RolloutGoal;
 import skep.core.history.FailureCause;
 import skep.core.orchestrator.Dirty;
 import skep.core.orchestrator.Plan;
 import skep.core.orchestrator.Plan.PlanBuilder;
+import skep.core.revisions.RevisionTrust;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
+import skep.core.urls.UrlTargets;
 import skep.model.Canary;
+import skep.model.Comparison;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
 import skep.model.Limits;
 import skep.model.Service;
+import skep.model.Trial;
+import skep.model.UrlCheck;
+import skep.model.UrlCheck.UrlOutcome;
 
 /// Judges the running deployments at the end of a pass, when its revisions have their numbers.
 ///
@@ -48,6 +55,11 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
         if (!next.equals(deployment)) {
           plan.put("deployment of %s -> %s".formatted(stack, next.verdict().wire()), next);
           draft.put(next);
+          if (next.verdict() == DeploymentVerdict.SUCCEEDED) {
+            next.services().stream()
+                .flatMap(rollout -> after.service(rollout.id()).stream())
+                .forEach(service -> RevisionTrust.succeeded(draft, service));
+          }
         }
       }
     }
@@ -64,36 +76,92 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
     if (verdict == DeploymentVerdict.RUNNING) {
       return next;
     }
+    if (verdict == DeploymentVerdict.SUCCEEDED) {
+      return judgedByVisitors(next);
+    }
     long current = Deployments.revision(after, next.stack());
     boolean hasSuccessor = verdict == DeploymentVerdict.REPLACED && current > next.revision();
-    return next.withVerdict(verdict)
-        .withEndedAt(Optional.of(now))
-        .withReplacedBy(hasSuccessor ? current : 0)
-        .withReason(reason(services, verdict));
+    return ended(next, verdict, reason(services, verdict))
+        .withReplacedBy(hasSuccessor ? current : 0);
+  }
+
+  /// All services run. The comparisons and the URLs decide whether that is a success.
+  private Deployment judgedByVisitors(Deployment deployment) {
+    for (var rollout : deployment.services()) {
+      var worse = rollout.comparison().filter(Comparison::hasFailed);
+      if (worse.isPresent()) {
+        var reason = rollout.name() + ": " + worse.get().reason();
+        return ended(deployment, DeploymentVerdict.FAILED, reason);
+      }
+    }
+    var check = deployment.urlCheck().map(this::begun);
+    var next = deployment.withUrlCheck(check);
+    return switch (check.map(UrlCheck::outcome).orElse(UrlOutcome.NO_URL)) {
+      case OPEN -> next;
+      case FAILED -> ended(next, DeploymentVerdict.FAILED, check.orElseThrow().reason());
+      case PASSED, NO_URL -> ended(next, DeploymentVerdict.SUCCEEDED, unjudged(next));
+    };
+  }
+
+  private UrlCheck begun(UrlCheck check) {
+    if (check.deadline().isPresent()) {
+      return check;
+    }
+    return UrlTargets.of(after, check.services()).isEmpty()
+        ? check.withOutcome(UrlOutcome.NO_URL)
+        : check.withDeadline(Optional.of(now.plus(check.timeout())));
+  }
+
+  private static String unjudged(Deployment deployment) {
+    var names =
+        deployment.services().stream()
+            .filter(ServiceRollout::isUnjudged)
+            .map(ServiceRollout::name)
+            .toList();
+    return names.isEmpty()
+        ? ""
+        : "too few visitors came to compare %s with its old tasks"
+            .formatted(String.join(", ", names));
+  }
+
+  private Deployment ended(Deployment deployment, DeploymentVerdict verdict, String reason) {
+    return deployment.withVerdict(verdict).withEndedAt(Optional.of(now)).withReason(reason);
   }
 
   private ServiceRollout judged(ServiceRollout rollout, PlanBuilder plan) {
     var service = after.service(rollout.id());
     var followed =
-        withCanary(Rollouts.followed(withCanary(rollout), before.service(rollout.id()), service));
+        withTrial(Rollouts.followed(withTrial(rollout), before.service(rollout.id()), service));
     if (followed.phase().isOver() || !dirty.services().contains(rollout.id())) {
       return followed;
     }
     var tasks = after.tasksOfService(rollout.id()).values();
     var judge = new RolloutJudge(service.orElseThrow(), tasks, after::node, now);
     var next = judge.judge(followed, RolloutGoal.VERSION);
+    if (Trials.canStore(after)) {
+      next = next.withDeadline(judge.startDeadline(next));
+    }
     judge.wakeAt(next).ifPresent(time -> plan.wakeAt(rollout.id(), time));
     return next.phase().isFailure() ? next.withReason(masked(next.reason(), service.get())) : next;
   }
 
-  /// A canary that fails is copied before the rollout follows the rollback, and that of a restart
-  /// afterwards.
-  private ServiceRollout withCanary(ServiceRollout rollout) {
-    return after
-        .object(Canary.KIND, rollout.id())
-        .filter(canary -> canary.specVersion().equals(rollout.specVersion()))
-        .map(canary -> rollout.withCanary(Optional.of(canary.progress())))
-        .orElse(rollout);
+  /// A trial that fails is copied before the rollout follows the rollback, and that of a restart
+  /// afterwards. A comparison that has ended waits for nothing.
+  private ServiceRollout withTrial(ServiceRollout rollout) {
+    var canary =
+        after
+            .object(Canary.KIND, rollout.id())
+            .or(() -> before.object(Canary.KIND, rollout.id()))
+            .filter(found -> found.specVersion().equals(rollout.specVersion()))
+            .map(Canary::progress);
+    var comparison =
+        after
+            .object(Trial.KIND, rollout.id())
+            .filter(trial -> trial.specVersion().equals(rollout.specVersion()))
+            .flatMap(Trial::comparison);
+    return rollout
+        .withCanary(canary.or(rollout::canary))
+        .withComparison(comparison.or(() -> rollout.comparison().map(Comparison::ended)));
   }
 
   /// An Engine's error may quote a command or a variable, and viewers may read the verdict.

@@ -7,12 +7,16 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import skep.base.Hashes;
+import skep.core.canary.Trials;
 import skep.core.revisions.RevisionKeeper;
+import skep.core.revisions.RevisionTrust;
 import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoreAction;
+import skep.core.urls.UrlTargets;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeOrder;
 import skep.model.ComposeOrder.Dependency;
@@ -26,6 +30,7 @@ import skep.model.HistoryEntry.Author;
 import skep.model.RevisionSource;
 import skep.model.Service;
 import skep.model.ServiceRevision;
+import skep.model.UrlCheck;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 import skep.view.TaskHealth;
@@ -44,9 +49,7 @@ public final class Deployments {
 
   /// Oldest first.
   public static List<Deployment> of(ClusterState state, String stack) {
-    return state.all(Deployment.KIND).subMap(stack + ".", stack + "/").values().stream()
-        .filter(deployment -> deployment.stack().equals(stack))
-        .toList();
+    return RevisionTrust.deployments(state, stack);
   }
 
   /// The stack's current revision; 0 if it has no services.
@@ -59,13 +62,15 @@ public final class Deployments {
         .orElse(0);
   }
 
-  /// See [StackState#basis]. The revision alone would not do: a restart and an automatic rollback
-  /// keep it, and it starts again at 1 after a removal.
+  /// See [StackState#basis]. The revision alone would not do: a restart, a scale and an automatic
+  /// rollback keep it, and it starts again at 1 after a removal.
   public static String basis(ClusterState state, String stack) {
     var text = new StringBuilder();
     for (var service : Revisions.servicesOf(state, stack)) {
       long number = Revisions.lastStored(state, service).map(ServiceRevision::number).orElse(1L);
-      text.append("%s %d %d\n".formatted(service.id(), number, service.specVersion().index()));
+      long version = service.specVersion().index();
+      long replicas = service.spec().mode().replicas();
+      text.append("%s %d %d %d\n".formatted(service.id(), number, version, replicas));
     }
     return Hashes.sha256Hex(text.toString()).substring(0, HASH_CHARS);
   }
@@ -97,7 +102,8 @@ public final class Deployments {
   }
 
   /// Stores the deployment of a request. It waits for the services that the request changed, and
-  /// for those that it named and that are not settled.
+  /// for those that it named and that are not settled. It judges again those whose last deployment
+  /// has not succeeded.
   ///
   /// @param draft has the changes of the request
   /// @param named the services of the request's document
@@ -116,25 +122,32 @@ public final class Deployments {
       return Optional.empty();
     }
     var given = members.stream().filter(service -> named.contains(service.name())).toList();
-    var awaited =
+    Predicate<Service> isOpen =
+        service ->
+            changed.contains(service.id())
+                || (named.contains(service.name()) && !isSettled(state, service, now));
+    if (changed.isEmpty()) {
+      var open = members.stream().filter(isOpen).map(Service::id).toList();
+      var same = of(state, request.stack()).stream().filter(it -> awaits(it, open)).findFirst();
+      if (same.isPresent() && !named.isEmpty()) {
+        return same.map(Deployment::id);
+      }
+    }
+    boolean isOfAll = request.cause() != DeploymentCause.FILES && !changed.isEmpty();
+    var covered =
         members.stream()
-            .filter(
-                service ->
-                    changed.contains(service.id())
-                        || (named.contains(service.name()) && !isSettled(state, service, now)))
+            .filter(it -> isOfAll || named.contains(it.name()) || changed.contains(it.id()))
+            .toList();
+    var awaited =
+        covered.stream()
+            .filter(isOpen.or(service -> isJudgedAgain(before, service, now)))
             .map(
                 service ->
                     Rollouts.begun(service, new Version(before.revision()))
                         .withIsOptional(isOptional(service, given)))
             .toList();
-    if (changed.isEmpty()) {
-      if (awaited.isEmpty()) {
-        return Optional.empty();
-      }
-      var same = of(state, request.stack()).stream().filter(it -> awaits(it, awaited)).findFirst();
-      if (same.isPresent()) {
-        return same.map(Deployment::id);
-      }
+    if (changed.isEmpty() && awaited.isEmpty()) {
+      return Optional.empty();
     }
     removeOld(before, draft, request.stack(), now);
     var deployment =
@@ -153,23 +166,41 @@ public final class Deployments {
             awaited,
             DeploymentVerdict.RUNNING,
             "",
-            0);
+            0,
+            Optional.empty(),
+            urlCheck(state, covered, request.visitors()));
     draft.put(deployment);
     return Optional.of(deployment.id());
   }
 
+  private static boolean isJudgedAgain(ClusterState state, Service service, Instant now) {
+    return RevisionTrust.isDoubted(state, service)
+        && !Rollouts.isStopped(service)
+        && isSettled(state, service, now);
+  }
+
+  private static Optional<UrlCheck> urlCheck(
+      ClusterState state, List<Service> services, VisitorTerms terms) {
+    boolean hasUrl =
+        services.stream()
+            .anyMatch(it -> UrlTargets.hasRoute(state, it) || UrlTargets.hasWebPort(it));
+    return hasUrl && terms.urlTimeout().isPositive() && Trials.canStore(state)
+        ? Optional.of(
+            UrlCheck.of(services.stream().map(Service::name).toList(), terms.urlTimeout()))
+        : Optional.empty();
+  }
+
   /// What a request deploys.
-  public record DeploymentRequest(String stack, DeploymentCause cause, RevisionSource source) {}
+  public record DeploymentRequest(
+      String stack, DeploymentCause cause, RevisionSource source, VisitorTerms visitors) {}
 
   /// Whether a repeated command can join `deployment`, because that waits for the same.
-  private static boolean awaits(Deployment deployment, List<ServiceRollout> awaited) {
+  private static boolean awaits(Deployment deployment, List<String> awaited) {
     var open =
         deployment.services().stream().filter(each -> each.phase() != RolloutPhase.SUCCEEDED);
     return deployment.isRunning()
         && deployment.services().stream().noneMatch(Rollouts::hasFailed)
-        && open.map(ServiceRollout::id)
-            .toList()
-            .equals(awaited.stream().map(ServiceRollout::id).toList());
+        && open.map(ServiceRollout::id).toList().equals(awaited);
   }
 
   /// A stack that is created again counts its revisions from 1, so its earlier deployments go too.

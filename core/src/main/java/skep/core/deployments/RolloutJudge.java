@@ -6,8 +6,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import skep.core.canary.Trials;
 import skep.core.orchestrator.EarlierRuns;
 import skep.model.CanaryProgress.CanaryOutcome;
+import skep.model.Comparison;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.DeployHold;
@@ -20,6 +22,7 @@ import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.StatusTexts;
 import skep.model.Task;
+import skep.model.Task.TaskState;
 import skep.model.TaskSpec.RestartCondition;
 import skep.spec.StartTimeout;
 import skep.view.CauseText;
@@ -107,10 +110,23 @@ public final class RolloutJudge {
             next,
             RolloutPhase.ROLLED_BACK,
             "the service is what it was before: " + rollout.reason(),
-            rollout.canary().filter(it -> it.outcome() == CanaryOutcome.FAILED).isPresent()
+            hasFailedVisitors(rollout)
                 ? "see `skep service logs %s`".formatted(service.name())
                 : "see why: skep service ps --no-trunc " + service.id())
         : next.withPhase(RolloutPhase.ROLLING_BACK).withReason(rollout.reason());
+  }
+
+  private static boolean hasFailedVisitors(ServiceRollout rollout) {
+    return rollout.canary().filter(it -> it.outcome() == CanaryOutcome.FAILED).isPresent()
+        || rollout.comparison().filter(Comparison::hasFailed).isPresent();
+  }
+
+  /// When the [StartTimeout] ends, while the rollout waits for a task that is not ready.
+  Optional<Instant> startDeadline(ServiceRollout rollout) {
+    if (rollout.phase().isOver() || health.tasks().stream().noneMatch(TaskHealth::awaitsHealth)) {
+      return Optional.empty();
+    }
+    return rollout.deadline().or(() -> StartTimeout.of(service.labels()).map(now::plus));
   }
 
   /// When time alone changes the judgement of `rollout`.
@@ -123,7 +139,8 @@ public final class RolloutJudge {
                 since -> {
                   var lasted = since.plus(monitor(service));
                   return lasted.isAfter(now) ? lasted : handedOver(since);
-                });
+                })
+            .filter(now::isBefore);
   }
 
   private ServiceRollout step(ServiceRollout rollout, RolloutGoal goal) {
@@ -142,10 +159,39 @@ public final class RolloutJudge {
       return oneShot(rollout);
     }
     var paused = service.updateStatus().filter(UpdateStatus::isPaused);
+    if (goal == RolloutGoal.REPLICAS && keepsOldVersion()) {
+      return scaled(rollout);
+    }
     if (paused.isPresent()) {
-      return failed(rollout, pauseReason(paused.get()), waysOn(health));
+      var hint =
+          hasFailedVisitors(rollout)
+              ? "it has data, so it was not taken back; `skep rollback -p %s` does that"
+                  .formatted(service.stack())
+              : waysOn(health);
+      return failed(rollout, pauseReason(paused.get()), hint);
     }
     return overdue(rollout).orElseGet(() -> converging(rollout, goal));
+  }
+
+  /// Whether the service's replicas get the old version: during a canary, or in a paused update.
+  private boolean keepsOldVersion() {
+    return ComposeLabels.isMarked(service.labels())
+        && service.updateStatus().stream()
+            .anyMatch(update -> update.isPaused() || StatusTexts.isCanary(update.message()))
+        && (Rollouts.isStopped(service)
+            || tasks.stream().anyMatch(task -> task.isLive() && service.isOutdated(task, nodes)));
+  }
+
+  /// A command that only changes the replicas does not wait for the version on trial.
+  private ServiceRollout scaled(ServiceRollout rollout) {
+    long running =
+        tasks.stream()
+            .filter(task -> task.isLive() && task.state() == TaskState.RUNNING)
+            .map(Task::name)
+            .distinct()
+            .count();
+    return at(
+        rollout, running == health.desired() ? RolloutPhase.SUCCEEDED : RolloutPhase.STARTING);
   }
 
   /// A command that left the held template as it was, such as `scale`, does not wait for it.
@@ -264,8 +310,12 @@ public final class RolloutJudge {
     // A time ahead was written by a leader with a wrong clock.
     var since = rollout.stableSince().filter(time -> !time.isAfter(now)).orElse(now);
     // The update of a `skep up` service can still fail, or has old tasks that serve.
+    boolean isCompared =
+        rollout.comparison().filter(it -> Trials.keepsOldTasks(it, now)).isPresent();
     boolean isHandingOver =
-        ComposeLabels.isMarked(service.labels()) && isUpdating() && now.isBefore(handedOver(since));
+        ComposeLabels.isMarked(service.labels())
+            && isUpdating()
+            && (isCompared || now.isBefore(handedOver(since)));
     return now.isBefore(since.plus(monitor(service))) || isHandingOver
         ? at(rollout, RolloutPhase.VERIFYING).withStableSince(Optional.of(since))
         : at(rollout, RolloutPhase.SUCCEEDED);

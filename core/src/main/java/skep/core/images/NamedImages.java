@@ -1,15 +1,12 @@
 package skep.core.images;
 
-import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import skep.core.revisions.Releases;
 import skep.core.revisions.RevisionHistory;
 import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
-import skep.model.DeployHold;
-import skep.model.Deployment;
-import skep.model.Deployment.DeploymentVerdict;
 import skep.model.PushedImage;
 import skep.model.Service;
 import skep.model.ServiceRevision;
@@ -46,29 +43,16 @@ public record NamedImages(SortedSet<String> keys, SortedSet<String> pushedIds) {
         state.tasks().values().stream().filter(task -> !task.state().isTerminal()));
   }
 
-  /// The specs of a stack's previous revision, of those that serve during a hold, and of the newest
-  /// one that has succeeded and differs from what runs.
+  /// The specs of the revision to which `skep rollback` returns.
   private static Stream<ServiceSpec> rollbackTargets(ClusterState state, String stack) {
     var history = RevisionHistory.ofStack(state, stack);
-    var numbers = history.numbers();
-    var previous = numbers.reversed().stream().skip(1).limit(1);
-    var beforeHolds =
-        Revisions.servicesOf(state, stack).stream()
-            .flatMap(service -> service.hold().stream())
-            .map(DeployHold::stackRevision);
-    var succeeded =
-        List.copyOf(state.all(Deployment.KIND).values()).reversed().stream()
-            .filter(deployment -> deployment.stack().equals(stack))
-            .filter(deployment -> deployment.verdict() == DeploymentVerdict.SUCCEEDED)
-            .map(Deployment::revision)
-            .filter(
-                number -> numbers.contains(number) && !history.isAlike(number, numbers.getLast()))
-            .limit(1);
-    return Stream.concat(previous, Stream.concat(beforeHolds, succeeded))
-        .flatMap(
-            number ->
-                history.members().stream().flatMap(member -> history.at(member, number).stream()))
-        .map(ServiceRevision::spec);
+    return new Releases(history)
+        .rollbackTarget().stream()
+            .flatMap(
+                number ->
+                    history.members().stream()
+                        .flatMap(member -> history.at(member, number).stream()))
+            .map(ServiceRevision::spec);
   }
 
   private static NamedImages of(Stream<ServiceSpec> specs, Stream<Task> tasks) {

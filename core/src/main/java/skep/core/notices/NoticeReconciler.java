@@ -165,6 +165,7 @@ public final class NoticeReconciler {
           case DISK_FULL -> Optional.of(DISK_FULL);
           case SERVICE_FAILING -> Optional.of(FAILING);
           case SERVICE_PENDING -> Optional.of("pending");
+          case DEPLOYMENT_STALLED -> Optional.of("stalled");
           case RUNS_SKIPPED -> Optional.of("runs-skipped");
           // This notice could only arrive when it is no longer true.
           case WEBHOOK_FAILING -> Optional.empty();

@@ -4,16 +4,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 import skep.core.canary.Canaries;
-import skep.core.canary.CanaryJudge;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.store.ClusterState;
 import skep.model.Canary;
 import skep.model.CanaryProgress;
-import skep.model.CanaryProgress.CanaryOutcome;
 import skep.model.Service;
 
-/// Starts and ends the time of each [Canary], and removes those that have no effect any more. One
-/// that has ended stays for a pass, in which its deployment copies the outcome.
+/// Starts the time of each [Canary] when it serves beside an old task, and removes those that have
+/// no effect any more. [Canaries#record] ends the time.
 public final class CanaryReconciler implements Reconciler {
 
   @Override
@@ -25,6 +23,9 @@ public final class CanaryReconciler implements Reconciler {
         continue;
       }
       var service = state.service(canary.id()).filter(it -> Canaries.of(state, it).isPresent());
+      if (service.isEmpty() && hasJustEnded(state, canary)) {
+        continue;
+      }
       if (service.isEmpty()) {
         plan.remove("canary of %s -> removed".formatted(canary.id()), Canary.KIND, canary.id());
       } else if (canary.progress().isOpen() && !Slot.isUpdateGivenUp(service.get())) {
@@ -32,10 +33,14 @@ public final class CanaryReconciler implements Reconciler {
         if (!next.equals(canary.progress())) {
           plan.put(service.get().name() + " -> " + next.text(), canary.with(next, inputs.now()));
         }
-        next.endsAt().filter(inputs.now()::isBefore).ifPresent(at -> plan.wakeAt(canary.id(), at));
       }
     }
     return plan.plan();
+  }
+
+  /// Its deployment has yet to copy the outcome. The pass after this one removes it.
+  private static boolean hasJustEnded(ClusterState state, Canary canary) {
+    return !canary.progress().isOpen() && canary.version().index() > state.revision();
   }
 
   private static CanaryProgress next(
@@ -44,18 +49,12 @@ public final class CanaryReconciler implements Reconciler {
         state.tasksOfService(service.id()).values().stream()
             .filter(task -> NodeFitness.isRunning(state, task))
             .collect(Collectors.partitioningBy(task -> service.isOutdated(task, state::node)));
-    if (running.getOrDefault(true, List.of()).isEmpty()) {
-      return progress.with(progress.counts(), CanaryOutcome.NO_OLD_TASK);
-    }
-    if (running.getOrDefault(false, List.of()).isEmpty()) {
-      return progress;
+    if (running.values().stream().anyMatch(List::isEmpty)) {
+      return progress.interrupted();
     }
     // A time ahead was written by a leader with a wrong clock.
-    if (progress.startedAt().filter(start -> !start.isAfter(now)).isEmpty()) {
-      return progress.started(now);
-    }
-    return progress.endsAt().filter(now::isBefore).isPresent()
+    return progress.startedAt().filter(start -> !start.isAfter(now)).isPresent()
         ? progress
-        : progress.with(progress.counts(), CanaryJudge.atEnd(progress.rule(), progress.counts()));
+        : progress.started(now);
   }
 }

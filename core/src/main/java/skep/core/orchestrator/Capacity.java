@@ -15,6 +15,7 @@ import skep.model.Node;
 import skep.model.Service;
 import skep.model.ServiceRevision;
 import skep.model.Task;
+import skep.model.Trial;
 
 /// How much the managers can hold. Each manager has the whole state in memory, so the smallest heap
 /// counts. Sizes are bytes of heap, from the state's {@link StateSize}.
@@ -45,7 +46,7 @@ public record Capacity(
   private static final long RESERVED_PAST_BYTES = 40 << 20;
 
   private static final List<ObjectKind<?>> PAST =
-      List.of(ServiceRevision.KIND, Deployment.KIND, HistoryEntry.KIND, Task.KIND);
+      List.of(ServiceRevision.KIND, Deployment.KIND, Trial.KIND, HistoryEntry.KIND, Task.KIND);
 
   /// What versions without {@link Feature#LARGE_SWARMS} hold, counting a spec for each task.
   private static final long UNSHARED_BYTES_MAX = 8_000_000;

@@ -8,9 +8,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
-import skep.core.routing.AuthServices;
+import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
-import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.ComposeOrder.Dependency;
@@ -19,20 +18,10 @@ import skep.model.DeployHold.Awaited;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceMode;
-import skep.model.ServiceSpec.EndpointSpec;
-import skep.model.Task;
-import skep.model.Task.TaskState;
-import skep.model.TaskSpec;
-import skep.spec.ServiceSetting;
-import skep.spec.ServiceSetting.SettingKind;
-import skep.text.Value;
 
 /// Removes each [DeployHold] when the current versions of the service's dependencies are ready, and
 /// until then records which one is awaited.
 public final class DeployHolds implements Reconciler {
-  private static final String REPLICAS =
-      new ServiceSetting(SettingKind.REPLICAS, "", Value.nothing()).name();
-
   @Override
   public Plan reconcile(Inputs inputs) {
     var plan = new PlanBuilder();
@@ -80,7 +69,7 @@ public final class DeployHolds implements Reconciler {
     return mode.isReplicated()
         && mode.replicas() == 0
         && (other.labels().containsKey(ServiceMode.STOPPED_LABEL)
-            || other.spec().setByCommand().contains(REPLICAS)
+            || other.spec().setByCommand().contains(Revisions.REPLICAS)
             || hold.awaited().map(Awaited::service).equals(Optional.of(other.name())));
   }
 
@@ -147,28 +136,5 @@ public final class DeployHolds implements Reconciler {
       }
       return isStopped(other, hold) ? Optional.of("is stopped") : Optional.empty();
     }
-  }
-
-  /// What a new task is made from.
-  record Blueprint(TaskSpec spec, EndpointSpec endpoint, Version version) {}
-
-  /// While a service is held, that is the version that serves. A running task comes before the
-  /// stored spec, whose own update may have failed.
-  static Blueprint blueprint(ClusterState state, Service service) {
-    var hold = service.hold().filter(found -> found.serving().isPresent());
-    if (hold.isEmpty()) {
-      return ofSpec(state, service);
-    }
-    var serving = service.withSpec(hold.get().serving().get());
-    return state.tasksOfService(service.id()).values().stream()
-        .filter(task -> task.state() == TaskState.RUNNING && hold.get().allows(task))
-        .max(Comparator.comparing(Task::createdAt))
-        .map(task -> new Blueprint(task.spec(), task.endpoint(), task.specVersion()))
-        .orElseGet(() -> ofSpec(state, serving.withSpecVersion(hold.get().released())));
-  }
-
-  private static Blueprint ofSpec(ClusterState state, Service service) {
-    return new Blueprint(
-        service.taskSpec(), AuthServices.taskEndpoint(state, service), service.specVersion());
   }
 }

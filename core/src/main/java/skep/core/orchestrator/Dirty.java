@@ -21,6 +21,7 @@ import skep.model.RemovedService;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.Trial;
 import skep.model.Volume;
 
 /// The services and nodes that a pass must check. A service is dirty when it, one of its tasks, or
@@ -48,6 +49,7 @@ public record Dirty(
     services.addAll(state.tasksOfService().keySet());
     services.addAll(state.all(RemovedService.KIND).keySet());
     services.addAll(state.all(Canary.KIND).keySet());
+    services.addAll(state.all(Trial.KIND).keySet());
     var nodes = new TreeSet<>(state.nodes().keySet());
     nodes.addAll(state.tasksOfNode().keySet());
     nodes.addAll(state.all(NodeVolumes.KIND).keySet());
@@ -101,6 +103,7 @@ public record Dirty(
         }
         case Service service -> services.add(service.id());
         case Canary canary -> services.add(canary.id());
+        case Trial trial -> services.add(trial.id());
         case Task task -> {
           addTask(before.task(task.id()), after.task(task.id()), services, nodes);
           if (isAwaitedStep(before, after, task) || isAwaitedByHandover(after, task)) {
@@ -109,7 +112,7 @@ public record Dirty(
         }
         case Network network when before.object(Network.KIND, network.id()).isEmpty() ->
             nodes.addAll(after.nodes().keySet());
-        case Deployment deployment when before.object(Deployment.KIND, deployment.id()).isEmpty() ->
+        case Deployment deployment when isNewOrChecked(before, deployment) ->
             deployment.services().forEach(each -> services.add(each.id()));
         case null, default -> {}
       }
@@ -132,6 +135,13 @@ public record Dirty(
       services.addAll(StopOrder.waiting(after));
     }
     return new Dirty(services, nodes, volumes);
+  }
+
+  private static boolean isNewOrChecked(ClusterState before, Deployment deployment) {
+    return before
+        .object(Deployment.KIND, deployment.id())
+        .map(old -> deployment.isRunning() && !old.urlCheck().equals(deployment.urlCheck()))
+        .orElse(true);
   }
 
   /// Adds the services with a task that was kept on a Down node: another node may take it now.

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import skep.core.canary.Canaries;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
@@ -87,8 +88,12 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
             .filter(slot -> isUpdatable(slot, slot.newest().orElseThrow()))
             .min(Comparator.comparing(slot -> Handover.of(state, service, slot).isEmpty()));
     for (var slot : slots) {
+      var serving = new ServingVersion(state, service, slot);
+      var old = serving.hasLoneCanary() ? serving.ofLoneCanary() : Optional.<Blueprint>empty();
       if (chosen.filter(slot::equals).isPresent()) {
         keeper.replace(slot, "canary");
+      } else if (old.isPresent()) {
+        keeper.restore(slot, old.get());
       } else {
         keeper.keep(slot);
       }
@@ -166,6 +171,9 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
     var settledAt = task.status().timestamp().plus(delay);
     var handover = Handover.of(inputs.state(), service, slot);
     if (handover.isPresent()) {
+      if (new SlotKeeper(inputs, service, plan).keepsOldTasks()) {
+        return true;
+      }
       // A long monitor time keeps the old task, but must not add up over the slots.
       var monitor = service.updateRules().monitorOrDefault();
       var limit = UpdateConfig.DEFAULT_MONITOR;

@@ -3,7 +3,9 @@ package skep.core.orchestrator;
 import java.util.Comparator;
 import java.util.Optional;
 import skep.core.canary.Canaries;
+import skep.core.canary.Trials;
 import skep.core.store.ClusterState;
+import skep.model.ClusterObject.Version;
 import skep.model.Constraint;
 import skep.model.Network;
 import skep.model.Service;
@@ -11,34 +13,72 @@ import skep.model.StoredFile.Config;
 import skep.model.StoredFile.Secret;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.TaskSpec;
+import skep.model.Trial;
 import skep.spec.StartTimeout;
 
-/// Chooses the earlier task that a new task copies after the update of a `skep up` service was
+/// Chooses the earlier version that a new task gets after the update of a `skep up` service was
 /// given up, or while it waits for its canary. An empty result means the service's current
 /// template.
 record ServingVersion(ClusterState state, Service service, Slot slot) {
 
   /// For a task that follows the slot's newest.
-  Optional<Task> ofSuccessor() {
+  Optional<Blueprint> ofSuccessor() {
     if (!keepsOldVersion()) {
       return Optional.empty();
     }
     return slot.newest()
-        .flatMap(newest -> isOld(newest) ? Optional.of(newest) : neverReplacedBy(newest));
+        .flatMap(newest -> isOld(newest) ? Optional.of(newest) : neverReplacedBy(newest))
+        .map(Blueprint::of)
+        .or(() -> hasLoneCanary() ? ofLoneCanary() : Optional.empty());
   }
 
   /// For the first task of a free slot. The slot of a node that was drained long ago may have a
   /// version that serves no more, so a running task comes first.
-  Optional<Task> ofFreeSlot() {
+  Optional<Blueprint> ofFreeSlot() {
     if (!keepsOldVersion() || service.hold().isPresent()) {
       return ofSuccessor();
     }
-    boolean isUpdated = slot.newest().isPresent() && ofSuccessor().isEmpty();
+    if (slot.newest().isPresent() && ofSuccessor().isEmpty()) {
+      return Optional.empty();
+    }
     return state.tasksOfService(service.id()).values().stream()
-        .filter(task -> !isUpdated && NodeFitness.isRunning(state, task))
-        .filter(task -> isOld(task) && canRunAgain(task))
+        .filter(task -> NodeFitness.isRunning(state, task))
+        .filter(task -> isOld(task) && canRunAgain(task.spec()))
         .min(Comparator.comparing(Task::createdAt))
-        .or(this::ofSuccessor);
+        .map(Blueprint::of)
+        .or(this::ofSuccessor)
+        .or(this::stored);
+  }
+
+  /// Whether the slot's task is a canary whose old task has ended or lost its node.
+  boolean hasLoneCanary() {
+    return service.hold().isEmpty()
+        && Canaries.of(state, service).isPresent()
+        && slot.newest().filter(newest -> !isOld(newest)).isPresent()
+        && Handover.serving(state, service, slot).isEmpty();
+  }
+
+  /// For the task that takes the place of a lone canary. A slot with data that has lost its old
+  /// task in an earlier update does not go back.
+  Optional<Blueprint> ofLoneCanary() {
+    var old =
+        slot.tasks().reversed().stream()
+            .filter(task -> isOld(task) && task.desiredState() == TaskState.RUNNING)
+            .findFirst();
+    if (old.isPresent()) {
+      return old.filter(task -> canRunAgain(task.spec())).map(Blueprint::of);
+    }
+    boolean isPlanned = Trials.of(state, service).filter(Trial::previousServes).isPresent();
+    return isPlanned || !Trials.hasData(service) ? stored() : Optional.empty();
+  }
+
+  /// The version that serves, when no task of it is left to copy.
+  private Optional<Blueprint> stored() {
+    var earlier = new Version(service.specVersion().index() - 1);
+    return Trials.servingSpec(state, service)
+        .map(spec -> Blueprint.of(state, service.withSpec(spec).withSpecVersion(earlier)))
+        .filter(blueprint -> canRunAgain(blueprint.spec()));
   }
 
   private boolean keepsOldVersion() {
@@ -52,7 +92,7 @@ record ServingVersion(ClusterState state, Service service, Slot slot) {
         .filter(task -> task.desiredState() == TaskState.SHUTDOWN && isOld(task))
         .max(Comparator.comparing(Task::updatedAt).thenComparing(Task::createdAt))
         .filter(old -> hasOutlasted(old, successor) || hasDiedBeside(old, successor))
-        .filter(this::canRunAgain);
+        .filter(old -> canRunAgain(old.spec()));
   }
 
   /// A global task that served on after its successor was given up, until its node was drained.
@@ -73,9 +113,8 @@ record ServingVersion(ClusterState state, Service service, Slot slot) {
         && Restarts.failuresBefore(old, old.updatedAt()) == 0;
   }
 
-  /// Whether the networks and files of `old` still exist, and a global slot's node suits it.
-  private boolean canRunAgain(Task old) {
-    var spec = old.spec();
+  /// Whether the networks and files of `spec` still exist, and a global slot's node suits it.
+  private boolean canRunAgain(TaskSpec spec) {
     return spec.networkIds().stream().allMatch(this::isUsable)
         && spec.containerSpec().files().stream().allMatch(file -> isStored(file.id()))
         && slot.nodeId().flatMap(state::node).stream()

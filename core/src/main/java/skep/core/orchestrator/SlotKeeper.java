@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
 import skep.core.canary.Canaries;
-import skep.core.orchestrator.DeployHolds.Blueprint;
+import skep.core.canary.Trials;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
 import skep.core.volumes.CopyFacts;
@@ -78,6 +78,31 @@ final class SlotKeeper {
     return create(slot, Optional.empty(), new Start(Optional.empty(), 0), cause);
   }
 
+  /// Stops a canary that has lost its old task, and starts the old version again. Alone, the canary
+  /// could not be judged, and would have to take all requests.
+  void restore(Slot slot, Blueprint old) {
+    if (isPassFull()) {
+      return;
+    }
+    int failures =
+        slot.tasks().stream()
+            .filter(
+                task -> task.desiredState() == TaskState.RUNNING && Restarts.endedByItself(task))
+            .mapToInt(task -> Restarts.failures(task, inputs.now()))
+            .max()
+            .orElse(0);
+    var cause = "the canary has lost its old task";
+    slot.tasks().forEach(task -> stop(task, cause));
+    create(slot, Optional.of(old), new Start(Optional.empty(), failures), cause);
+  }
+
+  /// Whether a comparison may still take the service's version back.
+  boolean keepsOldTasks() {
+    return Trials.comparison(inputs.state(), service)
+        .filter(comparison -> Trials.keepsOldTasks(comparison, inputs.now()))
+        .isPresent();
+  }
+
   /// Creates the first task of a free slot.
   void fill(Slot slot, String cause) {
     if (!isPassFull()) {
@@ -136,6 +161,9 @@ final class SlotKeeper {
     }
     // An outdated successor is about to be replaced itself.
     if (hasCanary() || service.isOutdated(newest, inputs.state()::node)) {
+      return true;
+    }
+    if (keepsOldTasks() && !newest.state().isTerminal()) {
       return true;
     }
     var end = handover.get().endsAt(inputs.now());
@@ -265,7 +293,7 @@ final class SlotKeeper {
   /// Computed once, because it reads the labels of all services.
   private Blueprint blueprint() {
     if (blueprint.isEmpty()) {
-      blueprint = Optional.of(DeployHolds.blueprint(inputs.state(), service));
+      blueprint = Optional.of(Blueprint.released(inputs.state(), service));
     }
     return blueprint.get();
   }
@@ -275,8 +303,9 @@ final class SlotKeeper {
     return create(slot, kept, start, cause);
   }
 
-  /// @param kept a task whose version the new one gets
-  private Task create(Slot slot, Optional<Task> kept, Start start, String cause) {
+  /// @param kept an earlier version, in place of the service's own
+  private Task create(Slot slot, Optional<Blueprint> kept, Start start, String cause) {
+    var made = kept.orElseGet(this::blueprint);
     var now = inputs.now();
     var task =
         new Task(
@@ -288,18 +317,13 @@ final class SlotKeeper {
             service.spec().name(),
             slot.number(),
             slot.nodeId(),
-            blueprint().spec(),
-            blueprint().endpoint(),
-            blueprint().version(),
+            made.spec(),
+            made.endpoint(),
+            made.version(),
             TaskStatus.of(now, TaskState.NEW, "created"),
             TaskState.READY,
             start.notBefore().filter(now::isBefore),
             start.failures());
-    if (kept.isPresent()) {
-      var old = kept.get();
-      task =
-          task.withSpec(old.spec()).withEndpoint(old.endpoint()).withSpecVersion(old.specVersion());
-    }
     var next = startTime(slot, task);
     if (next.isAfter(now)) {
       plan.wakeAt(service.id(), next);

@@ -4,8 +4,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import skep.core.canary.Canaries;
+import skep.core.canary.Trials;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
+import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
@@ -26,6 +28,9 @@ import skep.spec.StartTimeout;
 /// Unlike in Swarm, a new task that ends by itself during the update is a failure, however long it
 /// ran before: its start time is not stored.
 final class UpdateProgress {
+  /// After so many consecutive failures, an old version is not expected to run again.
+  private static final int CRASH_LOOP = 3;
+
   private final Inputs inputs;
   private final PlanBuilder plan;
 
@@ -66,6 +71,19 @@ final class UpdateProgress {
     if (canary.filter(Canaries::hasFailed).isPresent()) {
       return failed(service, active, ": " + canary.get().progress().text(), slots, true);
     }
+    if (canary.isPresent() && isOldVersionDown(service, slots)) {
+      var why =
+          ": the canary cannot be judged, because the previous version does not run; --canary 0 deploys without one";
+      return failed(service, active, why, slots, true);
+    }
+    var worse =
+        Trials.comparison(inputs.state(), service).filter(it -> it.takesBack() && it.hasFailed());
+    if (worse.isPresent() && hasRunningOldTask(service)) {
+      boolean rollsBack =
+          Trials.servingSpec(inputs.state(), service).isPresent()
+              && (canary.isPresent() || !Trials.hasData(service) || asksForRollback(service));
+      return failed(service, active, ": " + worse.get().reason(), slots, rollsBack);
+    }
     if (active.slots() == 0 && outdated > 0) {
       return service.withUpdateStatus(Optional.of(active.withSlots(placed(service, slots))));
     }
@@ -74,12 +92,37 @@ final class UpdateProgress {
     if (!failed.isEmpty()
         && !ComposeOrder.of(service.spec()).isOneShot()
         && (canary.isPresent() || isTooMany(failed.size(), active, service.updateRules()))) {
-      boolean rollsBack = service.updateRules().failureAction().equals("rollback");
-      return failed(service, active, failed.getFirst(), slots, rollsBack);
+      return failed(service, active, failed.getFirst(), slots, asksForRollback(service));
     }
     boolean isDone = outdated == 0 && canary.isEmpty() && areSettled(service, active, slots);
     return service.withUpdateStatus(
         Optional.of(isDone ? active.completed(inputs.now()) : withOrder(service, active, slots)));
+  }
+
+  private static boolean asksForRollback(Service service) {
+    return service.updateRules().failureAction().equals("rollback");
+  }
+
+  private boolean hasRunningOldTask(Service service) {
+    return Trials.oldTasks(inputs.state(), service).stream()
+        .anyMatch(task -> NodeFitness.isRunning(inputs.state(), task));
+  }
+
+  /// Whether a canary will get no old task to be compared with.
+  private boolean isOldVersionDown(Service service, List<Slot> slots) {
+    return !slots.isEmpty()
+        && !hasRunningOldTask(service)
+        && slots.stream().allMatch(slot -> isOldVersionDown(service, slot));
+  }
+
+  private boolean isOldVersionDown(Service service, Slot slot) {
+    if (!isOutdated(service, slot)) {
+      return new ServingVersion(inputs.state(), service, slot).ofLoneCanary().isEmpty();
+    }
+    var task = slot.newest().orElseThrow();
+    return task.attempt() >= CRASH_LOOP
+        || (Restarts.endedByItself(task)
+            && !Restarts.allows(service, task, slot.tasks(), inputs.now()));
   }
 
   /// The message tells clients, which cannot read the canary, why the update waits.
@@ -171,13 +214,19 @@ final class UpdateProgress {
 
   private Service failed(
       Service service, UpdateStatus status, String why, List<Slot> slots, boolean rollsBack) {
+    var previous =
+        service
+            .previousSpec()
+            .map(
+                spec ->
+                    service.stack().isEmpty()
+                        ? spec
+                        : Revisions.withReplicasOf(spec, service.spec()))
+            .filter(spec -> !spec.equals(service.spec()));
     boolean isTakenBack =
         rollsBack
             && !status.isRollback()
-            && service
-                .previousSpec()
-                .filter(previous -> !previous.equals(service.spec()))
-                .isPresent()
+            && previous.isPresent()
             && slots.stream()
                 .flatMap(slot -> slot.newest().stream())
                 .noneMatch(newest -> StartTimeout.protects(service, newest));
@@ -186,7 +235,7 @@ final class UpdateProgress {
       return service.withUpdateStatus(Optional.of(status.paused(what + " paused" + why)));
     }
     return service
-        .withSpec(service.previousSpec().get())
+        .withSpec(previous.orElseThrow())
         .withPreviousSpec(Optional.empty())
         .withSpecVersion(new Version(inputs.state().revision() + 1))
         .withUpdateStatus(

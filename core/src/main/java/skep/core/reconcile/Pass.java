@@ -33,6 +33,7 @@ import skep.core.orchestrator.StandbyReconciler;
 import skep.core.orchestrator.StopOrder;
 import skep.core.orchestrator.StopTimeouts;
 import skep.core.orchestrator.TaskReaper;
+import skep.core.orchestrator.TrialReconciler;
 import skep.core.orchestrator.VolumeReconciler;
 import skep.core.scheduler.Scheduler;
 import skep.core.scheduler.SuccessorPlacement;
@@ -59,6 +60,7 @@ public final class Pass {
           new SlotNodesReconciler(),
           new DeployHolds(),
           new CanaryReconciler(),
+          new TrialReconciler(),
           new HostnameReconciler(),
           new ReplicatedReconciler(Scheduler::fitsInPlaceOf),
           new GlobalReconciler(Scheduler::fitsInPlaceOf),

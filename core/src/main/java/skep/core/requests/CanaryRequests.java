@@ -10,9 +10,9 @@ import skep.core.canary.Canaries;
 import skep.core.deployments.Rollouts;
 import skep.core.orchestrator.UpdateOrder;
 import skep.core.requests.ControlException.Kind;
-import skep.core.routing.IngressRouter;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
+import skep.core.urls.UrlTargets;
 import skep.model.Canary;
 import skep.model.CanaryRule;
 import skep.model.ComposeLabels;
@@ -20,8 +20,8 @@ import skep.model.ComposeOrder;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.NodeState;
-import skep.model.RouteLabels;
 import skep.model.Service;
+import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 
@@ -31,6 +31,7 @@ final class CanaryRequests {
   private final ClusterState before;
   private final Draft draft;
   private final Optional<CanaryRule> asked;
+  private final boolean bringsFiles;
   private final Instant now;
   private final List<String> notes = new ArrayList<>();
 
@@ -41,7 +42,14 @@ final class CanaryRequests {
 
   /// @param draft has the deployment's changes
   /// @param asked for all services, in place of their labels
-  CanaryRequests(ClusterState before, Draft draft, Optional<CanaryRule> asked, Instant now) {
+  /// @param bringsFiles false if the deployment only edits the versions that the services have
+  CanaryRequests(
+      ClusterState before,
+      Draft draft,
+      Optional<CanaryRule> asked,
+      boolean bringsFiles,
+      Instant now) {
+    this.bringsFiles = bringsFiles;
     this.before = before;
     this.draft = draft;
     this.asked = asked;
@@ -75,6 +83,13 @@ final class CanaryRequests {
 
   /// @return the rule of the canary that has begun
   private Optional<CanaryRule> begin(Service service) {
+    var restarted =
+        Canaries.of(draft.state(), service)
+            .filter(canary -> !Optional.of(canary).equals(before.object(Canary.KIND, canary.id())));
+    if (restarted.isPresent() && !asksForVersion(service)) {
+      return restarted.map(canary -> canary.progress().rule());
+    }
+    restarted.ifPresent(canary -> draft.remove(Canary.KIND, canary.id()));
     var own = CanaryRule.of(service.labels()).filter(rule -> !rule.isOff());
     var rule = asked.or(() -> own).filter(it -> !it.isOff());
     if (rule.isEmpty() || Rollouts.isStopped(service)) {
@@ -110,6 +125,15 @@ final class CanaryRequests {
     return rule;
   }
 
+  /// Whether the deployment's own terms take the place of a canary that the service has.
+  private boolean asksForVersion(Service service) {
+    var earlier = before.service(service.id()).orElseThrow();
+    return bringsFiles
+        && (asked.isPresent()
+            || !Rollouts.isRestart(earlier, service)
+            || earlier.updateStatus().filter(UpdateStatus::isPaused).isPresent());
+  }
+
   /// A restart brings no new version, unless it tries a failed update again.
   private boolean hasNewVersion(Service service, Optional<Task> old) {
     var earlier = before.service(service.id());
@@ -119,12 +143,13 @@ final class CanaryRequests {
     return old.isPresent() || earlier.filter(it -> Rollouts.isRestart(it, service)).isEmpty();
   }
 
-  /// A running task that differs from the service in more than the number of restarts.
+  /// A task that differs from the service in more than the number of restarts. It runs, or is
+  /// starting again after a crash or a reboot.
   private Optional<Task> oldTask(Service service) {
     var state = draft.state();
     var spec = service.spec();
     return state.tasksOfService(service.id()).values().stream()
-        .filter(task -> task.isLive() && task.state() == TaskState.RUNNING)
+        .filter(task -> task.isLive() && (task.state() == TaskState.RUNNING || isReturning(task)))
         .filter(
             task -> {
               var template = spec.taskTemplate().withForceUpdate(task.spec().forceUpdate());
@@ -135,6 +160,16 @@ final class CanaryRequests {
         .findFirst();
   }
 
+  private boolean isReturning(Task task) {
+    return task.attempt() <= 1
+        && before.tasksOfService(task.serviceId()).values().stream()
+            .filter(other -> other.specVersion().equals(task.specVersion()) && !other.isLive())
+            .anyMatch(
+                other ->
+                    other.state().compareTo(TaskState.RUNNING) >= 0
+                        && other.state() != TaskState.REJECTED);
+  }
+
   private Optional<String> obstacle(Service service, Optional<Task> old) {
     var state = draft.state();
     if (!ComposeLabels.isMarked(service.labels())) {
@@ -143,8 +178,7 @@ final class CanaryRequests {
     if (service.spec().mode().isJob() || ComposeOrder.of(service.spec()).isOneShot()) {
       return Optional.of("it runs to completion");
     }
-    if (RouteLabels.read(service.labels(), IngressRouter.sharedLabels(state)).routes().stream()
-        .allMatch(route -> route.targetPort() == 0)) {
+    if (!UrlTargets.hasRoute(state, service)) {
       return Optional.of("it has no route, so no requests are counted");
     }
     var order =
@@ -171,15 +205,6 @@ final class CanaryRequests {
           Kind.PRECONDITION,
           "a canary needs a newer version of skep on " + String.join(", ", older),
           "upgrade with `skep bootstrap apply`, or deploy with --canary 0; nothing was changed");
-    }
-  }
-
-  /// Begins the canary of `old` again if `next` is only its restart. Otherwise a restart would roll
-  /// out a version that has not been judged.
-  static void followRestart(Draft draft, Service old, Service next, Instant now) {
-    if (!old.specVersion().equals(next.specVersion()) && Rollouts.isRestart(old, next)) {
-      Canaries.of(draft.state(), old)
-          .ifPresent(canary -> draft.put(Canary.begun(next, canary.progress().rule(), now)));
     }
   }
 }

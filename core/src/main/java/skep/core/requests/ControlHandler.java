@@ -13,6 +13,7 @@ import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.core.deployments.Deployments;
 import skep.core.deployments.Deployments.DeploymentRequest;
+import skep.core.deployments.VisitorTerms;
 import skep.core.history.AccessRecorder;
 import skep.core.orchestrator.EarlierRuns;
 import skep.core.orchestrator.StopOrder;
@@ -264,9 +265,14 @@ public final class ControlHandler {
             stack.project().filter(ProjectChange::changesVariables).isPresent()
                 ? DeploymentCause.VARIABLES
                 : DeploymentCause.FILES,
-            stack.origin().flatMap(StackOrigin::source).orElse(RevisionSource.NONE));
-    var canaries = new CanaryRequests(draft.state(), own, stack.terms().canary(), now);
-    var result = begin(own, request, names, canaries.begin(changes));
+            stack.origin().flatMap(StackOrigin::source).orElse(RevisionSource.NONE),
+            stack.terms().visitors());
+    boolean bringsFiles = request.cause() == DeploymentCause.FILES;
+    var withCanaries =
+        new CanaryRequests(draft.state(), own, stack.terms().canary(), bringsFiles, now)
+            .begin(changes);
+    new TrialRequests(own, now).deployed(draft.state(), stack.stack(), request.visitors());
+    var result = begin(own, request, names, withCanaries);
     own.batch().actions().forEach(draft::add);
     return ModelJson.write(result);
   }
@@ -279,7 +285,10 @@ public final class ControlHandler {
       var source = RevisionHistory.ofStack(draft.state(), request.name()).source(request.number());
       var rollback =
           new DeploymentRequest(
-              request.name(), DeploymentCause.ROLLBACK, source.withRollback(true));
+              request.name(),
+              DeploymentCause.ROLLBACK,
+              source.withRollback(true),
+              new VisitorTerms(request.urlTimeout(), false));
       changes = begin(own, rollback, List.of(), changes);
     }
     own.batch().actions().forEach(draft::add);

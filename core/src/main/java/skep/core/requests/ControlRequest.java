@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import skep.client.ProjectChange;
+import skep.core.deployments.VisitorTerms;
 import skep.model.AddressPool;
 import skep.model.CanaryRule;
 import skep.model.Certificate;
@@ -89,7 +90,13 @@ public sealed interface ControlRequest {
   }
 
   /// Returns a service or a stack to a kept revision. The result is that of {@link DeployStack}.
-  record RollBack(String name, boolean isStack, long number) implements ControlRequest {}
+  record RollBack(String name, boolean isStack, long number, Duration urlTimeout)
+      implements ControlRequest {
+    /// Without a check of the stack's URLs.
+    public RollBack(String name, boolean isStack, long number) {
+      this(name, isStack, number, Duration.ZERO);
+    }
+  }
 
   /// Stores a login in place of the registry's earlier one.
   record PutLogin(RegistryLogin login) implements ControlRequest {}
@@ -233,11 +240,12 @@ public sealed interface ControlRequest {
       Optional<String> basis,
       boolean interrupts,
       boolean changesSite,
-      Optional<CanaryRule> canary) {
+      Optional<CanaryRule> canary,
+      VisitorTerms visitors) {
     public static final DeployTerms NONE = new DeployTerms(Optional.empty(), false);
 
     public DeployTerms(Optional<String> basis, boolean interrupts) {
-      this(basis, interrupts, false, Optional.empty());
+      this(basis, interrupts, false, Optional.empty(), VisitorTerms.NONE);
     }
   }
 

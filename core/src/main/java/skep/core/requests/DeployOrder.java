@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import skep.client.StackDocument.StackChange;
+import skep.core.canary.Trials;
 import skep.core.deployments.Deployments;
 import skep.core.deployments.Rollouts;
 import skep.core.orchestrator.Dependencies;
@@ -206,7 +207,7 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
     var serving =
         old.filter(known -> Dependencies.hasRun(before, known))
             .filter(_ -> !service.spec().mode().isJob() && !isOneShot(service))
-            .map(known -> UpdatePlan.survivingSpec(before, known).orElse(known.spec()));
+            .map(known -> Trials.servingSpec(before, known).orElse(known.spec()));
     return new DeployHold(
         serving,
         old.map(Service::specVersion).orElse(Version.NONE),

@@ -5,6 +5,7 @@ import java.util.List;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.core.requests.ControlException.Kind;
+import skep.core.revisions.Releases;
 import skep.core.revisions.RevisionHistory;
 import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
@@ -34,7 +35,7 @@ public final class Rollbacks {
   public static boolean concerns(ControlRequest request, Service service) {
     var names = List.of(service.id(), service.name());
     return switch (request) {
-      case ControlRequest.RollBack(var name, var isStack, _) ->
+      case ControlRequest.RollBack(var name, var isStack, _, _) ->
           isStack ? name.equals(service.stack()) : names.contains(name);
       case ControlRequest.UpdateService update ->
           update.isRollback() && names.contains(update.service());
@@ -52,7 +53,11 @@ public final class Rollbacks {
     var returned = new ArrayList<String>();
     for (var member : history.members()) {
       var service = before.service(member.getLast().serviceId()).orElseThrow();
-      var target = history.at(member, request.number()).map(ServiceRevision::spec);
+      var target =
+          history
+              .at(member, request.number())
+              .map(ServiceRevision::spec)
+              .map(it -> request.isStack() ? Revisions.withReplicasOf(it, service.spec()) : it);
       target.ifPresent(_ -> returned.add(service.name()));
       if (target.isEmpty()) {
         warnings.add(
@@ -68,6 +73,13 @@ public final class Rollbacks {
                 service.id(),
                 service.name(),
                 Revisions.difference(before, service.spec(), stored)));
+      }
+    }
+    if (request.isStack() && !changes.isEmpty()) {
+      for (var migration : new Releases(history).migrationsSince(request.number())) {
+        warnings.add(
+            "%s has run since revision %d, and a rollback does not undo what it did to the data; if that revision fails with this data, roll back again"
+                .formatted(migration, request.number()));
       }
     }
     int unchanged = history.members().size() - changes.size();

@@ -7,16 +7,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import skep.core.canary.Trials;
 import skep.core.orchestrator.Capacity;
 import skep.core.orchestrator.EarlierRuns;
 import skep.core.requests.ControlException.Kind;
 import skep.core.requests.FileRules.VersionChoice;
+import skep.core.revisions.Revisions;
 import skep.core.routing.SourceAddresses;
 import skep.core.store.Draft;
 import skep.core.volumes.FirstHomeDelay;
 import skep.core.volumes.VolumeFacts;
 import skep.model.ComposeLabels;
-import skep.model.ComposeOrder;
 import skep.model.Feature;
 import skep.model.Network;
 import skep.model.Service;
@@ -129,43 +130,37 @@ final class ServiceRequests {
     boolean isTemplateChanged =
         !given.taskTemplate().isEquivalent(service.spec().taskTemplate())
             || !service.withSpec(given).taskEndpoint().equals(service.taskEndpoint());
-    var surviving =
-        UpdatePlan.survivingSpec(draft.state(), service)
-            .filter(spec -> !spec.taskTemplate().isEquivalent(given.taskTemplate()));
+    var before = draft.state();
+    var previous =
+        TrialRequests.previousSpec(before, service, given)
+            .orElseGet(() -> rollbackTarget(service, given));
+    // New replicas of a paused update get the version that serves.
+    boolean staysPaused =
+        !isTemplateChanged
+            && !isRollback
+            && service.updateStatus().filter(UpdateStatus::isPaused).isPresent()
+            && !given.mode().equals(service.spec().mode())
+            && Revisions.isSame(service.spec(), given)
+            && Trials.servingSpec(before, service).isPresent();
     var changed =
-        begun(service, isRollback)
-            .withPreviousSpec(
-                service
-                    .servingSpec()
-                    .or(() -> beforeHold(service, given))
-                    .or(() -> surviving)
-                    .or(() -> Optional.of(rollbackTarget(service, given)))
-                    .map(ComposeLabels::withoutCreated))
+        (staysPaused ? service : begun(service, isRollback))
+            .withPreviousSpec(Optional.of(ComposeLabels.withoutCreated(previous)))
             .withSpec(given)
             .withHold(service.hold().map(hold -> hold.withAwaited(Optional.empty())))
             .withUpdatedAt(now);
     var next = isTemplateChanged ? changed.withSpecVersion(draft.nextVersion()) : changed;
     draft.put(SourceAddresses.changed(draft.state(), service, next));
-    CanaryRequests.followRestart(draft, service, next, now);
+    new TrialRequests(draft, now).changed(before, service, next, isRollback);
     new ImageRules(draft, now).deployed(given);
-  }
-
-  /// The previous spec for a held service of which nothing runs. Its held spec was never released,
-  /// so no rollback may lead to it; a service that has never run gets `given` itself.
-  private static Optional<ServiceSpec> beforeHold(Service service, ServiceSpec given) {
-    if (service.spec().mode().isJob() || ComposeOrder.of(service.spec()).isOneShot()) {
-      return Optional.empty();
-    }
-    return service
-        .hold()
-        .flatMap(
-            hold -> hold.released().index() == 0 ? Optional.of(given) : service.previousSpec());
   }
 
   /// Begins a paused update again. With a new version, its failed tasks count no more.
   void retryUpdate(String serviceId) {
-    var service = begun(Lookup.service(draft.state(), serviceId), false);
-    draft.put(service.withSpecVersion(draft.nextVersion()).withUpdatedAt(now));
+    var before = draft.state();
+    var service = Lookup.service(before, serviceId);
+    var next = begun(service, false).withSpecVersion(draft.nextVersion()).withUpdatedAt(now);
+    draft.put(next);
+    new TrialRequests(draft, now).changed(before, service, next, false);
   }
 
   /// The service's spec. When `given` pins its tag, the tag may have moved, so a rollback needs the

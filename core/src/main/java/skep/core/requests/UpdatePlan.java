@@ -3,12 +3,12 @@ package skep.core.requests;
 import java.util.ArrayList;
 import java.util.Optional;
 import skep.client.StackDocument.StackChange;
+import skep.core.canary.Trials;
 import skep.core.orchestrator.UpdateOrder;
 import skep.core.store.ClusterState;
 import skep.model.ComposeLabels;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
-import skep.model.ServiceSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 
@@ -30,21 +30,10 @@ final class UpdatePlan {
     return new StackChange(change.action(), change.kind(), change.id(), change.name(), details);
   }
 
-  /// Whether the service's update has failed and has left tasks of the old version running.
+  /// Whether the service's update has failed and the old version still serves.
   static boolean isUnfinished(ClusterState state, Service service) {
     return service.updateStatus().filter(UpdateStatus::isPaused).isPresent()
-        && replaced(state, service).isPresent();
-  }
-
-  /// The previous spec, if its tasks still run because the update has failed or has not ended. The
-  /// current spec is then not known to work, so holds and rollbacks lead to this one.
-  static Optional<ServiceSpec> survivingSpec(ClusterState state, Service service) {
-    return replaced(state, service)
-        .flatMap(
-            old ->
-                service
-                    .previousSpec()
-                    .filter(spec -> !service.withSpec(spec).isOutdated(old, state::node)));
+        && (replaced(state, service).isPresent() || Trials.servingSpec(state, service).isPresent());
   }
 
   private static Optional<Task> replaced(ClusterState state, Service service) {

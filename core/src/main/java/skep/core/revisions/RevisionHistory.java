@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import skep.core.store.ClusterState;
+import skep.model.ClusterObject;
+import skep.model.Deployment;
+import skep.model.Deployment.DeploymentVerdict;
 import skep.model.RevisionSource;
 import skep.model.Service;
 import skep.model.ServiceRevision;
@@ -34,19 +37,41 @@ public record RevisionHistory(
 
   /// The revisions that all services can return to, in ascending order.
   public List<Long> numbers() {
-    long oldest =
-        members.stream()
-            .map(List::getFirst)
-            .filter(first -> first.number() > 1)
-            .mapToLong(this::number)
-            .max()
-            .orElse(1);
     return members.stream()
         .flatMap(List::stream)
         .map(this::number)
-        .filter(number -> number >= oldest)
         .distinct()
+        .filter(number -> !isStack || members.stream().allMatch(each -> isKnown(each, number)))
         .sorted()
+        .toList();
+  }
+
+  /// False if the revision that the member had then may have been removed.
+  private boolean isKnown(List<ServiceRevision> member, long number) {
+    long had = at(member, number).map(ServiceRevision::number).orElse(0L);
+    return had == member.getLast().number()
+        || member.stream().anyMatch(next -> next.number() == had + 1);
+  }
+
+  /// Whether each service was at a trusted version, and the deployment that made the stack's
+  /// revision has not failed. That verdict also covers revisions that earlier releases stored.
+  boolean hasSucceeded(long number) {
+    var deployments = deployments(number);
+    return members.stream()
+            .flatMap(member -> at(member, number).stream())
+            .allMatch(ServiceRevision::isTrusted)
+        && (deployments.stream().anyMatch(it -> it.verdict() == DeploymentVerdict.SUCCEEDED)
+            || deployments.stream().allMatch(it -> it.plannedOn() == number));
+  }
+
+  private List<Deployment> deployments(long number) {
+    if (!isStack) {
+      return List.of();
+    }
+    var stack =
+        members.getFirst().getLast().spec().labels().getOrDefault(ClusterObject.STACK_LABEL, "");
+    return RevisionTrust.deployments(state, stack).stream()
+        .filter(deployment -> deployment.revision() == number)
         .toList();
   }
 
@@ -71,8 +96,14 @@ public record RevisionHistory(
     if (sources.stream().noneMatch(RevisionSource::isRollback)) {
       return made.orElse(RevisionSource.NONE);
     }
+    var named =
+        sources.stream().filter(it -> it.isRollback() && !it.commit().isEmpty()).findFirst();
     long target = rollbackTarget(number);
-    return (target == 0 ? made.orElse(RevisionSource.NONE) : source(target)).withRollback(true);
+    if (target != 0 && (named.isEmpty() || !isStack)) {
+      return source(target).withRollback(true);
+    }
+    // Without either, only some services of a deployment were taken back.
+    return named.or(() -> made).orElse(RevisionSource.NONE.withRollback(true));
   }
 
   /// The revision that a rollback has restored; 0 if it is no rollback, or none is alike.
@@ -82,7 +113,7 @@ public record RevisionHistory(
     }
     return numbers().reversed().stream()
         .filter(earlier -> earlier < number && isAlike(earlier, number))
-        .findFirst()
+        .min(Comparator.comparing(earlier -> !hasSucceeded(earlier)))
         .orElse(0L);
   }
 
@@ -93,12 +124,14 @@ public record RevisionHistory(
         .allMatch(
             member ->
                 at(member, earlier)
-                    .flatMap(
-                        old ->
-                            at(member, later)
-                                .map(now -> Revisions.difference(state, old.spec(), now.spec())))
-                    .orElse(List.of())
-                    .isEmpty());
+                    .flatMap(old -> at(member, later).map(now -> isAlike(old.spec(), now.spec())))
+                    .orElse(true));
+  }
+
+  private boolean isAlike(ServiceSpec one, ServiceSpec other) {
+    return isStack
+        ? Revisions.isSameVersion(state, one, other)
+        : Revisions.difference(state, one, other).isEmpty();
   }
 
   private List<RevisionSource> sources(long number) {
@@ -116,10 +149,11 @@ public record RevisionHistory(
 
   public List<String> changes(
       long number, BiFunction<ServiceSpec, ServiceSpec, List<String>> difference) {
-    boolean isOldest = number == numbers().getFirst();
+    long previous = numbers().reversed().stream().filter(it -> it < number).findFirst().orElse(0L);
+    boolean isOldest = previous == 0;
     var changes = new ArrayList<String>();
     for (var member : members) {
-      var before = isOldest ? Optional.<ServiceRevision>empty() : at(member, number - 1);
+      var before = isOldest ? Optional.<ServiceRevision>empty() : at(member, previous);
       at(member, number)
           .filter(after -> !before.equals(Optional.of(after)))
           .ifPresent(

@@ -49,16 +49,18 @@ public final class RevisionKeeper {
     recordChanges(before, draft, now, isAskedBack);
     for (var action : draft.batch().actions()) {
       if (action instanceof StoreAction.Put(Service service)
-          && before
-              .service(service.id())
-              .filter(old -> !old.labels().equals(service.labels()))
-              .isPresent()) {
-        renewNotes(draft, service);
+          && before.service(service.id()).isPresent()) {
+        var old = before.service(service.id()).get();
+        if (!old.labels().equals(service.labels())
+            || !old.spec().mode().equals(service.spec().mode())) {
+          renewNotes(draft, service);
+        }
+        RevisionTrust.afterUpdate(draft, old, service);
       }
     }
   }
 
-  /// The current revision follows the labels that describe its spec.
+  /// The current revision follows the labels that describe its spec, and a stack's replicas.
   private static void renewNotes(Draft draft, Service service) {
     var stored = Revisions.stored(draft.state(), service.id());
     var spec = Revisions.kept(service.spec());
@@ -93,15 +95,18 @@ public final class RevisionKeeper {
         service -> Revisions.group(before, service).forEach(old -> members.put(old.id(), old)));
     changed.forEach(
         service -> before.service(service.id()).ifPresent(old -> members.put(old.id(), old)));
-    members
-        .values()
-        .forEach(old -> Revisions.implied(before, old, old.updatedAt()).ifPresent(draft::put));
+    for (var old : members.values()) {
+      Revisions.implied(before, old, old.updatedAt())
+          .map(revision -> revision.withTrust(RevisionTrust.ofImplied(before, old)))
+          .ifPresent(draft::put);
+    }
     changed.forEach(service -> pinLast(draft, service));
     var recorded = draft.state();
     var sources = new RevisionSources(before, recorded, isAskedBack);
     for (var service : changed) {
       Revisions.implied(recorded, service, now)
           .map(revision -> revision.withSource(sources.of(service)))
+          .map(revision -> revision.withTrust(RevisionTrust.ofChanged(recorded, service)))
           .ifPresent(draft::put);
     }
     excess(draft.state()).forEach(id -> draft.remove(ServiceRevision.KIND, id));
@@ -134,7 +139,7 @@ public final class RevisionKeeper {
   }
 
   /// Ids of the revisions to remove. Newer ones get their share of the limits first, and a service
-  /// keeps its current one and has no gaps.
+  /// keeps its current one. It has a gap only after its last good version, which always stays.
   private static List<String> excess(ClusterState state) {
     var counted = new TreeSet<String>();
     state.services().values().stream()
@@ -169,7 +174,21 @@ public final class RevisionKeeper {
         }
       }
     }
-    return excess;
+    return withoutLastGood(state, excess);
+  }
+
+  private static List<String> withoutLastGood(ClusterState state, List<String> excess) {
+    var lastGood = new TreeSet<String>();
+    excess.stream()
+        .flatMap(id -> state.object(ServiceRevision.KIND, id).stream())
+        .flatMap(revision -> state.service(revision.serviceId()).stream())
+        .map(Service::stack)
+        .filter(stack -> !stack.isEmpty())
+        .distinct()
+        .forEach(
+            stack ->
+                lastGood.addAll(new Releases(RevisionHistory.ofStack(state, stack)).lastGood()));
+    return excess.stream().filter(id -> !lastGood.contains(id)).toList();
   }
 
   /// A spec of very many short entries takes far more memory than its JSON suggests.

@@ -3,6 +3,8 @@ package skep.core.revisions;
 import java.util.Optional;
 import java.util.function.Predicate;
 import skep.core.store.ClusterState;
+import skep.model.Deployment;
+import skep.model.Deployment.DeploymentCause;
 import skep.model.Feature;
 import skep.model.RevisionSource;
 import skep.model.Service;
@@ -22,7 +24,12 @@ record RevisionSources(ClusterState before, ClusterState after, Predicate<Servic
     }
     if (isAskedBack.test(service)
         || service.updateStatus().filter(UpdateStatus::isRollback).isPresent()) {
-      return Optional.of(RevisionSource.NONE.withRollback(true));
+      // The revision to which a stack returns may be removed before this one.
+      return RevisionTrust.deployments(after, service.stack()).stream()
+          .filter(each -> each.revision() == 0 && each.cause() == DeploymentCause.ROLLBACK)
+          .map(Deployment::source)
+          .findFirst()
+          .or(() -> Optional.of(RevisionSource.NONE.withRollback(true)));
     }
     // A deployment has a pass of its own, and writes the origin if it changes a service.
     var earlier = before.object(StackOrigin.KIND, service.stack());

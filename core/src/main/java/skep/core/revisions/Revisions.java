@@ -6,18 +6,28 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import skep.compose.SpecDifference;
 import skep.core.store.ClusterState;
+import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.Network;
 import skep.model.Service;
+import skep.model.ServiceMode;
 import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;
+import skep.spec.ServiceSetting;
+import skep.spec.ServiceSetting.SettingKind;
+import skep.text.Value;
 
 /// Reads the revisions of services. Nothing is stored until a service or its stack first changes,
 /// so the current spec may be a revision that is only implied.
 public final class Revisions {
+  /// The name of the replicas in [ServiceSpec#setByCommand].
+  public static final String REPLICAS =
+      new ServiceSetting(SettingKind.REPLICAS, "", Value.nothing()).name();
+
   private Revisions() {}
 
   /// Oldest first; the last one has the service's spec.
@@ -59,7 +69,8 @@ public final class Revisions {
     // An automatic rollback clears the previous spec. It belongs to the change that it undoes, or
     // `stack rollback` would return to the spec that failed.
     boolean isUndone = !stored.isEmpty() && service.previousSpec().isEmpty();
-    boolean isOriginal = stored.isEmpty() && service.previousSpec().isEmpty();
+    boolean isOriginal =
+        stored.isEmpty() && service.previousSpec().stream().allMatch(old -> isSame(old, spec));
     return Optional.of(
         ServiceRevision.of(
                 service.id(),
@@ -78,9 +89,33 @@ public final class Revisions {
   }
 
   /// Whether both are one revision. That a file takes over what a command had set is no change, nor
-  /// is another source.
-  static boolean isSame(ServiceSpec one, ServiceSpec other) {
-    return withoutNotes(kept(one)).equals(withoutNotes(kept(other)));
+  /// is another source, nor in a stack another number of replicas.
+  public static boolean isSame(ServiceSpec one, ServiceSpec other) {
+    var scaled =
+        other.labels().containsKey(ClusterObject.STACK_LABEL) ? withReplicasOf(one, other) : one;
+    return withoutNotes(kept(scaled)).equals(withoutNotes(kept(other)));
+  }
+
+  /// Whether a stack's rollback from one spec to the other would change nothing.
+  static boolean isSameVersion(ClusterState state, ServiceSpec one, ServiceSpec other) {
+    return difference(state, withReplicasOf(one, other), other).isEmpty();
+  }
+
+  /// The version of `spec` with the replicas of `current`, which are the operator's setting.
+  public static ServiceSpec withReplicasOf(ServiceSpec spec, ServiceSpec current) {
+    if (spec.mode().replicated().isEmpty() || current.mode().replicated().isEmpty()) {
+      return spec;
+    }
+    var labels = new TreeMap<>(spec.labels());
+    labels.compute(ServiceMode.STOPPED_LABEL, (key, _) -> current.labels().get(key));
+    var byCommand = new TreeSet<>(spec.setByCommand());
+    byCommand.remove(REPLICAS);
+    if (current.setByCommand().contains(REPLICAS)) {
+      byCommand.add(REPLICAS);
+    }
+    return spec.withMode(current.mode())
+        .withLabels(labels)
+        .withSetByCommand(List.copyOf(byCommand));
   }
 
   private static ServiceSpec withoutNotes(ServiceSpec spec) {

@@ -10,8 +10,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import skep.core.canary.Canaries;
+import skep.core.canary.Trials;
 import skep.core.store.ClusterState;
 import skep.ingress.table.CanaryRoute;
+import skep.ingress.table.ComparedRoute;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.AuthService;
 import skep.ingress.table.IngressTable.Backend;
@@ -38,6 +40,7 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.PortStatus;
 import skep.model.Task.TaskState;
+import skep.model.Trial;
 
 /// Computes the backends of published ports: every task that is running and healthy, should
 /// continue to run, and is on a node that is not Down. Pure: everything is in the state, so every
@@ -200,7 +203,9 @@ public final class IngressRouter {
     var old = backends(state, service, trusted(state, service), port, earlier);
     var fresh = backends(state, service, canaries(state, service), port, earlier);
     // A new route may lead to a port that only the canary has.
-    var backends = old.isEmpty() ? fresh : old;
+    boolean isNewPort =
+        old.isEmpty() && trusted(state, service).stream().anyMatch(task -> isServing(state, task));
+    var backends = isNewPort ? fresh : old;
     var canary =
         Canaries.of(state, service)
             .filter(_ -> !old.isEmpty() && !fresh.isEmpty())
@@ -215,12 +220,29 @@ public final class IngressRouter {
         holdMillis,
         canary,
         MaintainedRoutes.deciding(state, service, spec.match().host()).map(Maintenance::spec),
-        PageConfigs.ids(state, service));
+        PageConfigs.ids(state, service),
+        comparedRoute(state, service, backends));
+  }
+
+  /// Present while tasks of the old and of the new version are among `backends`.
+  private static Optional<ComparedRoute> comparedRoute(
+      ClusterState state, Service service, List<Backend> backends) {
+    var comparison =
+        Trials.comparing(state, service.id(), service.specVersion()).flatMap(Trial::comparison);
+    if (comparison.isEmpty()) {
+      return Optional.empty();
+    }
+    var old = Trials.oldTasks(state, service).stream().map(Task::id).toList();
+    var fresh = backends.stream().map(Backend::taskId).filter(id -> !old.contains(id)).toList();
+    return fresh.isEmpty() || fresh.size() == backends.size()
+        ? Optional.empty()
+        : Optional.of(
+            new ComparedRoute(service.specVersion(), comparison.get().followsVisitors(), fresh));
   }
 
   /// The tasks that get a share of the requests of routes, and no other traffic.
   public static List<Task> canaries(ClusterState state, Service service) {
-    return Canaries.onTrial(state, service, task -> isServing(state, task));
+    return Canaries.onTrial(state, service);
   }
 
   /// The service's tasks without its [#canaries].

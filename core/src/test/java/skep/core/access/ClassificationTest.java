@@ -59,7 +59,7 @@ class ClassificationTest {
   private static final String KINDS_OF_DEPLOYERS =
       """
       Service Task Network Secret Config FileVersion Volume PushedImage ProjectVariables ProjectSource
-      StackOrigin Deployment Canary KeptImages RemovedService Maintenance
+      StackOrigin Deployment Canary Trial KeptImages RemovedService Maintenance
       """;
 
   private static final String KINDS_OF_ADMINISTRATORS =

@@ -1,5 +1,6 @@
 package skep.core.canary;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -15,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.client.StackDocument.StackChanges;
+import skep.core.deployments.VisitorTerms;
 import skep.core.overlay.table.OverlayRouter;
 import skep.core.reconcile.World;
 import skep.core.requests.ControlRequest;
@@ -28,6 +31,7 @@ import skep.model.CanaryCounts;
 import skep.model.CanaryRule;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
+import skep.model.ContainerSpec.Mount;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Deployment.RolloutPhase;
@@ -37,6 +41,7 @@ import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.PortConfig;
 import skep.model.PortConfig.IngressAddress;
+import skep.model.RolloutLabels;
 import skep.model.Service;
 import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
@@ -47,6 +52,7 @@ import skep.model.Task;
 import skep.model.Task.PortStatus;
 import skep.model.Task.TaskState;
 import skep.model.TaskProbe;
+import skep.model.Trial;
 
 /// What a canary does to a deployment, to the tasks and to the tables.
 final class CanariesTest {
@@ -83,6 +89,12 @@ final class CanariesTest {
 
   /// @param flag the value of `--canary`; empty: none
   private StackChanges up(String flag, ServiceSpec... specs) {
+    var changes = deploy(flag, specs);
+    after(40);
+    return changes;
+  }
+
+  private StackChanges deploy(String flag, ServiceSpec... specs) {
     var rule = flag.isEmpty() ? Optional.<CanaryRule>empty() : Optional.of(CanaryRule.parse(flag));
     var request =
         new ControlRequest.DeployStack(
@@ -95,10 +107,9 @@ final class CanariesTest {
             List.of(),
             Optional.empty(),
             Optional.empty(),
-            new DeployTerms(Optional.empty(), false, false, rule));
-    var changes = ModelJson.read(StackChanges.class, world.ask(request));
-    after(40);
-    return changes;
+            new DeployTerms(
+                Optional.empty(), false, false, rule, new VisitorTerms(Duration.ZERO, true)));
+    return ModelJson.read(StackChanges.class, world.ask(request));
   }
 
   private StackChanges canary() {
@@ -114,10 +125,12 @@ final class CanariesTest {
     }
   }
 
+  /// All nodes report.
   private void count(CanaryCounts counts) {
     var draft = new Draft(world.state());
     var service = service("web");
-    Canaries.record(draft, service.id(), service.specVersion(), counts, world.now());
+    Canaries.record(
+        draft, service.id(), service.specVersion(), counts, Optional.of(world.now()), world.now());
     world.commit(draft);
     after(10);
   }
@@ -194,7 +207,7 @@ final class CanariesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"100, no worse than before", "3, nothing was learnt"})
+  @CsvSource({"100, no worse than before", "3, not judged"})
   void after_its_time_the_rollout_goes_on(long requests, String outcome) {
     var changes = canary();
     count(new CanaryCounts(requests, 1, 9 * requests, 0));
@@ -202,7 +215,12 @@ final class CanariesTest {
     assertThat(images("web")).containsExactly("web:1", "web:1", "web:2");
 
     after(100);
+    assertThat(images("web")).as("nobody has looked").containsExactly("web:1", "web:1", "web:2");
 
+    count(new CanaryCounts(requests, 1, 9 * requests, 0));
+    after(30);
+
+    assertThat(of(changes).outcome().endsWith(", not judged")).isEqualTo(requests == 3);
     assertThat(images("web")).containsExactly("web:2", "web:2");
     assertThat(of(changes).verdict()).isEqualTo(DeploymentVerdict.SUCCEEDED);
     assertThat(rollout(changes).canary().orElseThrow().text()).startsWith(outcome);
@@ -259,7 +277,7 @@ final class CanariesTest {
 
     count(BAD);
 
-    assertThat(images("web")).containsOnly("web:1");
+    assertThat(images("web")).containsExactly("web:1", "web:1", "web:1");
     assertThat(of(changes).verdict()).isEqualTo(DeploymentVerdict.ROLLED_BACK);
   }
 
@@ -297,11 +315,66 @@ final class CanariesTest {
   void a_later_version_without_one_takes_its_place_and_not_the_old_task() {
     mode = ServiceMode.replicated(1);
     canary();
-    var service = service("web");
 
-    world.ask(new ControlRequest.UpdateService(service.id(), service.version().index(), web(3)));
+    deploy("", web(3));
 
     assertThat(images("web")).containsExactly("web:1", "web:3");
+    assertThat(world.state().all(Canary.KIND)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void an_edit_begins_the_trial_again_also_after_a_pause(boolean isPaused) {
+    canary();
+    count(GOOD);
+    if (isPaused) {
+      crash("web:2");
+    }
+
+    update(spec -> spec.withTaskTemplate(spec.taskTemplate().withImage("web:2b")));
+
+    assertThat(images("web")).containsExactly("web:1", "web:1", "web:2b");
+    assertThat(Canaries.of(world.state(), service("web")).orElseThrow().progress().counts())
+        .isEqualTo(CanaryCounts.NONE);
+    count(BAD);
+    assertThat(images("web")).containsExactly("web:1", "web:1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_service_that_was_stopped_starts_with_the_version_that_served(boolean isPaused) {
+    canary();
+    if (isPaused) {
+      crash("web:2");
+    }
+    update(spec -> spec.withMode(ServiceMode.replicated(0)));
+
+    update(spec -> spec.withMode(ServiceMode.replicated(2)));
+
+    assertThat(images("web")).startsWith("web:1", "web:1").hasSize(isPaused ? 2 : 3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_new_replica_of_a_held_service_never_copies_a_canary(boolean isRejected) {
+    canary();
+    if (isRejected) {
+      var draft = new Draft(world.state());
+      var web = service("web");
+      Canaries.record(draft, web.id(), web.specVersion(), BAD, Optional.empty(), world.now());
+      world.commit(draft);
+      world.settle();
+    }
+    var needs = new TreeMap<>(Map.of("db", DependencyCondition.SERVICE_HEALTHY));
+    mode = ServiceMode.replicated(3);
+
+    deploy("", plain("db", 1), web(3).withDependsOn(needs));
+
+    assertThat(live("web"))
+        .filteredOn(task -> task.slot() == 3)
+        .extracting(CanariesTest::image)
+        .containsExactly("web:1");
+    assertThat(images("web")).doesNotContain("web:2");
   }
 
   @Test
@@ -340,17 +413,105 @@ final class CanariesTest {
   }
 
   @Test
-  void without_old_tasks_it_has_nothing_to_compare_with() {
-    mode = ServiceMode.replicated(1);
+  void a_first_deployment_has_nothing_to_compare_with() {
     assertThat(up("5m", web(1)).warnings())
         .containsExactly(
             "web gets no canary: no old task runs, so there is nothing to compare with");
-    var changes = up("5m", web(2));
+  }
 
-    crash("web:1");
+  @Test
+  void an_old_task_that_crashes_comes_back_and_the_time_begins_again() {
+    mode = ServiceMode.replicated(1);
+    var changes = canary();
+    after(250);
+    var old =
+        live("web").stream().filter(it -> image(it).equals("web:1")).findFirst().orElseThrow();
 
+    world.report(old.id(), TaskState.FAILED, "task: non-zero exit (137)");
+    world.reconcileAll();
+    assertThat(images("web")).containsExactly("web:1");
+    after(60);
+    count(GOOD);
+
+    assertThat(images("web")).containsExactly("web:1", "web:2");
+    assertThat(of(changes).outcome()).isEqualTo("running (canary)");
+  }
+
+  @Test
+  void an_old_version_that_keeps_crashing_fails_the_deployment() {
+    mode = ServiceMode.replicated(1);
+    var changes = canary();
+
+    for (int i = 0; i < 3; i++) {
+      crash("web:1");
+    }
+
+    assertThat(images("web")).containsExactly("web:1");
+    assertThat(of(changes).reason()).contains("the previous version does not run; --canary 0");
+  }
+
+  /// Begins a plain update, and reports while its first task serves beside the old ones.
+  private StackChanges compared(ServiceSpec old, ServiceSpec next, CanaryCounts counts) {
+    up("", old);
+    var changes = deploy("", next);
+    for (int i = 0; i < 5; i++) {
+      world.run().pass(Duration.ofMillis(100));
+    }
+    var draft = new Draft(world.state());
+    var service = service("web");
+    Trials.record(draft, service.id(), service.specVersion(), counts, world.now());
+    world.commit(draft);
+    return changes;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, pause, true, ROLLED_BACK, web:1",
+    "true, pause, true, FAILED, web:2",
+    "true, rollback, true, ROLLED_BACK, web:1",
+    "false, pause, false, SUCCEEDED, web:2"
+  })
+  void a_plain_update_is_taken_back_unless_it_has_data_or_compares_nothing(
+      boolean hasData, String action, boolean compares, DeploymentVerdict verdict, String image) {
+    var config = "{\"Order\":\"start-first\",\"FailureAction\":\"%s\"}".formatted(action);
+    var mounts = hasData ? "[{\"Type\":\"bind\",\"Source\":\"/d\",\"Target\":\"/d\"}]" : "[]";
+    IntFunction<ServiceSpec> version =
+        number -> {
+          var spec = label(updated(web(number), config), RolloutLabels.COMPARE, "" + compares);
+          var container =
+              spec.taskTemplate()
+                  .containerSpec()
+                  .withMounts(ModelJson.readList(Mount.class, mounts.getBytes(UTF_8)));
+          return spec.withTaskTemplate(spec.taskTemplate().withContainerSpec(container));
+        };
+
+    var changes = compared(version.apply(1), version.apply(2), new CanaryCounts(30, 15, 60, 0));
+    after(60);
+
+    assertThat(of(changes).verdict()).isEqualTo(verdict);
+    assertThat(service("web").spec().taskTemplate().containerSpec().image()).isEqualTo(image);
+    assertThat(images("web")).hasSize(2).containsOnly(compares ? "web:1" : "web:2");
+    if (compares) {
+      assertThat(of(changes).reason())
+          .endsWith("the new version failed 15 of 30 requests, the old tasks 0 of 60");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"40, 0, false, false", "4, 0, false, true", "8, 4, true, true"})
+  void old_tasks_stay_longer_only_in_doubt(
+      long requests, long failed, boolean stays, boolean isUnjudged) {
+    mode = ServiceMode.replicated(1);
+
+    var changes = compared(web(1), web(2), new CanaryCounts(requests, failed, requests, 0));
+    after(20);
+    assertThat(images("web").contains("web:1")).isEqualTo(stays);
+    after(30);
+
+    assertThat(images("web")).containsExactly("web:2");
     assertThat(of(changes).verdict()).isEqualTo(DeploymentVerdict.SUCCEEDED);
-    assertThat(rollout(changes).canary().orElseThrow().text()).contains("nothing to compare with");
+    assertThat(of(changes).isUnjudged()).isEqualTo(isUnjudged);
+    assertThat(world.state().all(Trial.KIND)).isEmpty();
   }
 
   @Test

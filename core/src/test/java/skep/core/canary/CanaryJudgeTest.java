@@ -1,34 +1,19 @@
 package skep.core.canary;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.withinPercentage;
 
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.model.CanaryCounts;
 import skep.model.CanaryProgress.CanaryOutcome;
-import skep.model.CanaryRule;
+import skep.model.VisitorCounts;
 
 final class CanaryJudgeTest {
-  private static final CanaryRule RULE = CanaryRule.parse("2m");
-
-  /// The expected values are sums of exact fractions.
-  @ParameterizedTest
-  @CsvSource({
-    "4, 3, 4, 1, 2.428571e-01",
-    "4, 4, 4, 0, 1.428571e-02",
-    "11, 6, 97, 0, 2.414355e-07",
-    "1000, 30, 9000, 90, 1.583144e-06",
-    "20000, 260, 180000, 1800, 6.587297e-05",
-    "0, 0, 0, 0, 1"
-  })
-  void the_test_is_fishers(long requests, long failed, long old, long oldFailed, double p) {
-    assertThat(FisherExact.pValue(new CanaryCounts(requests, failed, old, oldFailed)))
-        .isCloseTo(p, withinPercentage(0.001));
-  }
+  private static final int REQUESTS = 1_000;
 
   @ParameterizedTest
   @CsvSource({
@@ -45,66 +30,70 @@ final class CanaryJudgeTest {
   })
   void only_a_clear_difference_fails_it(
       String name, long requests, long failed, long old, long oldFailed, boolean fails) {
-    assertThat(CanaryJudge.fails(RULE, new CanaryCounts(requests, failed, old, oldFailed)))
-        .as(name)
-        .isEqualTo(fails);
+    var counts = new CanaryCounts(requests, failed, old, oldFailed);
+    int percent = (int) (100 * requests / (requests + old));
+    assertThat(CanaryJudge.fails(counts.visitors(Math.max(1, percent)))).as(name).isEqualTo(fails);
   }
 
   @ParameterizedTest
   @CsvSource({
-    "0, 0, TOO_FEW_REQUESTS",
-    "7, 60, TOO_FEW_REQUESTS",
-    "500, 0, TOO_FEW_REQUESTS",
-    "12, 108, PASSED"
+    "10, 0, 0, TOO_FEW_REQUESTS",
+    "10, 7, 60, TOO_FEW_REQUESTS",
+    "10, 500, 0, TOO_FEW_REQUESTS",
+    "10, 8, 72, PASSED",
+    "50, 21, 21, TOO_FEW_REQUESTS",
+    "50, 22, 22, PASSED"
   })
-  void few_requests_teach_nothing(long requests, long old, CanaryOutcome outcome) {
-    assertThat(CanaryJudge.atEnd(RULE, new CanaryCounts(requests, 0, old, 0))).isEqualTo(outcome);
+  void few_visitors_teach_nothing(int percent, long requests, long old, CanaryOutcome outcome) {
+    assertThat(CanaryJudge.outcome(new CanaryCounts(requests, 0, old, 0), percent))
+        .isEqualTo(outcome);
   }
 
-  /// Good versions fail as often as the old ones: always, and in an outage of what both need.
+  /// Good versions fail as often as the old ones: always, for one client, and in an outage of what
+  /// both need. Their share rises as in a rollout, which would mislead a test of the sums.
   @Test
   void fewer_than_one_of_100_good_versions_are_taken_back() {
     var random = new SplittableRandom(1);
-    int runs = 2_000;
+    int runs = 1_000;
     int takenBack = 0;
     for (int i = 0; i < runs; i++) {
-      var rule = CanaryRule.parse(i % 2 == 0 ? "2m" : "10s", String.valueOf(random.nextInt(1, 51)));
-      double usual = Math.pow(10, -random.nextDouble(0.3, 3));
-      int outage = random.nextInt(400);
-      FailureRate rate = (look, _) -> look >= outage && look < outage + 20 ? 0.9 : usual;
-      takenBack += run(rule, random.nextInt(1, 30), rate, random).isPresent() ? 1 : 0;
+      double usual = i % 2 == 0 ? 0.02 : Math.pow(10, -random.nextDouble(0.3, 3));
+      int outage = random.nextInt(REQUESTS);
+      int first = random.nextInt(1, 51);
+      FailureRate rate = (n, _) -> n % 5 == 0 || (n >= outage && n < outage + 100) ? 1 : usual;
+      takenBack += run(n -> first + 40 * n / REQUESTS, rate, random).isPresent() ? 1 : 0;
     }
     assertThat(takenBack).isLessThan(runs / 100);
   }
 
-  @Test
-  void a_version_that_fails_half_of_its_requests_is_taken_back_early() {
+  @ParameterizedTest
+  @CsvSource({"10, 15", "50, 30"})
+  void a_version_that_fails_half_of_its_requests_is_taken_back_early(int percent, int failures) {
     var random = new SplittableRandom(2);
     for (int i = 0; i < 500; i++) {
-      var counts =
-          run(RULE, random.nextInt(2, 30), (_, isCanary) -> isCanary ? 0.5 : 0.001, random);
-      assertThat(counts.orElseThrow().failed()).isLessThan(20);
+      var visitors = run(_ -> percent, (_, isOfNew) -> isOfNew ? 0.5 : 0.001, random);
+      assertThat(visitors.orElseThrow().failed()).isLessThan(failures);
     }
   }
 
   private interface FailureRate {
-    double at(int look, boolean isCanary);
+    double at(int request, boolean isOfNew);
   }
 
-  /// @return the counts at which the canary failed, if it did
-  private static Optional<CanaryCounts> run(
-      CanaryRule rule, int requestsPerLook, FailureRate rate, SplittableRandom random) {
-    var counts = CanaryCounts.NONE;
-    for (int look = 0; look < rule.duration().dividedBy(CanaryJudge.LOOK_PERIOD); look++) {
-      for (int i = 0; i < requestsPerLook; i++) {
-        boolean isCanary = random.nextInt(100) < rule.percent();
-        int failed = random.nextDouble() < rate.at(look, isCanary) ? 1 : 0;
-        counts =
-            counts.plus(
-                isCanary ? new CanaryCounts(1, failed, 0, 0) : new CanaryCounts(0, 0, 1, failed));
-      }
-      if (CanaryJudge.fails(rule, counts)) {
-        return Optional.of(counts);
+  /// Judges after every request.
+  ///
+  /// @return the counts at which the version failed, if it did
+  private static Optional<VisitorCounts> run(
+      IntUnaryOperator share, FailureRate rate, SplittableRandom random) {
+    var visitors = VisitorCounts.NONE;
+    for (int n = 0; n < REQUESTS; n++) {
+      int percent = share.applyAsInt(n);
+      boolean isOfNew = random.nextInt(100) < percent;
+      if (random.nextDouble() < rate.at(n, isOfNew)) {
+        visitors = visitors.plus(VisitorCounts.ofFailure(isOfNew, percent));
+        if (CanaryJudge.fails(visitors)) {
+          return Optional.of(visitors);
+        }
       }
     }
     return Optional.empty();

@@ -239,7 +239,7 @@ final class DeploymentsTest {
             "replaced by revision 3"),
         change("service update", it -> it.setImage("web", "web:9"), "replaced by revision 3"),
         change("env set", it -> it.setVariable("web"), "replaced by revision 3"),
-        change("stop", it -> it.scale("web", 0), "replaced by revision 3"),
+        change("stop", it -> it.scale("web", 0), "replaced after"),
         change(
             "rm",
             it -> it.world.ask(new ControlRequest.Remove(Service.KIND, "web")),

@@ -478,14 +478,14 @@ final class HandoverTest {
   }
 
   @Test
-  void a_node_that_the_old_version_excludes_does_not_get_it() {
+  void a_node_that_only_the_old_task_excludes_gets_the_version_that_serves() {
     start(0, "", "'Placement':{'Constraints':['node.id==n1']}", PORT);
     world.update("web", _ -> spec("web", 0, "", "", PORT));
     failUpdate();
 
     world.nodes("n2");
     finish();
-    assertThat(live()).isEqualTo("t1 v1 RUNNING, t3 v2 RUNNING");
+    assertThat(live()).isEqualTo("t1 v1 RUNNING, t3 v1 RUNNING");
   }
 
   private void timeOut(String successor) {

@@ -230,7 +230,8 @@ final class OrderedDeploysTest {
     update("web", spec -> spec.withMode(ServiceMode.replicated(2)));
     later();
     assertThat(images("web")).containsExactly("web:1", "web:1");
-    assertThat(service("web").previousSpec()).isEqualTo(service("web").servingSpec());
+    assertThat(service("web").previousSpec().map(ServiceSpec::taskTemplate))
+        .isEqualTo(service("web").servingSpec().map(ServiceSpec::taskTemplate));
   }
 
   @Test

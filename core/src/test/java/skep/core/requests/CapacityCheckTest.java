@@ -54,6 +54,7 @@ import skep.model.StoredFile.Secret;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.Trial;
 import skep.model.User;
 import skep.model.User.UserRole;
 import skep.model.UserGrants;
@@ -68,7 +69,7 @@ class CapacityCheckTest {
   private static final String LONG = "€".repeat(10_000);
 
   private static final List<ObjectKind<?>> TRIMMED =
-      List.of(Task.KIND, ServiceRevision.KIND, Deployment.KIND, HistoryEntry.KIND);
+      List.of(Task.KIND, ServiceRevision.KIND, Deployment.KIND, HistoryEntry.KIND, Trial.KIND);
 
   /// Measuring so much text takes a second, so the cases of all kinds share it.
   private static final ClusterState OVERFULL = overfull();
@@ -286,7 +287,8 @@ class CapacityCheckTest {
     ask(stack(withEnv(StoredObjects.spec("shop_web", 3), "A=3", "B=2")));
     update("shop_web", spec -> withEnv(spec, "A=3"));
     ask(new ControlRequest.RollBack("shop", true, 1));
-    assertThat(service("shop_web").spec().mode().replicas()).isEqualTo(5);
+    assertThat(service("shop_web").spec().taskTemplate().containerSpec().env())
+        .contains("A=" + LONG);
     ask(new ControlRequest.RollBack("shop_web", false, 2));
     ask(new ControlRequest.RestartTask(world.state().tasks().firstKey()));
     for (var availability : List.of(Availability.DRAIN, Availability.ACTIVE)) {

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.client.ProjectChange;
 import skep.core.access.AccessRules;
+import skep.core.deployments.VisitorTerms;
 import skep.core.requests.ControlRequest.CreateService;
 import skep.core.requests.ControlRequest.DeployStack;
 import skep.core.requests.ControlRequest.DeployTerms;
@@ -58,7 +59,8 @@ class InPlaceRulesTest extends DeployerFixture {
       Optional<StackOrigin> origin,
       boolean changesSite,
       ServiceSpec... specs) {
-    var terms = new DeployTerms(Optional.empty(), false, changesSite, Optional.empty());
+    var terms =
+        new DeployTerms(Optional.empty(), false, changesSite, Optional.empty(), VisitorTerms.NONE);
     return new DeployStack(
         "shop",
         List.of(),

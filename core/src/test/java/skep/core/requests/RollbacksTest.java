@@ -18,7 +18,9 @@ import skep.core.images.NamedImages;
 import skep.core.orchestrator.Dirty;
 import skep.core.orchestrator.FileVersionReaper;
 import skep.core.orchestrator.Reconciler;
+import skep.core.revisions.Releases;
 import skep.core.revisions.RevisionKeeper;
+import skep.core.revisions.RevisionTrust;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
@@ -183,6 +185,9 @@ class RollbacksTest {
     Deployments.of(state, "shop").stream()
         .filter(Deployment::isRunning)
         .forEach(it -> draft.put(it.withRevision(revision).withVerdict(verdict)));
+    if (verdict == DeploymentVerdict.SUCCEEDED) {
+      state.services().values().forEach(service -> RevisionTrust.succeeded(draft, service));
+    }
     state = StoredObjects.applied(state, draft.batch());
   }
 
@@ -201,6 +206,42 @@ class RollbacksTest {
     assertThat(NamedImages.required(state).keys())
         .containsExactly("app:4", "app:6", "app:7", "pg:1");
     assertThat(NamedImages.of(state).keys()).hasSize(8);
+  }
+
+  private Optional<Long> target() {
+    return new Releases(Rollbacks.history(state, "shop", true)).rollbackTarget();
+  }
+
+  @Test
+  void no_number_of_failures_evicts_the_last_good_release() {
+    for (int i = 1; i <= 25; i++) {
+      deploy("v" + i, "web=app:" + i, "db=pg:" + (i + 1) / 2);
+      judge(i <= 2 ? DeploymentVerdict.SUCCEEDED : DeploymentVerdict.FAILED);
+    }
+    assertThat(target()).contains(2L);
+    assertThat(numbers("shop")).hasSize(11).startsWith(2L, 16L);
+
+    ask(new ControlRequest.RollBack("shop", true, 2));
+
+    assertThat(List.of(container("web").image(), container("db").image(), config()))
+        .containsExactly("app:2", "pg:1", "v2");
+  }
+
+  @Test
+  void revisions_of_earlier_versions_of_skep_are_judged_by_their_verdict_if_they_have_one() {
+    for (int i = 1; i <= 4; i++) {
+      deploy("one", "web=app:" + i);
+      judge(i == 3 ? DeploymentVerdict.FAILED : DeploymentVerdict.SUCCEEDED);
+    }
+    var draft = new Draft(state);
+    state.all(ServiceRevision.KIND).values().forEach(it -> draft.put(it.withTrust(true)));
+    state = StoredObjects.applied(state, draft.batch());
+    assertThat(target()).contains(2L);
+
+    var without = new Draft(state);
+    Deployments.of(state, "shop").forEach(it -> without.remove(it.kind(), it.id()));
+    state = StoredObjects.applied(state, without.batch());
+    assertThat(target()).contains(3L);
   }
 
   private void up(String commit, String... services) {

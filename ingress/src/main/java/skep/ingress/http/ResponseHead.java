@@ -1,8 +1,13 @@
 package skep.ingress.http;
 
+import static java.util.stream.Collectors.joining;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The head of a task's response. It is parsed strictly, after repairs by {@link SloppyHead} if it
 /// needs them, and the client gets a new head made from the parsed fields. Reusable for the next
@@ -15,6 +20,18 @@ public final class ResponseHead {
   public static final int LINES_MAX = 1000;
 
   private static final byte[] EVENT_STREAM = HeaderName.ascii("text/event-stream");
+
+  private static final String CACHE_CONTROL = "Cache-Control";
+  private static final Pattern FOR_SHARED_CACHES =
+      Pattern.compile("(?i)public|private|s-maxage=.*");
+
+  /// A CDN or nginx follows these in place of `Cache-Control`.
+  private static final List<String> CDN_HEADERS =
+      List.of(
+          "CDN-Cache-Control",
+          "Cloudflare-CDN-Cache-Control",
+          "Surrogate-Control",
+          "X-Accel-Expires");
 
   private final int bytesMax;
   private final HeaderLines lines;
@@ -119,6 +136,26 @@ public final class ResponseHead {
       to.text("Connection: close\r\n");
     }
     to.endLine();
+  }
+
+  /// The route's header lines, with those that keep this response out of shared caches.
+  public SortedMap<String, String> privately(SortedMap<String, String> added) {
+    var headers = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
+    headers.putAll(added);
+    var given = new ArrayList<String>();
+    for (int i = 0; i < lines.count(); i++) {
+      if (lines.name(i).equalsIgnoreCase(CACHE_CONTROL)) {
+        given.add(lines.value(i));
+      }
+    }
+    var directives =
+        Stream.of(headers.getOrDefault(CACHE_CONTROL, String.join(",", given)).split(","))
+            .map(String::strip)
+            .filter(each -> !each.isEmpty() && !FOR_SHARED_CACHES.matcher(each).matches());
+    headers.put(
+        CACHE_CONTROL, Stream.concat(Stream.of("private"), directives).collect(joining(", ")));
+    CDN_HEADERS.forEach(name -> headers.put(name, ""));
+    return headers;
   }
 
   /// Gives the lines that the client gets in every version of HTTP; see {@link #write}.

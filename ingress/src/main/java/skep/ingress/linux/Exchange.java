@@ -2,8 +2,10 @@ package skep.ingress.linux;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.ServedRoute;
+import skep.ingress.ServedTrial.TrialDraw;
 import skep.ingress.http.BadMessage;
 import skep.ingress.http.ErrorPages;
 import skep.ingress.http.MessageBody;
@@ -37,6 +39,7 @@ final class Exchange {
   private final RouteSpec spec;
   private final boolean wasInMaintenance;
   private final TaskConnector connector;
+  private final @Nullable TrialDraw draw;
   private final MessageBody requestBody;
   private final MessageBody responseBody = new MessageBody();
   private final boolean isHeadRequest;
@@ -76,8 +79,10 @@ final class Exchange {
     this.isUpgrade = request.isUpgrade();
     this.keptBody = spec.isTaskHttp2() ? new KeptBody() : null;
     var stickyTo = spec.cookie().isEmpty() ? "" : request.cookie(spec.cookie());
+    this.draw =
+        route.trial().isActive() ? route.draw(route.trial().visitor(request, stickyTo)) : null;
     this.connector =
-        new TaskConnector(this, client, route.requests(), spec.isTaskHttp2(), stickyTo);
+        new TaskConnector(this, client, route.requests(), spec.isTaskHttp2(), stickyTo, draw);
   }
 
   /// @param request valid only during this call
@@ -185,7 +190,9 @@ final class Exchange {
   /// No task responds to the request.
   void fail(int status, String reason) {
     route.requests().refused();
-    connector.countForCanary(true);
+    if (draw != null) {
+      draw.responded(status);
+    }
     client.respond(failure(status, reason).withCookies(authCookies));
   }
 
@@ -427,7 +434,6 @@ final class Exchange {
     head = HttpEnd.NOTHING;
     isTaskKept = response.isKeptAlive();
     route.answered(response.status(), client.logged.nanos());
-    connector.countForCanary(response.status() >= 500);
     client.logged.answered(response.status(), by.target().taskId());
     if (isSwitch) {
       requestBody.begin(MessageBody.UNTIL_CLOSE, false);
@@ -444,14 +450,20 @@ final class Exchange {
       cookies = new ArrayList<>(cookies);
       cookies.add(spec.cookieFor(by.target().taskId()));
     }
+    var headers = spec.responseHeaders();
+    if (draw != null) {
+      draw.responded(response.status());
+      cookies = Stream.concat(cookies.stream(), draw.cookie().stream()).toList();
+      headers = draw.isPrivate() ? response.privately(headers) : headers;
+    }
     int body =
         responseBody.isChunked()
             ? responseBody.take(from, begin, end)
             : responseBody.take(end - begin);
     if (client.stream instanceof Http2ByteStream stream) {
-      countOut(by, stream.respond(response, spec.responseHeaders(), cookies));
+      countOut(by, stream.respond(response, headers, cookies));
     } else {
-      response.write(writer, client.isLast(), spec.responseHeaders(), cookies);
+      response.write(writer, client.isLast(), headers, cookies);
     }
     writer.bytes(from, begin, begin + body);
     if (responseBody.isComplete() && client.mayDelay(writer.length())) {

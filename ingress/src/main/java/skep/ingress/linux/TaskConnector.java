@@ -3,8 +3,8 @@ package skep.ingress.linux;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.ConnectRetries;
-import skep.ingress.ServedCanary.CanaryDraw;
 import skep.ingress.ServedPort;
+import skep.ingress.ServedTrial.TrialDraw;
 import skep.ingress.Target;
 
 /// Gets a connection to a task for one {@link Exchange}: an idle or shared one, or a new one, from
@@ -17,20 +17,23 @@ final class TaskConnector implements Attempt.Dialing, HeldClients.HeldClient {
   private final EpollLoop loop;
   private final ServedPort tasks;
   private final boolean isHttp2;
+  private final @Nullable TrialDraw draw;
 
   private String stickyTo;
   private boolean isFreshWanted;
   private ConnectRetries retries;
-  private @Nullable CanaryDraw draw;
   private HeldClients.@Nullable Place place;
 
   /// @param stickyTo id of the task that the client's cookie names; empty: none
+  /// @param draw null unless two versions serve
   TaskConnector(
       Exchange exchange,
       ServerConnection client,
       ServedPort tasks,
       boolean isHttp2,
-      String stickyTo) {
+      String stickyTo,
+      @Nullable TrialDraw draw) {
+    this.draw = draw;
     this.exchange = exchange;
     this.client = client;
     this.http = client.http;
@@ -52,7 +55,6 @@ final class TaskConnector implements Attempt.Dialing, HeldClients.HeldClient {
 
   /// Ends in {@link Exchange#sendRequest} or {@link Exchange#fail}, now or later.
   void connect() {
-    draw = exchange.route().drawCanary(stickyTo);
     var ejected = tasks.rotation().dueProbe(loop.nowNanos());
     if (ejected.isPresent()) {
       loop.dialer().probe(ejected.get(), tasks);
@@ -63,6 +65,9 @@ final class TaskConnector implements Attempt.Dialing, HeldClients.HeldClient {
   /// The same after a task has closed without a response. Other idle connections may be as stale.
   void reconnect() {
     stickyTo = "";
+    if (draw != null) {
+      draw.repeated();
+    }
     reconnectToSame();
   }
 
@@ -124,8 +129,7 @@ final class TaskConnector implements Attempt.Dialing, HeldClients.HeldClient {
     }
     var rotation = tasks.rotation();
     while (retries.take()) {
-      var next =
-          draw != null && draw.canary().isPresent() ? draw.canary() : rotation.next(stickyTo);
+      var next = draw != null && draw.task().isPresent() ? draw.task() : rotation.next(stickyTo);
       if (next.isEmpty()) {
         holdOrFail(503, "no task is running");
         return;
@@ -151,7 +155,7 @@ final class TaskConnector implements Attempt.Dialing, HeldClients.HeldClient {
         case UNREACHABLE -> {
           loop.budget().give(1);
           rotation.failed(target, loop.nowNanos());
-          countForCanary(true);
+          tellRefusal();
         }
         case FAILED_HERE -> loop.budget().give(1);
       }
@@ -163,10 +167,9 @@ final class TaskConnector implements Attempt.Dialing, HeldClients.HeldClient {
     }
   }
 
-  /// Counts the request's result, if its route has a canary.
-  void countForCanary(boolean hasFailed) {
+  private void tellRefusal() {
     if (draw != null) {
-      draw.count(hasFailed);
+      draw.refused();
     }
   }
 
@@ -209,7 +212,7 @@ final class TaskConnector implements Attempt.Dialing, HeldClients.HeldClient {
       return;
     }
     stickyTo = "";
-    countForCanary(true);
+    tellRefusal();
     if (retries.failed(target, isTimeout, loop.nowNanos())) {
       loop.schedule(ConnectRetries.PAUSE.toNanos(), this::tryNextAndResume);
     } else {

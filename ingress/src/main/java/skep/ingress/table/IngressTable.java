@@ -120,6 +120,7 @@ public record IngressTable(
   /// @param canary its tasks are not among `backends`
   /// @param maintenance empty: all clients reach the tasks
   /// @param pages ids in {@link IngressTable#pages}, by {@link skep.model.RoutePage#key}
+  /// @param compared present while an update without a canary has old and new `backends`
   @Json
   public record HttpRoute(
       @Json.Property("Spec") RouteSpec spec,
@@ -130,10 +131,12 @@ public record IngressTable(
       @Json.Property("HoldMs") int holdMillis,
       @Json.Property("Canary") Optional<CanaryRoute> canary,
       @Json.Property("Maintenance") Optional<MaintenanceSpec> maintenance,
-      @Json.Property("Pages") SortedMap<String, String> pages) {
+      @Json.Property("Pages") SortedMap<String, String> pages,
+      @Json.Property("Compared") Optional<ComparedRoute> compared) {
 
     @Json.Creator
     public HttpRoute {
+      compared = Fields.option(compared);
       authServices = Fields.list(authServices);
       canary = Fields.option(canary);
       maintenance = Fields.option(maintenance);
@@ -162,7 +165,8 @@ public record IngressTable(
           holdMillis,
           Optional.empty(),
           Optional.empty(),
-          Fields.map(null));
+          Fields.map(null),
+          Optional.empty());
     }
 
     /// Without a hold time.
@@ -185,7 +189,16 @@ public record IngressTable(
 
     public HttpRoute withPages(Optional<MaintenanceSpec> wanted, SortedMap<String, String> ids) {
       return new HttpRoute(
-          spec, serviceId, serviceName, backends, authServices, holdMillis, canary, wanted, ids);
+          spec,
+          serviceId,
+          serviceName,
+          backends,
+          authServices,
+          holdMillis,
+          canary,
+          wanted,
+          ids,
+          compared);
     }
 
     /// The ids of the pages of all these routes.
@@ -208,7 +221,13 @@ public record IngressTable(
           holdMillis,
           canary,
           maintenance.filter(_ -> !isOld),
-          isOld ? Fields.map(null) : pages);
+          isOld ? Fields.map(null) : pages,
+          compared.filter(_ -> level >= Feature.TRIALS.level()));
+    }
+
+    /// Whether nodes count the requests of two versions.
+    public boolean isOnTrial() {
+      return canary.isPresent() || compared.isPresent();
     }
   }
 

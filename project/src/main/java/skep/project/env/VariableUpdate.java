@@ -9,6 +9,7 @@ import skep.common.ProjectContext;
 import skep.common.UserError;
 import skep.common.VersionConflicts;
 import skep.compose.StackSpecs;
+import skep.core.deployments.VisitorTerms;
 import skep.model.Service;
 import skep.project.image.ImagePins;
 import skep.project.image.ImagePins.Resolve;
@@ -25,6 +26,7 @@ public record VariableUpdate(
     SortedMap<String, String> set,
     List<String> removed,
     boolean interrupts,
+    VisitorTerms visitors,
     boolean isDry) {
 
   /// @param specs of the services that use the variables
@@ -55,7 +57,12 @@ public record VariableUpdate(
     var plan = new VariablePlan(project, set, removed);
     var specs = pinned(context, plan);
     var changes =
-        new StackWrite(specs).with(plan.change()).interrupting(interrupts).dry(isDry).send(context);
+        new StackWrite(specs)
+            .with(plan.change())
+            .interrupting(interrupts)
+            .judgedBy(visitors)
+            .dry(isDry)
+            .send(context);
     return new SentVariables(specs, changes, List.copyOf(plan.notes()));
   }
 

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.client.RevisionInfo;
 import skep.common.Exit;
 import skep.common.ProjectContext;
 import skep.common.UserError;
@@ -17,6 +19,7 @@ import skep.model.PushedImage;
 import skep.model.Service;
 import skep.model.Task;
 import skep.project.image.ImagePins.Resolve;
+import skep.project.stack.FailedRelease;
 import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
 import skep.text.ImageName;
@@ -31,14 +34,21 @@ public final class ImagesFrom {
   /// The project's specs with the other stack's images.
   ///
   /// @param deployed the services that the project has now
+  /// @param asks whether a terminal is asked before the images of a failed release are taken
   public static StackSpecs pinned(
-      ImagePins pins, String source, ComposeApp app, List<Service> deployed, boolean isDry) {
+      ImagePins pins,
+      String source,
+      ComposeApp app,
+      List<Service> deployed,
+      boolean isDry,
+      boolean asks) {
     var context = pins.context();
     if (source.isEmpty() || source.equals(app.name())) {
       throw UserError.usage(
           "--images-from needs another stack than " + app.name(), "`skep stack ls` lists them");
     }
     var tested = tested(context, source, app);
+    lastRelease(context, source).ifPresent(it -> FailedRelease.confirm(context, source, it, asks));
     var pushed = RegistryImages.pushedImages(context);
     var services = new TreeMap<>(app.specs().services());
     tested.forEach(
@@ -67,6 +77,19 @@ public final class ImagesFrom {
                   .formatted(name, image.health().name(), image.reference()));
         });
     return pins.pinned(app.specs().withServices(services), Resolve.NEVER);
+  }
+
+  /// Empty if the managers keep no revisions, or the user may not read them.
+  private static Optional<RevisionInfo> lastRelease(ProjectContext context, String source) {
+    try {
+      var path = ApiPath.of("skep", "stacks", source, "revisions");
+      return context.list(RevisionInfo.class, path).reversed().stream().findFirst();
+    } catch (ApiException e) {
+      if (e.status() == 404 || e.status() == 403) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 
   /// By the name of the project's service.

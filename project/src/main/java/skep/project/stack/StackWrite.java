@@ -14,11 +14,13 @@ import skep.common.ProjectContext;
 import skep.common.UserError;
 import skep.common.VersionConflicts;
 import skep.compose.StackSpecs;
+import skep.core.deployments.VisitorTerms;
 import skep.model.CanaryRule;
 import skep.model.Limits;
 import skep.model.ModelJson;
 import skep.model.StackOrigin;
 import skep.project.stack.StackBasis.OutdatedPlan;
+import skep.text.GoDuration;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -64,6 +66,14 @@ public final class StackWrite {
   public StackWrite withCanary(Optional<CanaryRule> rule) {
     rule.ifPresent(given -> path.with("canary", given.toString()));
     return this;
+  }
+
+  /// An older leader ignores the terms.
+  public StackWrite judgedBy(VisitorTerms terms) {
+    if (terms.urlTimeout().isPositive()) {
+      path.with("urlTimeout", GoDuration.format(terms.urlTimeout()));
+    }
+    return flag("takeBack", terms.takesBack());
   }
 
   /// Lets a stack that runs in place leave its node or directory.

@@ -4,6 +4,7 @@ import java.util.List;
 import skep.client.StackDocument.StackChanges;
 import skep.common.ProjectContext;
 import skep.compose.StackSpecs;
+import skep.core.deployments.VisitorTerms;
 import skep.project.image.ImagePins;
 import skep.project.image.ImagePins.Resolve;
 import skep.project.stack.StackBasis;
@@ -37,6 +38,7 @@ public record StackUpdate(
   private StackWrite write(ProjectContext context, StackSpecs specs) {
     var pins = new ImagePins(context, sendsLogins, "--resolve-image never");
     return new StackWrite(pins.pinned(specs, resolve))
+        .judgedBy(VisitorTerms.VERDICT_ONLY)
         .pruning(prunes, List.of())
         .interrupting(interrupts)
         .dry(isDry);

@@ -212,6 +212,7 @@ final class UpAttempt {
             .pruning(options.prunes(), spared)
             .interrupting(options.interrupts())
             .withCanary(options.canary())
+            .judgedBy(options.visitors())
             .plannedOn(basis);
     var changes = target.write(write);
     guard.afterUp();

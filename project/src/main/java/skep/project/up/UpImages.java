@@ -61,7 +61,13 @@ final class UpImages {
   /// @param reuses whether an earlier build of a service's image will do
   StackSpecs pinned(ComposeApp app, List<Service> deployed, Predicate<String> reuses) {
     if (images.source().isPresent()) {
-      return ImagesFrom.pinned(pins, images.source().get(), app, deployed, options.isDry());
+      return ImagesFrom.pinned(
+          pins,
+          images.source().get(),
+          app,
+          deployed,
+          options.isDry(),
+          !options.isDry() && !options.files().allowsLarge());
     }
     var oneOff =
         options.overrides().oneOff().map(run -> StackSpecs.serviceName(app.name(), run.key()));

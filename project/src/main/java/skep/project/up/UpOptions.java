@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.common.UserInterface.DataDecision;
 import skep.compose.StackSpecs;
+import skep.core.deployments.VisitorTerms;
 import skep.model.CanaryRule;
 import skep.project.files.ProjectFiles.FileOptions;
 import skep.project.restore.ProjectRestore.RestoreOptions;
@@ -40,6 +41,7 @@ public record UpOptions(
     Optional<RestoreOptions> restore,
     ServiceOverrides overrides,
     Optional<CanaryRule> canary,
+    VisitorTerms visitors,
     Duration timeout) {
 
   /// @param reuses whether only missing images are built, as Docker Compose does
@@ -131,6 +133,7 @@ public record UpOptions(
         restore,
         overrides,
         canary,
+        visitors,
         timeout);
   }
 

@@ -3,6 +3,7 @@ package skep.shell.compose;
 import java.util.List;
 import java.util.Locale;
 import skep.compose.ComposeFaults.ComposeException;
+import skep.core.deployments.VisitorTerms;
 import skep.project.stack.FileFaults;
 import skep.project.up.UpOptions;
 import skep.project.up.UpOptions.ServiceOverrides;
@@ -53,7 +54,10 @@ record ComposeDeploy(ComposeStack stack, UpTarget target, UpRun run) {
         arguments.has(ORPHANS)
             ? arguments.isOn(ORPHANS)
             : List.of("1", "true", "y").contains(wish.toLowerCase(Locale.ROOT));
-    var options = run.flags().options(named, prunes, !arguments.isOn("--build"), overrides);
+    boolean serves = overrides.oneOff().isEmpty() && !overrides.onlyCreates();
+    var visitors = serves ? VisitorTerms.VERDICT_ONLY : VisitorTerms.NONE;
+    var options =
+        run.flags().options(named, prunes, !arguments.isOn("--build"), overrides, visitors);
     return DockerPlugin.isActive(stack.context())
         ? options.withDefault(SiteWish.AS_COMPOSE)
         : options;

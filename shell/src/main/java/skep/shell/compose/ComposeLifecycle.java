@@ -33,6 +33,7 @@ import skep.shell.service.ServiceCommands;
 import skep.shell.service.TaskStart;
 import skep.shell.stack.GracePeriods;
 import skep.shell.stack.StackWait;
+import skep.shell.stack.WaitGoal;
 
 /// `skep compose start`, `stop` and `restart`, in the order of `depends_on`.
 ///
@@ -229,7 +230,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
         stack.name(),
         watch,
         !arguments.has("--timeout"),
-        mustConverge.negate());
+        WaitGoal.tasks(mustConverge.negate()));
   }
 
   /// Also called from a shutdown hook, so it must not add one.

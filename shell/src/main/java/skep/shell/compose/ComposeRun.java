@@ -23,6 +23,7 @@ import skep.shell.kit.CommandContext;
 import skep.shell.project.UpFlags;
 import skep.shell.service.ServiceRun;
 import skep.shell.stack.StackDeploy;
+import skep.shell.stack.WaitGoal;
 import skep.text.Value;
 
 /// `skep compose run`: deploys the dependencies of a service as `up` does, prepares the service
@@ -94,7 +95,8 @@ final class ComposeRun {
     var specs = result.get().plan().prepared();
     var stack = deploy.stack().renamed(specs.stack());
     var spec = specs.services().getOrDefault(stack.serviceName(key), Value.nothing());
-    var exit = deploy.run().await(result.get(), service -> isStartEnough(spec, service));
+    var exit =
+        deploy.run().await(result.get(), WaitGoal.tasks(service -> isStartEnough(spec, service)));
     if (exit != Exit.OK) {
       return exit;
     }

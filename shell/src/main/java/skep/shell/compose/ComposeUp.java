@@ -18,6 +18,7 @@ import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.project.UpCommand;
+import skep.shell.stack.WaitGoal;
 
 /// `skep compose up`.
 final class ComposeUp {
@@ -155,7 +156,7 @@ final class ComposeUp {
     if (result.isEmpty()) {
       return Exit.OK;
     }
-    var exit = deploy.run().await(result.get(), _ -> !arguments.isOn("--wait"));
+    var exit = deploy.run().await(result.get(), WaitGoal.tasks(_ -> !arguments.isOn("--wait")));
     if (exit == Exit.OK && arguments.isOn("--wait")) {
       return deploy.run().awaitCertificates(result.get());
     }

@@ -42,6 +42,11 @@ public record ConsoleInterface(Console console) implements UserInterface {
   }
 
   @Override
+  public boolean confirmsFailedRelease() {
+    return confirms("Deploy it anyway?");
+  }
+
+  @Override
   public boolean confirmsUpload() {
     return confirms("Send them?");
   }

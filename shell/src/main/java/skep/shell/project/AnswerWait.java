@@ -8,7 +8,8 @@ import java.util.function.Function;
 import skep.common.Exit;
 import skep.common.Pacer;
 import skep.common.UserError;
-import skep.shell.project.HttpProbe.ProbeReply;
+import skep.core.urls.ProbeReply;
+import skep.core.urls.WebPorts.Expectation;
 import skep.text.GoDuration;
 
 /// Waits until an application answers a request with a status below 500. All waits of one instance
@@ -24,16 +25,6 @@ final class AnswerWait {
 
   /// A port that stays closed for this long, while another of the service works, is not in use.
   private static final Duration UNUSED_AFTER = Duration.ofSeconds(10);
-
-  /// How sure it is that a web server is behind a port.
-  enum Expectation {
-    UNKNOWN,
-    /// A port that web servers often use.
-    LIKELY,
-    /// Port 80 or 443.
-    STANDARD,
-    ROUTE
-  }
 
   /// @param url what would be printed
   /// @param port inside the containers
@@ -84,7 +75,7 @@ final class AnswerWait {
         throw failure(target, reply);
       }
       if (isFirst) {
-        progress.accept("waiting for %s to answer: %s".formatted(target.service(), text(reply)));
+        progress.accept("waiting for %s to answer: %s".formatted(target.service(), reply.text()));
       }
       pause();
     }
@@ -106,19 +97,8 @@ final class AnswerWait {
     return new UserError(
         Exit.FAILED,
         "%s runs, but %s does not work after %s: %s"
-            .formatted(target.service(), target.url(), GoDuration.format(limit), text(reply)),
+            .formatted(target.service(), target.url(), GoDuration.format(limit), reply.text()),
         listen + "see `skep service logs %s`; --timeout waits longer".formatted(target.service()));
-  }
-
-  static String text(ProbeReply reply) {
-    return switch (reply) {
-      case ProbeReply.Status status -> "it answers with status " + status.code();
-      case ProbeReply.NotHttp _ -> "its response is not HTTP";
-      case ProbeReply.Closed _ -> "it closes the connection without a response";
-      case ProbeReply.Silent _ -> "it accepts a connection and does not respond";
-      case ProbeReply.NoSite _ -> "it is a proxy, and has no site for its bare address";
-      case ProbeReply.NoConnection(var why) -> why;
-    };
   }
 
   private void pause() {

@@ -19,18 +19,20 @@ import java.util.function.Predicate;
 import skep.base.Failures;
 import skep.client.ApiPath;
 import skep.client.RouteInfo;
+import skep.cluster.probe.HttpProbe;
+import skep.core.urls.ProbeReply;
+import skep.core.urls.ProbeRequest;
+import skep.core.urls.WebPorts;
+import skep.core.urls.WebPorts.Expectation;
 import skep.model.ComposeOrder;
 import skep.model.PortConfig;
 import skep.model.RouteLabels;
 import skep.model.RouteSpec;
+import skep.model.RouteSpec.Match;
 import skep.model.Service;
 import skep.model.Task;
 import skep.shell.kit.CommandContext;
-import skep.shell.project.AnswerWait.Expectation;
 import skep.shell.project.AnswerWait.ProbeTarget;
-import skep.shell.project.HttpProbe.ProbeProtocol;
-import skep.shell.project.HttpProbe.ProbeReply;
-import skep.shell.project.HttpProbe.ProbeRequest;
 import skep.shell.project.ProjectAddresses.ProjectAddress;
 import skep.text.ShellWords;
 
@@ -116,7 +118,7 @@ final class CheckedAddresses {
 
   /// Where the ports' numbers say nothing, a service that others depend on is not the application.
   private ProjectAddress ranked(ProjectAddress address) {
-    return address.rank() == ProjectAddresses.UNUSUAL && !dependencies.contains(address.service())
+    return address.rank() == WebPorts.UNUSUAL && !dependencies.contains(address.service())
         ? new ProjectAddress(address.service(), address.address(), address.rank() + 1)
         : address;
   }
@@ -129,8 +131,7 @@ final class CheckedAddresses {
   private void warnOfNoUrl(Published published, ProbeReply reply) {
     warn.accept(
         "warning: no URL for port %d of %s: %s"
-            .formatted(
-                published.port().targetPort(), published.service().name(), AnswerWait.text(reply)));
+            .formatted(published.port().targetPort(), published.service().name(), reply.text()));
   }
 
   private void add(Service service, RouteInfo route) {
@@ -170,20 +171,8 @@ final class CheckedAddresses {
             .findFirst();
     var host = route.route().replaceFirst("/.*", "");
     var path = route.route().substring(host.length());
-    var rest =
-        spec.stream()
-            .flatMap(found -> found.strip().stream())
-            .filter(path::startsWith)
-            .findFirst()
-            .map(prefix -> path.substring(prefix.length()))
-            .orElse(path);
-    return new ProbeRequest(
-        host.replace("*", "www"),
-        rest.startsWith("/") ? rest : "/" + rest,
-        route.tls().isEmpty() ? "http" : "https",
-        spec.filter(RouteSpec::isTaskHttp2).isPresent()
-            ? ProbeProtocol.HTTP2
-            : ProbeProtocol.PLAIN);
+    var plain = RouteSpec.of(new Match(host, path.isEmpty() ? "/" : path), route.targetPort());
+    return ProbeRequest.of(spec.orElse(plain).withTls(route.tls()));
   }
 
   private void addAwaited(Published published, List<Published> all) {
@@ -210,7 +199,7 @@ final class CheckedAddresses {
     var replies = new ArrayList<CompletableFuture<ProbeReply>>();
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (var other : others) {
-        boolean isAsked = replies.size() < ASKED_MAX && ProjectAddresses.rank(other.port()) > 0;
+        boolean isAsked = replies.size() < ASKED_MAX && WebPorts.rank(other.port()) > 0;
         replies.add(
             CompletableFuture.supplyAsync(
                 () ->
@@ -238,21 +227,16 @@ final class CheckedAddresses {
         published.service().name(),
         url,
         port.targetPort(),
-        ProjectAddresses.expectation(port),
-        timeout ->
-            ProjectAddresses.rank(port) > 0 ? ask(published, dialer, timeout) : connect(dialer));
+        WebPorts.expectation(port),
+        timeout -> WebPorts.rank(port) > 0 ? ask(published, dialer, timeout) : connect(dialer));
   }
 
   private ProbeReply ask(Published published, HttpProbe.Dialer dialer, Duration timeout) {
-    var protocol =
-        ProjectAddresses.isHttps(published.port())
-            ? ProbeProtocol.PROBABLY_TLS
-            : ProbeProtocol.PROBABLY_PLAIN;
     var answer =
         sites.ask(
             published.service(),
             published.guess().address().replaceFirst("^https?://", "").replaceFirst("[ /].*", ""),
-            host -> HttpProbe.ask(dialer, new ProbeRequest(host, "/", "", protocol), timeout));
+            host -> HttpProbe.ask(dialer, ProbeRequest.of(published.port(), host), timeout));
     answeredSites.put(published, answer.site());
     return answer.reply();
   }

@@ -9,13 +9,19 @@ import skep.project.env.VariableUpdate;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.stack.StackDeploy;
+import skep.shell.stack.WaitGoal;
 
 /// Changes a project's variables together with the services that use them, and waits for these.
 record EnvUpdate(CommandContext context, Arguments arguments, String stack) {
   Exit run(SortedMap<String, String> set, List<String> removed) {
     var sent =
         new VariableUpdate(
-                stack, set, removed, arguments.isOn(StackDeploy.INTERRUPT.name()), isDry())
+                stack,
+                set,
+                removed,
+                arguments.isOn(StackDeploy.INTERRUPT.name()),
+                UpFlags.strictly(arguments),
+                isDry())
             .send(context);
     var names = String.join(", ", set.isEmpty() ? removed : set.keySet());
     var verb =
@@ -41,7 +47,7 @@ record EnvUpdate(CommandContext context, Arguments arguments, String stack) {
           sent.changes(),
           new TreeMap<>(),
           !arguments.has("--timeout"),
-          _ -> false);
+          WaitGoal.verdict());
     } catch (UserError e) {
       context.warn(
           "note: the change of %s stays stored, also after a rollback; `skep env set` corrects it"

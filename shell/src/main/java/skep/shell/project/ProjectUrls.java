@@ -14,6 +14,7 @@ import skep.client.TcpProbe;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.compose.StackSpecs;
+import skep.core.urls.WebPorts;
 import skep.model.Node;
 import skep.model.PortConfig;
 import skep.model.Service;
@@ -117,8 +118,8 @@ final class ProjectUrls {
                 .flatMap(service -> service.ports().stream())
                 .filter(port -> !port.isHostMode())
                 .filter(port -> PortConfig.coversFamily(port.hostIps(), hosts.getFirst()))
-                .filter(port -> ProjectAddresses.rank(port) > 0)
-                .max(Comparator.comparingInt(ProjectAddresses::rank))
+                .filter(port -> WebPorts.rank(port) > 0)
+                .max(Comparator.comparingInt(WebPorts::rank))
                 .map(port -> reachable(context, hosts, port.publishedPort()))
                 .orElse(hosts.getFirst());
     var addresses = new ArrayList<Published>();

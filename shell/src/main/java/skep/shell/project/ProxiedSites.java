@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import skep.core.urls.ProbeReply;
 import skep.model.DiscoveryRole;
 import skep.model.Service;
-import skep.shell.project.HttpProbe.ProbeReply;
 
 /// The host names that a project's own proxy serves. nginx-proxy answers any other name, and so a
 /// node's address, with 503.

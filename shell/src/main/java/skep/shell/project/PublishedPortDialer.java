@@ -13,6 +13,7 @@ import skep.client.TaskTransfers;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.client.UnreachableException;
+import skep.cluster.probe.HttpProbe;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.shell.kit.CommandContext;

@@ -35,7 +35,7 @@ public final class ReleaseCommands {
             rollback,
             "--to N selects the revision and -p NAME the project;"
                 + " `skep service rollback SERVICE` returns one service",
-            Command.of("rollback", "Return the project to its previous revision, or an earlier one")
+            Command.of("rollback", "Return the project to its last good release, or to another one")
                 .examples("skep rollback", "skep rollback -p shop --to 3")
                 .changesProject()
                 .retries()));

@@ -2,7 +2,6 @@ package skep.shell.project;
 
 import static skep.shell.kit.Command.Option.flag;
 
-import java.time.Duration;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
@@ -19,12 +18,10 @@ import skep.shell.kit.CommandContext;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.stack.ComposeFlags;
 import skep.shell.stack.StackDeploy;
+import skep.shell.stack.WaitGoal;
 
 /// `skep up`: builds a Compose project, sends its images and files, deploys it and prints its URLs.
 public final class UpCommand {
-  /// How long a running application may take to answer, unless `--timeout` is given.
-  private static final Duration ANSWER_LIMIT = Duration.ofMinutes(2);
-
   private UpCommand() {}
 
   public static Command command() {
@@ -83,7 +80,10 @@ public final class UpCommand {
             UpFlags.USE_DIRECTORY,
             flag("--wait", "", "Wait until the services run (the default)"),
             StackDeploy.REGISTRY_AUTH,
-            flag("--yes", "-y", "Send more than 100MiB of project files without asking"))
+            flag(
+                "--yes",
+                "-y",
+                "Do not ask about over 100MiB of files, or a failed release's images"))
         .lacks("--abort-on-container-exit! --renew-anon-volumes! --scale --watch!")
         .examples(
             "skep up",
@@ -103,14 +103,15 @@ public final class UpCommand {
             arguments.positionals(),
             arguments.isOn("--remove-orphans"),
             false,
-            ServiceOverrides.none());
+            ServiceOverrides.none(),
+            UpFlags.strictly(arguments));
     var run = new UpRun(context, flags);
     var target = open(context, arguments);
     var result = run.deploy(target, options);
     if (result.isEmpty() || arguments.isOn("--no-wait")) {
       return Exit.OK;
     }
-    var exit = run.await(result.get(), _ -> false);
+    var exit = run.await(result.get(), WaitGoal.verdict());
     if (exit != Exit.OK) {
       return exit;
     }
@@ -119,7 +120,7 @@ public final class UpCommand {
         context.through(target.context()),
         UpRun.withTimeout(arguments, flags.timeout()),
         result.get().specs(),
-        flags.timeout().orElse(ANSWER_LIMIT));
+        options.visitors().urlTimeout());
   }
 
   private static UpTarget open(CommandContext context, Arguments arguments) {

@@ -6,6 +6,7 @@ import java.util.Optional;
 import skep.common.Pacer;
 import skep.common.UserError;
 import skep.common.UserInterface.DataDecision;
+import skep.core.deployments.VisitorTerms;
 import skep.model.CanaryRule;
 import skep.project.files.ProjectFiles.FileOptions;
 import skep.project.restore.ProjectRestore.RestoreOptions;
@@ -67,7 +68,11 @@ public record UpFlags(
   /// @param named keys of the services that the command is about
   /// @param reuses whether only missing images are built
   public UpOptions options(
-      List<String> named, boolean prunes, boolean reuses, ServiceOverrides overrides) {
+      List<String> named,
+      boolean prunes,
+      boolean reuses,
+      ServiceOverrides overrides,
+      VisitorTerms visitors) {
     exclude(NO_BACKUPS.name(), "--restore");
     exclude(KEEP_DATA.name(), START_EMPTY.name());
     boolean isDry = arguments.isOn("--dry-run");
@@ -88,7 +93,14 @@ public record UpFlags(
         restore(isDry),
         overrides,
         canary(),
+        visitors,
         timeout.orElse(DEFAULT_TIMEOUT));
+  }
+
+  /// For skep's own commands, which fail with the application and take a worse version back.
+  static VisitorTerms strictly(Arguments arguments) {
+    return new VisitorTerms(
+        arguments.duration("--timeout").orElse(VisitorTerms.DEFAULT_URL_TIMEOUT), true);
   }
 
   public void exclude(String flag, String other) {

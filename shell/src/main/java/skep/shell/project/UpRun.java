@@ -3,11 +3,9 @@ package skep.shell.project;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import skep.client.RouteInfo;
 import skep.common.Exit;
 import skep.model.ComposeLabels;
-import skep.model.Service;
 import skep.project.restore.BackupWarnings;
 import skep.project.stack.Stacks;
 import skep.project.up.ProjectUp;
@@ -21,6 +19,7 @@ import skep.shell.ingress.FirewallWarnings;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.stack.StackDeploy;
+import skep.shell.stack.WaitGoal;
 import skep.text.GoDuration;
 
 /// The shell's part of a project's deployment: it prints the plan, has it applied, and waits.
@@ -76,8 +75,7 @@ public record UpRun(CommandContext context, UpFlags flags) {
     BackupWarnings.print(context, plan.specs(), plan.hasAllServices());
   }
 
-  /// @param isStartEnough whether the wait for a service ends when its containers have started
-  public Exit await(UpResult result, Predicate<Service> isStartEnough) {
+  public Exit await(UpResult result, WaitGoal goal) {
     var arguments =
         withTimeout(flags.arguments(), flags.timeout())
             .with("--quiet", flags.isQuiet() ? List.of("true") : List.of());
@@ -89,7 +87,7 @@ public record UpRun(CommandContext context, UpFlags flags) {
             result.changes(),
             result.restarted(),
             flags.timeout().isEmpty(),
-            isStartEnough);
+            goal);
     if (exit == Exit.OK) {
       NameWarnings.print(context, result, arguments.command().path().contains("compose"));
     }

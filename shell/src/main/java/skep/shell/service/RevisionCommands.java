@@ -13,11 +13,14 @@ import skep.common.Exit;
 import skep.common.NewerManagers;
 import skep.common.UserError;
 import skep.compose.SpecDifference;
-import skep.model.ClusterObject;
+import skep.core.deployments.VisitorTerms;
 import skep.model.DeployHold;
 import skep.model.Deployment;
 import skep.model.ModelJson;
+import skep.model.ReleaseState;
 import skep.model.Service;
+import skep.project.stack.FailedRelease;
+import skep.project.stack.Stacks;
 import skep.shell.format.HumanTime;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
@@ -26,6 +29,7 @@ import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.OutputFlags;
+import skep.text.GoDuration;
 import skep.text.JsonText;
 import skep.text.Value;
 import skep.view.DifferenceText;
@@ -64,6 +68,7 @@ public record RevisionCommands(String noun) {
       listing =
           listing
               .column("Outcome", RevisionInfo::outcome)
+              .wide("Serving", each -> String.join(", ", each.serving()))
               .wide("Verdict", each -> each.deployment().map(it -> it.verdict().wire()).orElse(""))
               .wide("Reason", each -> each.deployment().map(Deployment::reason).orElse(""));
     }
@@ -99,6 +104,9 @@ public record RevisionCommands(String noun) {
                 : revision.changes().stream()
                     .map(change -> change.replaceFirst(": (?:(?!: ).)* -> .*", ""))
                     .toList());
+    if (isForPeople && !revision.serving().isEmpty()) {
+      fields = "still runs %s; %s".formatted(firstOf(revision.serving()), fields);
+    }
     var rollback = revision.rollbackText();
     return rollback.isEmpty() || fields.isEmpty() ? rollback + fields : rollback + ": " + fields;
   }
@@ -120,13 +128,13 @@ public record RevisionCommands(String noun) {
     return ApiPath.of("skep", noun + "s", name, last);
   }
 
-  /// Shows the difference to the revision of `--to`, or to the one before the current, and returns
-  /// to it.
+  /// Shows the difference to the revision of `--to`, or to the last good one, and returns to it.
   ///
   /// @return the leader's response
   public StackChanges rollBack(CommandContext context, Arguments arguments) {
     var name = arguments.positional(0);
-    long number = arguments.count(TO.name()).orElseGet(() -> previous(context, name));
+    var revisions = noun.equals("stack") ? list(context, name) : List.<RevisionInfo>of();
+    long number = arguments.count(TO.name()).orElseGet(() -> lastGood(context, name, revisions));
     var path = path(name, "rollback").with("to", Long.toString(number));
     var preview = NewerManagers.require("revisions", () -> context.get(StackChanges.class, path));
     preview.warnings().forEach(warning -> context.warn("warning: " + warning));
@@ -139,34 +147,51 @@ public record RevisionCommands(String noun) {
       DifferenceText.of(change.details())
           .forEach(detail -> context.line("  " + change.name() + "  " + detail));
     }
+    boolean asks = !arguments.isOn("--dry-run");
+    revisions.stream()
+        .filter(revision -> revision.number() == number)
+        .forEach(it -> FailedRelease.confirm(context, name, it, asks && !arguments.isOn("--yes")));
+    var timeout = arguments.duration("--timeout").orElse(VisitorTerms.DEFAULT_URL_TIMEOUT);
+    path.with("urlTimeout", GoDuration.format(timeout));
     return ModelJson.read(StackChanges.class, context.api().post(path, ""));
   }
 
-  private long previous(CommandContext context, String name) {
-    var revisions = list(context, name);
+  private static long lastGood(CommandContext context, String stack, List<RevisionInfo> revisions) {
     if (revisions.size() < 2) {
       throw new UserError(
           Exit.FAILED,
-          "%s %s has no earlier revision".formatted(noun, name),
+          "stack %s has no earlier revision".formatted(stack),
           "deploy the earlier version of its files instead");
     }
-    return beforeHold(context, name)
-        .filter(number -> revisions.stream().anyMatch(kept -> kept.number() == number))
-        .filter(number -> number < revisions.getLast().number())
-        .orElse(revisions.get(revisions.size() - 2).number());
+    var target =
+        revisions.getLast().release().isPresent()
+            ? revisions.stream()
+                .filter(it -> it.release().filter(ReleaseState::isRollbackTarget).isPresent())
+                .findFirst()
+            : byVerdicts(context, stack, revisions);
+    return target
+        .map(RevisionInfo::number)
+        .orElseThrow(
+            () ->
+                new UserError(
+                    Exit.FAILED,
+                    "stack %s has no other release that has succeeded; nothing was changed"
+                        .formatted(stack),
+                    "see `skep releases -p %s`, and choose a revision with --to".formatted(stack)));
   }
 
-  /// The revision that still serves while updates of a stack are held, however many followed it.
-  private Optional<Long> beforeHold(CommandContext context, String name) {
-    if (!noun.equals("stack")) {
-      return Optional.empty();
-    }
-    var path = ApiPath.of("services").filter("label", ClusterObject.STACK_LABEL + "=" + name);
-    return context.list(Service.class, path).stream()
-        .flatMap(service -> service.hold().stream())
-        .filter(hold -> hold.serving().isPresent())
-        .map(DeployHold::stackRevision)
-        .min(Long::compare);
+  /// For managers of earlier versions. Before verdicts were kept, a hold named what serves.
+  private static Optional<RevisionInfo> byVerdicts(
+      CommandContext context, String stack, List<RevisionInfo> revisions) {
+    long newest =
+        context.list(Service.class, Stacks.servicesOf(stack)).stream()
+            .flatMap(service -> service.hold().stream())
+            .filter(hold -> hold.serving().isPresent())
+            .map(DeployHold::stackRevision)
+            .reduce(revisions.getLast().number() - 1, Math::min);
+    return revisions.reversed().stream()
+        .filter(revision -> revision.number() <= newest && revision.hasSucceeded())
+        .findFirst();
   }
 
   /// Says what a plain rollback has returned.

@@ -25,6 +25,7 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
+import skep.shell.kit.Confirmation;
 import skep.shell.kit.ForEachName;
 import skep.shell.kit.OutputFlags;
 import skep.shell.kit.TaskRows;
@@ -129,7 +130,8 @@ public final class StackCommands {
             ConvergenceWait.DETACH,
             ConvergenceWait.QUIET,
             ConvergenceWait.TIMEOUT,
-            RevisionCommands.TO)
+            RevisionCommands.TO,
+            Confirmation.YES)
         .examples("skep stack rollback shop", "skep stack rollback --to 3 shop")
         .dryRun()
         .retries()
@@ -201,20 +203,19 @@ public final class StackCommands {
             .map(each -> AwaitedService.changed(each.id(), each.name()))
             .toList();
     return StackWait.watch(context, changes, () -> changed)
-        .map(watch -> StackWait.run(context, arguments, stack, watch, false, _ -> false))
+        .map(watch -> StackWait.run(context, arguments, stack, watch, false, WaitGoal.verdict()))
         .orElse(Exit.OK);
   }
 
   private static Exit runWait(CommandContext context, Arguments arguments) {
     var stack = Stacks.checked(arguments.positional(0));
-    var kept =
+    var state =
         NewerManagers.require(
-                "deployments",
-                () -> context.get(StackState.class, ApiPath.of("skep", "stacks", stack)))
-            .deployments();
+            "deployments",
+            () -> context.get(StackState.class, ApiPath.of("skep", "stacks", stack)));
     var revision = arguments.count(REVISION.name());
     var deployment =
-        kept.reversed().stream()
+        state.deployments().reversed().stream()
             .filter(each -> revision.isEmpty() || revision.get() == each.revision())
             .findFirst()
             .orElseThrow(
@@ -226,6 +227,12 @@ public final class StackCommands {
                                 revision.map(n -> "revision %d of ".formatted(n)).orElse(""),
                                 stack),
                         "see `skep stack revisions %s`".formatted(stack)));
+    if (state.revision() == 0 && deployment.verdict() == DeploymentVerdict.SUCCEEDED) {
+      throw new UserError(
+          Exit.NOT_FOUND,
+          "stack %s was removed after its last deployment".formatted(stack),
+          "`skep changes %s` shows by whom".formatted(stack));
+    }
     if (deployment.isRunning()) {
       var services =
           deployment.services().stream()
@@ -242,7 +249,8 @@ public final class StackCommands {
           RolloutWatch.ofDeployment(
               context.api(), context.pacer(), deployment.id(), () -> services);
       var exit =
-          StackWait.run(context, arguments, stack, watch, !arguments.has("--timeout"), _ -> false);
+          StackWait.run(
+              context, arguments, stack, watch, !arguments.has("--timeout"), WaitGoal.verdict());
       if (exit != Exit.OK || watch.deployment().isEmpty()) {
         return exit;
       }

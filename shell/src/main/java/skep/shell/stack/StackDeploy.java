@@ -70,14 +70,14 @@ public final class StackDeploy {
     FirewallWarnings.print(context, specs.services().keySet());
     return arguments.isOn("--detach")
         ? Exit.OK
-        : await(context, arguments, specs, changes, new TreeMap<>(), false, _ -> false);
+        : await(
+            context, arguments, specs, changes, new TreeMap<>(), false, WaitGoal.tasks(_ -> false));
   }
 
   /// Waits for the changed services of the files, and for those that are not settled.
   ///
   /// @param more ids by name of further services to wait for
   /// @param awaitsStarts whether slow starts extend the timeout, see [StartDeadline]
-  /// @param isStartEnough whether the wait for a service ends when its containers have started
   public static Exit await(
       CommandContext context,
       Arguments arguments,
@@ -85,12 +85,9 @@ public final class StackDeploy {
       StackChanges changes,
       SortedMap<String, String> more,
       boolean awaitsStarts,
-      Predicate<Service> isStartEnough) {
+      WaitGoal goal) {
     return StackWait.watch(context, changes, () -> awaited(context, specs, changes, more))
-        .map(
-            watch ->
-                StackWait.run(
-                    context, arguments, specs.stack(), watch, awaitsStarts, isStartEnough))
+        .map(watch -> StackWait.run(context, arguments, specs.stack(), watch, awaitsStarts, goal))
         .orElse(Exit.OK);
   }
 

@@ -21,7 +21,6 @@ import skep.model.ComposeOrder;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
-import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -54,7 +53,8 @@ public final class StackWait {
   private final Arguments arguments;
   private final String stack;
   private final RolloutWatch watch;
-  private final Predicate<Service> isStartEnough;
+  private final WaitGoal goal;
+  private final VisitorWait visitors;
   private final boolean isQuiet;
   private final ProgressScreen screen;
   private final RolloutText text;
@@ -71,12 +71,13 @@ public final class StackWait {
       Arguments arguments,
       String stack,
       RolloutWatch watch,
-      Predicate<Service> isStartEnough) {
+      WaitGoal goal) {
     this.context = context;
     this.arguments = arguments;
     this.stack = stack;
     this.watch = watch;
-    this.isStartEnough = isStartEnough;
+    this.goal = goal;
+    this.visitors = new VisitorWait(context, goal.needsVisitors());
     this.isQuiet = arguments.isOn("--quiet");
     this.starts = new StartDeadline(context.pacer().now(), ConvergenceWait.timeout(arguments));
     this.graces = new GracePeriods(context.pacer(), ConvergenceWait.timeout(arguments));
@@ -104,7 +105,6 @@ public final class StackWait {
   /// Waits for the verdict, and closes `watch`.
   ///
   /// @param awaitsStarts whether slow starts extend the timeout, see [StartDeadline]
-  /// @param isStartEnough whether the wait for a service ends when its containers have started
   /// @throws UserError when a service fails or is replaced, or the time is up
   public static Exit run(
       CommandContext context,
@@ -112,9 +112,9 @@ public final class StackWait {
       String stack,
       RolloutWatch watch,
       boolean awaitsStarts,
-      Predicate<Service> isStartEnough) {
+      WaitGoal goal) {
     try (watch) {
-      return new StackWait(context, arguments, stack, watch, isStartEnough).run(awaitsStarts);
+      return new StackWait(context, arguments, stack, watch, goal).run(awaitsStarts);
     }
   }
 
@@ -123,10 +123,17 @@ public final class StackWait {
         ConvergenceWait.asLongAs(context, arguments)
             .extendedWhile(
                 () ->
-                    awaitsStarts && (starts.isAhead(context.pacer().now()) || graces.areRunning()))
+                    visitors.isAhead()
+                        || (awaitsStarts
+                            && (starts.isAhead(context.pacer().now()) || graces.areRunning())))
             .until(
                 context,
-                "Operation continuing in background.\nUse " + psCommand() + " to check progress.",
+                "Operation continuing in background.\nUse %s to check progress%s."
+                    .formatted(
+                        psCommand(),
+                        goal.needsVisitors()
+                            ? ", or `skep rollback -p %s` to go back".formatted(stack)
+                            : ""),
                 this::poll,
                 this::late);
     rows.values().forEach(shown -> text.showFailedRun(shown.row()));
@@ -153,6 +160,9 @@ public final class StackWait {
           Exit.FAILED,
           "failed: " + String.join(", ", failed),
           hints.isEmpty() ? "see " + psCommand() : String.join("; ", hints));
+    }
+    if (exit == Exit.OK) {
+      watch.deployment().ifPresent(visitors::finish);
     }
     return exit;
   }
@@ -216,7 +226,8 @@ public final class StackWait {
     if (!isQuiet) {
       draw();
     }
-    return watch.verdict() != DeploymentVerdict.RUNNING || isFarEnough();
+    boolean isEnough = watch.deployment().filter(visitors::observe).isPresent();
+    return watch.verdict() != DeploymentVerdict.RUNNING || isFarEnough() || isEnough;
   }
 
   /// Whether the command's goal is reached before the verdict.
@@ -235,6 +246,7 @@ public final class StackWait {
       graces.observe(tasks.filter(task -> task.stopTimeout().isPresent()).toList());
       rollout.canary().ifPresent(canary -> starts.observe(canary, context.pacer().now()));
       var state = RolloutText.line(row).orElseGet(() -> count(rollout, row.health().orElseThrow()));
+      state += visitors.note(rollout);
       return new ShownRow(row, state, rollout.phase().isOver() || hasStarted(row), false);
     }
     starts.forget(rollout.id());
@@ -266,7 +278,7 @@ public final class StackWait {
   /// need not be healthy or still run.
   private boolean hasStarted(RolloutRow row) {
     var rollout = row.rollout();
-    var health = row.health().filter(found -> isStartEnough.test(found.service()));
+    var health = row.health().filter(found -> goal.isStartEnough().test(found.service()));
     if (health.isEmpty()) {
       return false;
     }
@@ -328,8 +340,12 @@ public final class StackWait {
             }
           }
         });
+    var waiting = watch.deployment().flatMap(visitors::line);
+    waiting.ifPresent(lines::add);
     if (context.console().isTerminal()) {
       screen.redraw(lines);
+    } else if (waiting.isPresent() && !waiting.get().equals(printed.put("", waiting.get()))) {
+      context.line(waiting.get());
     }
     context.console().out().flush();
   }

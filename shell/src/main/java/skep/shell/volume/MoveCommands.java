@@ -123,17 +123,17 @@ final class MoveCommands {
 
   private static void warnOfLoss(CommandContext context, VolumeInfo volume, VolumeMove plan) {
     var now = context.pacer().now();
-    var when =
+    var asOf =
         volume
             .standby()
             .filter(standby -> standby.nodeId().equals(plan.target().nodeId()))
-            .flatMap(standby -> standby.asOf())
-            .map(at -> instant(at, now))
-            .orElse("its last round");
+            .flatMap(standby -> standby.asOf());
+    var when = asOf.map(at -> instant(at, now)).orElse("its last round");
     context.warn(
         "Volume %s continues from the standby copy on %s."
             .formatted(plan.name(), plan.target().nodeName()));
     context.warn("LOST: everything that was written after %s.".formatted(when));
+    asOf.ifPresent(at -> MigrationWarnings.print(context, volume.services(), at));
     StandbyText.backupOffer(volume, now).ifPresent(offer -> context.warn("warning: " + offer));
     if (volume.state() != VolumeInfo.VolumeState.MISSING) {
       context.warn(
@@ -172,6 +172,7 @@ final class MoveCommands {
                 String.join(", ", copy.volumes()),
                 copy.nodeName(),
                 instant(copy.updatedAt(), context.pacer().now())));
+    MigrationWarnings.print(context, volume.services(), copy.updatedAt());
     Confirmation.severe(context, arguments, "volume", volume.name());
     return finish(
         context, arguments, post(context, ApiPath.of("skep", "volume-moves", "install"), order));

@@ -122,7 +122,8 @@ final class VolumeRestore {
       sources = manifest.map(it -> sources(it.volumes())).orElse(new TreeMap<>(Map.of(volume, "")));
       client.stored();
       node = target(new TreeMap<>(), false);
-      confirm(node, sources, manifest.map(it -> time(it.takenAt())));
+      confirm(
+          node, sources, manifest.map(it -> time(it.takenAt())), manifest.map(it -> it.takenAt()));
       var request = new TransferRequest(node.id(), VolumeBackups.IMPORT, Map.of());
       try (var stream = context.api().transfer(request)) {
         stream.writeText(ModelJson.write(new RestoreSpec("", sources)));
@@ -168,7 +169,11 @@ final class VolumeRestore {
           "write it to a file or a pipe with --output FILE|-");
     }
     var sources = sources(snapshot.volumes());
-    confirm(node, sources, Optional.of(describe(snapshot, node, options)));
+    confirm(
+        node,
+        sources,
+        Optional.of(describe(snapshot, node, options)),
+        Optional.of(snapshot.takenAt()));
     String copy;
     try (var stream = client.open(VolumeBackups.RESTORE, node, options)) {
       stream.writeText(ModelJson.write(new RestoreSpec(snapshot.id(), sources)));
@@ -264,7 +269,11 @@ final class VolumeRestore {
   }
 
   /// A restore that replaces nothing does not ask.
-  private void confirm(Node node, SortedMap<String, String> sources, Optional<String> origin) {
+  private void confirm(
+      Node node,
+      SortedMap<String, String> sources,
+      Optional<String> origin,
+      Optional<Instant> takenAt) {
     context.warn(
         "Restoring %s on %s from %s."
             .formatted(
@@ -294,6 +303,8 @@ final class VolumeRestore {
                       ? ""
                       : ", and " + String.join(", ", each.services()) + " restarted"));
     }
+    var users = replaced.stream().flatMap(each -> each.services().stream()).toList();
+    takenAt.ifPresent(at -> MigrationWarnings.print(context, users, at));
     if (!replaced.isEmpty()) {
       Confirmation.severe(context, arguments, "volume", volume);
     }

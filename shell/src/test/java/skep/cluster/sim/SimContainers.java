@@ -8,9 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.sim.SimProject.Quality;
+import skep.core.urls.ProbeReply;
 import skep.model.Task;
 import skep.model.TaskSpec;
 
@@ -23,6 +25,7 @@ final class SimContainers {
   private final UserScript script;
   private final Random random;
   private final List<Container> all = new ArrayList<>();
+  private final Map<String, Container> byTask = new TreeMap<>();
 
   /// What tells one version of a service from another. Restarts and replicas do not.
   record Code(String image, List<String> environment) {
@@ -44,6 +47,7 @@ final class SimContainers {
   }
 
   static final class Container {
+    final String id;
     final String host;
     final Task task;
     final String service;
@@ -55,7 +59,8 @@ final class SimContainers {
     Optional<Instant> signalledAt = Optional.empty();
     Optional<Instant> endedAt = Optional.empty();
 
-    private Container(String host, Task task, Instant now) {
+    private Container(String id, String host, Task task, Instant now) {
+      this.id = id;
       this.host = host;
       this.task = task;
       this.service = SimProject.shortName(task.serviceName());
@@ -95,17 +100,27 @@ final class SimContainers {
 
   void runIn(SimCluster cluster, Listener listener) {
     cluster.hosts().values().forEach(host -> host.engine.run(new OfHost(host, listener)));
-    cluster.failureRate = this::failureRate;
+    cluster.visitors.failureRate = task -> failureRate(task, Quality::failsVisitors);
   }
 
   /// Good programs fail a few requests too.
-  private double failureRate(String taskId) {
-    return all.stream()
-            .filter(container -> container.task.id().equals(taskId))
-            .anyMatch(
-                container -> project.quality(container.code.image()) == Quality.FAILS_REQUESTS)
+  private double failureRate(String taskId, Predicate<Quality> isBad) {
+    return ofTask(taskId).filter(it -> isBad.test(project.quality(it.code.image()))).isPresent()
         ? 0.5
         : 0.02;
+  }
+
+  Optional<Container> ofTask(String taskId) {
+    return Optional.ofNullable(byTask.get(taskId));
+  }
+
+  /// The reply to a request for the project's URL.
+  ProbeReply reply(String taskId) {
+    if (ofTask(taskId).filter(Container::isServing).isEmpty()) {
+      return new ProbeReply.NoConnection("Connection refused");
+    }
+    boolean fails = random.nextDouble() < failureRate(taskId, Quality.FAILS_REQUESTS::equals);
+    return new ProbeReply.Status(fails ? 500 : 200, false);
   }
 
   /// All that were ever created.
@@ -129,9 +144,10 @@ final class SimContainers {
 
     @Override
     public void created(String id, Task task) {
-      var container = new Container(host.name, task, world.now());
+      var container = new Container(id, host.name, task, world.now());
       byId.put(id, container);
       all.add(container);
+      byTask.put(task.id(), container);
     }
 
     @Override
@@ -147,7 +163,8 @@ final class SimContainers {
       }
       host.engine.setHealth(id, Health.STARTING);
       switch (quality) {
-        case GOOD, FAILS_REQUESTS -> after(500, 4_000, container, () -> becomeHealthy(id));
+        case GOOD, FAILS_REQUESTS, FAILS_VISITORS ->
+            after(500, 4_000, container, () -> becomeHealthy(id));
         case CRASHES -> after(200, 3_000, container, () -> host.engine.end(id, 1));
         case NEVER_HEALTHY ->
             after(6_000, 7_000, container, () -> host.engine.setHealth(id, Health.UNHEALTHY));

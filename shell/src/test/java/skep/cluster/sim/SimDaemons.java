@@ -17,10 +17,13 @@ import skep.cluster.api.server.SwarmApi;
 import skep.cluster.containers.MountCalls;
 import skep.cluster.manager.LeaderLoop.Preview;
 import skep.cluster.manager.StoreException;
+import skep.cluster.manager.jobs.UrlChecker;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlRequest;
 import skep.core.store.ClusterState;
+import skep.core.urls.ProbeReply;
 import skep.ingress.table.IngressFacts;
+import skep.ingress.table.IngressTable.Backend;
 import skep.model.HistoryEntry.Author;
 
 /// The real API of each manager of a simulated swarm, without sockets. Reads and dry runs are
@@ -29,12 +32,39 @@ final class SimDaemons {
   private final SimScheduler world;
   private final SimCluster cluster;
   private final Map<String, Daemon> daemons = new TreeMap<>();
+  private final SimContainers containers;
+  private int requests;
   private Instant writingUntil = Instant.MIN;
 
-  SimDaemons(SimScheduler world, SimCluster cluster) {
+  SimDaemons(SimScheduler world, SimCluster cluster, SimContainers containers) {
     this.world = world;
     this.cluster = cluster;
-    cluster.onManagerStart(manager -> daemons.put(manager.host(), new Daemon(manager)));
+    this.containers = containers;
+    cluster.onManagerStart(this::started);
+  }
+
+  private void started(SimCluster.Manager manager) {
+    daemons.put(manager.host(), new Daemon(manager));
+    new UrlChecker(
+            manager.loop(),
+            manager.store(),
+            manager.leader(),
+            (task, _, _) -> reply(manager.host(), task),
+            () -> String.valueOf(++requests))
+        .start();
+  }
+
+  private CompletableFuture<ProbeReply> reply(String from, Backend task) {
+    var reply = new CompletableFuture<ProbeReply>();
+    boolean isReached = cluster.network().areConnected(from, task.address());
+    world.schedule(
+        Duration.ofMillis(isReached ? 10 : 5_000),
+        () ->
+            reply.complete(
+                isReached
+                    ? containers.reply(task.taskId())
+                    : new ProbeReply.NoConnection("Connect timed out")));
+    return reply;
   }
 
   /// The managers that accept requests. One that replays its log does not listen yet.

@@ -54,7 +54,13 @@ final class SimProject {
     CRASHES,
     NEVER_HEALTHY,
     /// Is healthy, and fails half of its requests.
-    FAILS_REQUESTS
+    FAILS_REQUESTS,
+    /// The same, except for the requests for its URL, which only visitors' requests reveal.
+    FAILS_VISITORS;
+
+    boolean failsVisitors() {
+      return this == FAILS_REQUESTS || this == FAILS_VISITORS;
+    }
   }
 
   /// @param images by service
@@ -144,12 +150,12 @@ final class SimProject {
   }
 
   /// A release that changes web, which stays healthy.
-  Release webRelease(boolean failsRequests) {
+  Release webRelease(Quality quality) {
     var images = new TreeMap<>(releases.getLast().images());
     images.replaceAll(
         (service, image) ->
             quality(image) != Quality.GOOD || service.equals(WEB) ? newImage(service) : image);
-    qualities.put(newImage(WEB), failsRequests ? Quality.FAILS_REQUESTS : Quality.GOOD);
+    qualities.put(newImage(WEB), quality);
     return write(images);
   }
 
@@ -163,6 +169,7 @@ final class SimProject {
     try {
       Files.createDirectories(release.directory());
       Files.writeString(release.directory().resolve("compose.yaml"), composeFile(release));
+      Files.writeString(release.directory().resolve("key"), "first");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -171,7 +178,9 @@ final class SimProject {
   }
 
   private String composeFile(Release release) {
-    var text = new StringBuilder("name: shop\nvolumes: {data: {}}\nservices:\n");
+    var text =
+        new StringBuilder(
+            "name: shop\nvolumes: {data: {}}\nsecrets: {key: {file: key}}\nservices:\n");
     for (var service : SERVICES) {
       text.append("  %s:\n    image: %s\n".formatted(service, release.image(service)));
       settings(service).forEach(line -> text.append("    ").append(line).append('\n'));
@@ -198,6 +207,7 @@ final class SimProject {
     }
     if (service.equals(WEB) && hasRoute) {
       lines.add("labels: {skep.route.shop.test: 80/http}");
+      lines.add("secrets: [key]");
     }
     if (isSlowToStop(service)) {
       lines.add("stop_grace_period: 10m");

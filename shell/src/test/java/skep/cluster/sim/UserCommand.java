@@ -50,6 +50,8 @@ final class UserCommand {
     ENV_SET,
     STACK_ROLLBACK,
     SERVICE_ROLLBACK,
+    SERVICE_UPDATE,
+    STACK_DEPLOY,
     SCALE,
     RESTART,
     STOP,
@@ -60,7 +62,13 @@ final class UserCommand {
 
     /// Whether exit code 0 says that a version ran.
     boolean deploys() {
-      return this == UP || this == ENV_SET || this == STACK_ROLLBACK || this == SERVICE_ROLLBACK;
+      return compareTo(STACK_DEPLOY) <= 0;
+    }
+
+    /// Whether it may change the number of a service's replicas.
+    boolean scales() {
+      return List.of(UP, SERVICE_ROLLBACK, STACK_DEPLOY, SCALE, RESTART, STOP, START, DOWN)
+          .contains(this);
     }
   }
 
@@ -102,6 +110,16 @@ final class UserCommand {
       scope.retainAll(named);
     }
     return scope;
+  }
+
+  /// Whether its user has chosen the versions, good or not. A plain rollback leaves that to skep,
+  /// and a canary asks for a trial.
+  boolean asksForVersions() {
+    return switch (kind) {
+      case UP -> !has("--canary");
+      case STACK_ROLLBACK -> has("--to");
+      default -> kind == Kind.SERVICE_ROLLBACK || kind == Kind.STACK_DEPLOY;
+    };
   }
 
   boolean awaitsHealth() {

@@ -41,6 +41,9 @@ final class UserInvariants implements SimContainers.Listener {
   /// How long a fault may still have effects after its end.
   private static final Duration AFTERMATH = Duration.ofSeconds(60);
 
+  private static final Set<Check> UNDER_ANY_RULES =
+      Set.of(Check.VISITORS, Check.REPLICAS, Check.REFUSED, Check.HEALED);
+
   private static final Duration START_LIMIT = Duration.ofSeconds(45);
 
   private final SimScheduler world;
@@ -59,8 +62,10 @@ final class UserInvariants implements SimContainers.Listener {
   /// Ids of the tasks that may stop without a successor.
   private final Set<String> expendable = new TreeSet<>();
 
-  /// Images that fail requests, and whose canaries have good tasks to be compared with.
-  private final Set<String> doomed = new TreeSet<>();
+  final ReleaseOracle releases;
+
+  /// Whether `stack deploy` has replaced the rules of `up`, which most checks assume.
+  private boolean hasSwarmRules;
 
   /// The last time at which a host was broken, or a node was drained or down.
   private Instant troubledUntil = Instant.EPOCH;
@@ -92,7 +97,22 @@ final class UserInvariants implements SimContainers.Listener {
     /// A start-first service starts beside a task that is still stopping.
     START_FIRST,
     /// A good `up` that nothing disturbs succeeds.
-    PROGRESS
+    PROGRESS,
+    /// In the end, a good release runs.
+    HEALED,
+    /// Visitors get a bad canary only within its share.
+    VISITORS,
+    /// A stored `succeeded` means that the deployment's versions ran, and that none was seen to
+    /// fail.
+    VERDICT,
+    /// A plain rollback goes to versions that have succeeded.
+    ROLLBACK,
+    /// Only commands that name a number of replicas change it.
+    REPLICAS,
+    /// The database does not return to an older version by itself.
+    DATA,
+    /// Dependents that leave stop first.
+    STOP_ORDER
   }
 
   /// A command's permission to start an image once other images have succeeded.
@@ -113,18 +133,18 @@ final class UserInvariants implements SimContainers.Listener {
     this.containers = containers;
     this.script = script;
     this.checks = checks;
+    this.releases = new ReleaseOracle(world, cluster, project, containers, this, script);
   }
 
   @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are not a dependency.
   void fail(Check check, String format, Object... arguments) {
-    if (checks.contains(check)) {
+    if (checks.contains(check) && (!hasSwarmRules || UNDER_ANY_RULES.contains(check))) {
       throw new AssertionError(check + ": " + String.format(format, arguments));
     }
   }
 
   /// A host, the network or the leader is broken from now on for so long.
   void troubled(Duration length) {
-    doomed.clear();
     var end = world.now().plus(length);
     if (end.isAfter(troubledUntil)) {
       troubledUntil = end;
@@ -147,9 +167,11 @@ final class UserInvariants implements SimContainers.Listener {
       var batch = group.log().get(checkedBatches);
       var before = group.stateAfter(checkedBatches);
       var after = group.stateAfter(++checkedBatches);
+      Optional<UserCommand> writer = Optional.empty();
       for (var outcome : batch.outcomes()) {
         var command = commands.get(UserCommand.idIn(outcome.requestId()));
         if (command != null) {
+          writer = Optional.of(command);
           command.hasChangedSomething |= changesSomething(command, before, after, batch);
           if (command.isDecisive(outcome.requestId())) {
             if (command.kind == Kind.UP && command.hasWritten()) {
@@ -160,6 +182,7 @@ final class UserInvariants implements SimContainers.Listener {
         }
       }
       committed(before, after, batch);
+      releases.committed(before, after, batch, writer);
     }
   }
 
@@ -216,8 +239,8 @@ final class UserInvariants implements SimContainers.Listener {
     }
   }
 
-  /// A rollback, also an automatic one, brings back the earlier number of replicas. `compose down`
-  /// removes the dependents of a service too.
+  /// [Check#REPLICAS] demands a command for that. `compose down` removes the dependents of a
+  /// service too.
   private void noteFewerReplicas(String id, ClusterState before, ClusterState after) {
     long now = after.service(id).map(it -> replicas(it)).orElse(0L);
     if (before.service(id).filter(old -> replicas(old) > now).isPresent()) {
@@ -259,6 +282,7 @@ final class UserInvariants implements SimContainers.Listener {
 
   private void wrote(UserCommand command, ClusterState before, ClusterState after) {
     script.detail(command.id + " writes");
+    hasSwarmRules |= command.kind == Kind.STACK_DEPLOY;
     var changed = SERVICES.stream().filter(name -> isTakenAway(name, before, after)).toList();
     if (command.kind == Kind.UP && !command.hasWritten()) {
       checkOlderUpDoesNotWin(command, before, after);
@@ -274,31 +298,8 @@ final class UserInvariants implements SimContainers.Listener {
     }
     command.wroteAt = command.wroteAt.or(() -> Optional.of(world.now()));
     noteRequestedStops(command, before, after);
-    noteCanary(command, before, after);
+    releases.wrote(command, before, after);
     noteSituations(command, before, after);
-  }
-
-  /// Restarts and other numbers of replicas do not let a bad version through.
-  private void noteCanary(UserCommand command, ClusterState before, ClusterState after) {
-    if (isTakenAway(WEB, before, after)) {
-      doomed.clear();
-    }
-    var image = command.release.image(WEB);
-    var old = containers.of(WEB).filter(Container::isServing).toList();
-    if (command.has("--canary")
-        && project.quality(image) == Quality.FAILS_REQUESTS
-        && isCalmSince(world.now())
-        && service(after, WEB).filter(it -> replicas(it) > 0).isPresent()
-        && old.stream()
-            .anyMatch(
-                it ->
-                    before
-                        .task(it.task.id())
-                        .filter(task -> task.isLive() && task.state() == TaskState.RUNNING)
-                        .isPresent())
-        && old.stream().allMatch(it -> project.quality(it.code.image()) == Quality.GOOD)) {
-      doomed.add(image);
-    }
   }
 
   /// Whether the service was replaced, stopped or removed.
@@ -335,7 +336,7 @@ final class UserInvariants implements SimContainers.Listener {
       if (command.kind == Kind.UP) {
         code = new Code(command.release.image(name), code.environment());
         permits.add(new Permit(code.image(), awaited(command, name, after)));
-      } else if (command.kind != Kind.ENV_SET && command.names(name)) {
+      } else if (command.asksForVersions() && command.names(name)) {
         permits.add(new Permit(code.image(), new TreeMap<>()));
       }
       if ((isChanged || command.kind == Kind.UP) && replicas(service.get()) > 0) {
@@ -419,7 +420,7 @@ final class UserInvariants implements SimContainers.Listener {
   /// The `up`s that have deployed other code since this one read.
   private List<UserCommand> overtakers(UserCommand up) {
     return commands.values().stream()
-        .filter(other -> other.kind == Kind.UP && other.hasChangedSomething && other.hasWritten())
+        .filter(other -> other.kind == Kind.UP && !other.changed.isEmpty() && other.hasWritten())
         .filter(other -> !other.release.images().equals(up.release.images()))
         .filter(other -> up.readAt.filter(other.wroteAt.orElseThrow()::isAfter).isPresent())
         .filter(other -> up.wroteAt.filter(other.wroteAt.orElseThrow()::isAfter).isEmpty())
@@ -447,17 +448,17 @@ final class UserInvariants implements SimContainers.Listener {
   }
 
   private void upEnded(UserCommand up, int exit) {
-    if (up.has("--canary") && doomed.contains(up.release.image(WEB))) {
+    if (up.has("--canary") && releases.isDoomed(up.release.image(WEB))) {
       if (exit == 0) {
         fail(Check.CANARY, "%s fails requests, but exits with 0", up);
       } else if (containers
           .of(WEB)
-          .anyMatch(it -> it.wasHealthy && doomed.contains(it.code.image()))) {
+          .anyMatch(it -> it.wasHealthy && releases.isDoomed(it.code.image()))) {
         script.saw(Situation.CANARY_TAKEN_BACK);
       }
     }
+    checkVisitors(up, exit);
     if (!overtakers(up).isEmpty()) {
-
       script.saw(Situation.UP_OVERTAKEN_BEFORE_ITS_WRITE);
     }
     if (exit == 0 || exit == 1) {
@@ -482,8 +483,43 @@ final class UserInvariants implements SimContainers.Listener {
         up.scope().stream()
             .allMatch(name -> project.quality(up.release.image(name)) == Quality.GOOD);
     boolean wasHeard = up.outages == 0 || up.hasReachedLeader;
-    if (exit != 0 && isGood && wasHeard && !up.isDisturbed && isCalmSince(up.startedAt)) {
+    boolean isAlarmFalse = releases.falseAlarms.contains(up.release.image(WEB));
+    if (exit != 0
+        && isGood
+        && wasHeard
+        && !isAlarmFalse
+        && !up.isDisturbed
+        && isCalmSince(up.startedAt)) {
       fail(Check.PROGRESS, "%s is good and undisturbed, but exits with %d", up, exit);
+    }
+  }
+
+  /// A plain `up` of a version that fails its visitors beside good tasks is taken back.
+  private void checkVisitors(UserCommand up, int exit) {
+    var image = up.release.image(WEB);
+    var earlier = containers.of(WEB).filter(it -> !it.code.image().equals(image));
+    var served =
+        earlier
+            .filter(it -> it.wasHealthy && it.createdAt.plusSeconds(10).isBefore(up.startedAt))
+            .filter(
+                it ->
+                    up.wroteAt.isPresent()
+                        && it.signalledAt
+                            .or(() -> it.endedAt)
+                            .filter(up.wroteAt.get().plusSeconds(3)::isAfter)
+                            .isEmpty())
+            .map(it -> project.quality(it.code.image()))
+            .toList();
+    boolean isCompared =
+        up.line.startsWith("up ")
+            && up.changed.contains(WEB)
+            && project.quality(image).failsVisitors()
+            && !served.isEmpty()
+            && served.stream().allMatch(Quality.GOOD::equals)
+            && !up.isDisturbed
+            && isCalmSince(up.startedAt);
+    if (isCompared && exit == 0) {
+      fail(Check.VISITORS, "%s fails half of its visitors, but exits with 0", up);
     }
   }
 
@@ -512,6 +548,7 @@ final class UserInvariants implements SimContainers.Listener {
 
   @Override
   public void starts(Container container) {
+    releases.starts(container);
     var image = container.code.image();
     var own = permits.stream().filter(permit -> permit.image().equals(image)).toList();
     if (own.stream().noneMatch(this::isFulfilled)) {
@@ -572,7 +609,7 @@ final class UserInvariants implements SimContainers.Listener {
             .of(old.service)
             .filter(it -> !it.equals(old) && it.task.slot() == old.task.slot() && it.isServing())
             .toList();
-    if (!others.isEmpty() && others.stream().allMatch(it -> doomed.contains(it.code.image()))) {
+    if (!others.isEmpty() && others.stream().allMatch(it -> releases.isDoomed(it.code.image()))) {
       fail(Check.CANARY, "%s is stopped for %s, which fails requests", old, others);
     }
     if (!hasSuccessor) {
@@ -606,7 +643,7 @@ final class UserInvariants implements SimContainers.Listener {
         .findFirst();
   }
 
-  private static Optional<Service> service(ClusterState state, String name) {
+  static Optional<Service> service(ClusterState state, String name) {
     return Optional.ofNullable(state.serviceIds().get(SimProject.fullName(name)))
         .flatMap(state::service);
   }
@@ -615,7 +652,7 @@ final class UserInvariants implements SimContainers.Listener {
     return service(state, name).map(service -> code(service).image());
   }
 
-  private static Code code(Service service) {
+  static Code code(Service service) {
     return Code.of(service.spec().taskTemplate());
   }
 
@@ -623,7 +660,7 @@ final class UserInvariants implements SimContainers.Listener {
     return code(one).equals(code(other));
   }
 
-  private static long replicas(Service service) {
+  static long replicas(Service service) {
     return service.spec().mode().replicas();
   }
 }

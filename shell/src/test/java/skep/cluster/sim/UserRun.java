@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static skep.cluster.sim.SimProject.API;
 import static skep.cluster.sim.SimProject.DB;
 import static skep.cluster.sim.SimProject.MIGRATE;
+import static skep.cluster.sim.SimProject.Quality.FAILS_REQUESTS;
+import static skep.cluster.sim.SimProject.Quality.FAILS_VISITORS;
+import static skep.cluster.sim.SimProject.Quality.GOOD;
 import static skep.cluster.sim.SimProject.WEB;
 
 import java.io.ByteArrayOutputStream;
@@ -15,11 +18,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import skep.cluster.loop.EventLoop.Timer;
 import skep.cluster.sim.SimContainers.Container;
@@ -27,6 +32,7 @@ import skep.cluster.sim.SimProject.Release;
 import skep.cluster.sim.UserCommand.Kind;
 import skep.cluster.sim.UserInvariants.Check;
 import skep.cluster.sim.UserScript.Situation;
+import skep.model.Canary;
 import skep.shell.Commands;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.CommandContext.NodeEntry;
@@ -43,6 +49,15 @@ final class UserRun {
   private static final CommandTable TABLE = Commands.table();
   private static final int COMMANDS = 14;
   private static final int UP_PERCENT = 44;
+  private static final int SECRET_UPDATE = 59;
+
+  /// The last of the faults in [#harm].
+  private static final int FREEZE = 4;
+
+  /// One draw for each kind of command in [#commandFor], and two for those that keep a canary.
+  private static final List<Integer> KINDS =
+      List.of(45, 45, 55, SECRET_UPDATE, 60, 64, 70, 70, 78, 85, 85, 95);
+
   private static final String UP = "up --pull never --timeout 4m";
   private static final String COMPOSE_UP = "compose up -d --pull never";
 
@@ -61,6 +76,12 @@ final class UserRun {
   private final User ann = new User("ann");
   private final User bob = new User("bob");
   private final Set<String> drained = new TreeSet<>();
+  private final Set<String> removed = new TreeSet<>();
+
+  /// The versions of the canaries that were seen.
+  private final Set<Long> disturbed = new TreeSet<>();
+
+  private Instant harmedUntil = Instant.EPOCH;
   private int issued;
 
   /// @param directory for the releases
@@ -69,10 +90,10 @@ final class UserRun {
     // The first draws from neighbouring seeds are alike.
     random = new Random(world.random("users").nextLong());
     cluster = new SimCluster(world, 3 + random.nextInt(2));
-    daemons = new SimDaemons(world, cluster);
-    project = new SimProject(directory, new Random(random.nextLong()), seed % 2 == 0);
+    project = new SimProject(directory, new Random(random.nextLong()), seed % 4 != 1);
     script = new UserScript(world);
     containers = new SimContainers(world, project, script);
+    daemons = new SimDaemons(world, cluster, containers);
     invariants = new UserInvariants(world, cluster, project, containers, script, checks);
     maintenance = new MaintenanceOracle(world, cluster, invariants, script);
     containers.runIn(cluster, invariants);
@@ -86,14 +107,20 @@ final class UserRun {
     return script.seen();
   }
 
+  ReleaseOracle releases() {
+    return invariants.releases;
+  }
+
   void run() {
     world.afterEveryEvent(
         () -> {
           invariants.afterEvent();
+          disturbCanary();
           ann.poll();
           bob.poll();
         });
     checkRegularly();
+    invariants.releases.watchVisitors();
     try {
       world.runUntil(
           () ->
@@ -145,15 +172,18 @@ final class UserRun {
     }
     var release = project.goodRelease();
     int exit = alone(new Typed(Kind.UP, release, UP + " --reset"));
+    if (invariants.releases.falseAlarms.contains(release.image(WEB))) {
+      return;
+    }
     if (exit != 0) {
-      invariants.fail(Check.PROGRESS, "the last up exits with %d", exit);
+      invariants.fail(Check.HEALED, "the last up exits with %d", exit);
     }
     world.runFor(Duration.ofSeconds(15));
     for (var service : List.of(DB, API, WEB)) {
       var serving =
           containers.of(service).filter(Container::isServing).map(it -> it.code.image()).toList();
       if (!Set.copyOf(serving).equals(Set.of(release.image(service)))) {
-        invariants.fail(Check.PROGRESS, "after the last up, %s runs %s", service, serving);
+        invariants.fail(Check.HEALED, "after the last up, %s runs %s", service, serving);
       }
     }
   }
@@ -172,10 +202,19 @@ final class UserRun {
       var line = random.nextInt(3) == 0 ? "off" + name : "on" + name + " -m note" + issued;
       return new Typed(Kind.MAINTENANCE, project.releases().getLast(), "maintenance " + line);
     }
+    if (issued >= COMMANDS && random.nextInt(6) == 0) {
+      return stackDeploy();
+    }
     int draw = random.nextInt(100);
     return draw < UP_PERCENT
         ? nextUp()
         : commandFor(draw, oneOf(List.of(DB, MIGRATE, API, API, WEB)));
+  }
+
+  /// Only at the end, because it replaces the rules of `up`.
+  private Typed stackDeploy() {
+    var line = "stack deploy --resolve-image never --timeout 1m -c compose.yaml shop";
+    return new Typed(Kind.STACK_DEPLOY, project.releases().getLast(), line);
   }
 
   /// @param draw from [#UP_PERCENT] to 99
@@ -183,20 +222,31 @@ final class UserRun {
     var last = project.releases().getLast();
     var named = List.of(service);
     var fullName = SimProject.fullName(service);
-    if (draw < 52) {
+    if (draw < 51) {
       return new Typed(Kind.ENV_SET, last, "env set --timeout 4m LEVEL=" + issued);
     } else if (draw < 59) {
-      return new Typed(Kind.STACK_ROLLBACK, last, "stack rollback --timeout 4m shop");
-    } else if (draw < 63) {
+      var to = random.nextInt(4) == 0 ? " --to " + (1 + random.nextInt(4)) : "";
+      return new Typed(Kind.STACK_ROLLBACK, last, "rollback --timeout 4m" + to);
+    } else if (draw == SECRET_UPDATE && project.hasRoute()) {
+      var line =
+          "secret update --roll --timeout 4m shop_key " + last.directory().resolve("compose.yaml");
+      return new Typed(Kind.SERVICE_UPDATE, last, line, List.of(WEB));
+    } else if (draw < 63 && !service.equals(MIGRATE)) {
+      var change = oneOf(List.of("--env-add EXTRA=", "--label-add note=", "--stop-grace-period 1"));
+      var line =
+          "service update --timeout 4m %s%d%s %s"
+              .formatted(change, issued, change.endsWith("1") ? "s" : "", fullName);
+      return new Typed(Kind.SERVICE_UPDATE, last, line, named);
+    } else if (draw < 66) {
       return new Typed(
           Kind.SERVICE_ROLLBACK, last, "service rollback --timeout 4m " + fullName, named);
-    } else if (draw < 73) {
+    } else if (draw < 75) {
       // Several replicas of a database or a migration would be the user's mistake.
       int most = service.equals(DB) || service.equals(MIGRATE) ? 1 : 3;
       int replicas = random.nextInt(8) == 0 ? 0 : 1 + random.nextInt(most);
       return new Typed(
           Kind.SCALE, last, "scale --timeout 1m %s=%d".formatted(service, replicas), named);
-    } else if (draw < 79) {
+    } else if (draw < 81) {
       return new Typed(Kind.RESTART, last, "restart --timeout 1m " + service, named);
     } else if (draw < 94) {
       var kind = oneOf(List.of(Kind.STOP, Kind.START, Kind.START, Kind.RESTART, Kind.DOWN));
@@ -210,7 +260,9 @@ final class UserRun {
 
   private Typed nextUp() {
     if (project.hasRoute() && random.nextBoolean()) {
-      return new Typed(Kind.UP, project.webRelease(random.nextBoolean()), UP + " --canary 30s");
+      var quality = oneOf(List.of(GOOD, GOOD, FAILS_REQUESTS, FAILS_VISITORS, FAILS_VISITORS));
+      var canary = random.nextInt(3) == 0 ? "" : " --canary 30s --canary-share 30";
+      return new Typed(Kind.UP, project.webRelease(quality), UP + canary);
     }
     var release = random.nextInt(6) == 0 ? oneOf(project.releases()) : project.nextRelease();
     var line = oneOf(List.of(UP, UP, UP, COMPOSE_UP, COMPOSE_UP + " --wait"));
@@ -230,27 +282,101 @@ final class UserRun {
     if (!drained.isEmpty() && random.nextBoolean()) {
       return "node activate " + oneOf(List.copyOf(drained));
     }
-    var host = oneOf(List.copyOf(cluster.hosts().keySet()));
+    var host = oneOf(hosts()).name;
     drained.add(host);
     script.saw(Situation.NODE_DRAINED);
     return "node drain " + host;
   }
 
-  /// One fault at a time, so that a majority of managers is left.
-  private void harmSwarm() {
-    if (issued > COMMANDS) {
+  /// Chance alone would rarely hit the few seconds in which a bad canary serves.
+  private void disturbCanary() {
+    var canary =
+        cluster.committed().all(Canary.KIND).values().stream()
+            .filter(it -> it.progress().startedAt().isPresent())
+            .findFirst();
+    if (canary.isEmpty()
+        || issued > COMMANDS
+        || !disturbed.add(canary.get().specVersion().index())) {
       return;
     }
+    var delay = upTo(oneOf(List.of(1, 1, 30)));
+    var free = Stream.of(ann, bob).filter(user -> user.next.isPresent()).findFirst();
+    switch (random.nextInt(10)) {
+      case 0, 1, 2, 3, 4 ->
+          free.ifPresent(user -> user.plan(delay, () -> commandFor(oneOf(KINDS), WEB)));
+      case 5 -> world.schedule(delay, this::endOldTask);
+      case 6 -> world.schedule(delay, () -> harm(random.nextInt(FREEZE)));
+      case 7 -> world.schedule(delay, () -> harm(FREEZE));
+      case 8 -> free.ifPresent(user -> user.plan(delay, this::removeWorker));
+      default -> {}
+    }
+  }
+
+  /// The worker's host ends for good, unless the database has had its data there.
+  private Typed removeWorker() {
+    var worker =
+        hosts().stream()
+            .filter(host -> !host.isManager && !world.now().isBefore(harmedUntil))
+            .filter(host -> containers.of(DB).noneMatch(it -> it.host.equals(host.name)))
+            .findFirst();
+    if (worker.isEmpty()) {
+      return commandFor(oneOf(KINDS), WEB);
+    }
+    var name = worker.get().name;
+    script.add("# %s is gone".formatted(name));
+    script.saw(Situation.NODE_REMOVED);
+    worker.get().die(true);
+    removed.add(name);
+    drained.remove(name);
+    invariants.troubled(Duration.ofSeconds(30));
+    return new Typed(Kind.NODE, project.releases().getLast(), "node rm --force " + name);
+  }
+
+  private List<SimCluster.Host> hosts() {
+    return cluster.hosts().values().stream().filter(it -> !removed.contains(it.name)).toList();
+  }
+
+  private void endOldTask() {
+    var old = containers.of(WEB).filter(Container::isServing).findFirst();
+    if (old.isEmpty() || issued > COMMANDS) {
+      return;
+    }
+    int exitCode = oneOf(List.of(0, 1, 137));
+    script.add("# %s exits with %d".formatted(old.get(), exitCode));
+    script.saw(Situation.CANARY_LOST_OLD_TASK);
+    Objects.requireNonNull(cluster.hosts().get(old.get().host)).engine.end(old.get().id, exitCode);
+    invariants.troubled(Duration.ZERO);
+  }
+
+  private void harmSwarm() {
+    if (issued <= COMMANDS) {
+      var length = harm(random.nextInt(FREEZE + 1));
+      world.schedule(length.plus(upTo(120)), this::harmSwarm);
+    }
+  }
+
+  /// One fault at a time.
+  ///
+  /// @return how long it lasts
+  private Duration harm(int fault) {
+    if (world.now().isBefore(harmedUntil) || issued > COMMANDS) {
+      return Duration.ofSeconds(1);
+    }
     var leader = cluster.group().leader();
-    var hosts = List.copyOf(cluster.hosts().values());
+    var hosts = hosts();
     var host =
         leader
             .filter(_ -> random.nextBoolean())
             .map(cluster.hosts()::get)
             .orElseGet(() -> oneOf(hosts));
     var length = upTo(40);
-    int fault = random.nextInt(4);
-    if (fault == 0) {
+    if (fault == FREEZE) {
+      script.add("# the managers are frozen for %d s".formatted(length.toSeconds()));
+      hosts.stream().filter(it -> it.isManager).forEach(it -> it.managerLoop().pause(length));
+      if (!cluster.committed().all(Canary.KIND).isEmpty()) {
+        script.saw(Situation.CANARY_WITHOUT_LEADER);
+      }
+    } else if (fault == 0) {
       script.add("# the leader steps down");
       cluster.group().depose();
     } else if (fault == 1) {
@@ -274,7 +400,8 @@ final class UserRun {
       world.schedule(length, host::start);
     }
     invariants.troubled(length);
-    world.schedule(length.plus(upTo(120)), this::harmSwarm);
+    harmedUntil = world.now().plus(length).plusMillis(1);
+    return length;
   }
 
   private void cutOffUser() {
@@ -334,7 +461,7 @@ final class UserRun {
           && commands.getLast().kind == Kind.UP
           && lastExit == 1
           && random.nextBoolean()) {
-        return commandFor(random.nextInt(UP_PERCENT, 80), API);
+        return commandFor(random.nextInt(UP_PERCENT, 82), oneOf(List.of(API, API, WEB)));
       }
       var typed = nextCommand();
       var other = equals(ann) ? bob : ann;

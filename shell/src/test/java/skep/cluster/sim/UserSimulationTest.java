@@ -24,8 +24,9 @@ import skep.cluster.sim.UserScript.Situation;
 /// [UserInvariants].
 ///
 /// `-Dskep.seed=N` replays one seed, and `-Dskep.verbose=true` adds details to its script.
-/// `-Dskep.check=ORDER,RAN` checks only these invariants. `more_seeds` runs `-Dskep.seeds=N` seeds
-/// from `-Dskep.first=N` on, as many as fit into `-Dskep.minutes=N`, or those of `-Dskep.list=N,N`.
+/// `-Dskep.check=ORDER,RAN` checks only these invariants, and `-Dskep.situations=true` lists what
+/// each seed reaches. `more_seeds` runs `-Dskep.seeds=N` seeds from `-Dskep.first=N` on, as many as
+/// fit into `-Dskep.minutes=N`, or those of `-Dskep.list=N,N`.
 class UserSimulationTest {
   /// The first five have found faults, and the others reach rare situations. When a change makes
   /// them miss a [Situation], further seeds follow; then put the one that reaches it here.
@@ -39,6 +40,8 @@ class UserSimulationTest {
 
   private final Set<Situation> seen = EnumSet.noneOf(Situation.class);
   private final List<String> failures = new ArrayList<>();
+  private int goodVersions;
+  private int falseAlarms;
 
   @Test
   void overlapping_commands_keep_the_invariants() {
@@ -50,6 +53,7 @@ class UserSimulationTest {
         run(200 + i);
       }
       assertNoFailures();
+      assertThat(falseAlarms).isZero();
       assertThat(seen).containsExactly(Situation.values());
       assertThat(run(SEEDS.getFirst())).as("a replay").isEqualTo(scripts.getFirst());
     }
@@ -73,9 +77,12 @@ class UserSimulationTest {
     for (; seeds.hasNext() && (minutes == 0 || System.nanoTime() - end < 0); count++) {
       run(seeds.nextLong());
     }
-    System.out.printf("%d seeds ran, %d failed%n", count, failures.size());
+    System.out.printf(
+        "%d seeds ran, %d failed; %d of %d good versions were taken for bad%n",
+        count, failures.size(), falseAlarms, goodVersions);
 
     assertNoFailures();
+    assertThat(falseAlarms).isLessThanOrEqualTo(Math.max(1, goodVersions / 100 - 1));
   }
 
   private void assertNoFailures() {
@@ -95,6 +102,13 @@ class UserSimulationTest {
       System.out.print(run.script());
     }
     seen.addAll(run.seen());
+    if (Boolean.getBoolean("skep.situations")) {
+      System.out.println("seed " + seed + " reaches " + run.seen());
+    }
+    var releases = run.releases();
+    falseAlarms += releases.falseAlarms.size();
+    releases.goodCompared.addAll(releases.falseAlarms);
+    goodVersions += releases.goodCompared.size();
     return run.script();
   }
 

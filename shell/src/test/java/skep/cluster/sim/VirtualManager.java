@@ -1,6 +1,7 @@
 package skep.cluster.sim;
 
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -21,12 +22,17 @@ import skep.cluster.manager.LeaderLoop.Preview;
 import skep.cluster.manager.Store;
 import skep.cluster.manager.jobs.CertificateIssuer;
 import skep.cluster.manager.jobs.Notifier;
+import skep.cluster.manager.jobs.UrlChecker;
+import skep.cluster.probe.TaskClient;
 import skep.cluster.stats.StatsStore;
 import skep.cluster.webhook.WebhookSender;
 import skep.core.requests.ControlRequest;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
+import skep.core.urls.ProbeReply;
+import skep.core.urls.ProbeRequest;
 import skep.ingress.table.IngressFacts;
+import skep.ingress.table.IngressTable.Backend;
 import skep.model.HistoryEntry.Author;
 import skep.view.GroupView;
 
@@ -76,6 +82,8 @@ final class VirtualManager extends SimManager implements Store.Listener {
     var webhook = clock.holding(Notifier.NoticeSender.class, new WebhookSender(Await.LIMIT));
     new Notifier(loop, store, leader, webhook, ids, () -> LeaderReports.read(this, loop.now()))
         .start();
+    var tasks = clock.holding(UrlChecker.UrlClient.class, VirtualManager::askContainer);
+    new UrlChecker(loop, store, leader, tasks, ids).start();
     new BackupScheduler(loop, this, leader::isReady, ids).start();
   }
 
@@ -126,5 +134,13 @@ final class VirtualManager extends SimManager implements Store.Listener {
   @Override
   public NodeCalls nodeCalls() {
     return nodeCalls;
+  }
+
+  /// The containers of all nodes listen at 127.0.0.1.
+  private static CompletableFuture<ProbeReply> askContainer(
+      Backend task, ProbeRequest request, Duration timeout) {
+    var local =
+        new Backend(task.taskId(), task.nodeId(), "127.0.0.1", task.port(), "", task.localPort());
+    return new TaskClient("").get(local, request, timeout);
   }
 }

@@ -219,20 +219,20 @@ final class GuardedCommandsTest {
   @Test
   void rollback_and_releases_are_for_the_project_here_or_the_named_one() {
     Function<String, Run> ours = line -> swarm.skep(in("ours"), client(), line);
-    var replicas = "service inspect web -f {{.Spec.Mode.Replicated.Replicas}}";
-    ours.apply("scale -d web=2").exits(0);
-    ours.apply("scale -d web=3").exits(0);
+    var user = "service inspect web -f {{.Spec.TaskTemplate.ContainerSpec.User}}";
+    ours.apply("service update -q --user two web").exits(0);
+    ours.apply("service update -q --user three web").exits(0);
 
     assertThat(ours.apply("rollback 1").exits(2).err()).contains("--to N");
     assertThat(swarm.skep(client(), "rollback").exits(1).err())
         .contains("name the project with -p");
     assertThat(ours.apply("rollback --dry-run").exits(0).out()).contains("Returning app to");
-    ours.apply(replicas).prints("3\n");
+    ours.apply(user).prints("three\n");
 
     ours.apply("rollback -d").exits(0);
-    ours.apply(replicas).prints("2\n");
+    ours.apply(user).prints("two\n");
     theirs("rollback -d -p app --to 1").exits(0);
-    ours.apply(replicas).prints("1\n");
+    ours.apply(user).prints("\n");
 
     var format = " --format '{{.Revision}} {{.Rollback}}'";
     var revisions = ours.apply("stack revisions app" + format).exits(0).out();

@@ -10,10 +10,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.common.UserError;
+import skep.core.urls.ProbeReply;
+import skep.core.urls.WebPorts.Expectation;
 import skep.shell.FakePacer;
-import skep.shell.project.AnswerWait.Expectation;
 import skep.shell.project.AnswerWait.ProbeTarget;
-import skep.shell.project.HttpProbe.ProbeReply;
 
 final class AnswerWaitTest {
 

@@ -20,7 +20,8 @@ final class FirstHttpsTest {
   void up_waits_for_a_slow_proxy_and_fails_only_at_a_definite_fault() throws IOException {
     var shop =
         ComposeDirectory.create(directory, "shop")
-            .compose("services: {web: {<<: *base, labels: {skep.route.shop.example.com: '80'}}}");
+            .compose(
+                "services: {web: {<<: *base, command: http 80 200 hi, labels: {skep.route.shop.example.com: '80'}}}");
     try (var swarm = new VirtualSwarm()) {
       // Nothing listens at this CA, so an order fails at once.
       var ca = "https://127.0.0.1:%d/directory".formatted(ScriptedSwarm.freePort());

@@ -44,12 +44,11 @@ final class UpChecksTest {
             mail: {<<: *base, command: smtp 2626, ports: ["%d:2626"]}
             """
                 .formatted(web, mail));
-    var requests = new RequestSpy(swarm, 1);
-    var refused = requests.seen("task.connect", 2);
 
-    var up = requests.inBackground(project.line("up"));
-    refused.join();
-    swarm.container("slow_web").run("http 80 200 ready");
+    var up = swarm.inBackground(project.line("up"));
+    var container = swarm.container("slow_web");
+    swarm.pass(Duration.ofSeconds(10));
+    container.run("http 80 200 ready");
 
     assertThat(up.join().exits(0).out())
         .contains("waiting for slow_web to answer", ":" + mail + "/tcp")

@@ -146,9 +146,9 @@ class StackCommandsTest {
         .filteredOn(call -> call.startsWith("POST /skep/stacks"))
         .extracting(call -> call.substring(0, call.indexOf(' ', 5)))
         .containsExactly(
-            "POST /skep/stacks/shop?dryRun=1&prune=1",
-            "POST /skep/stacks/shop?dryRun=1",
-            "POST /skep/stacks/shop");
+            "POST /skep/stacks/shop?dryRun=1&prune=1&urlTimeout=2m0s",
+            "POST /skep/stacks/shop?dryRun=1&urlTimeout=2m0s",
+            "POST /skep/stacks/shop?urlTimeout=2m0s");
   }
 
   @Test

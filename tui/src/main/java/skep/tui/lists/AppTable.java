@@ -250,21 +250,26 @@ public final class AppTable {
       return Cell.dim(row.image().substring(row.image().lastIndexOf('/') + 1));
     }
     var time = sight.time().shown().map(minute -> minute.plusSeconds(60));
-    return sight.time().data().revisions().getOrDefault(row.name(), List.of()).reversed().stream()
+    var revisions = sight.time().data().revisions().getOrDefault(row.name(), List.of());
+    var serving = revisions.reversed().stream().filter(it -> !it.serving().isEmpty()).findFirst();
+    return revisions.reversed().stream()
         .filter(revision -> time.filter(revision.createdAt()::isAfter).isEmpty())
         .findFirst()
-        .map(this::release)
+        .map(revision -> release(revision, serving))
         .orElse(NONE);
   }
 
-  /// A release that has not succeeded may not be what runs, so its verdict takes the place of its
-  /// age.
-  private Cell release(RevisionInfo revision) {
-    var commit = revision.source().shortCommit();
-    var name = commit.isEmpty() ? "rev " + revision.number() : commit;
+  /// A release that has not succeeded has its verdict in place of its age, and the name of the
+  /// revision that serves instead.
+  private Cell release(RevisionInfo revision, Optional<RevisionInfo> serving) {
+    var named =
+        sight.time().isPast() || revision.hasSucceeded() ? revision : serving.orElse(revision);
+    var commit = named.source().shortCommit();
+    var name = commit.isEmpty() ? "rev " + named.number() : commit;
     if (sight.time().isPast()) {
       return Cell.of(name);
     }
+    var next = named.equals(revision) ? ", " : ", next ";
     var verdict =
         revision.deployment().map(Deployment::verdict).orElse(DeploymentVerdict.SUCCEEDED);
     return switch (verdict) {
@@ -277,7 +282,7 @@ public final class AppTable {
                       : ", deploying"),
               RevisionTable.style(verdict));
       case FAILED, ROLLED_BACK, REPLACED ->
-          new Cell(name + ", " + verdict.wire().replace('-', ' '), RevisionTable.style(verdict));
+          new Cell(name + next + verdict.wire().replace('-', ' '), RevisionTable.style(verdict));
     };
   }
 

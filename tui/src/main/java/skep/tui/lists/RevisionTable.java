@@ -57,6 +57,9 @@ public final class RevisionTable {
 
   static List<String> changes(RevisionInfo row) {
     var lines = new ArrayList<String>();
+    if (!row.serving().isEmpty()) {
+      lines.add("still runs " + String.join(", ", row.serving()));
+    }
     if (row.source().isRollback()) {
       lines.add(row.rollbackText());
     }

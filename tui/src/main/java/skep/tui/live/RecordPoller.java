@@ -23,6 +23,7 @@ import skep.client.PastMinute;
 import skep.client.RevisionInfo;
 import skep.client.StatsHistory;
 import skep.client.UnreachableException;
+import skep.model.Deployment;
 import skep.model.HistoryEntry;
 import skep.model.ModelJson;
 import skep.tui.lists.PlotRange;
@@ -164,11 +165,21 @@ final class RecordPoller implements AutoCloseable {
       if (wanted.equals(query) && !revisions.isFresh(key(stack))) {
         var path = ApiPath.of("skep", "stacks", stack.getKey(), "revisions").toString();
         var read = orNone(() -> ModelJson.readList(RevisionInfo.class, client.get(path).bytes()));
-        revisions.put(key(stack), read.isEmpty() ? Duration.ofMinutes(1) : REVISIONS_KEPT, read);
+        revisions.put(key(stack), keptFor(read), read);
         isRead = true;
       }
     }
     return isRead;
+  }
+
+  /// A verdict changes no spec, and so not the key.
+  static Duration keptFor(List<RevisionInfo> revisions) {
+    if (revisions.isEmpty()) {
+      return Duration.ofMinutes(1);
+    }
+    var last = revisions.getLast();
+    boolean isOpen = last.deployment().filter(Deployment::isRunning).isPresent();
+    return isOpen || !last.hasSucceeded() ? INTERVAL.dividedBy(2) : REVISIONS_KEPT;
   }
 
   private static List<?> key(Map.Entry<String, Long> stack) {

@@ -14,6 +14,7 @@ import skep.client.RouteInfo.RequestsOfNode;
 import skep.client.RouteInfo.RouteTask;
 import skep.core.certificates.PortWait;
 import skep.core.certificates.RouteCertificates;
+import skep.core.deployments.Deployments;
 import skep.core.routing.IngressRouter;
 import skep.core.routing.MaintainedRoutes;
 import skep.core.store.ClusterState;
@@ -24,6 +25,8 @@ import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.RouteOutcomes;
+import skep.model.Deployment;
+import skep.model.Deployment.DeploymentVerdict;
 import skep.model.ErrorThreshold;
 import skep.model.Feature;
 import skep.model.Maintenance;
@@ -41,6 +44,9 @@ import skep.text.GoDuration;
 public record RouteView(ClusterState state, IngressFacts facts) {
   /// Time in which nodes get a new table and report the requests from before it.
   private static final Duration SETTLING = Duration.ofSeconds(5);
+
+  /// Failures later than this after a release have another cause.
+  private static final Duration PROBATION = Duration.ofMinutes(15);
 
   public List<RouteInfo> routes(Instant now) {
     var certificates = new RouteCertificates(state, now);
@@ -132,6 +138,11 @@ public record RouteView(ClusterState state, IngressFacts facts) {
           sum ->
               notes.addFirst(
                   "%d of the last %d requests failed".formatted(sum.failed(), sum.requests())));
+      if (failure.isPresent()) {
+        recentRelease(service, now)
+            .map(StatusTexts::afterRelease)
+            .ifPresent(it -> notes.add(1, it));
+      }
       state = failure.isPresent() ? RouteInfo.FAILING : stateOfProxies(nodes);
     }
     var recent = isServed ? recent(spec.match()) : List.<Recent>of();
@@ -151,6 +162,18 @@ public record RouteView(ClusterState state, IngressFacts facts) {
         isServed && owner != null ? tasks(owner) : List.of(),
         nodes,
         isServed ? maintenance.map(Maintenance::name).orElse("") : "");
+  }
+
+  /// The stack's last change, if that has brought new versions a short time ago. It may have broken
+  /// the route through any of its services.
+  private Optional<Deployment> recentRelease(Service service, Instant now) {
+    return Deployments.of(state, service.stack()).reversed().stream()
+        .filter(deployment -> deployment.revision() != deployment.plannedOn())
+        .findFirst()
+        .filter(deployment -> deployment.revision() == Deployments.revision(state, service.stack()))
+        .filter(deployment -> deployment.plannedOn() > 0)
+        .filter(deployment -> deployment.verdict() != DeploymentVerdict.ROLLED_BACK)
+        .filter(deployment -> deployment.updatedAt().plus(PROBATION).isAfter(now));
   }
 
   /// Requests from before the route's newest task started say nothing about its tasks.

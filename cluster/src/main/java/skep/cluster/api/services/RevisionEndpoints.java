@@ -17,8 +17,10 @@ import skep.core.requests.ControlException.Kind;
 import skep.core.requests.ControlRequest;
 import skep.core.requests.Rollbacks;
 import skep.core.requests.StackOrigins;
+import skep.core.revisions.Releases;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.Deployment;
+import skep.model.ReleaseState;
 import skep.model.User.UserRole;
 
 /// The revisions of services and stacks. `GET .../rollback?to=N` says what the `POST` would change.
@@ -69,9 +71,11 @@ public final class RevisionEndpoints {
     var stack = Owners.stackOf(history.members().getFirst().getLast().spec());
     var deployments = isStack ? Deployments.of(reads.state(), call.id()) : List.<Deployment>of();
     boolean showsTexts = call.caller().has(UserRole.DEPLOY, stack);
+    var numbers = history.numbers();
+    var states = isStack ? new Releases(history).states() : List.<ReleaseState>of();
     return ApiResponse.json(
         200,
-        history.numbers().stream()
+        numbers.stream()
             .map(
                 number ->
                     new RevisionInfo(
@@ -86,7 +90,8 @@ public final class RevisionEndpoints {
                         history.rollbackTarget(number),
                         deployments.reversed().stream()
                             .filter(deployment -> deployment.revision() == number)
-                            .findFirst()))
+                            .findFirst(),
+                        states.stream().skip(numbers.indexOf(number)).findFirst()))
             .toList());
   }
 
@@ -95,6 +100,7 @@ public final class RevisionEndpoints {
     if (!number.matches("[0-9]{1,18}")) {
       throw new ControlException(Kind.INVALID, "the parameter to must be a revision's number");
     }
-    return new ControlRequest.RollBack(call.id(), isStack, Long.parseLong(number));
+    return new ControlRequest.RollBack(
+        call.id(), isStack, Long.parseLong(number), StackEndpoints.urlTimeout(call));
   }
 }

@@ -1,5 +1,6 @@
 package skep.cluster.api.services;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -14,6 +15,7 @@ import skep.cluster.api.networks.NetworkEndpoints;
 import skep.cluster.api.view.AffectedVolumes;
 import skep.core.access.AccessRules;
 import skep.core.access.DeployerInputs;
+import skep.core.deployments.VisitorTerms;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlRequest;
 import skep.core.revisions.Revisions;
@@ -23,6 +25,7 @@ import skep.model.ComposeLabels;
 import skep.model.KeptImages;
 import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
+import skep.text.GoDuration;
 
 /// `/skep/stacks`: deploys a whole stack in one change.
 public final class StackEndpoints {
@@ -112,6 +115,19 @@ public final class StackEndpoints {
     }
   }
 
+  /// Zero if the request asks for no check of the stack's URLs.
+  static Duration urlTimeout(Call call) {
+    try {
+      var timeout = call.request().query("urlTimeout").map(GoDuration::parse).orElse(Duration.ZERO);
+      if (timeout.isNegative()) {
+        throw new IllegalArgumentException("it must not be negative");
+      }
+      return timeout;
+    } catch (IllegalArgumentException e) {
+      throw new ControlException(ControlException.Kind.INVALID, "urlTimeout: " + e.getMessage());
+    }
+  }
+
   /// Makes a stack have the objects of a document, and answers with the changes.
   private static CompletableFuture<ApiResponse> deployStack(ClusterWrites writes, Call call) {
     var given = call.body(StackDocument.class);
@@ -130,7 +146,8 @@ public final class StackEndpoints {
                 call.request().query("basis"),
                 call.flag("interrupt"),
                 call.flag("changeSite"),
-                call.request().query("canary").map(StackEndpoints::canary)));
+                call.request().query("canary").map(StackEndpoints::canary),
+                new VisitorTerms(urlTimeout(call), call.flag("takeBack"))));
     var before = writes.manager().state();
     var changes =
         call.flag("dryRun")

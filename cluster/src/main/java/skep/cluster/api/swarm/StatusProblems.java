@@ -42,6 +42,7 @@ final class StatusProblems {
     list.backgroundJobs();
     list.clocks();
     list.tunnels();
+    list.problems.addAll(Stalls.problems(table.state(), table.moment().now()));
     table.state().object(Webhook.KIND, Webhook.ID).ifPresent(list::webhook);
     if (capacity.isNearlyFull()) {
       var text =

@@ -51,12 +51,14 @@ import skep.cluster.manager.jobs.CertificateIssuer;
 import skep.cluster.manager.jobs.GroupMembership;
 import skep.cluster.manager.jobs.Notifier;
 import skep.cluster.manager.jobs.QuorumNotifier;
+import skep.cluster.manager.jobs.UrlChecker;
 import skep.cluster.node.address.Addresses;
 import skep.cluster.node.address.TlsManagerDialer;
 import skep.cluster.node.state.EpochFile;
 import skep.cluster.node.state.NodeSettings;
 import skep.cluster.node.state.SavedNode;
 import skep.cluster.node.state.StateDirectory;
+import skep.cluster.probe.TaskClient;
 import skep.cluster.raft.GroupStore;
 import skep.cluster.raft.JGroupsTransport;
 import skep.cluster.raft.JGroupsTransport.JGroupsConfig;
@@ -238,6 +240,8 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
               () -> LeaderReports.read(this, managerLoop.now()))
           .start();
       new BackupScheduler(managerLoop, this, leader::isReady, new RandomIds(RANDOM)).start();
+      var tasks = new TaskClient(tls.identity().nodeId());
+      new UrlChecker(managerLoop, store, leader, tasks, new RandomIds(RANDOM)).start();
       new QuorumNotifier(managerLoop, store, webhook).start();
       reports = new GroupReports(this, group, wiring.tls(), wiring.ended()::outdated);
       opened.add(reports);

@@ -26,7 +26,7 @@ import skep.model.Task;
 ///
 /// | command | effect |
 /// |---|---|
-/// | `http PORT STATUS BODY` | responds to HTTP requests |
+/// | `http PORT STATUS[,STATUS…] BODY` | responds to HTTP requests, with the statuses in turn |
 /// | `smtp PORT` | sends a mail server's greeting |
 /// | `healthy` | its health check passes from now on |
 /// | `unhealthy` | its health check has failed too often |
@@ -118,7 +118,8 @@ public final class ScriptedContainer {
   public void run(String command) {
     var words = command.split(" ", 4);
     switch (words[0]) {
-      case "http" -> port(Integer.parseInt(words[1])).serveHttp(words[2], words[3]);
+      case "http" ->
+          port(Integer.parseInt(words[1])).serveHttp(List.of(words[2].split(",")), words[3]);
       case "smtp" -> port(Integer.parseInt(words[1])).greet("220 hello\r\n");
       case "healthy", "unhealthy" -> {
         health = words[0].equals("healthy") ? Health.HEALTHY : Health.UNHEALTHY;
@@ -193,6 +194,8 @@ public final class ScriptedContainer {
     if (embedded.phase() != Phase.RUNNING || !isChecked) {
       return described;
     }
-    return described.withHealth(health);
+    return described
+        .withHealth(health)
+        .withFailedCheck(health == Health.UNHEALTHY ? "the check failed" : "");
   }
 }

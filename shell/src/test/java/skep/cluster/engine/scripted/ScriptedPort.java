@@ -10,7 +10,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import skep.base.Closeables;
 
 /// A loopback port that stands for a port of a container. It refuses connections until it is told
@@ -41,18 +44,22 @@ final class ScriptedPort {
     return server.isPresent();
   }
 
-  void serveHttp(String status, String body) {
+  /// Responds with the statuses in turn.
+  void serveHttp(List<String> statuses, String body) {
+    var count = new AtomicInteger();
     listen(
         true,
-        "HTTP/1.1 %s \r\nContent-Length: %d\r\nConnection: close\r\n\r\n%s"
-            .formatted(status, body.length(), body));
+        () ->
+            "HTTP/1.1 %s \r\nContent-Length: %d\r\nConnection: close\r\n\r\n%s"
+                .formatted(
+                    statuses.get(count.getAndIncrement() % statuses.size()), body.length(), body));
   }
 
   void greet(String greeting) {
-    listen(false, greeting);
+    listen(false, () -> greeting);
   }
 
-  private synchronized void listen(boolean awaitsRequest, String response) {
+  private synchronized void listen(boolean awaitsRequest, Supplier<String> response) {
     try {
       reservation.close();
       var socket = new ServerSocket(number, 0, LOOPBACK);
@@ -63,7 +70,8 @@ final class ScriptedPort {
     }
   }
 
-  private static void accept(ServerSocket socket, boolean awaitsRequest, String response) {
+  private static void accept(
+      ServerSocket socket, boolean awaitsRequest, Supplier<String> response) {
     try {
       while (true) {
         var client = socket.accept();
@@ -75,13 +83,13 @@ final class ScriptedPort {
   }
 
   /// Reads until the client closes, because unread input would reset the connection.
-  private static void respond(Socket client, boolean awaitsRequest, String response) {
+  private static void respond(Socket client, boolean awaitsRequest, Supplier<String> response) {
     try (client) {
       var in = new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8));
       if (awaitsRequest && in.readLine() == null) {
         return;
       }
-      client.getOutputStream().write(response.getBytes(UTF_8));
+      client.getOutputStream().write(response.get().getBytes(UTF_8));
       client.shutdownOutput();
       var _ = in.skip(Long.MAX_VALUE);
     } catch (IOException _) {

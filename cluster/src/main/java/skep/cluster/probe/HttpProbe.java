@@ -1,4 +1,4 @@
-package skep.shell.project;
+package skep.cluster.probe;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -18,9 +18,12 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import skep.base.Closeables;
 import skep.base.Failures;
+import skep.core.urls.ProbeReply;
+import skep.core.urls.ProbeRequest;
+import skep.core.urls.ProbeRequest.ProbeProtocol;
 
 /// Sends one `GET` to a port and tells what is behind it.
-final class HttpProbe {
+public final class HttpProbe {
   private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.\\d (\\d{3})");
   private static final int STATUS_LINE_BYTES = "HTTP/1.1 200".length();
   private static final int BAD_REQUEST = 400;
@@ -36,49 +39,12 @@ final class HttpProbe {
 
   /// Opens a connection to the port.
   @FunctionalInterface
-  interface Dialer {
+  public interface Dialer {
     Socket dial() throws IOException;
   }
 
-  /// What the port is expected to speak.
-  enum ProbeProtocol {
-    /// HTTP/1.1 without TLS, and nothing else.
-    PLAIN,
-    /// HTTP/2 without TLS. The server's preface counts as its response.
-    HTTP2,
-    /// With or without TLS.
-    PROBABLY_PLAIN,
-    PROBABLY_TLS
-  }
-
-  /// @param host the value of `Host`
-  /// @param scheme that clients use, for `X-Forwarded-Proto`; empty: there is no proxy
-  record ProbeRequest(String host, String path, String scheme, ProbeProtocol protocol) {}
-
-  /// What came back.
-  sealed interface ProbeReply {
-    record Status(int code, boolean isTls) implements ProbeReply {}
-
-    /// Bytes of another protocol.
-    record NotHttp() implements ProbeReply {}
-
-    /// The server closed the connection without a byte.
-    record Closed() implements ProbeReply {}
-
-    record Silent() implements ProbeReply {}
-
-    /// A proxy that works, but whose host names are not known; see [ProxiedSites].
-    record NoSite() implements ProbeReply {}
-
-    record NoConnection(String why) implements ProbeReply {}
-
-    default boolean isGood() {
-      return this instanceof Status status && status.code() < 500;
-    }
-  }
-
   /// Web servers answer plain text on a TLS port with 400, so that status is checked with TLS too.
-  static ProbeReply ask(Dialer dialer, ProbeRequest request, Duration timeout) {
+  public static ProbeReply ask(Dialer dialer, ProbeRequest request, Duration timeout) {
     boolean isTls = request.protocol() == ProbeProtocol.PROBABLY_TLS;
     var first = once(dialer, request, isTls, timeout);
     boolean isDoubtful =

@@ -1,4 +1,4 @@
-package skep.shell.project;
+package skep.cluster.probe;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.shell.project.HttpProbe.ProbeProtocol;
-import skep.shell.project.HttpProbe.ProbeReply;
-import skep.shell.project.HttpProbe.ProbeRequest;
+import skep.core.urls.ProbeReply;
+import skep.core.urls.ProbeRequest;
+import skep.core.urls.ProbeRequest.ProbeProtocol;
 
 final class HttpProbeTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();

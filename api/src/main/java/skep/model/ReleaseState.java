@@ -1,0 +1,20 @@
+package skep.model;
+
+import io.avaje.jsonb.Json;
+import java.util.List;
+
+/// What has become of a stack's revision.
+///
+/// @param hasSucceeded also true of a revision from before verdicts were kept
+/// @param isRollbackTarget whether `skep rollback` returns to it
+/// @param serving names of the services that run this revision, although a later one has changed
+///   them
+@Json
+public record ReleaseState(
+    @Json.Property("Succeeded") boolean hasSucceeded,
+    @Json.Property("RollbackTarget") boolean isRollbackTarget,
+    @Json.Property("Serving") List<String> serving) {
+  public ReleaseState {
+    serving = Fields.list(serving);
+  }
+}

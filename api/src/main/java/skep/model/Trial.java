@@ -1,0 +1,65 @@
+package skep.model;
+
+import io.avaje.jsonb.Json;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Instant;
+import java.util.Optional;
+import skep.model.ClusterObject.Access;
+import skep.model.ClusterObject.ObjectKind;
+import skep.model.ClusterObject.Version;
+
+/// A version of a stack's service that has not replaced the version before it yet: it is held, has
+/// a canary, is being rolled out, or its update is paused.
+///
+/// @param id the service's
+/// @param specVersion of the service with the version on trial; it follows edits
+/// @param previousServes whether the service's previous spec is the version that serves. No change
+///   of the service replaces that spec meanwhile
+/// @param comparison present if the requests of the old and the new tasks are compared
+@Json
+@RecordBuilder
+public record Trial(
+    @Json.Property("ID") String id,
+    @Json.Property("Version") Version version,
+    @Json.Property("UpdatedAt") Instant updatedAt,
+    @Json.Property("Stack") String stack,
+    @Json.Property("SpecVersion") Version specVersion,
+    @Json.Property("PreviousServes") boolean previousServes,
+    @Json.Property("Comparison") Optional<Comparison> comparison)
+    implements ClusterObject, TrialBuilder.With {
+  public static final ObjectKind<Trial> KIND =
+      new ObjectKind<>("Trial", "TRIAL", Trial.class, Access.HIDDEN);
+
+  public Trial {
+    id = Fields.need(id, "ID");
+    version = Fields.or(version, Version.NONE);
+    updatedAt = Fields.or(updatedAt, Instant.EPOCH);
+    stack = Fields.text(stack);
+    specVersion = Fields.or(specVersion, Version.NONE);
+    comparison = Fields.option(comparison);
+  }
+
+  public Trial with(Comparison next, Instant now) {
+    return withComparison(Optional.of(next)).withUpdatedAt(now);
+  }
+
+  @Override
+  public ObjectKind<Trial> kind() {
+    return KIND;
+  }
+
+  @Override
+  public String name() {
+    return stack;
+  }
+
+  @Override
+  public Feature feature() {
+    return Feature.TRIALS;
+  }
+
+  @Override
+  public Trial withVersion(Version version) {
+    return TrialBuilder.With.super.withVersion(version);
+  }
+}

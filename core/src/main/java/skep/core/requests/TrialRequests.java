@@ -1,0 +1,128 @@
+package skep.core.requests;
+
+import java.time.Instant;
+import java.util.Optional;
+import skep.core.canary.Canaries;
+import skep.core.canary.Trials;
+import skep.core.deployments.Rollouts;
+import skep.core.deployments.VisitorTerms;
+import skep.core.orchestrator.UpdateOrder;
+import skep.core.revisions.Revisions;
+import skep.core.store.ClusterState;
+import skep.core.store.Draft;
+import skep.core.urls.UrlTargets;
+import skep.model.Canary;
+import skep.model.ClusterObject.Version;
+import skep.model.Comparison;
+import skep.model.ComposeLabels;
+import skep.model.ComposeOrder;
+import skep.model.RolloutLabels;
+import skep.model.Service;
+import skep.model.ServiceSpec;
+import skep.model.Task.TaskState;
+import skep.model.Trial;
+
+/// Keeps a version on trial through the requests that change its service. Every new template of a
+/// service passes [#changed], so no command releases a version by forgetting its trial.
+record TrialRequests(Draft draft, Instant now) {
+
+  /// The previous spec for a service that gets `given`; empty if that is its current spec. No
+  /// rollback may lead to a version that has not replaced the one before it.
+  static Optional<ServiceSpec> previousSpec(
+      ClusterState state, Service service, ServiceSpec given) {
+    boolean isScaled = Revisions.isSame(service.spec(), given);
+    return Trials.servingSpec(state, service)
+        .filter(
+            spec ->
+                service.servingSpec().isPresent()
+                    || !spec.taskTemplate().isEquivalent(given.taskTemplate()))
+        .map(spec -> isScaled ? Revisions.withReplicasOf(spec, given) : spec)
+        .or(() -> beforeHold(service, given));
+  }
+
+  /// For a held service of which nothing runs. One that has never run gets `given` itself.
+  private static Optional<ServiceSpec> beforeHold(Service service, ServiceSpec given) {
+    return runsToEnd(service)
+        ? Optional.empty()
+        : service
+            .hold()
+            .flatMap(
+                hold -> hold.released().index() == 0 ? Optional.of(given) : service.previousSpec());
+  }
+
+  private static boolean runsToEnd(Service service) {
+    return service.spec().mode().isJob() || ComposeOrder.of(service.spec()).isOneShot();
+  }
+
+  /// Begins the trial of the version that `next` has. An edit of a version on trial begins its
+  /// canary and its comparison again. A rollback is not tried, nor is the version that serves.
+  ///
+  /// @param before the state with `old`
+  void changed(ClusterState before, Service old, Service next, boolean isRollback) {
+    var serving = Trials.servingSpec(before, old);
+    if (old.specVersion().equals(next.specVersion())
+        || isRollback
+        || Rollouts.isRestart(serving.map(old::withSpec).orElse(old), next)) {
+      return;
+    }
+    Canaries.of(before, old)
+        .ifPresent(canary -> draft.put(Canary.begun(next, canary.progress().rule(), now)));
+    if (next.stack().isEmpty() || runsToEnd(next) || !Trials.canStore(before)) {
+      return;
+    }
+    boolean oldRuns =
+        old.hold().isEmpty()
+            && before.tasksOfService(old.id()).values().stream()
+                .anyMatch(task -> task.isLive() && task.state() == TaskState.RUNNING);
+    var comparison =
+        Trials.comparison(before, old)
+            .map(
+                known ->
+                    Comparison.begun(
+                        known.takesBack(),
+                        known.followsVisitors(),
+                        known.urlTimeout(),
+                        UrlTargets.hasRoute(before, next)));
+    draft.put(
+        new Trial(
+            next.id(),
+            Version.NONE,
+            now,
+            next.stack(),
+            next.specVersion(),
+            ComposeLabels.isMarked(next.labels()) && (serving.isPresent() || oldRuns),
+            comparison));
+  }
+
+  /// Gives the versions that a deployment has put on trial their comparisons.
+  ///
+  /// @param before the state without the deployment
+  void deployed(ClusterState before, String stack, VisitorTerms terms) {
+    var state = draft.state();
+    for (var service : Revisions.servicesOf(state, stack)) {
+      Trials.of(state, service)
+          .filter(trial -> !Optional.of(trial).equals(before.object(Trial.KIND, trial.id())))
+          .ifPresent(trial -> draft.put(trial.withComparison(comparison(state, service, terms))));
+    }
+  }
+
+  private static Optional<Comparison> comparison(
+      ClusterState state, Service service, VisitorTerms terms) {
+    boolean isMarked = ComposeLabels.isMarked(service.labels());
+    boolean hasCanary = Canaries.of(state, service).isPresent();
+    boolean overlaps =
+        Trials.oldTasks(state, service).stream()
+            .anyMatch(
+                old ->
+                    isMarked
+                        ? UpdateOrder.planned(state, service, old).isStartFirst()
+                        : service.updateRules().isStartFirst());
+    boolean hasRoute = UrlTargets.hasRoute(state, service);
+    var comparison =
+        Comparison.begun(terms.takesBack() && isMarked, hasCanary, terms.urlTimeout(), hasRoute);
+    boolean canTell = hasRoute || (comparison.awaitsUrl() && UrlTargets.hasWebPort(service));
+    return overlaps && canTell && RolloutLabels.compares(service.labels())
+        ? Optional.of(comparison)
+        : Optional.empty();
+  }
+}

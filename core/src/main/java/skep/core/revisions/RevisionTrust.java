@@ -1,0 +1,102 @@
+package skep.core.revisions;
+
+import java.util.List;
+import skep.core.canary.Trials;
+import skep.core.store.ClusterState;
+import skep.core.store.Draft;
+import skep.model.ComposeOrder;
+import skep.model.Deployment;
+import skep.model.Deployment.DeploymentVerdict;
+import skep.model.Service;
+import skep.model.Service.UpdateStatus;
+import skep.model.ServiceMode;
+import skep.model.ServiceRevision;
+
+/// Decides which revisions of a stack's services are trusted. Only a deployment that has succeeded
+/// or a completed `service update` makes a new version the service's last good one.
+public final class RevisionTrust {
+  private RevisionTrust() {}
+
+  /// The kept deployments of a stack, oldest first.
+  public static List<Deployment> deployments(ClusterState state, String stack) {
+    return state.all(Deployment.KIND).subMap(stack + ".", stack + "/").values().stream()
+        .filter(deployment -> deployment.stack().equals(stack))
+        .toList();
+  }
+
+  /// Whether the service's version, or its last deployment, has not succeeded.
+  public static boolean isDoubted(ClusterState state, Service service) {
+    return Revisions.lastStored(state, service).filter(last -> !last.isTrusted()).isPresent()
+        || deployments(state, service.stack()).reversed().stream()
+            .filter(each -> each.services().stream().anyMatch(it -> it.id().equals(service.id())))
+            .findFirst()
+            .filter(last -> last.verdict() != DeploymentVerdict.SUCCEEDED)
+            .isPresent();
+  }
+
+  /// For a version that was implied until now. A failed repetition does not undo a success.
+  static boolean ofImplied(ClusterState state, Service service) {
+    var verdicts =
+        deployments(state, service.stack()).stream()
+            .filter(each -> each.services().stream().anyMatch(it -> it.id().equals(service.id())))
+            .map(Deployment::verdict)
+            .toList();
+    return !Trials.canStore(state)
+        || verdicts.isEmpty()
+        || verdicts.contains(DeploymentVerdict.SUCCEEDED);
+  }
+
+  /// For a service that this pass has changed. Outside a deployment, a template keeps the trust
+  /// that it had, and a job has no update that could complete.
+  static boolean ofChanged(ClusterState state, Service service) {
+    if (service.stack().isEmpty() || !Trials.canStore(state)) {
+      return true;
+    }
+    if (deployments(state, service.stack()).stream().anyMatch(each -> each.revision() == 0)) {
+      return false;
+    }
+    var template = Revisions.kept(service.spec()).taskTemplate();
+    return Revisions.stored(state, service.id()).reversed().stream()
+        .filter(earlier -> earlier.spec().taskTemplate().isEquivalent(template))
+        .findFirst()
+        .map(ServiceRevision::isTrusted)
+        .orElse(service.spec().mode().isJob() || ComposeOrder.of(service.spec()).isOneShot());
+  }
+
+  /// Trusts a version whose update has just completed, unless a deployment judges it. An automatic
+  /// rollback, which leaves no previous spec, proves nothing.
+  static void afterUpdate(Draft draft, Service before, Service service) {
+    var completed = service.updateStatus().flatMap(UpdateStatus::completedAt);
+    if (completed.isEmpty()
+        || completed.equals(before.updateStatus().flatMap(UpdateStatus::completedAt))
+        || service.previousSpec().isEmpty()) {
+      return;
+    }
+    var state = draft.state();
+    long number = Revisions.lastStored(state, service).map(ServiceRevision::stackNumber).orElse(0L);
+    if (deployments(state, service.stack()).stream().noneMatch(it -> it.revision() == number)) {
+      trust(draft, service);
+    }
+  }
+
+  /// Trusts the version of a deployment that has succeeded. An edit of a service that somebody has
+  /// stopped has not run, so it is only as good as the version before it.
+  public static void succeeded(Draft draft, Service service) {
+    var spec = service.spec();
+    boolean isStopped =
+        spec.mode().replicas() == 0
+            && (spec.labels().containsKey(ServiceMode.STOPPED_LABEL)
+                || spec.setByCommand().contains(Revisions.REPLICAS));
+    var before = Revisions.stored(draft.state(), service.id()).reversed().stream().skip(1).limit(1);
+    boolean isRollback = service.updateStatus().filter(UpdateStatus::isRollback).isPresent();
+    if (!isStopped || (!isRollback && before.allMatch(ServiceRevision::isTrusted))) {
+      trust(draft, service);
+    }
+  }
+
+  private static void trust(Draft draft, Service service) {
+    Revisions.lastStored(draft.state(), service)
+        .filter(last -> !last.isTrusted())
+        .ifPresent(last -> draft.put(last.withTrust(true)));
+  }
+}

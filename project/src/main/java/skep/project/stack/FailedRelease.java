@@ -1,0 +1,37 @@
+package skep.project.stack;
+
+import skep.client.RevisionInfo;
+import skep.common.Exit;
+import skep.common.ProjectContext;
+import skep.common.UserError;
+import skep.model.Deployment.DeploymentVerdict;
+
+/// Stands before a command that would deploy a release which has not succeeded.
+public final class FailedRelease {
+  private FailedRelease() {}
+
+  /// Warns, and on a terminal asks.
+  ///
+  /// @param asks false for a dry run, or if the user has agreed by a flag
+  /// @throws UserError if the user declines
+  public static void confirm(
+      ProjectContext context, String stack, RevisionInfo release, boolean asks) {
+    if (release.hasSucceeded()) {
+      return;
+    }
+    var why =
+        release
+            .deployment()
+            .filter(it -> it.verdict() != DeploymentVerdict.SUCCEEDED)
+            .map(it -> it.outcome() + (it.reason().isEmpty() ? "" : ": " + it.reason()))
+            .orElse("one of its services has a version without a success");
+    context.warn(
+        "warning: revision %s of %s has not succeeded (%s)".formatted(release.name(), stack, why));
+    if (asks && context.ui().canAsk() && !context.ui().confirmsFailedRelease()) {
+      throw new UserError(
+          Exit.NEEDS_CONFIRMATION,
+          "not confirmed; nothing was changed",
+          "see `skep releases -p %s`".formatted(stack));
+    }
+  }
+}

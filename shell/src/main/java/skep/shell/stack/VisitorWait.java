@@ -1,0 +1,136 @@
+package skep.shell.stack;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import skep.common.Exit;
+import skep.common.UserError;
+import skep.model.Comparison;
+import skep.model.Deployment;
+import skep.model.Deployment.DeploymentCause;
+import skep.model.Deployment.ServiceRollout;
+import skep.model.UrlCheck;
+import skep.shell.kit.CommandContext;
+import skep.view.SafeText;
+
+/// The part of a [StackWait] that concerns the visitors: the leader's comparisons and its check of
+/// the URLs. Used for one wait.
+final class VisitorWait {
+  /// Time for the leader's last requests, and for old tasks that stay in doubt.
+  private static final Duration MARGIN = Duration.ofMinutes(1);
+
+  /// How long a command that does not need the verdict still waits for it.
+  private static final Duration COURTESY = Duration.ofSeconds(3);
+
+  private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss");
+
+  private final CommandContext context;
+  private final boolean isNeeded;
+
+  /// The leader's deadlines that were seen. Its clock may differ from this machine's.
+  private final Set<Instant> deadlines = new HashSet<>();
+
+  private Instant waitsUntil = Instant.EPOCH;
+
+  /// @param isNeeded whether the command's exit code depends on the visitors
+  VisitorWait(CommandContext context, boolean isNeeded) {
+    this.context = context;
+    this.isNeeded = isNeeded;
+  }
+
+  /// @return whether the command has waited enough, although there is no verdict
+  boolean observe(Deployment deployment) {
+    for (var rollout : deployment.services()) {
+      rollout.comparison().ifPresent(this::observe);
+    }
+    var check = deployment.urlCheck().filter(UrlCheck::isRunning);
+    check.ifPresent(it -> extend(it.deadline(), isNeeded ? it.timeout().plus(MARGIN) : COURTESY));
+    return !isNeeded && check.filter(it -> !it.reason().isEmpty() || !isAhead()).isPresent();
+  }
+
+  private void observe(Comparison comparison) {
+    extend(comparison.urlDeadline(), comparison.urlTimeout().plus(MARGIN));
+    extend(comparison.doubtedUntil(), MARGIN);
+  }
+
+  private void extend(Optional<Instant> deadline, Duration length) {
+    var end = context.pacer().now().plus(length);
+    if (deadline.filter(deadlines::add).isPresent() && end.isAfter(waitsUntil)) {
+      waitsUntil = end;
+    }
+  }
+
+  /// Whether the leader is within the time of a check, so that the command's timeout does not
+  /// count.
+  boolean isAhead() {
+    return context.pacer().now().isBefore(waitsUntil);
+  }
+
+  /// What the line of a service says about its comparison and its deadline.
+  String note(ServiceRollout rollout) {
+    var why =
+        rollout
+            .comparison()
+            .filter(_ -> !rollout.phase().isOver())
+            .map(
+                comparison ->
+                    comparison.doubtedUntil().isPresent()
+                        ? "  it seems to fail more requests than the old tasks, which stay"
+                        : comparison.urlDeadline().isPresent() ? "  " + comparison.reason() : "")
+            .orElse("");
+    return SafeText.line(why) + rollout.waitsUntil().map(this::until).orElse("");
+  }
+
+  /// The line about a URL that has not responded well yet.
+  Optional<String> line(Deployment deployment) {
+    return deployment
+        .urlCheck()
+        .filter(check -> isNeeded && check.isRunning() && !check.reason().isEmpty())
+        .map(check -> SafeText.line(check.reason()) + until(check.deadline().orElseThrow()));
+  }
+
+  private String until(Instant deadline) {
+    return " (until %s)".formatted(TIME.format(deadline.atZone(context.pacer().zone())));
+  }
+
+  /// Ends a wait in which every service has run.
+  ///
+  /// @throws UserError if the deployment has failed its visitors, and the command depends on that
+  void finish(Deployment deployment) {
+    var stack = deployment.stack();
+    if (deployment.hasFailedVisitors()) {
+      var hint = hint(deployment);
+      if (isNeeded) {
+        throw new UserError(Exit.FAILED, deployment.reason(), hint);
+      }
+      context.warn("warning: %s; %s".formatted(SafeText.line(deployment.reason()), hint));
+    } else if (deployment
+        .urlCheck()
+        .filter(it -> it.isRunning() && !it.reason().isEmpty())
+        .isPresent()) {
+      context.warn(
+          "note: the swarm is %s; `skep stack wait %s` tells the verdict"
+              .formatted(SafeText.line(deployment.urlCheck().get().reason()), stack));
+    }
+  }
+
+  private static String hint(Deployment deployment) {
+    var logs =
+        deployment
+            .urlCheck()
+            .map(UrlCheck::hint)
+            .filter(hint -> !hint.isEmpty())
+            .orElse("see `skep logs`");
+    if (deployment.plannedOn() == 0) {
+      return logs;
+    }
+    var effect =
+        deployment.cause() == DeploymentCause.ROLLBACK
+            ? "undoes this rollback"
+            : "returns to the last good release";
+    return "`skep rollback -p %s` %s; %s".formatted(deployment.stack(), effect, logs);
+  }
+}

@@ -1,0 +1,280 @@
+package skep.shell.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import skep.cluster.sim.VirtualSwarm;
+import skep.shell.Run;
+
+/// A bad version does not become the release, and `rollback` returns to a good one.
+final class ReleasesTest {
+  @AutoClose private static VirtualSwarm swarm;
+
+  @TempDir Path directory;
+  private String name = "";
+
+  @BeforeAll
+  static void start() throws IOException {
+    swarm = new VirtualSwarm();
+  }
+
+  /// @param statuses with which `web` responds in turn
+  /// @param migration the exit code of this version's migration; negative for none
+  /// @param keys further keys of `web`
+  private ComposeDirectory project(int version, String statuses, int migration, String keys)
+      throws IOException {
+    var migrate =
+        "migrate: {<<: *base, command: exit %d, restart: 'no', environment: {V: '%d'}}"
+            .formatted(migration, version);
+    var dependency = "depends_on: {migrate: {condition: service_completed_successfully}}";
+    return ComposeDirectory.create(directory, name)
+        .compose(
+            """
+            services:
+              %s
+              web:
+                <<: *base
+                command: http 80 %s v%d
+                labels: {skep.route.%s.test: 80/http}
+                environment: {LEVEL: '${LEVEL:-info}'}
+                %s
+                %s
+            volumes: {data: {}}
+            """
+                .formatted(
+                    migration < 0 ? "" : migrate,
+                    statuses,
+                    version,
+                    name,
+                    migration < 0 ? "" : dependency,
+                    keys));
+  }
+
+  private Run up(int version, String statuses, int migration) throws IOException {
+    return swarm.skep(project(version, statuses, migration, "").line("up --timeout 20s"));
+  }
+
+  private Run up(int version, String statuses) throws IOException {
+    return up(version, statuses, -1);
+  }
+
+  private Run skep(String line, String... typed) {
+    return swarm.skep(line + " -p " + name, typed);
+  }
+
+  private void assertServes(String... versions) {
+    swarm.await(
+        () -> "%s serve, not %s".formatted(List.of(versions), serving()),
+        () -> serving().equals(List.of(versions)));
+  }
+
+  private List<String> serving() {
+    return swarm.running(name + "_web").stream()
+        .map(container -> container.task().spec().containerSpec().args().getLast())
+        .toList();
+  }
+
+  private String verdicts() {
+    return skep("releases --format {{.Verdict}}").exits(0).out().strip().replace('\n', ' ');
+  }
+
+  @Test
+  void rollback_skips_a_failed_release_and_a_second_one_undoes_the_first() throws IOException {
+    name = "skips";
+    up(1, "200", 0).exits(0);
+    up(2, "200", 7).exits(1);
+    up(3, "200", 0).exits(0);
+
+    var first = skep("rollback").exits(0);
+
+    assertThat(first.out()).contains("to revision 1");
+    assertThat(first.err()).contains("warning", "skips_migrate has run");
+    assertServes("v1");
+
+    assertThat(skep("rollback").exits(0).out()).contains("to revision 3");
+    assertServes("v3");
+  }
+
+  @Test
+  void a_failed_release_needs_consent_on_a_terminal_and_warns_a_script() throws IOException {
+    name = "asks";
+    up(1, "200").exits(0);
+    swarm.skep(project(2, "200,500", -1, "").line("compose up -d")).exits(0);
+    swarm.skep("stack wait asks").exits(1);
+    up(3, "200").exits(0);
+    var warning = "revision 2 of asks has not succeeded";
+
+    assertThat(skep("rollback --to 2", "n").exits(9).err()).contains(warning);
+    assertServes("v3");
+
+    var script = skep("rollback --to 2").exits(1);
+
+    assertThat(script.err()).contains(warning, "status 500", "undoes this rollback");
+    swarm.pass(Duration.ofMinutes(1));
+    assertThat(serving()).as("a rollback is never taken back").containsExactly("v2");
+    skep("rollback").exits(0);
+    assertServes("v3");
+  }
+
+  @Test
+  void a_version_that_fails_half_of_its_requests_is_taken_back_with_its_replicas_kept()
+      throws IOException {
+    name = "half";
+    up(1, "200").exits(0);
+    swarm.skep("scale half_web=2").exits(0);
+    var old = swarm.running("half_web");
+
+    var failed = swarm.skep(project(2, "200,500", -1, "scale: 3").line("up")).exits(1);
+
+    assertThat(failed.out() + failed.err()).contains("works with the old tasks");
+    assertServes("v1", "v1", "v1");
+    assertThat(swarm.running("half_web")).containsAll(old);
+    assertThat(verdicts()).startsWith("succeeded rolled-back");
+    assertThat(skep("status").out()).containsPattern("release .*half_web runs 1");
+    assertThat(skep("rollback").err() + serving()).doesNotContain("v2");
+
+    up(1, "200").exits(0);
+    assertThat(skep("status").out()).containsPattern("release +ok");
+  }
+
+  @Test
+  void a_service_with_data_is_not_taken_back_and_the_error_names_the_command() throws IOException {
+    name = "stays";
+    var volume = "volumes: ['data:/data']";
+    swarm.skep(project(1, "200", -1, volume).line("up")).exits(0);
+
+    var failed = swarm.skep(project(2, "200,500", -1, volume).line("up")).exits(1);
+
+    assertThat(failed.err()).contains("requests failed", "`skep rollback -p stays`");
+    swarm.pass(Duration.ofMinutes(1));
+    assertThat(serving()).containsExactly("v2");
+    assertThat(verdicts()).isEqualTo("succeeded failed");
+    assertThat(skep("status").exits(1).out()).contains("FAILING", "skep rollback");
+  }
+
+  @Test
+  void compose_up_keeps_its_exit_code_but_its_verdict_fails() throws IOException {
+    name = "plain";
+    var project = project(1, "500", -1, "");
+
+    swarm.skep(project.line("compose up -d")).exits(0);
+
+    assertThat(swarm.skep("stack wait plain").exits(1).err()).contains("status 500");
+    assertThat(verdicts()).isEqualTo("failed");
+    name = "live";
+    assertThat(swarm.skep(project(1, "200", -1, "").line("up --images-from plain --dry-run")).err())
+        .contains("revision 1 of plain has not succeeded");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"compare, failed", "check-url, succeeded"})
+  void a_label_turns_a_check_off(String label, String verdict) throws IOException {
+    name = label;
+    up(1, "200").exits(0);
+    var off = "deploy: {<<: *deploy, labels: {skep.compose.%s: 'false'}}".formatted(label);
+
+    swarm.skep(project(2, "200,500", -1, off).line("up"));
+
+    assertThat(verdicts()).isEqualTo("succeeded " + verdict);
+    assertServes("v2");
+  }
+
+  @Test
+  void env_set_checks_the_url() throws IOException {
+    name = "vars";
+    swarm.skep(project(1, "${STATUS:-200}", -1, "").line("up")).exits(0);
+
+    skep("env set STATUS=200,500").exits(1);
+
+    assertThat(verdicts()).doesNotEndWith("succeeded");
+  }
+
+  @Test
+  void a_scale_is_no_release() throws IOException {
+    name = "scaled";
+    up(1, "200").exits(0);
+    up(2, "200").exits(0);
+    for (int replicas = 2; replicas <= 13; replicas++) {
+      swarm.skep("scale -d scaled_web=" + (2 + replicas % 2)).exits(0);
+    }
+    assertThat(verdicts()).isEqualTo("succeeded succeeded");
+
+    skep("rollback").exits(0);
+
+    assertServes("v1", "v1", "v1");
+  }
+
+  @Test
+  void no_limit_evicts_the_last_good_release() throws IOException {
+    name = "kept";
+    up(1, "200", 0).exits(0);
+    for (int version = 2; version <= 13; version++) {
+      up(version, "200", 7).exits(1);
+    }
+
+    assertThat(skep("status").out()).contains("kept_web runs 1");
+    assertThat(skep("rollback").exits(0).out()).contains("to revision 1");
+    assertServes("v1");
+  }
+
+  @Test
+  void a_deployment_that_waits_shows_its_deadline_and_becomes_a_problem() throws IOException {
+    name = "waits";
+    up(1, "200").exits(0);
+    var never = project(2, "200", -1, "healthcheck: {test: [CMD, never]}");
+
+    var old = swarm.running("waits_web");
+    var up = swarm.inBackground(never.line("up"));
+    swarm.awaitContainer("waits_web", old).run("unhealthy");
+    swarm.pass(Duration.ofSeconds(30));
+    assertThat(skep("status").out()).contains("its deadline is in").doesNotContain("no progress");
+    swarm.pass(Duration.ofMinutes(3));
+
+    assertThat(skep("status").exits(1).out()).contains("no progress", "skep rollback -p waits");
+    skep("rollback").exits(0);
+    assertThat(up.join().exits(1).out()).contains("(until ");
+    assertServes("v1");
+  }
+
+  @Test
+  void stack_wait_does_not_succeed_for_a_removed_stack() throws IOException {
+    name = "gone";
+    up(1, "200").exits(0);
+    swarm.skep(project(1, "200", -1, "").line("down")).exits(0);
+
+    assertThat(swarm.skep("stack wait gone").exits(3).err()).contains("gone");
+  }
+
+  @Test
+  void a_restore_from_before_a_migration_names_the_command_that_repeats_it() throws IOException {
+    name = "older";
+    var project =
+        ComposeDirectory.create(directory, name)
+            .compose(
+                """
+                services:
+                  db: {<<: *base, volumes: ['data:/data']}
+                  migrate: {<<: *base, command: exit 0, restart: 'no', depends_on: [db]}
+                  web: {<<: *base, depends_on: {migrate: {condition: service_completed_successfully}}}
+                volumes: {data: {}}
+                """);
+    swarm.skep(project.line("up")).exits(0);
+    swarm.pass(Duration.ofSeconds(10));
+    var archive = directory.resolve("data.tar");
+    swarm.skep("volume backup older_data " + archive).exits(0);
+    swarm.skep("restart older_migrate").exits(0);
+
+    assertThat(swarm.skep("volume restore older_data " + archive).exits(9).err())
+        .contains("skep restart older_migrate")
+        .doesNotContain("skep restart older_web");
+  }
+}
