@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Under steady GETs and POSTs through two real nodes, a canary that fails half of its requests is
-/// taken back, and a good one is rolled out.
+/// taken back, and a good one is rolled out. So is a plain update.
 @Tag("lab")
 @Tag("slow")
 @SharedSwarm("worker")
@@ -74,5 +75,39 @@ final class CanaryTest {
         .filteredOn(line -> !line.endsWith(" 200"))
         .containsOnly("route bad 500")
         .hasSizeLessThanOrEqualTo(50);
+  }
+
+  /// The URL of each version works, so only the visitors' requests reveal the bad one.
+  @Test
+  void a_plain_update_that_fails_half_of_its_requests_is_taken_back(Skep skep) {
+    var defaults =
+        COMPOSE
+            .replace("shop.test", "plain.test")
+            .replace(", update_config: {monitor: 1ms}", "")
+            .replaceAll("(?m)^ *(x-skep-canary|ports):.*\n", "");
+    var project = new ProjectOnHost(skep, "plain").compose(defaults);
+    project.run("skep up").ok();
+    var old = project.containers();
+    // Four clients send about 20 requests a second in all.
+    var client =
+        "curl -s -m 20 -w ' %{http_code}\\n' -H 'Host: plain.test' localhost/cgi-bin/page; sleep 0.18";
+
+    var seen = new ArrayList<String>();
+    try (var first = ShellLoop.start(skep.host(1), client);
+        var second = ShellLoop.start(skep.host(1), client);
+        var third = ShellLoop.start(skep.host(2), client);
+        var fourth = ShellLoop.start(skep.host(2), client)) {
+      var bad = project.run("VERSION=bad FAILING=128 skep up");
+
+      assertThat(bad.exit()).as(bad.stdout()).isEqualTo(1);
+      assertThat(bad.stdout()).containsPattern("rolled back: the new version failed \\d+ of");
+      assertThat(project.containers()).containsAll(old);
+
+      project.run("VERSION=2 skep up").ok();
+      Stream.of(first, second, third, fourth).forEach(loop -> seen.addAll(loop.stop()));
+    }
+    assertThat(project.run("skep releases --format {{.Verdict}}").ok().lines())
+        .containsExactly("succeeded", "rolled-back", "succeeded");
+    assertThat(seen).filteredOn(line -> !line.endsWith(" 200")).containsOnly("bad 500");
   }
 }
