@@ -267,11 +267,12 @@ public final class ControlHandler {
                 : DeploymentCause.FILES,
             stack.origin().flatMap(StackOrigin::source).orElse(RevisionSource.NONE),
             stack.terms().visitors());
-    boolean bringsFiles = request.cause() == DeploymentCause.FILES;
     var withCanaries =
-        new CanaryRequests(draft.state(), own, stack.terms().canary(), bringsFiles, now)
+        new CanaryRequests(draft.state(), own, stack.terms().canary(), !stack.editsVersions(), now)
             .begin(changes);
+    if (!stack.terms().edits()) {
     new TrialRequests(own, now).deployed(draft.state(), stack.stack(), request.visitors());
+}
     var result = begin(own, request, names, withCanaries);
     own.batch().actions().forEach(draft::add);
     return ModelJson.write(result);

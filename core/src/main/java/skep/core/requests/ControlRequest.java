@@ -183,6 +183,11 @@ public sealed interface ControlRequest {
       Optional<StackOrigin> origin,
       DeployTerms terms)
       implements ControlRequest {
+    /// Whether it brings no version of its own, and so releases none.
+    public boolean editsVersions() {
+      return terms.edits() || project.filter(ProjectChange::changesVariables).isPresent();
+    }
+
     public DeployStack(
         String stack,
         List<NetworkSpec> networks,
@@ -236,16 +241,18 @@ public sealed interface ControlRequest {
   /// @param changesSite whether a stack that runs in place may leave its node or directory; without
   ///   an origin, the stored one is forgotten
   /// @param canary for all services that it changes, in place of their own rules
+  /// @param edits whether it only edits the deployed versions, which stay held or on trial
   record DeployTerms(
       Optional<String> basis,
       boolean interrupts,
       boolean changesSite,
       Optional<CanaryRule> canary,
-      VisitorTerms visitors) {
+      VisitorTerms visitors,
+      boolean edits) {
     public static final DeployTerms NONE = new DeployTerms(Optional.empty(), false);
 
     public DeployTerms(Optional<String> basis, boolean interrupts) {
-      this(basis, interrupts, false, Optional.empty(), VisitorTerms.NONE);
+      this(basis, interrupts, false, Optional.empty(), VisitorTerms.NONE, false);
     }
   }
 

@@ -36,9 +36,9 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
   /// After a deployment, which touches only the services that it names. One that comes without its
   /// dependencies (`--no-deps`) does not wait for them.
   ///
-  /// @param changesVariables whether it only gives the deployed versions other variables
+  /// @param editsVersions whether it only gives the deployed versions other variables or files
   /// @return the restarts, and the releases of services that were held
-  List<StackChange> deployed(String stack, Collection<String> names, boolean changesVariables) {
+  List<StackChange> deployed(String stack, Collection<String> names, boolean editsVersions) {
     members(stack).forEach(this::keepPause);
     var restarts = restart(stack, service -> names.contains(service.name()), this::isUpdated);
     for (var service : members(stack)) {
@@ -49,7 +49,7 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
       if (ComposeLabels.isCreated(service.labels())) {
         service.hold().ifPresent(_ -> release(service));
       } else if (dependencies.stream().anyMatch(names::contains)) {
-        hold(service, !changesVariables);
+        hold(service, !editsVersions);
       } else if (service.hold().isPresent() || (!dependencies.isEmpty() && isChanged(service))) {
         release(service);
         if (service.hold().isPresent() && !isChanged(service) && !isIn(restarts, service)) {
@@ -57,7 +57,7 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
         }
       }
     }
-    followChanges(stack, changesVariables);
+    followChanges(stack, editsVersions);
     return restarts;
   }
 

@@ -88,7 +88,7 @@ final class StackDeployment {
     refuse();
     project.ifPresent(it -> it.relabel(wanted.services()));
     new DeployOrder(before, draft, handler)
-        .deployed(wanted.stack(), new TreeSet<>(ordered(names)), changesVariables())
+        .deployed(wanted.stack(), new TreeSet<>(ordered(names)), wanted.editsVersions())
         .forEach(this::restarted);
     draft.state().all(Network.KIND).values().stream()
         .filter(network -> !servicesIn(network.name()).isEmpty())
@@ -117,13 +117,9 @@ final class StackDeployment {
   /// A change of variables names only the services that use them, and these must still wait for
   /// their dependencies.
   private List<String> ordered(List<String> names) {
-    return names.isEmpty() || !changesVariables()
+    return names.isEmpty() || !wanted.editsVersions()
         ? names
         : Revisions.servicesOf(draft.state(), wanted.stack()).stream().map(Service::name).toList();
-  }
-
-  private boolean changesVariables() {
-    return wanted.project().filter(ProjectChange::changesVariables).isPresent();
   }
 
   /// Refuses changes of services that do not fit into one entry of the log, with the response.

@@ -108,7 +108,7 @@ final class CanariesTest {
             Optional.empty(),
             Optional.empty(),
             new DeployTerms(
-                Optional.empty(), false, false, rule, new VisitorTerms(Duration.ZERO, true)));
+                Optional.empty(), false, false, rule, new VisitorTerms(Duration.ZERO, true), false));
     return ModelJson.read(StackChanges.class, world.ask(request));
   }
 

@@ -60,7 +60,7 @@ class InPlaceRulesTest extends DeployerFixture {
       boolean changesSite,
       ServiceSpec... specs) {
     var terms =
-        new DeployTerms(Optional.empty(), false, changesSite, Optional.empty(), VisitorTerms.NONE);
+        new DeployTerms(Optional.empty(), false, changesSite, Optional.empty(), VisitorTerms.NONE, false);
     return new DeployStack(
         "shop",
         List.of(),

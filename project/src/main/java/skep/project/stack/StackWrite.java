@@ -76,6 +76,11 @@ public final class StackWrite {
     return flag("takeBack", terms.takesBack());
   }
 
+  /// A version that is held or on trial stays so. An older leader ignores this.
+  public StackWrite editing() {
+    return flag("edit", true);
+  }
+
   /// Lets a stack that runs in place leave its node or directory.
   public StackWrite changingSite(boolean changes) {
     return flag("changeSite", changes);

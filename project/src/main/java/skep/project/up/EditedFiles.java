@@ -1,5 +1,6 @@
 package skep.project.up;
 
+import skep.core.deployments.VisitorTerms;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -243,7 +244,7 @@ public final class EditedFiles {
     if (storedPaths.isEmpty()) {
       return;
     }
-    var changes = new StackWrite(specs()).dry(true).send(context);
+    var changes = new StackWrite(specs()).editing().dry(true).send(context);
     services.keySet().retainAll(Stacks.changedServices(changes).keySet());
     changes.changes().stream()
         .filter(change -> !change.kind().equals("service"))
@@ -276,7 +277,7 @@ public final class EditedFiles {
     services.replaceAll((_, spec) -> SpecJson.restarted(spec));
     try {
       return Stacks.changedServices(
-          new StackWrite(specs()).interrupting(true).plannedOn(basis).send(context));
+          new StackWrite(specs()).editing().judgedBy(VisitorTerms.VERDICT_ONLY).interrupting(true).plannedOn(basis).send(context));
     } catch (OutdatedPlan _) {
       throw new UserError(
           Exit.CONFLICT,

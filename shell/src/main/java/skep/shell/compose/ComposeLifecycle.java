@@ -254,7 +254,9 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
     return exit;
   }
 
+  /// Tasks that somebody else starts meanwhile do not count.
   private void awaitEnd(Service service) {
+    var known = stack.tasks(service).stream().map(Task::id).toList();
     var graces = new GracePeriods(progress.pacer(), STOP_MARGIN);
     try {
       var _ =
@@ -262,7 +264,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
               .extendedWhile(graces::areRunning)
               .found(
                   () -> {
-                    var up = stack.tasks(service).stream().filter(TaskStart::isUp).toList();
+                    var up = stack.tasks(service).stream().filter(task -> TaskStart.isUp(task) && known.contains(task.id())).toList();
                     graces.observe(up);
                     return up.isEmpty() ? Optional.of(service) : Optional.empty();
                   },

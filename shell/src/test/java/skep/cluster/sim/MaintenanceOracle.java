@@ -74,7 +74,7 @@ final class MaintenanceOracle {
   }
 
   private void checkNodes() {
-    for (var host : cluster.hosts().values()) {
+    for (var host : invariants.members()) {
       for (var route : host.ingress().table().httpRoutes()) {
         var served = route.maintenance().map(MaintenanceSpec::message);
         if (!served.equals(expected())) {

@@ -317,7 +317,7 @@ final class ReleaseOracle {
   /// Checks the nodes' tables twice a second. Ports and routes outside a canary's share lead only
   /// to `backends`.
   void watchVisitors() {
-    for (var host : cluster.hosts().values()) {
+    for (var host : invariants.members()) {
       for (var route : host.ingress().table().httpRoutes()) {
         List<String> images =
             route.backends().stream()

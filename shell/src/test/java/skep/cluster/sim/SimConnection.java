@@ -97,7 +97,7 @@ final class SimConnection implements Api, Pacer {
     var response = call(request.withQuery(query), false).response();
     if ("true".equals(response.headers().get("Skep-Linearizable"))) {
       leaderResponses++;
-      command.hasReachedLeader = true;
+      command.hasReachedLeader |= command.outages == 0;
     }
     return text(response);
   }

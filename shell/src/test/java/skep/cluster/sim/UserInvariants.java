@@ -62,6 +62,7 @@ final class UserInvariants implements SimContainers.Listener {
   /// Ids of the tasks that may stop without a successor.
   private final Set<String> expendable = new TreeSet<>();
 
+  final Set<String> removed = new TreeSet<>();
   final ReleaseOracle releases;
 
   /// Whether `stack deploy` has replaced the rules of `up`, which most checks assume.
@@ -425,6 +426,11 @@ final class UserInvariants implements SimContainers.Listener {
         .filter(other -> up.readAt.filter(other.wroteAt.orElseThrow()::isAfter).isPresent())
         .filter(other -> up.wroteAt.filter(other.wroteAt.orElseThrow()::isAfter).isEmpty())
         .toList();
+  }
+
+  /// The hosts that have not ended for good.
+  List<SimCluster.Host> members() {
+    return cluster.hosts().values().stream().filter(it -> !removed.contains(it.name)).toList();
   }
 
   void ended(UserCommand command, int exit) {

@@ -76,7 +76,6 @@ final class UserRun {
   private final User ann = new User("ann");
   private final User bob = new User("bob");
   private final Set<String> drained = new TreeSet<>();
-  private final Set<String> removed = new TreeSet<>();
 
   /// The versions of the canaries that were seen.
   private final Set<Long> disturbed = new TreeSet<>();
@@ -282,7 +281,7 @@ final class UserRun {
     if (!drained.isEmpty() && random.nextBoolean()) {
       return "node activate " + oneOf(List.copyOf(drained));
     }
-    var host = oneOf(hosts()).name;
+    var host = oneOf(invariants.members()).name;
     drained.add(host);
     script.saw(Situation.NODE_DRAINED);
     return "node drain " + host;
@@ -315,7 +314,7 @@ final class UserRun {
   /// The worker's host ends for good, unless the database has had its data there.
   private Typed removeWorker() {
     var worker =
-        hosts().stream()
+        invariants.members().stream()
             .filter(host -> !host.isManager && !world.now().isBefore(harmedUntil))
             .filter(host -> containers.of(DB).noneMatch(it -> it.host.equals(host.name)))
             .findFirst();
@@ -326,14 +325,10 @@ final class UserRun {
     script.add("# %s is gone".formatted(name));
     script.saw(Situation.NODE_REMOVED);
     worker.get().die(true);
-    removed.add(name);
+    invariants.removed.add(name);
     drained.remove(name);
     invariants.troubled(Duration.ofSeconds(30));
     return new Typed(Kind.NODE, project.releases().getLast(), "node rm --force " + name);
-  }
-
-  private List<SimCluster.Host> hosts() {
-    return cluster.hosts().values().stream().filter(it -> !removed.contains(it.name)).toList();
   }
 
   private void endOldTask() {
@@ -363,7 +358,7 @@ final class UserRun {
       return Duration.ofSeconds(1);
     }
     var leader = cluster.group().leader();
-    var hosts = hosts();
+    var hosts = invariants.members();
     var host =
         leader
             .filter(_ -> random.nextBoolean())

@@ -199,6 +199,20 @@ final class ReleasesTest {
   }
 
   @Test
+  void a_restart_that_sends_an_edited_file_does_not_release_a_held_version() throws IOException {
+    name = "edited";
+    var mount = "volumes: ['./site.conf:/site.conf:ro']";
+    swarm.skep(project(1, "200", 0, mount).write("site.conf", "one").line("up")).exits(0);
+    var second = project(2, "200", 7, mount);
+    swarm.skep(second.line("up")).exits(1);
+
+    swarm.skep(second.write("site.conf", "two").line("compose restart web"));
+
+    swarm.pass(Duration.ofMinutes(1));
+    assertThat(serving()).containsExactly("v1");
+  }
+
+  @Test
   void a_scale_is_no_release() throws IOException {
     name = "scaled";
     up(1, "200").exits(0);

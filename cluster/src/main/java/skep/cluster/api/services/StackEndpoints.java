@@ -147,7 +147,8 @@ public final class StackEndpoints {
                 call.flag("interrupt"),
                 call.flag("changeSite"),
                 call.request().query("canary").map(StackEndpoints::canary),
-                new VisitorTerms(urlTimeout(call), call.flag("takeBack"))));
+                new VisitorTerms(urlTimeout(call), call.flag("takeBack")),
+call.flag("edit")));
     var before = writes.manager().state();
     var changes =
         call.flag("dryRun")
