@@ -72,7 +72,7 @@ public record CanaryProgress(
       case FAILED -> counts.text();
       case PASSED -> "no worse than before: " + counts.text();
       case TOO_FEW_REQUESTS ->
-          "not judged, nothing was learnt from so few visitors: " + counts.text();
+          "not judged, too few different visitors came to tell: " + counts.text();
       case NO_OLD_TASK -> "the canary has nothing to compare with, because no old task runs";
     };
   }

@@ -104,10 +104,16 @@ final class CanaryTest {
       assertThat(project.containers()).containsAll(old);
 
       project.run("VERSION=2 skep up").ok();
+
+      project.compose(
+          defaults.replace("replicas: 2", "replicas: 1, update_config: {order: stop-first}"));
+      var alone = project.run("VERSION=bad FAILING=256 skep up");
+      assertThat(alone.exit()).as(alone.stdout()).isEqualTo(1);
+      assertThat(alone.stderr()).contains("has begun to fail its visitors", "skep rollback");
       Stream.of(first, second, third, fourth).forEach(loop -> seen.addAll(loop.stop()));
     }
     assertThat(project.run("skep releases --format {{.Verdict}}").ok().lines())
-        .containsExactly("succeeded", "rolled-back", "succeeded");
+        .containsExactly("succeeded", "rolled-back", "succeeded", "failed");
     assertThat(seen).filteredOn(line -> !line.endsWith(" 200")).containsOnly("bad 500");
   }
 }

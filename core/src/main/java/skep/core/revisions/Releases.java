@@ -53,6 +53,11 @@ public final class Releases {
     return Revisions.isSameVersion(state, revision.spec(), spec);
   }
 
+  /// The newest revision that has succeeded.
+  Optional<Long> newest() {
+    return succeeded.stream().findFirst();
+  }
+
   /// The newest revision that has succeeded and is not what the stack has now.
   public Optional<Long> rollbackTarget() {
     long current = numbers.getLast();

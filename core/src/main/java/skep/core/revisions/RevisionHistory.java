@@ -102,8 +102,15 @@ public record RevisionHistory(
     if (target != 0 && (named.isEmpty() || !isStack)) {
       return source(target).withRollback(true);
     }
-    // Without either, only some services of a deployment were taken back.
-    return named.or(() -> made).orElse(RevisionSource.NONE.withRollback(true));
+    boolean isPartial =
+        members.stream()
+            .flatMap(member -> at(member, number).stream())
+            .anyMatch(
+                last ->
+                    number(last) == number
+                        && last.source().filter(RevisionSource::isRollback).isEmpty());
+    return (isPartial ? made.or(() -> named) : named.or(() -> made))
+        .orElse(RevisionSource.NONE.withRollback(true));
   }
 
   /// The revision that a rollback has restored; 0 if it is no rollback, or none is alike.
@@ -113,6 +120,11 @@ public record RevisionHistory(
     }
     return numbers().reversed().stream()
         .filter(earlier -> earlier < number && isAlike(earlier, number))
+        .filter(
+            earlier ->
+                !isStack
+                    || hasSucceeded(earlier)
+                    || sources(earlier).stream().noneMatch(RevisionSource::isRollback))
         .min(Comparator.comparing(earlier -> !hasSucceeded(earlier)))
         .orElse(0L);
   }

@@ -29,7 +29,7 @@ record RevisionSources(ClusterState before, ClusterState after, Predicate<Servic
           .filter(each -> each.revision() == 0 && each.cause() == DeploymentCause.ROLLBACK)
           .map(Deployment::source)
           .findFirst()
-          .or(() -> Optional.of(RevisionSource.NONE.withRollback(true)));
+          .or(() -> Optional.of(takenBackTo(service).withRollback(true)));
     }
     // A deployment has a pass of its own, and writes the origin if it changes a service.
     var earlier = before.object(StackOrigin.KIND, service.stack());
@@ -37,6 +37,17 @@ record RevisionSources(ClusterState before, ClusterState after, Predicate<Servic
         .object(StackOrigin.KIND, service.stack())
         .filter(origin -> !earlier.equals(Optional.of(origin)))
         .flatMap(StackOrigin::source);
+  }
+
+  /// The source of the release to which an automatic rollback returns.
+  private RevisionSource takenBackTo(Service service) {
+    if (isAskedBack.test(service)
+        || service.stack().isEmpty()
+        || Revisions.servicesOf(before, service.stack()).isEmpty()) {
+      return RevisionSource.NONE;
+    }
+    var history = RevisionHistory.ofStack(before, service.stack());
+    return new Releases(history).newest().map(history::source).orElse(RevisionSource.NONE);
   }
 
   /// For a service without stored revisions: nothing has changed since its stack was deployed.

@@ -1,5 +1,6 @@
 package skep.core.urls;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -72,6 +73,12 @@ public final class UrlJudge {
         listen + logs + "; --timeout waits longer");
   }
 
+  /// The deployment whose URLs work, and whose route has begun to fail its visitors.
+  public static Deployment regressed(Deployment deployment, String why) {
+    return deployment.withUrlCheck(
+        deployment.urlCheck().map(check -> failed(check, why, "see `skep logs`")));
+  }
+
   private static UrlCheck failed(UrlCheck check, String reason, String hint) {
     return check.withOutcome(UrlOutcome.FAILED).withReason(reason).withHint(hint);
   }
@@ -102,6 +109,13 @@ public final class UrlJudge {
     return comparison
         .withReason(bad.waiting())
         .withUrlDeadline(
-            comparison.urlDeadline().or(() -> Optional.of(now.plus(comparison.urlTimeout()))));
+            comparison.urlDeadline().or(() -> Optional.of(now.plus(patience(comparison, bad)))));
+  }
+
+  /// A version that responds with 500 already gets visitors, and is unlikely to be starting.
+  private static Duration patience(Comparison comparison, Sampled bad) {
+    boolean isError =
+        bad.sample().lastBad() instanceof ProbeReply.Status(int code, _) && code == 500;
+    return isError ? comparison.urlTimeout().dividedBy(6) : comparison.urlTimeout();
   }
 }

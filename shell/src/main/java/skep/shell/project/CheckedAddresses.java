@@ -26,6 +26,7 @@ import skep.core.urls.WebPorts;
 import skep.core.urls.WebPorts.Expectation;
 import skep.model.ComposeOrder;
 import skep.model.PortConfig;
+import skep.model.RolloutLabels;
 import skep.model.RouteLabels;
 import skep.model.RouteSpec;
 import skep.model.RouteSpec.Match;
@@ -147,7 +148,7 @@ final class CheckedAddresses {
       addresses.add(new ProjectAddress(service.name(), route.route() + " (no task runs)", 0));
       return;
     }
-    if (route.targetPort() != 0) {
+    if (route.targetPort() != 0 && RolloutLabels.checksUrl(service.labels())) {
       var dialer = dialers.apply(service, route.targetPort());
       var request = request(service, route);
       var _ =
@@ -176,7 +177,8 @@ final class CheckedAddresses {
   }
 
   private void addAwaited(Published published, List<Published> all) {
-    if (!hasTasks.test(published.service())) {
+    if (!RolloutLabels.checksUrl(published.service().labels())
+        || !hasTasks.test(published.service())) {
       add(published, new ProbeReply.NotHttp());
       return;
     }

@@ -107,7 +107,13 @@ public record RevisionCommands(String noun) {
     if (isForPeople && !revision.serving().isEmpty()) {
       fields = "still runs %s; %s".formatted(firstOf(revision.serving()), fields);
     }
+    var tried = revision.deployment().map(it -> it.source().shortCommit()).orElse("");
     var rollback = revision.rollbackText();
+    if (isForPeople
+        && !rollback.isEmpty()
+        && !List.of("", revision.source().shortCommit()).contains(tried)) {
+      rollback = "%s failed; %s".formatted(tried, rollback);
+    }
     return rollback.isEmpty() || fields.isEmpty() ? rollback + fields : rollback + ": " + fields;
   }
 
@@ -149,11 +155,16 @@ public record RevisionCommands(String noun) {
     }
     boolean asks = !arguments.isOn("--dry-run");
     revisions.stream()
-        .filter(revision -> revision.number() == number)
+        // A release that was taken back has the services of the one before it.
+        .filter(revision -> revision.number() == number && !restoresSuccess(revision, revisions))
         .forEach(it -> FailedRelease.confirm(context, name, it, asks && !arguments.isOn("--yes")));
     var timeout = arguments.duration("--timeout").orElse(VisitorTerms.DEFAULT_URL_TIMEOUT);
     path.with("urlTimeout", GoDuration.format(timeout));
     return ModelJson.read(StackChanges.class, context.api().post(path, ""));
+  }
+
+  private static boolean restoresSuccess(RevisionInfo revision, List<RevisionInfo> all) {
+    return all.stream().anyMatch(it -> it.number() == revision.rollbackTo() && it.hasSucceeded());
   }
 
   private static long lastGood(CommandContext context, String stack, List<RevisionInfo> revisions) {

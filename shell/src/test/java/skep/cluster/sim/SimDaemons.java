@@ -50,7 +50,8 @@ final class SimDaemons {
             manager.store(),
             manager.leader(),
             (task, _, _) -> reply(manager.host(), task),
-            () -> String.valueOf(++requests))
+            () -> String.valueOf(++requests),
+            manager.dispatcher()::ingressServed)
         .start();
   }
 

@@ -19,11 +19,14 @@ import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.urls.ProbeReply;
 import skep.core.urls.ProbeRequest;
+import skep.core.urls.RouteRegression;
+import skep.core.urls.RouteRegression.Finding;
 import skep.core.urls.UrlJudge;
 import skep.core.urls.UrlJudge.Sampled;
 import skep.core.urls.UrlSample;
 import skep.core.urls.UrlTargets;
 import skep.core.urls.UrlTargets.UrlTarget;
+import skep.ingress.table.IngressFacts;
 import skep.ingress.table.IngressTable.Backend;
 import skep.model.ClusterObject;
 import skep.model.Comparison;
@@ -45,6 +48,10 @@ public final class UrlChecker implements Store.Listener {
   private final LeaderLoop leader;
   private final UrlClient client;
   private final Supplier<String> ids;
+  private final Supplier<IngressFacts> served;
+
+  /// By the id of each running deployment that changes services.
+  private final TreeMap<String, RouteRegression> regressions = new TreeMap<>();
 
   /// The checks that are under way, by the id of the deployment or by service and version.
   private final TreeMap<String, Check> checks = new TreeMap<>();
@@ -60,7 +67,13 @@ public final class UrlChecker implements Store.Listener {
 
   /// @param ids unique ids of requests
   public UrlChecker(
-      EventLoop loop, Store store, LeaderLoop leader, UrlClient client, Supplier<String> ids) {
+      EventLoop loop,
+      Store store,
+      LeaderLoop leader,
+      UrlClient client,
+      Supplier<String> ids,
+      Supplier<IngressFacts> served) {
+    this.served = served;
     this.loop = loop;
     this.store = store;
     this.leader = leader;
@@ -104,7 +117,14 @@ public final class UrlChecker implements Store.Listener {
       return;
     }
     var state = store.state();
+    regressions
+        .keySet()
+        .removeIf(id -> state.object(Deployment.KIND, id).filter(Deployment::isRunning).isEmpty());
     for (var deployment : state.all(Deployment.KIND).values()) {
+      if (deployment.isRunning() && deployment.changesServices()) {
+        regressions.computeIfAbsent(
+            deployment.id(), _ -> new RouteRegression(served.get().outcomes(), loop.now()));
+      }
       if (isChecking(deployment)) {
         start(deployment.id(), check -> check.ofDeployment(deployment.id()));
       }
@@ -171,10 +191,20 @@ public final class UrlChecker implements Store.Listener {
               targets ->
                   unsettled(targets, _ -> true)
                       .thenCompose(
-                          samples ->
-                              write(
-                                  deployment(id)
-                                      .flatMap(it -> UrlJudge.judged(it, samples, loop.now())))));
+                          samples -> write(deployment(id).flatMap(it -> judged(it, samples)))));
+    }
+
+    private Optional<Deployment> judged(Deployment deployment, List<Sampled> samples) {
+      var regression = regressions.get(deployment.id());
+      var finding =
+          regression == null || UrlJudge.worst(samples).isPresent()
+              ? new Finding.Fine()
+              : regression.judge(store.state(), deployment, served.get().outcomes(), loop.now());
+      return switch (finding) {
+        case Finding.Fine _ -> UrlJudge.judged(deployment, samples, loop.now());
+        case Finding.InDoubt _ -> Optional.empty();
+        case Finding.Regressed(var why) -> Optional.of(UrlJudge.regressed(deployment, why));
+      };
     }
 
     private Optional<Deployment> deployment(String id) {

@@ -241,7 +241,9 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
           .start();
       new BackupScheduler(managerLoop, this, leader::isReady, new RandomIds(RANDOM)).start();
       var tasks = new TaskClient(tls.identity().nodeId());
-      new UrlChecker(managerLoop, store, leader, tasks, new RandomIds(RANDOM)).start();
+      new UrlChecker(
+              managerLoop, store, leader, tasks, new RandomIds(RANDOM), dispatcher::ingressServed)
+          .start();
       new QuorumNotifier(managerLoop, store, webhook).start();
       reports = new GroupReports(this, group, wiring.tls(), wiring.ended()::outdated);
       opened.add(reports);
