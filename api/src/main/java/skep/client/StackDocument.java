@@ -16,6 +16,8 @@ import skep.model.StoredFile.FileSpec;
 /// Body of `POST /skep/stacks/{name}`: all objects that a stack is to have, by name. The leader
 /// compares them with those that it has and changes all services at once, or none. Services name
 /// their networks, secrets and configs by name.
+///
+/// @param images references `name@digest` of pushed images, whose names move in the same write
 @Json
 public record StackDocument(
     @Json.Property("networks") SortedMap<String, CreateNetwork> networks,
@@ -23,7 +25,8 @@ public record StackDocument(
     @Json.Property("configs") SortedMap<String, FileSpec> configs,
     @Json.Property("services") SortedMap<String, ServiceSpec> services,
     @Json.Property("project") Optional<ProjectChange> project,
-    @Json.Property("origin") Optional<StackOrigin> origin) {
+    @Json.Property("origin") Optional<StackOrigin> origin,
+    @Json.Property("images") List<String> images) {
 
   /// The response is in the log, and it can be longer than a text that earlier versions read.
   public static final Feature FEATURE = Feature.STACK_DOCUMENTS;
@@ -36,6 +39,18 @@ public record StackDocument(
     services = map(services);
     project = Fields.option(project);
     origin = Fields.option(origin);
+    images = Fields.list(images);
+  }
+
+  /// Without names of images.
+  public StackDocument(
+      SortedMap<String, CreateNetwork> networks,
+      SortedMap<String, FileSpec> secrets,
+      SortedMap<String, FileSpec> configs,
+      SortedMap<String, ServiceSpec> services,
+      Optional<ProjectChange> project,
+      Optional<StackOrigin> origin) {
+    this(networks, secrets, configs, services, project, origin, List.of());
   }
 
   /// A stack that is no project of `skep up`.

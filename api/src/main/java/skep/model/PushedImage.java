@@ -19,7 +19,8 @@ import skep.text.Sha256;
 /// @param tags the names that mean this image now, such as `app:1`
 /// @param variants one for each platform
 /// @param builtTags those of `tags` that `skep up` gave; they go with the image's last use
-/// @param heldUntil the built tags stay until then even without a use, since a deploy is under way
+/// @param heldUntil the image and its built tags stay until then even without a use, since a deploy
+///   is under way
 /// @param owners the deployers who have pushed it, and [#ADMINISTRATORS] if one of these has too;
 ///   empty: only administrators have
 @Json

@@ -1,51 +1,64 @@
 package skep.common;
 
-import java.util.List;
-import java.util.Map;
+import java.time.Instant;
 import skep.client.ApiPath;
-import skep.model.ModelJson;
 import skep.text.JsonText;
 import skep.text.Value;
 
 /// What work on a project needs from its caller: the daemon, time, the environment and the user.
-public interface ProjectContext {
+public interface ProjectContext extends PlanContext {
   Api api();
 
   Pacer pacer();
 
-  /// The variables of the caller's process.
-  Map<String, String> environment();
-
   UserInterface ui();
 
-  /// Prints a line for people.
+  @Override
+  default String read(ApiPath path) {
+    return api().get(path);
+  }
+
+  @Override
+  default String query(ApiPath path, String json) {
+    if (!Api.isQuestion(path)) {
+      throw new IllegalArgumentException(path + " may change the swarm");
+    }
+    return api().post(path, json);
+  }
+
+  @Override
+  default void prefetch(ApiPath... paths) {
+    api().prefetch(paths);
+  }
+
+  @Override
+  default String place() {
+    return api().place();
+  }
+
+  @Override
+  default Instant now() {
+    return pacer().now();
+  }
+
+  @Override
   default void line(String text) {
     ui().line(text);
   }
 
-  /// Says something on stderr at once.
+  @Override
   default void warn(String text) {
     ui().warn(text);
   }
 
-  /// A document of the API with all of its fields, to be shown or edited.
-  ///
-  /// @param path its segments
-  default Value get(String... path) {
-    return get(ApiPath.of(path));
+  @Override
+  default boolean canAsk() {
+    return ui().canAsk();
   }
 
-  default Value get(ApiPath path) {
-    return JsonText.read(api().get(path));
-  }
-
-  /// The same as a record, for decisions in code.
-  default <T> T get(Class<T> type, ApiPath path) {
-    return ModelJson.read(type, api().get(path));
-  }
-
-  default <T> List<T> list(Class<T> type, ApiPath path) {
-    return ModelJson.readList(type, api().get(path));
+  @Override
+  default <T> T answer(Question<T> question) {
+    return question.ask(ui());
   }
 
   /// @return the response; nothing when it is empty

@@ -173,6 +173,10 @@ public final class Run implements Pacer, NodeEntry {
     return this;
   }
 
+  public int exit() {
+    return exit;
+  }
+
   public String out() {
     return out.toString(StandardCharsets.UTF_8);
   }

@@ -462,6 +462,10 @@ public final class AccessRules {
     Stream.concat(before.stream(), after.stream())
         .filter(tag -> before.contains(tag) != after.contains(tag))
         .forEach(this::tag);
+    // A push that leaves the name to its deployment needs the same right.
+    now.filter(image -> image.heldUntil().isPresent() && !image.hasTag(image.name()))
+        .filter(image -> !image.heldUntil().equals(old.flatMap(PushedImage::heldUntil)))
+        .ifPresent(image -> tag(image.name()));
   }
 
   /// A pushed name hides the registry's image from every service.

@@ -74,7 +74,8 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
     var entries = new ArrayList<HistoryEntry>();
     for (var action : actions) {
       if (action instanceof StoreAction.Put(PushedImage image)
-          && hasPassedOnItsName(image, actions)) {
+          && (hasPassedOnItsName(image, actions)
+              || actions.stream().anyMatch(it -> it.kind().equals(Service.KIND)))) {
         continue;
       }
       var old = existing(before, action);

@@ -40,12 +40,20 @@ public final class BuiltTags {
     return image.withBuiltTags(built).withHeldUntil(held.filter(_ -> !built.isEmpty()));
   }
 
-  /// `image` without its built tags, if their time is over.
+  /// `image` after a push that leaves its name to a deployment.
+  ///
+  /// @param isRun whether a service has it already, so that no deploy will end a hold
+  public static PushedImage held(PushedImage image, boolean isRun, Instant now) {
+    return isRun ? image : image.withHeldUntil(Optional.of(now.plus(DEPLOY_GRACE)));
+  }
+
+  /// `image` without its built tags and its hold, if their time is over.
   public static PushedImage expired(PushedImage image, NamedImages named, Instant now) {
     if (named.contains(image) || image.heldUntil().filter(now::isBefore).isPresent()) {
       return image;
     }
-    return image.withTags(
-        image.tags().stream().filter(tag -> !image.builtTags().contains(tag)).toList());
+    return image
+        .withHeldUntil(Optional.empty())
+        .withTags(image.tags().stream().filter(tag -> !image.builtTags().contains(tag)).toList());
   }
 }

@@ -92,7 +92,12 @@ public final class ImageCopies {
 
   /// Whether the swarm can forget an image.
   public static boolean isGarbage(PushedImage image, NamedImages named) {
-    return image.tags().isEmpty() && !named.contains(image);
+    return !isWanted(image) && !named.contains(image);
+  }
+
+  /// Whether it has a name, or a deployment is under way for it.
+  private static boolean isWanted(PushedImage image) {
+    return !image.tags().isEmpty() || image.heldUntil().isPresent();
   }
 
   /// What a node is to do, once its report is in the state.
@@ -115,7 +120,7 @@ public final class ImageCopies {
                 id ->
                     state
                         .object(PushedImage.KIND, id)
-                        .filter(image -> !image.tags().isEmpty() && !isSpare(state, image, node))
+                        .filter(image -> isWanted(image) && !isSpare(state, image, node))
                         .isEmpty())
             .toList();
     var pulled = report.pulled().stream().filter(named::contains).toList();

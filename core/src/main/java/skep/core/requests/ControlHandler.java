@@ -110,7 +110,7 @@ public final class ControlHandler {
       case ControlRequest.PruneCopy(var id, var mayBeDiverged) -> moves().prune(id, mayBeDiverged);
       case ControlRequest.RemoveVolume(var name) -> volumes().remove(name);
       case ControlRequest.ChangeBackup(var name, var change) -> backups().handle(name, change);
-      case ControlRequest.PushImage(var image, _) -> pushImage(image);
+      case ControlRequest.PushImage(var image, _, var movesName) -> pushImage(image, movesName);
       case ControlRequest.UntagImage(var name, var force) ->
           new ImageRules(draft, now).untag(name, force);
       case ControlRequest.ReportImages(var node, var held) ->
@@ -133,10 +133,13 @@ public final class ControlHandler {
     };
   }
 
-  private String pushImage(PushedImage image) {
+  private String pushImage(PushedImage image, boolean movesName) {
     cluster();
     allManagersKnow(image.feature());
-    return new ImageRules(draft, now).push(image);
+    var rules = new ImageRules(draft, now);
+    // A manager of an earlier version may have joined since the client has looked.
+    boolean canHold = draft.state().managersWithout(Feature.HELD_IMAGES).isEmpty();
+    return movesName || !canHold ? rules.push(image) : rules.hold(image);
   }
 
   /// @param services that are about to join the network
@@ -252,6 +255,7 @@ public final class ControlHandler {
     var changes =
         new StackDeployment(stack, project, own, new ControlHandler(own, now, ids, group, true))
             .run();
+    stack.terms().images().forEach(new ImageRules(own, now)::name);
     StackOrigins.deployed(draft.state(), own, stack, now);
     var names = stack.services().stream().map(ServiceSpec::name).toList();
     if (stack.terms().interrupts()) {
@@ -271,8 +275,9 @@ public final class ControlHandler {
         new CanaryRequests(draft.state(), own, stack.terms().canary(), !stack.editsVersions(), now)
             .begin(changes);
     if (!stack.terms().edits()) {
-    new TrialRequests(own, now).deployed(draft.state(), stack.stack(), request.visitors());
-}
+      new TrialRequests(own, now)
+          .deployed(draft.state(), stack.stack(), request.visitors(), stack.editsVersions());
+    }
     var result = begin(own, request, names, withCanaries);
     own.batch().actions().forEach(draft::add);
     return ModelJson.write(result);

@@ -242,17 +242,19 @@ public sealed interface ControlRequest {
   ///   an origin, the stored one is forgotten
   /// @param canary for all services that it changes, in place of their own rules
   /// @param edits whether it only edits the deployed versions, which stay held or on trial
+  /// @param images references `name@digest` of the pushed images that get these names
   record DeployTerms(
       Optional<String> basis,
       boolean interrupts,
       boolean changesSite,
       Optional<CanaryRule> canary,
       VisitorTerms visitors,
-      boolean edits) {
+      boolean edits,
+      List<String> images) {
     public static final DeployTerms NONE = new DeployTerms(Optional.empty(), false);
 
     public DeployTerms(Optional<String> basis, boolean interrupts) {
-      this(basis, interrupts, false, Optional.empty(), VisitorTerms.NONE, false);
+      this(basis, interrupts, false, Optional.empty(), VisitorTerms.NONE, false, List.of());
     }
   }
 
@@ -319,7 +321,13 @@ public sealed interface ControlRequest {
   ///
   /// @param hasContent whether the client has the image itself; otherwise it only names a stored
   ///   one
-  record PushImage(PushedImage image, boolean hasContent) implements ControlRequest {
+  /// @param movesName false if the image is only held, for a deployment that names it
+  record PushImage(PushedImage image, boolean hasContent, boolean movesName)
+      implements ControlRequest {
+    public PushImage(PushedImage image, boolean hasContent) {
+      this(image, hasContent, true);
+    }
+
     /// For a client that does not say so: only one with the content has sent it to a node.
     public PushImage(PushedImage image) {
       this(image, image.variants().stream().anyMatch(variant -> !variant.nodes().isEmpty()));

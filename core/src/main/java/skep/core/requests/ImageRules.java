@@ -52,6 +52,42 @@ public final class ImageRules {
     return image.id();
   }
 
+  /// Stores an image for a deployment that is under way, and moves no name.
+  String hold(PushedImage given) {
+    check(given);
+    var state = draft.state();
+    var image =
+        PushedImage.of(ImageName.complete(given.name()), given.variants())
+            .withTags(List.of())
+            .withUpdatedAt(now);
+    var known = state.object(PushedImage.KIND, image.id());
+    var merged =
+        known.map(before -> merged(before, image).withBuiltTags(before.builtTags())).orElse(image);
+    draft.put(BuiltTags.held(merged, !services(state, image).isEmpty(), now));
+    return image.id();
+  }
+
+  /// Moves the name of a build to a stored image.
+  ///
+  /// @param reference `name@digest`
+  void name(String reference) {
+    var name = ImageName.complete(ImageName.withoutDigest(reference));
+    var image =
+        PushedImage.idIn(reference)
+            .flatMap(id -> draft.state().object(PushedImage.KIND, id))
+            .orElseThrow(() -> missing(reference));
+    if (!image.hasTag(name)) {
+      var _ = push(PushedImage.of(name, image.variants()).withBuiltTags(List.of(name)));
+    }
+  }
+
+  private static ControlException missing(String reference) {
+    return new ControlException(
+        Kind.NOT_FOUND,
+        "No such pushed image: " + reference,
+        "push it again with `skep image push`");
+  }
+
   /// A service has got this spec, so its image needs no hold any more.
   void deployed(ServiceSpec spec) {
     PushedImage.idIn(imageOf(spec))
@@ -93,7 +129,10 @@ public final class ImageRules {
       var variant = before.variants().get(i);
       variants.add(variant.withNodes(union(variant.nodes(), pushed.variants().get(i).nodes())));
     }
-    return pushed.withTags(union(before.tags(), pushed.tags())).withVariants(variants);
+    return pushed
+        .withOwners(before.owners())
+        .withTags(union(before.tags(), pushed.tags()))
+        .withVariants(variants);
   }
 
   private static List<String> union(List<String> some, List<String> others) {
@@ -124,6 +163,9 @@ public final class ImageRules {
           Kind.EXISTS,
           "image %s is in use by service %s".formatted(name, String.join(", ", users)),
           "--force removes the name; the image stays while a service needs it");
+    }
+    if (rest.tags().isEmpty()) {
+      rest = rest.withHeldUntil(Optional.empty());
     }
     if (ImageCopies.isGarbage(rest, NamedImages.of(state))) {
       draft.remove(PushedImage.KIND, image.id());
@@ -177,10 +219,7 @@ public final class ImageRules {
     var found = id.isPresent() ? state.object(PushedImage.KIND, id.get()) : tagged(state, name);
     if (found.isEmpty()) {
       if (id.isPresent()) {
-        throw new ControlException(
-            Kind.NOT_FOUND,
-            "No such pushed image: " + name,
-            "push it again with `skep image push`");
+        throw missing(name);
       }
       return spec;
     }

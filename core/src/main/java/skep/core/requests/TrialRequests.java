@@ -25,6 +25,8 @@ import skep.model.Trial;
 /// Keeps a version on trial through the requests that change its service. Every new template of a
 /// service passes [#changed], so no command releases a version by forgetting its trial.
 record TrialRequests(Draft draft, Instant now) {
+  private static final String FAILED_BEFORE =
+      "only `skep up` tries this version again, which has failed before: ";
 
   /// The previous spec for a service that gets `given`; empty if that is its current spec. No
   /// rollback may lead to a version that has not replaced the one before it.
@@ -55,7 +57,8 @@ record TrialRequests(Draft draft, Instant now) {
   }
 
   /// Begins the trial of the version that `next` has. An edit of a version on trial begins its
-  /// canary and its comparison again. A rollback is not tried, nor is the version that serves.
+  /// canary and its comparison again, unless that has failed. A rollback is not tried, nor is the
+  /// version that serves.
   ///
   /// @param before the state with `old`
   void changed(ClusterState before, Service old, Service next, boolean isRollback) {
@@ -78,11 +81,13 @@ record TrialRequests(Draft draft, Instant now) {
         Trials.comparison(before, old)
             .map(
                 known ->
-                    Comparison.begun(
-                        known.takesBack(),
-                        known.followsVisitors(),
-                        known.urlTimeout(),
-                        UrlTargets.hasRoute(before, next)));
+                    known.hasFailed() && image(old).equals(image(next))
+                        ? failedAgain(known)
+                        : Comparison.begun(
+                            known.takesBack(),
+                            known.followsVisitors(),
+                            known.urlTimeout(),
+                            UrlTargets.hasRoute(before, next)));
     draft.put(
         new Trial(
             next.id(),
@@ -94,14 +99,27 @@ record TrialRequests(Draft draft, Instant now) {
             comparison));
   }
 
+  private static String image(Service service) {
+    return service.spec().taskTemplate().containerSpec().image();
+  }
+
+  /// Without visitors, a second trial would release a version that has failed them.
+  private static Comparison failedAgain(Comparison known) {
+    return known.reason().startsWith(FAILED_BEFORE)
+        ? known
+        : known.withReason(FAILED_BEFORE + known.reason());
+  }
+
   /// Gives the versions that a deployment has put on trial their comparisons.
   ///
   /// @param before the state without the deployment
-  void deployed(ClusterState before, String stack, VisitorTerms terms) {
+  /// @param edits whether it asks for no version, so that a failed one is not tried again
+  void deployed(ClusterState before, String stack, VisitorTerms terms, boolean edits) {
     var state = draft.state();
     for (var service : Revisions.servicesOf(state, stack)) {
       Trials.of(state, service)
           .filter(trial -> !Optional.of(trial).equals(before.object(Trial.KIND, trial.id())))
+          .filter(trial -> !edits || trial.comparison().filter(Comparison::hasFailed).isEmpty())
           .ifPresent(trial -> draft.put(trial.withComparison(comparison(state, service, terms))));
     }
   }

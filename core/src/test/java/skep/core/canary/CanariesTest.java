@@ -108,7 +108,13 @@ final class CanariesTest {
             Optional.empty(),
             Optional.empty(),
             new DeployTerms(
-                Optional.empty(), false, false, rule, new VisitorTerms(Duration.ZERO, true), false));
+                Optional.empty(),
+                false,
+                false,
+                rule,
+                new VisitorTerms(Duration.ZERO, true),
+                false,
+                List.of()));
     return ModelJson.read(StackChanges.class, world.ask(request));
   }
 
@@ -495,6 +501,39 @@ final class CanariesTest {
       assertThat(of(changes).reason())
           .endsWith("the new version failed 15 of 30 requests, the old tasks 0 of 60");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"restart, web:1", "variable, web:1", "up, web:2"})
+  void only_up_tries_a_version_again_that_has_failed_its_visitors(String command, String image) {
+    var mounts = "[{\"Type\":\"bind\",\"Source\":\"/d\",\"Target\":\"/d\"}]";
+    IntFunction<ServiceSpec> version =
+        number -> {
+          var spec = updated(web(number), "{\"Order\":\"start-first\"}");
+          var container =
+              spec.taskTemplate()
+                  .containerSpec()
+                  .withMounts(ModelJson.readList(Mount.class, mounts.getBytes(UTF_8)));
+          return spec.withTaskTemplate(spec.taskTemplate().withContainerSpec(container));
+        };
+    compared(version.apply(1), version.apply(2), new CanaryCounts(30, 15, 60, 0));
+    after(60);
+
+    switch (command) {
+      case "restart" ->
+          update(spec -> spec.withTaskTemplate(spec.taskTemplate().withForceUpdate(1)));
+      case "variable" ->
+          update(
+              spec ->
+                  spec.withTaskTemplate(
+                      spec.taskTemplate()
+                          .withContainerSpec(
+                              spec.taskTemplate().containerSpec().withEnv(List.of("A=1")))));
+      default -> up("", version.apply(2));
+    }
+    after(60);
+
+    assertThat(images("web")).containsExactly(image, image);
   }
 
   @ParameterizedTest

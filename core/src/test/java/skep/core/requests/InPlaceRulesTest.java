@@ -60,7 +60,14 @@ class InPlaceRulesTest extends DeployerFixture {
       boolean changesSite,
       ServiceSpec... specs) {
     var terms =
-        new DeployTerms(Optional.empty(), false, changesSite, Optional.empty(), VisitorTerms.NONE, false);
+        new DeployTerms(
+            Optional.empty(),
+            false,
+            changesSite,
+            Optional.empty(),
+            VisitorTerms.NONE,
+            false,
+            List.of());
     return new DeployStack(
         "shop",
         List.of(),

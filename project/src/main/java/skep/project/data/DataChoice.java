@@ -1,27 +1,24 @@
 package skep.project.data;
 
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import skep.common.Exit;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
+import skep.common.Question;
 import skep.common.UserError;
 import skep.common.UserInterface.DataDecision;
 import skep.view.SafeText;
 
-/// Decides between keeping data and starting empty: by an option, or by a question. Used for one
-/// run, in which it asks nothing twice.
+/// Decides between keeping data and starting empty: by an option, or by a question.
 public final class DataChoice {
-  private final ProjectContext context;
+  private final PlanContext context;
   private final DataOptions options;
-  private final Map<DataQuestion, Boolean> answers = new HashMap<>();
 
   /// @param isRestore whether a restore fills the new volumes, so that nothing starts empty
   /// @param prunes whether services that are no longer in the files are removed anyway
   public record DataOptions(
       DataDecision decision, boolean isDry, boolean isRestore, boolean prunes) {}
 
-  public DataChoice(ProjectContext context, DataOptions options) {
+  public DataChoice(PlanContext context, DataOptions options) {
     this.context = context;
     this.options = options;
   }
@@ -37,8 +34,7 @@ public final class DataChoice {
 
   /// Whether an option has decided, or somebody can be asked.
   private boolean canDecide() {
-    return options.decision() != DataDecision.UNDECIDED
-        || (context.ui().canAsk() && !options.isDry());
+    return options.decision() != DataDecision.UNDECIDED || (context.canAsk() && !options.isDry());
   }
 
   /// One thing to decide.
@@ -50,8 +46,8 @@ public final class DataChoice {
   /// @return the questions whose answer is to keep the data; none in a dry run without a flag
   /// @throws UserError with exit code 9 unless all are decided
   List<DataQuestion> kept(List<DataQuestion> questions) {
-    if (answers.keySet().containsAll(questions) || canDecide()) {
-      return questions.stream().filter(each -> answers.computeIfAbsent(each, this::keeps)).toList();
+    if (questions.isEmpty() || canDecide()) {
+      return questions.stream().filter(this::keeps).toList();
     }
     questions.forEach(this::show);
     boolean canKeep = questions.stream().allMatch(each -> each.obstacle().isEmpty());
@@ -86,7 +82,7 @@ public final class DataChoice {
     var answer =
         options.decision() == DataDecision.KEEP
             ? DataDecision.KEEP
-            : context.ui().decideOnData(canKeep);
+            : context.answer(new Question.KeepData(question.finding(), canKeep));
     boolean keeps = answer == DataDecision.KEEP;
     if (answer == DataDecision.START_EMPTY || (keeps && canKeep)) {
       return keeps;

@@ -2,7 +2,6 @@ package skep.project.data;
 
 import static java.util.stream.Collectors.joining;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,28 +10,22 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import skep.client.ApiPath;
 import skep.common.Exit;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.common.UserError;
-import skep.common.Wait;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectOptions;
 import skep.model.Service;
-import skep.model.Task;
 import skep.model.VolumeInfo;
 import skep.project.data.DataChoice.DataQuestion;
 import skep.project.data.FreshStarts.FreshStart;
-import skep.project.stack.Stacks;
 import skep.view.VolumeText;
 
-/// Stops `up` before a path that had data gets a new volume, and hands kept data over to its new
-/// services. Used for one run.
+/// Stops `up` before a path that had data gets a new volume, and finds out which services hand
+/// their data over. Used for one attempt.
 public final class DataGuard {
-  private static final Duration POLL = Duration.ofMillis(200);
-
-  private final ProjectContext context;
+  private final PlanContext context;
   private final DataChoice choice;
   private final ProjectName name;
   private final ComposeApp app;
@@ -47,13 +40,12 @@ public final class DataGuard {
 
   private final List<DataMount> declined = new ArrayList<>();
 
-  /// Mounts by which a service gets kept data for the first time.
   private List<DataMount> takeovers = List.of();
 
   private final SortedSet<String> replaced = new TreeSet<>();
 
   private DataGuard(
-      ProjectContext context,
+      PlanContext context,
       DataChoice choice,
       ProjectName name,
       VolumeCensus swarm,
@@ -74,7 +66,7 @@ public final class DataGuard {
   ///
   /// @throws UserError with exit code 9 if a renamed project would start empty
   public static DataGuard open(
-      ProjectContext context, DataChoice choice, ProjectOptions options, boolean withDependencies)
+      PlanContext context, DataChoice choice, ProjectOptions options, boolean withDependencies)
       throws ComposeException {
     var name = new ProjectName(context, options);
     // Faults of the files are reported also without a swarm.
@@ -265,41 +257,30 @@ public final class DataGuard {
     }
   }
 
-  /// The services that {@link #handOver} removes.
+  /// The services that have to go, because their data goes to others.
   public SortedSet<String> replaced() {
     return replaced;
   }
 
-  /// Stores the decisions, and ends the earlier writers of kept data. Comes before the deployment.
-  ///
-  /// @param timeout for the end of those writers
-  public void handOver(Duration timeout) {
-    name.store();
+  /// Mounts by which a service gets kept data for the first time.
+  public List<DataMount> takeovers() {
+    return takeovers;
+  }
+
+  /// The labels that store the decisions before the deployment.
+  public List<VolumeLabels> labelsBefore() {
+    var labels = new ArrayList<>(name.labels().toList());
     // The services that are about to change may be all that knows their mounts.
-    new MountRecorder(context, swarm, project).record(name.origin(), List.of());
-    aliases
-        .sources()
-        .forEach(
-            (alias, source) -> {
-              for (var volume : volumesOf(source)) {
-                VolumeHistory.store(
-                    context,
-                    volume,
-                    VolumeHistory.PROJECT,
-                    project,
-                    VolumeHistory.KEPT_AS,
-                    VolumeAliases.label(alias, source));
-              }
-            });
-    for (var service : swarm.servicesOf(project)) {
-      if (replaced.contains(service.name())) {
-        context.api().delete(ApiPath.of("services", service.id()));
-        context.line("removed %s, whose data is kept".formatted(service.name()));
+    labels.addAll(new MountRecorder(swarm, project).labels(name.origin(), List.of()));
+    for (var alias : aliases.sources().entrySet()) {
+      var keptAs = VolumeAliases.label(alias.getKey(), alias.getValue());
+      for (var volume : volumesOf(alias.getValue())) {
+        labels.addAll(
+            VolumeHistory.update(
+                volume, VolumeHistory.PROJECT, project, VolumeHistory.KEPT_AS, keptAs));
       }
     }
-    if (!takeovers.isEmpty()) {
-      awaitEarlierWriters(timeout);
-    }
+    return labels;
   }
 
   private List<VolumeInfo> volumesOf(String source) {
@@ -308,47 +289,26 @@ public final class DataGuard {
         .toList();
   }
 
-  private void awaitEarlierWriters(Duration timeout) {
-    var exit =
-        new Wait(context.pacer(), timeout, POLL)
-            .until(context, "", this::haveEarlierWritersEnded, () -> Exit.TIMED_OUT);
-    if (exit != Exit.OK) {
-      throw new UserError(
-          exit,
-          "a task of a removed service may still write the kept data, so nothing was deployed",
-          "see `skep stack ps %s`, then run `skep up` again".formatted(project));
-    }
+  /// Whether the project or the swarm has any volume.
+  public boolean hasVolumes() {
+    return !wanted.isEmpty() || !swarm.volumes().isEmpty();
   }
 
-  private boolean haveEarlierWritersEnded() {
-
-    var staying =
-        swarm.servicesOf(project).stream()
-            .filter(service -> !replaced.contains(service.name()))
-            .map(Service::id)
-            .toList();
-    return context.list(Task.class, Stacks.tasksOf(project)).stream()
-        .filter(task -> !task.state().isTerminal() && !staying.contains(task.serviceId()))
-        .flatMap(task -> task.spec().containerSpec().mounts().stream())
-        .noneMatch(mount -> takeovers.stream().anyMatch(each -> each.overlaps(mount.source())));
+  /// The labels that record the mounts.
+  ///
+  /// @param after the deployment
+  public List<VolumeLabels> labelsAfter(VolumeCensus after) {
+    var labels = new ArrayList<>(new MountRecorder(after, project).labels(name.origin(), declined));
+    // The files have the volume's own name again.
+    stored.sources().values().stream()
+        .filter(this::isWanted)
+        .flatMap(source -> volumesOf(source).stream())
+        .forEach(volume -> labels.addAll(VolumeHistory.update(volume, VolumeHistory.KEPT_AS, "")));
+    return labels;
   }
 
-  /// Records the mounts. Comes after the deployment.
-  public void finish() {
-    if (wanted.isEmpty() && swarm.volumes().isEmpty()) {
-      return;
-    }
-    MountRecorder.orWarn(
-        context,
-        () -> {
-          var after = VolumeCensus.read(context);
-          new MountRecorder(context, after, project).record(name.origin(), declined);
-          for (var source : stored.sources().values()) {
-            // The files have the volume's own name again.
-            for (var volume : isWanted(source) ? volumesOf(source) : List.<VolumeInfo>of()) {
-              VolumeHistory.store(context, volume, VolumeHistory.KEPT_AS, "");
-            }
-          }
-        });
+  /// The labels that keep what the services mount beyond their removal.
+  public List<VolumeLabels> labelsBeforeRemoval() {
+    return new MountRecorder(swarm, project).beforeRemoval(name);
   }
 }

@@ -76,7 +76,7 @@ public record DataMount(
     return slot(source, volume).isPresent();
   }
 
-  boolean overlaps(String otherSource) {
+  public boolean overlaps(String otherSource) {
     return mounts(otherSource) || slot(otherSource, source).isPresent();
   }
 

@@ -10,10 +10,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
@@ -29,7 +30,7 @@ public final class ProjectName {
   /// Starts the origin of a project that its files name.
   private static final String IN_FILE = "name-";
 
-  private final ProjectContext context;
+  private final PlanContext context;
   private final ProjectOptions options;
 
   /// The name by the real path of the directory, which earlier versions used.
@@ -46,7 +47,7 @@ public final class ProjectName {
   private List<VolumeInfo> claimed = List.of();
 
   /// @throws ComposeException when there is no project
-  public ProjectName(ProjectContext context, ProjectOptions options) throws ComposeException {
+  public ProjectName(PlanContext context, ProjectOptions options) throws ComposeException {
     this.context = context;
     this.options = options;
     this.physical = ComposeApp.name(options);
@@ -64,7 +65,7 @@ public final class ProjectName {
   /// The name of the project's stack, without a note if that is an earlier one.
   ///
   /// @throws ComposeException when there is no project
-  public static ProjectName find(ProjectContext context, ProjectOptions options)
+  public static ProjectName find(PlanContext context, ProjectOptions options)
       throws ComposeException {
     var name = new ProjectName(context, options);
     Stacks.checked(name.stack());
@@ -324,11 +325,13 @@ public final class ProjectName {
     }
   }
 
-  /// Makes the choice last.
-  void store() {
-    for (var volume : claimed) {
-      VolumeHistory.store(
-          context, volume, VolumeHistory.PROJECT, stack, VolumeHistory.KEPT_BY, logical);
-    }
+  /// The labels that make the choice last.
+  Stream<VolumeLabels> labels() {
+    return claimed.stream()
+        .flatMap(
+            volume ->
+                VolumeHistory.update(
+                    volume, VolumeHistory.PROJECT, stack, VolumeHistory.KEPT_BY, logical)
+                    .stream());
   }
 }

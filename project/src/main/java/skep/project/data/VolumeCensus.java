@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.core.volumes.InPlaceVolumes;
 import skep.model.ClusterObject;
 import skep.model.Service;
@@ -30,11 +30,11 @@ public record VolumeCensus(List<VolumeInfo> volumes, List<Service> services, Lis
   }
 
   /// Requests what [#read] always needs.
-  public static void prefetch(ProjectContext context) {
-    context.api().prefetch(ApiPath.of("skep", "volumes"), ApiPath.of("services"));
+  public static void prefetch(PlanContext context) {
+    context.prefetch(ApiPath.of("skep", "volumes"), ApiPath.of("services"));
   }
 
-  public static VolumeCensus read(ProjectContext context) {
+  public static VolumeCensus read(PlanContext context) {
     prefetch(context);
     var volumes = volumes(context);
 
@@ -49,7 +49,7 @@ public record VolumeCensus(List<VolumeInfo> volumes, List<Service> services, Lis
   }
 
   /// None if the swarm's version has no volumes.
-  static List<VolumeInfo> volumes(ProjectContext context) {
+  public static List<VolumeInfo> volumes(PlanContext context) {
     try {
       return context.list(VolumeInfo.class, ApiPath.of("skep", "volumes"));
     } catch (ApiException e) {

@@ -6,11 +6,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import skep.client.ApiPath;
 import skep.client.VolumeChanges.VolumeUpdate;
-import skep.common.ProjectContext;
 import skep.model.ComposeLabels;
-import skep.model.ModelJson;
 import skep.model.VolumeInfo;
 
 /// What `up` remembers about a volume. It is stored in the volume's labels, which outlive the
@@ -70,24 +67,21 @@ record VolumeHistory(
     return text.replace("%20", " ").replace("%3A", ":").replace("%25", "%");
   }
 
-  /// Writes the labels that differ. An empty value removes one.
+  /// The change of the labels that differ; none if none does. An empty value removes one.
   ///
   /// @param pairs a label, its value, and so on
-  static void store(ProjectContext context, VolumeInfo volume, String... pairs) {
+  static List<VolumeLabels> update(VolumeInfo volume, String... pairs) {
     SortedMap<String, String> added = new TreeMap<>();
     for (int i = 0; i < pairs.length; i += 2) {
       if (!volume.labels().getOrDefault(pairs[i], "").equals(pairs[i + 1])) {
         added.put(pairs[i], pairs[i + 1]);
       }
     }
-    if (!added.isEmpty()) {
-      var removed = added.keySet().stream().filter(key -> "".equals(added.get(key))).toList();
-      removed.forEach(key -> added.remove(key));
-      context
-          .api()
-          .post(
-              ApiPath.of("skep", "volumes", volume.name(), "update"),
-              ModelJson.write(new VolumeUpdate(added, removed)));
+    if (added.isEmpty()) {
+      return List.of();
     }
+    var removed = added.keySet().stream().filter(key -> "".equals(added.get(key))).toList();
+    removed.forEach(key -> added.remove(key));
+    return List.of(new VolumeLabels(volume.name(), new VolumeUpdate(added, removed)));
   }
 }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.common.Exit;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.common.UserError;
 import skep.common.WorkingDirectory;
 import skep.compose.ComposeApp;
@@ -27,6 +27,7 @@ import skep.spec.BackupOptions;
 import skep.spec.DataMounts;
 import skep.spec.ProjectBackup;
 import skep.text.ImageName;
+import skep.text.JsonText;
 import skep.text.ShellWords;
 import skep.text.Value;
 import skep.tree.Utf8Paths;
@@ -34,7 +35,7 @@ import skep.tree.Utf8Paths;
 /// The checks of rights before a project is built. A deployer learns early what the leader will
 /// refuse. An administrator's command gives the variables that deployers have stored no more than
 /// their rights, on this machine and in the swarm.
-public record DeployRights(ProjectContext context, SwarmVariables variables, ComposeApp app) {
+public record DeployRights(PlanContext context, SwarmVariables variables, ComposeApp app) {
 
   /// Fields whose values stay inside the containers.
   private static final Pattern INNER =
@@ -90,7 +91,7 @@ public record DeployRights(ProjectContext context, SwarmVariables variables, Com
   }
 
   /// The caller, unless that is an administrator.
-  public static Optional<User> deployer(ProjectContext context) {
+  public static Optional<User> deployer(PlanContext context) {
     try {
       var user = context.get(User.class, ApiPath.of("skep", "whoami"));
       return user.role() == UserRole.ADMIN ? Optional.empty() : Optional.of(user);
@@ -106,7 +107,7 @@ public record DeployRights(ProjectContext context, SwarmVariables variables, Com
   /// the stack, and a grant for that name would create a second stack.
   ///
   /// @throws UserError if the caller is a deployer of other stacks only
-  public static void requireStack(ProjectContext context, String stack) {
+  public static void requireStack(PlanContext context, String stack) {
     var user = deployer(context);
     if (user.isEmpty()
         || user.get().role() != UserRole.DEPLOY
@@ -210,7 +211,9 @@ public record DeployRights(ProjectContext context, SwarmVariables variables, Com
     var services = new TreeMap<>(app.specs().services());
     services.keySet().retainAll(names);
     services.replaceAll((_, service) -> withoutProjectFiles(service));
-    context.post(path, Value.noFields().with("services", new Value.Fields(services)));
+    var _ =
+        context.query(
+            path, JsonText.write(Value.noFields().with("services", new Value.Fields(services))));
   }
 
   private boolean isInProject(Path path) {

@@ -28,7 +28,7 @@ public final class BindWarnings {
     }
     try {
       var paths = new TreeSet<>(binds.stream().map(BindMount::source).toList());
-      var sources = SwarmFacts.askUntilComplete(context, paths, List.of());
+      var sources = new NodeReader(context).sources(paths, List.of());
       var nodes = context.list(Node.class, ApiPath.of("nodes"));
       var facts = new SwarmFacts("", nodes, List.of(), List.of(), List.of(), sources);
       for (var bind : binds) {

@@ -9,10 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import skep.client.ApiException;
-import skep.client.MountSources;
 import skep.client.MountSources.NodeSources;
-import skep.client.TransferRequest;
-import skep.common.ProjectContext;
 import skep.common.UserError;
 import skep.project.files.FileAccess.Owner;
 
@@ -28,19 +25,17 @@ final class ContainerUsers {
   private static final Pattern IDS = Pattern.compile("(\\d{1,9})(?::(?:(\\d{1,9})|.*))?");
   private static final int NODES_TRIED = 3;
 
-  private final ProjectContext context;
+  private final NodeReader reader;
   private final SwarmFacts facts;
   private final boolean keepsOwners;
 
   /// Responses by question.
   private final Map<String, String> resolved = new TreeMap<>();
 
-  ContainerUsers(ProjectContext context, SwarmFacts facts) {
-    this.context = context;
+  ContainerUsers(NodeReader reader, SwarmFacts facts) {
+    this.reader = reader;
     this.facts = facts;
-    this.keepsOwners =
-        keepsOwners(
-            context.environment().getOrDefault(VARIABLE, ""), System.getProperty("os.name", ""));
+    this.keepsOwners = reader.keepsOwners();
   }
 
   static boolean keepsOwners(String setting, String system) {
@@ -91,13 +86,11 @@ final class ContainerUsers {
     var nodes = having(image, facts.sources());
     if (nodes.isEmpty()) {
       // It may have been pulled since.
-      nodes = having(image, SwarmFacts.askUntilComplete(context, List.of(), List.of(image)));
+      nodes = having(image, reader.sources(List.of(), List.of(image)));
     }
     for (var node : nodes) {
-      try (var stream =
-          context.api().transfer(new TransferRequest(node, MountSources.USER, Map.of()))) {
-        stream.writeText(question);
-        return stream.readText();
+      try {
+        return reader.user(node, question);
       } catch (IOException | ApiException _) {
         // Earlier versions cannot tell. Files for an unknown user work for every user.
       }

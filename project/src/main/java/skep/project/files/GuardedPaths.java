@@ -1,6 +1,5 @@
 package skep.project.files;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -62,8 +61,8 @@ public record GuardedPaths(List<Path> paths) {
   }
 
   /// @throws UserError if this machine lacks the path that guards `source`
-  void requireHere(Path source) {
-    var absent = covering(source).filter(Files::notExists);
+  void requireHere(LocalFiles local, Path source) {
+    var absent = covering(source).filter(local::isMissing);
     if (absent.isPresent()) {
       throw missing(Utf8Paths.text(absent.get()), "this machine");
     }
@@ -71,7 +70,7 @@ public record GuardedPaths(List<Path> paths) {
 
   /// @throws UserError unless the node says that it has the guarded path
   public static void requireOn(ProjectContext context, Node node, String path) {
-    var sources = SwarmFacts.askUntilComplete(context, List.of(path), List.of()).get(node.id());
+    var sources = new NodeReader(context).sources(List.of(path), List.of()).get(node.id());
     if (sources == null || sources.at(path).filter(found -> found.exists()).isEmpty()) {
       throw missing(path, node.name());
     }

@@ -1,7 +1,5 @@
 package skep.project.files;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,7 +9,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import skep.base.Directories;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.compose.ComposeMounts.FileUse;
@@ -40,7 +37,7 @@ record InPlaceMounts(
   private static final String EXCLUDE = ProjectBackup.LABEL_PREFIX + ProjectBackup.EXCLUDE;
 
   InPlaceMounts {
-    guarded = guarded.map(InPlaceMounts::real);
+    guarded = guarded.map(LocalFiles::real);
   }
 
   /// The specs with the label and the constraint.
@@ -68,21 +65,10 @@ record InPlaceMounts(
             .map(
                 name ->
                     name.startsWith(".") || name.startsWith("/")
-                        ? Utf8Paths.text(real(project.resolve(Utf8Paths.of(name)).normalize()))
+                        ? Utf8Paths.text(
+                            LocalFiles.real(project.resolve(Utf8Paths.of(name)).normalize()))
                         : name);
     return SpecJson.withLabel(spec, EXCLUDE, String.join("\n", paths.toList()));
-  }
-
-  /// The path without the links in its existing part.
-  private static Path real(Path path) {
-    for (var existing = path; existing != null; existing = existing.getParent()) {
-      try {
-        return existing.toRealPath().resolve(existing.relativize(path));
-      } catch (IOException _) {
-        // It is missing, or in a directory that only a container's user may enter.
-      }
-    }
-    return path;
   }
 
   /// @param sources the absolute path of each of the service's bind mounts
@@ -94,9 +80,9 @@ record InPlaceMounts(
           if (bind.source().startsWith("/") && HostMounts.isSystemPath(source)) {
             return;
           }
-          guarded.requireHere(real(source));
-          if (!isJob && holdsData(bind, source)) {
-            directories.put(bind, real(source));
+          guarded.requireHere(local, LocalFiles.real(source));
+          if (!isJob && holdsData(local, bind, source)) {
+            directories.put(bind, LocalFiles.real(source));
           } else {
             bindPlainly(bind, source);
           }
@@ -118,40 +104,43 @@ record InPlaceMounts(
   }
 
   /// Docker makes a directory of a source that is missing.
-  private static boolean holdsData(BindMount bind, Path source) {
+  private static boolean holdsData(LocalFiles local, BindMount bind, Path source) {
     return bind.isWritable()
         && !bind.isTemplate()
         && !bind.service().isGlobal()
         && Set.of("CreateMountpoint").containsAll(options(bind))
-        && (Files.isDirectory(source) || Files.notExists(source))
-        && !HostMounts.isSystemPath(real(source))
-        && InPlaceVolumes.name(Utf8Paths.text(real(source))).length() <= NAME_CHARS_MAX;
+        && (local.isDirectory(source) || local.isMissing(source))
+        && !HostMounts.isSystemPath(LocalFiles.real(source))
+        && InPlaceVolumes.name(Utf8Paths.text(LocalFiles.real(source))).length() <= NAME_CHARS_MAX;
   }
 
   /// The paths by which a volume may know the data of a mount: as written, and without links.
-  static List<Path> dataPaths(BindMount bind, Path source) {
-    return holdsData(bind, source)
-        ? Stream.of(source, real(source)).distinct().toList()
+  static List<Path> dataPaths(LocalFiles local, BindMount bind, Path source) {
+    return holdsData(local, bind, source)
+        ? Stream.of(source, LocalFiles.real(source)).distinct().toList()
         : List.of();
   }
 
   /// @throws UserError if another node has data of the mount's directory
   void requireDataHere(BindMount bind, Path source, FileHandling handling) {
     var homes =
-        dataPaths(bind, source).stream()
+        dataPaths(local, bind, source).stream()
             .flatMap(path -> new DirectoryHomes(facts).of(path).stream())
             .toList();
     boolean isSettled =
         homes.stream()
             .anyMatch(
-                it -> it.isInPlace() && it.isOn(site.node()) && real(source).startsWith(it.root()));
+                it ->
+                    it.isInPlace()
+                        && it.isOn(site.node())
+                        && LocalFiles.real(source).startsWith(it.root()));
     if (isSettled && !handling.isNewSite()) {
       return;
     }
     for (var home : homes) {
       // The mount's own volume has to get a new home, which `requireFit` demands.
-      boolean isOwn = home.isInPlace() && home.root().equals(real(source));
-      boolean isBrought = handling.usesDirectory() && hasFiles(home.shared());
+      boolean isOwn = home.isInPlace() && home.root().equals(LocalFiles.real(source));
+      boolean isBrought = handling.usesDirectory() && local.hasFiles(home.shared());
       if (home.isOn(site.node()) || isOwn) {
         continue;
       }
@@ -195,15 +184,6 @@ record InPlaceMounts(
     return "`rsync -a %1$s:%2$s %2$s`".formatted(node, ShellWords.quoted(path + "/"));
   }
 
-  private static boolean hasFiles(Path directory) {
-    try {
-      return Files.isDirectory(directory)
-          && Directories.list(directory).stream().anyMatch(entry -> !entry.endsWith("lost+found"));
-    } catch (IOException _) {
-      return true; // Only a service's user may read it, so it has been used.
-    }
-  }
-
   private static Set<String> options(BindMount bind) {
     return bind.mount().parsed().bindOptions().fields().keySet();
   }
@@ -211,7 +191,7 @@ record InPlaceMounts(
   /// Links stay in the path, so that a restart follows one that was changed.
   private void bindPlainly(BindMount bind, Path source) {
     var mount = bind.mount().withSource(Utf8Paths.text(source));
-    if (guarded.covering(real(source)).isPresent()) {
+    if (guarded.covering(LocalFiles.real(source)).isPresent()) {
       put(bind.service(), source, mount.withoutCreation());
       return;
     }
@@ -225,7 +205,7 @@ record InPlaceMounts(
   void bind(ServiceMounts service, FileUse use) {
     var source = Utf8Paths.of(use.source());
     if (use.isTemplate()
-        || (use.isStored() && (!Files.isRegularFile(source) || source.startsWith("/dev")))) {
+        || (use.isStored() && (!local.isFile(source) || source.startsWith("/dev")))) {
       return;
     }
     var target = Utf8Paths.of(use.target()).normalize();

@@ -7,10 +7,12 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.security.DigestOutputStream;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,6 +27,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import skep.base.Directories;
 import skep.base.Failures;
 import skep.common.Exit;
 import skep.common.UserError;
@@ -308,6 +311,66 @@ final class LocalFiles implements BlobSource {
   /// Links that were read, and whose targets are outside the project.
   SortedSet<String> outwardLinks() {
     return outwardLinks;
+  }
+
+  /// This and the following methods follow links, and take any path of this machine.
+  boolean exists(Path path, LinkOption... options) {
+    return Files.exists(path, options);
+  }
+
+  /// False also if that cannot be known.
+  boolean isMissing(Path path) {
+    return Files.notExists(path);
+  }
+
+  boolean isFile(Path path) {
+    return Files.isRegularFile(path);
+  }
+
+  boolean isDirectory(Path path) {
+    return Files.isDirectory(path);
+  }
+
+  boolean isReadable(Path path) {
+    return Files.isReadable(path);
+  }
+
+  boolean hasFiles(Path directory) {
+    try {
+      return Files.isDirectory(directory)
+          && Directories.list(directory).stream().anyMatch(entry -> !entry.endsWith("lost+found"));
+    } catch (IOException _) {
+      return true; // Only a service's user may read it, so it has been used.
+    }
+  }
+
+  /// The path without the links in its existing part.
+  static Path real(Path path) {
+    for (var existing = path; existing != null; existing = existing.getParent()) {
+      try {
+        return existing.toRealPath().resolve(existing.relativize(path));
+      } catch (IOException _) {
+        // It is missing, or in a directory that only a container's user may enter.
+      }
+    }
+    return path;
+  }
+
+  Optional<Path> realPath(String source) {
+    try {
+      return Optional.of(Utf8Paths.of(source).toRealPath());
+    } catch (IOException _) {
+      return Optional.empty(); // Such as /dev/stdin, which was read already.
+    }
+  }
+
+  /// @param shown the path for people
+  boolean hasShebang(Path path, String shown) {
+    try (var in = Files.newInputStream(path)) {
+      return Arrays.equals(in.readNBytes(2), new byte[] {'#', '!'});
+    } catch (IOException e) {
+      throw UserError.unreadable(shown, e, "nothing was changed");
+    }
   }
 
   private static UserError unreadable(String path, IOException e) {

@@ -1,7 +1,6 @@
 package skep.project.files;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,7 +20,7 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.VolumeChanges.VolumeCreation;
 import skep.common.Exit;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.common.UserError;
 import skep.common.WorkingDirectory;
 import skep.compose.ComposeMounts;
@@ -29,7 +28,6 @@ import skep.compose.ComposeMounts.FileUse;
 import skep.compose.StackSpecs;
 import skep.model.ContainerSpec.Mount;
 import skep.model.Feature;
-import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.ProjectMount;
 import skep.model.Service;
@@ -47,15 +45,11 @@ import skep.text.Value;
 import skep.tree.FileTree.EntryKind;
 import skep.tree.Utf8Paths;
 
-/// The file step of one `skep up`. Planning and sending change no file that a service sees: nodes
+/// Plans the files of one `skep up`. Planning and sending change no file that a service sees: nodes
 /// do that when they start the tasks of the rewritten specs.
 public final class ProjectFiles {
-  private static final int CONFLICTS_SHOWN = 20;
-
-  /// The group of a Mac's users, whose ids start at 501.
-  private static final int MAC_STAFF = 20;
-
-  private final ProjectContext context;
+  private final NodeReader reader;
+  private final PlanContext context;
   private final DataGuard data;
   private final StackSpecs given;
   private final Path directory;
@@ -83,7 +77,7 @@ public final class ProjectFiles {
   public record FileOptions(boolean isDry, boolean allowsLarge, List<String> sent) {}
 
   private ProjectFiles(
-      ProjectContext context,
+      NodeReader reader,
       DataGuard data,
       StackSpecs specs,
       List<Service> deployed,
@@ -93,7 +87,8 @@ public final class ProjectFiles {
       UploadConsent consent) {
     this.handling = handling;
     this.data = data;
-    this.context = context;
+    this.reader = reader;
+    this.context = reader.facts();
     this.given = handling.site().map(site -> InPlaceMounts.placed(specs, site)).orElse(specs);
     this.directory = Path.of(data.app().directory());
     this.mounts = mounts;
@@ -104,14 +99,14 @@ public final class ProjectFiles {
     this.size = new SizeQuestion(context, local, allowsLarge, options.isDry(), consent);
     this.untracked = UntrackedFiles.of(local, options.sent());
     this.facts = gather(deployed);
-    this.users = new ContainerUsers(context, facts);
+    this.users = new ContainerUsers(reader, facts);
   }
 
   /// @param specs those of the project, with their images
   /// @param deployed the services that the stack has now
   /// @throws UserError if a file cannot be sent, or would replace what a service wrote
   public static ProjectFiles plan(
-      ProjectContext context,
+      NodeReader reader,
       DataGuard data,
       StackSpecs specs,
       List<Service> deployed,
@@ -120,15 +115,15 @@ public final class ProjectFiles {
       UploadConsent consent) {
     var files =
         new ProjectFiles(
-            context, data, specs, deployed, options, handling, data.app().mounts(), consent);
+            reader, data, specs, deployed, options, handling, data.app().mounts(), consent);
     files.rewrite(options.isDry());
-    files.report();
+    files.plan.report(files.context, files.local, files.users.keepsOwners());
     return files;
   }
 
   /// Only finds out which volumes the project's mounts mean, so it asks and warns of nothing.
   public static ProjectFiles locate(
-      ProjectContext context,
+      NodeReader reader,
       DataGuard data,
       StackSpecs specs,
       List<Service> deployed,
@@ -136,7 +131,7 @@ public final class ProjectFiles {
       boolean isDry) {
     var files =
         new ProjectFiles(
-            context,
+            reader,
             data,
             specs,
             deployed,
@@ -145,7 +140,7 @@ public final class ProjectFiles {
             data.app().mounts(),
             new UploadConsent());
     files.rewrite(isDry);
-    refuse(files.plan.conflicts, "nothing was changed");
+    FilePlan.refuse(files.plan.conflicts, "nothing was changed");
     return files;
   }
 
@@ -155,14 +150,14 @@ public final class ProjectFiles {
   /// @param uses the secrets and configs to read
   /// @throws UserError if a file cannot be sent, or would replace what a service wrote
   public static ProjectFiles reread(
-      ProjectContext context,
+      NodeReader reader,
       DataGuard data,
       StackSpecs specs,
       List<Service> deployed,
       List<FileUse> uses) {
     var files =
         new ProjectFiles(
-            context,
+            reader,
             data,
             specs,
             deployed,
@@ -172,7 +167,7 @@ public final class ProjectFiles {
             new UploadConsent());
     files.rewrite(true);
     files.homes.clear();
-    refuse(files.plan.conflicts, "nothing was changed");
+    FilePlan.refuse(files.plan.conflicts, "nothing was changed");
     return files;
   }
 
@@ -241,12 +236,13 @@ public final class ProjectFiles {
       }
     }
     for (var bind : handling.site().isPresent() ? binds : List.<BindMount>of()) {
-      InPlaceMounts.dataPaths(bind, absolute(bind)).forEach(it -> paths.add(Utf8Paths.text(it)));
+      InPlaceMounts.dataPaths(local, bind, absolute(bind))
+          .forEach(it -> paths.add(Utf8Paths.text(it)));
     }
     var images =
         new TreeSet<>(
             services.stream().map(service -> SwarmFacts.imageOf(service, deployed)).toList());
-    var sources = SwarmFacts.askUntilComplete(context, paths, images);
+    var sources = reader.sources(paths, images);
 
     return new SwarmFacts(
         given.stack(),
@@ -289,7 +285,7 @@ public final class ProjectFiles {
 
   private void addFromImages(boolean isDry) {
     var images =
-        new ImageVolumeMounts(context, facts, plan).add(services, mounts.volumesFrom(), !isDry);
+        new ImageVolumeMounts(reader, facts, plan).add(services, mounts.volumesFrom(), !isDry);
     new RoutePorts(mounts.openPorts(), facts.deployed(), plan).set(services, images);
   }
 
@@ -315,42 +311,6 @@ public final class ProjectFiles {
     }
     addFromImages(isDry);
     rewrite(ofProject, ofHost, secrets);
-  }
-
-  private void report() {
-    warnOfMacOwners();
-    if (!local.outwardLinks().isEmpty()) {
-      plan.warnings.add(
-          "links that leave the project are sent as links, without their targets: "
-              + FilePlan.some(local.outwardLinks()));
-    }
-    if (!local.skipped().isEmpty()) {
-      plan.warnings.add(
-          "sockets, pipes and devices are not sent: " + FilePlan.some(local.skipped()));
-    }
-    plan.warnings.forEach(warning -> context.warn("warning: " + warning));
-    refuse(plan.conflicts, "nothing was changed");
-    if (!plan.copiedOnce.isEmpty()) {
-      context.warn(
-          ("note: services use a copy of %s on their node; files that you put there later arrive"
-                  + " if git tracks them, or with `skep up --send PATH`")
-              .formatted(FilePlan.some(plan.copiedOnce)));
-    }
-  }
-
-  /// For a project that was copied from a Mac with its owners.
-  private void warnOfMacOwners() {
-    if (users.keepsOwners() && !plan.trees.isEmpty() && !plan.rows.isEmpty()) {
-      local
-          .find(local.project())
-          .filter(root -> root.uid() / 100 == 5 && root.gid() == MAC_STAFF)
-          .ifPresent(
-              root ->
-                  plan.warnings.add(
-                      ("the files keep a Mac's owner, %d:%d, so other users may lack access;"
-                              + " %s=container gives them to each container's user")
-                          .formatted(root.uid(), root.gid(), ContainerUsers.VARIABLE)));
-    }
   }
 
   /// Leaves the mounts of otherwise unchanged services as an earlier version of skep made them.
@@ -391,7 +351,7 @@ public final class ProjectFiles {
     var relative = directory.relativize(path);
     // If the directory is a link, `..` may mean the parent of that.
     boolean isBesideLink =
-        Files.exists(path) && !Files.exists(local.project().resolve(relative).normalize());
+        local.exists(path) && !local.exists(local.project().resolve(relative).normalize());
     var source = local.resolve(isBesideLink ? local.project().relativize(path) : relative);
     return local.find(source).filter(file -> file.kind() == EntryKind.UNTRACKED).isPresent()
         ? Optional.empty()
@@ -431,7 +391,7 @@ public final class ProjectFiles {
               .rootOf(source)
               .filter(root -> existing.containsKey(root) && (root.equals(source) || isMounted))
               .isEmpty()) {
-            guarded.requireHere(absolute(bind));
+            guarded.requireHere(local, absolute(bind));
           }
         });
     var parts = new TreeMap<Path, List<VolumePart>>();
@@ -444,11 +404,10 @@ public final class ProjectFiles {
     var aliases = data.check(dataMounts(parts, existing));
     services.forEach(service -> service.resolve(aliases));
     var tools =
-        new WritableVolume.Tools(
-            context.api(), local, facts, aliases, plan, size, users, untracked);
+        new WritableVolume.Tools(reader, local, facts, aliases, plan, size, users, untracked);
     parts.forEach(
         (root, own) -> {
-          boolean isFile = existing.getOrDefault(root, Files.isRegularFile(root));
+          boolean isFile = existing.getOrDefault(root, local.isFile(root));
           volumes.add(new WritableVolume(tools, layout, isFile, own));
         });
     var copies = new LinkedHashMap<BindMount, ReadOnlyCopy>();
@@ -475,7 +434,7 @@ public final class ProjectFiles {
     services.forEach(service -> all.addAll(service.dataMounts()));
     parts.forEach(
         (root, own) -> {
-          boolean isFile = existing.getOrDefault(root, Files.isRegularFile(root));
+          boolean isFile = existing.getOrDefault(root, local.isFile(root));
           var name = new ProjectVolume(local.relative(root), isFile).name(given.stack());
           for (var part : own) {
             var service = part.bind().service();
@@ -493,8 +452,7 @@ public final class ProjectFiles {
     var files = new ArrayList<>(secrets.files());
     copies.forEach(copy -> files.addAll(copy.files()));
     volumes.forEach(volume -> files.addAll(volume.filesToRead()));
-    var unread =
-        new HashSet<>(size.beforeReading(files, () -> DeployedSizes.of(context.api(), facts)));
+    var unread = new HashSet<>(size.beforeReading(files, () -> reader.deployedSizes(facts)));
     // A comparison with a volume needs the real hashes.
     volumes.stream()
         .filter(WritableVolume::exists)
@@ -507,8 +465,7 @@ public final class ProjectFiles {
     var existing = new TreeMap<Path, Boolean>();
     for (var volume : facts.projectVolumes()) {
       var path = pathOf(volume.path());
-      if (!volume.isOnHost()
-          && !(volume.isFile() ? Files.isDirectory(path) : Files.isRegularFile(path))) {
+      if (!volume.isOnHost() && !(volume.isFile() ? local.isDirectory(path) : local.isFile(path))) {
         existing.merge(path, volume.isFile(), Boolean::logicalOr);
       }
     }
@@ -549,9 +506,7 @@ public final class ProjectFiles {
     Stream.concat(
             sources.entrySet().stream()
                 .filter(
-                    each ->
-                        existing.getOrDefault(
-                            each.getValue(), Files.isRegularFile(each.getValue())))
+                    each -> existing.getOrDefault(each.getValue(), local.isFile(each.getValue())))
                 .map(Map.Entry::getKey),
             ofHost.stream()
                 .filter(
@@ -560,22 +515,6 @@ public final class ProjectFiles {
         .filter(bind -> bind.service().equals(service))
         .forEach(bind -> targets.add(bind.target()));
     return targets;
-  }
-
-  private static void refuse(List<String> conflicts, String outcome) {
-    if (conflicts.isEmpty()) {
-      return;
-    }
-    var lines = new ArrayList<>(conflicts.stream().limit(CONFLICTS_SHOWN).toList());
-    if (conflicts.size() > CONFLICTS_SHOWN) {
-      lines.add("and %d more".formatted(conflicts.size() - CONFLICTS_SHOWN));
-    }
-    throw new UserError(
-        Exit.CONFLICT,
-        "changed both here and by a service:\n  " + String.join("\n  ", lines),
-        "undo the local change, or make both the same (`skep exec SERVICE cat FILE` shows the"
-            + " service's), and run `skep up` again; "
-            + outcome);
   }
 
   /// The specs with their mounts rewritten.
@@ -610,21 +549,15 @@ public final class ProjectFiles {
     return List.copyOf(homes);
   }
 
-  /// Asks if there is much to send, sends it, and stores the homes of host directories.
-  ///
-  /// @param isDry whether it only says what it would ask
-  public void send(boolean isDry) {
-    if (!plan.trees.isEmpty()) {
-      var upload = new TreeUpload(context, local, facts.nodes(), plan.trees);
-      var missing = upload.missing();
-      size.beforeSending(missing);
-      if (!isDry) {
-        upload.send(missing.values().stream().mapToLong(Long::longValue).sum());
-      }
+  /// What there is to send; asks first if that is much.
+  public Optional<TreeUpload> upload() {
+    if (plan.trees.isEmpty()) {
+      return Optional.empty();
     }
-    for (var home : isDry ? List.<VolumeCreation>of() : homes) {
-      context.api().post(ApiPath.of("skep", "volumes", "create"), ModelJson.write(home));
-    }
+    var missing = reader.missing(plan.trees.values());
+    size.beforeSending(missing);
+    long bytes = missing.values().stream().mapToLong(Long::longValue).sum();
+    return Optional.of(new TreeUpload(local, facts.nodes(), plan.trees, bytes));
   }
 
   /// Checks, once the services run, that every changed file has arrived.
@@ -640,6 +573,7 @@ public final class ProjectFiles {
             "warning: cannot check that the files have arrived: " + ApiException.reason(e));
       }
     }
-    refuse(conflicts, "the services were updated, and these files were left as they wrote them");
+    FilePlan.refuse(
+        conflicts, "the services were updated, and these files were left as they wrote them");
   }
 }

@@ -1,10 +1,7 @@
 package skep.project.files;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -53,7 +50,7 @@ final class SecretFiles {
 
   /// Lists its files, and refuses what cannot be sent.
   void add(ServiceMounts service, FileUse use) {
-    var source = realPath(use);
+    var source = local.realPath(use.source());
     // A pipe says nothing about who may read the data.
     var found = source.flatMap(local::find).filter(file -> file.kind() != EntryKind.UNTRACKED);
     if (found.isEmpty()) {
@@ -77,28 +74,16 @@ final class SecretFiles {
     shipped.add(new Shipped(service, use, copy));
   }
 
-  private static Optional<Path> realPath(FileUse use) {
-    try {
-      return Optional.of(Utf8Paths.of(use.source()).toRealPath());
-    } catch (IOException _) {
-      return Optional.empty(); // Such as /dev/stdin, which was read already.
-    }
-  }
-
   private static Path target(FileUse use) {
     return Utf8Paths.of(use.target()).normalize();
   }
 
   /// Stored configs are below `/run`, where most hosts let nothing be executed.
-  private static boolean isScript(FileUse use, LocalFile file) {
+  private boolean isScript(FileUse use, LocalFile file) {
     if (use.isSecret() || use.isTemplate() || (use.mode().orElse(file.mode()) & 0111) == 0) {
       return false;
     }
-    try (var in = Files.newInputStream(file.path())) {
-      return Arrays.equals(in.readNBytes(2), new byte[] {'#', '!'});
-    } catch (IOException e) {
-      throw UserError.unreadable(use.source(), e, "nothing was changed");
-    }
+    return local.hasShebang(file.path(), use.source());
   }
 
   private void correctReference(ServiceMounts service, FileUse use, LocalFile file) {

@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import skep.common.Exit;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
+import skep.common.Question;
 import skep.common.UserError;
 import skep.project.files.LocalFiles.LocalFile;
 import skep.text.ByteSize;
@@ -23,7 +24,7 @@ final class SizeQuestion {
 
   private static final int FILES_SHOWN = 5;
 
-  private final ProjectContext context;
+  private final PlanContext context;
   private final LocalFiles local;
   private final boolean isDry;
   private final Map<Path, Long> sizes = new HashMap<>();
@@ -31,7 +32,7 @@ final class SizeQuestion {
   private final UploadConsent consent;
 
   SizeQuestion(
-      ProjectContext context,
+      PlanContext context,
       LocalFiles local,
       boolean isAllowed,
       boolean isDry,
@@ -47,7 +48,7 @@ final class SizeQuestion {
   /// @param deployedSizes of the files that the stack has; one of another size is new for certain
   /// @return the files that a dry run need not read
   List<LocalFile> beforeReading(Collection<LocalFile> files, Supplier<Set<Long>> deployedSizes) {
-    long limit = context.ui().canAsk() ? LIMIT_BYTES : READ_BYTES;
+    long limit = context.canAsk() ? LIMIT_BYTES : READ_BYTES;
     if ((isAllowed && !isDry) || bytes(files) <= limit) {
       return List.of();
     }
@@ -92,7 +93,7 @@ final class SizeQuestion {
                     "  %10s  %s"
                         .formatted(
                             ByteSize.format(file.getValue()), local.display(file.getKey()))));
-    if (!isDry && !(context.ui().canAsk() && context.ui().confirmsUpload())) {
+    if (!isDry && !(context.canAsk() && context.answer(new Question.Upload(total)))) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION,
           "not confirmed; nothing was changed",

@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.TransferRequest;
@@ -20,32 +19,30 @@ import skep.tree.FileTree;
 import skep.tree.TreeExchange;
 
 /// Sends trees to the leader, once, and has the other managers copy them from there.
-///
-/// @param trees by id
-record TreeUpload(
-    ProjectContext context, LocalFiles local, List<Node> nodes, SortedMap<String, FileTree> trees) {
+public final class TreeUpload {
+  private final LocalFiles local;
+  private final List<Node> nodes;
+  private final SortedMap<String, FileTree> trees;
+  private final long bytes;
 
-  /// The sizes of the blobs that the leader lacks, by hash.
-  SortedMap<String, Long> missing() {
-    var missing = new TreeMap<String, Long>();
-    try (var stream = open(TransferRequest.LEADER, TreeExchange.MISSING)) {
-      var exchange = new TreeExchange(stream.in(), stream.out());
-      for (var tree : trees.values()) {
-        missing.putAll(exchange.askMissing(tree));
-      }
-      exchange.end();
-      return missing;
-    } catch (IOException e) {
-      throw failed(e);
-    }
+  /// @param trees by id
+  /// @param bytes what the leader lacks
+  TreeUpload(LocalFiles local, List<Node> nodes, SortedMap<String, FileTree> trees, long bytes) {
+    this.local = local;
+    this.nodes = nodes;
+    this.trees = trees;
+    this.bytes = bytes;
   }
 
-  /// @param bytes what is missing
-  void send(long bytes) {
+  public long bytes() {
+    return bytes;
+  }
+
+  public void send(ProjectContext context) {
     if (bytes > 0) {
       context.warn("Sending %s of project files".formatted(ByteSize.format(bytes)));
     }
-    put();
+    put(context);
     var ids = String.join("\n", trees.keySet());
     var managers =
         nodes.stream()
@@ -54,7 +51,7 @@ record TreeUpload(
             .sorted(Comparator.comparing(Node::name))
             .toList();
     for (var manager : managers.size() > 1 ? managers : List.<Node>of()) {
-      try (var stream = open(manager.id(), TreeExchange.REPLICATE)) {
+      try (var stream = open(context, manager.id(), TreeExchange.REPLICATE)) {
         stream.writeText(ids);
         stream.readText();
       } catch (IOException | ApiException e) {
@@ -64,12 +61,12 @@ record TreeUpload(
       }
     }
     if (bytes > 0) {
-      put(); // A long transfer may outlast the time for which the first tree is kept unused.
+      put(context); // A long transfer may outlast the time for which the first tree is kept unused.
     }
   }
 
-  private void put() {
-    try (var stream = open(TransferRequest.LEADER, TreeExchange.PUT)) {
+  private void put(ProjectContext context) {
+    try (var stream = open(context, TransferRequest.LEADER, TreeExchange.PUT)) {
       var exchange = new TreeExchange(stream.in(), stream.out());
       for (var tree : trees.values()) {
         exchange.send(tree, local);
@@ -80,11 +77,11 @@ record TreeUpload(
     }
   }
 
-  private TransferStream open(String node, String kind) {
+  private static TransferStream open(ProjectContext context, String node, String kind) {
     return context.api().transfer(new TransferRequest(node, kind, Map.of()));
   }
 
-  private static UserError failed(IOException e) {
+  static UserError failed(IOException e) {
     return new UserError(
         Exit.FAILED,
         "cannot send the project files: " + Failures.message(e),

@@ -1,6 +1,5 @@
 package skep.project.files;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -27,8 +26,8 @@ record UntrackedFiles(LocalFiles local, List<Path> requested) {
 
   private static Path resolve(LocalFiles local, String text) {
     var inProject = local.project().resolve(Utf8Paths.of(text));
-    var path = Files.exists(inProject) ? inProject : ProcessDirectory.absolute(Utf8Paths.of(text));
-    if (text.isEmpty() || !Files.exists(path)) {
+    var path = local.exists(inProject) ? inProject : ProcessDirectory.absolute(Utf8Paths.of(text));
+    if (text.isEmpty() || !local.exists(path)) {
       throw new UserError(
           Exit.USAGE,
           "--send %s: there is no such file or directory".formatted(text),
@@ -63,7 +62,7 @@ record UntrackedFiles(LocalFiles local, List<Path> requested) {
     return seeded.contains(SyncReport.fingerprint(path, file.size() + " " + file.modified()))
         || (seeded.contains(SyncReport.fingerprint(path, String.valueOf(file.size())))
             && file.size() <= HASHED_BYTES_MAX
-            && Files.isReadable(file.path())
+            && local.isReadable(file.path())
             && seeded.contains(SyncReport.fingerprint(path, local.entry(file, false).content())));
   }
 }

@@ -1,7 +1,6 @@
 package skep.project.files;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,8 +17,6 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import skep.base.Failures;
 import skep.client.ApiException;
-import skep.client.TransferRequest;
-import skep.common.Api;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.ProjectMount;
@@ -36,7 +33,6 @@ import skep.tree.FileTree;
 import skep.tree.FileTree.EntryKind;
 import skep.tree.FileTree.TreeEntry;
 import skep.tree.SyncReport;
-import skep.tree.TreeExchange;
 import skep.tree.Utf8Paths;
 
 /// Plans what one volume receives of a writable directory or file of the project. Used for one run.
@@ -65,7 +61,7 @@ final class WritableVolume {
 
   /// What all volumes of a run share.
   record Tools(
-      Api api,
+      NodeReader reader,
       LocalFiles local,
       SwarmFacts facts,
       VolumeAliases aliases,
@@ -95,7 +91,7 @@ final class WritableVolume {
     this.git = isFile ? GitFiles.NONE : GitFiles.in(directory);
     this.access = tools.users().access(parts.stream().map(part -> part.bind().service()).toList());
     for (var subpath : subpaths) {
-      if (Files.isRegularFile(local(subpath))) {
+      if (tools.local().isFile(local(subpath))) {
         for (var path = subpath; !path.isEmpty(); path = FileTree.parent(path)) {
           alwaysSent.add(path);
         }
@@ -268,12 +264,7 @@ final class WritableVolume {
         if (!isUp) {
           throw new IOException("its home %s is %s".formatted(copy.node(), copy.nodeState()));
         }
-        var request =
-            new TransferRequest(
-                copy.nodeId(), TreeExchange.COMPARE, Map.of(TreeExchange.VOLUME, name));
-        try (var stream = tools.api().transfer(request)) {
-          reports.add(new TreeExchange(stream.in(), stream.out()).compare(tree));
-        }
+        reports.add(tools.reader().compare(copy.nodeId(), name, tree));
       }
     }
     reports.removeIf(report -> !report.isFilled());
@@ -287,7 +278,7 @@ final class WritableVolume {
       if (git.problem().isPresent()
           || !isMounted(path)
           || subpaths.stream().anyMatch(subpath -> FileTree.isWithin(subpath, path))
-          || Files.exists(local(path), LinkOption.NOFOLLOW_LINKS)) {
+          || tools.local().exists(local(path), LinkOption.NOFOLLOW_LINKS)) {
         entries.put(path, TreeEntry.UNTRACKED);
       }
     }

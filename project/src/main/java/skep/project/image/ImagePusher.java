@@ -42,6 +42,16 @@ public final class ImagePusher {
   /// @param content empty if the swarm has it already
   public record LocalVariant(ImageVariant variant, Optional<Content> content) {}
 
+  /// What a push does with the image's name.
+  public enum Naming {
+    /// The name stays until somebody removes it.
+    LASTING,
+    /// The name goes with the last use of the image.
+    BUILT,
+    /// The name stays where it is, until a deployment moves it. With older managers, it is `BUILT`.
+    LATER
+  }
+
   record Content(Path archive, ImageConfig config) {}
 
   public ImagePusher(ProjectContext context, DockerCli docker) {
@@ -130,11 +140,10 @@ public final class ImagePusher {
     return usable;
   }
 
-  /// Returns once a node of each platform has loaded the image and the swarm has stored its name.
-  ///
-  /// @param isBuilt whether the name is to go with the last use of the image
-  public PushedImage push(String name, List<LocalVariant> variants, boolean isBuilt)
+  /// Returns once a node of each platform has loaded the image and the swarm has stored it.
+  public PushedImage push(String name, List<LocalVariant> variants, Naming naming)
       throws IOException {
+    boolean isBuilt = naming != Naming.LASTING;
     swarm = SwarmImages.read(context);
     sentLayers = 0;
     sentBytes = 0;
@@ -149,7 +158,11 @@ public final class ImagePusher {
     }
     var pushed =
         PushedImage.of(complete, stored).withBuiltTags(isBuilt ? List.of(complete) : List.of());
-    context.api().post(SwarmImages.path().with("content", "1"), ModelJson.write(pushed));
+    var path = SwarmImages.path().with("content", "1");
+    if (naming == Naming.LATER && SwarmImages.holdsImages(swarm.nodes())) {
+      path.with("unnamed", "1");
+    }
+    context.api().post(path, ModelJson.write(pushed));
     long layers = stored.stream().flatMap(each -> each.layers().stream()).distinct().count();
     context.line(
         "pushed %s (%s): %d of %d layers new, %s sent"

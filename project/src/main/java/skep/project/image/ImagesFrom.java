@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.RevisionInfo;
@@ -35,13 +36,14 @@ public final class ImagesFrom {
   ///
   /// @param deployed the services that the project has now
   /// @param asks whether a terminal is asked before the images of a failed release are taken
+  /// @param named receives the references whose names the deployment has to move
   public static StackSpecs pinned(
       ImagePins pins,
       String source,
       ComposeApp app,
       List<Service> deployed,
-      boolean isDry,
-      boolean asks) {
+      boolean asks,
+      Consumer<String> named) {
     var context = pins.context();
     if (source.isEmpty() || source.equals(app.name())) {
       throw UserError.usage(
@@ -54,19 +56,17 @@ public final class ImagesFrom {
     tested.forEach(
         (name, image) -> {
           var spec = services.getOrDefault(name, Value.noFields());
-          var named = SpecJson.image(spec);
+          var own = SpecJson.image(spec);
           var reference = image.reference();
           var built =
               pushed.stream()
                   .filter(
                       each -> PushedImage.idIn(image.reference()).equals(Optional.of(each.id())))
-                  .filter(_ -> isBuilt(app, named))
+                  .filter(_ -> isBuilt(app, own))
                   .findFirst();
           if (built.isPresent()) {
-            reference = named + "@" + built.get().digest();
-            if (!isDry) {
-              SwarmImages.tag(context, built.get(), named);
-            }
+            reference = own + "@" + built.get().digest();
+            named.accept(reference);
           }
           var released = withImage(spec, reference, image.health().service());
           services.put(

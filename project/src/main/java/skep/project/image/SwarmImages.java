@@ -7,6 +7,7 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.PushedImages.ImageUse;
 import skep.common.NewerManagers;
+import skep.common.PlanContext;
 import skep.common.ProjectContext;
 import skep.common.UserError;
 import skep.model.Feature;
@@ -15,6 +16,7 @@ import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
+import skep.text.ImageName;
 
 /// The swarm's pushed images and nodes, as read at one moment.
 public record SwarmImages(List<ImageUse> images, List<Node> nodes) {
@@ -23,7 +25,7 @@ public record SwarmImages(List<ImageUse> images, List<Node> nodes) {
     return ApiPath.of("skep", "images");
   }
 
-  public static SwarmImages read(ProjectContext context) {
+  public static SwarmImages read(PlanContext context) {
     try {
       return new SwarmImages(
           context.list(ImageUse.class, path()), context.list(Node.class, ApiPath.of("nodes")));
@@ -104,13 +106,24 @@ public record SwarmImages(List<ImageUse> images, List<Node> nodes) {
         .count();
   }
 
+  /// Whether all managers keep an image without a name, and move names in a deployment.
+  public static boolean holdsImages(List<Node> nodes) {
+    return nodes.stream()
+        .filter(Node::isManagerOrToBe)
+        .allMatch(node -> node.description().level() >= Feature.HELD_IMAGES.level());
+  }
+
   /// Gives the name of a project's build to the image that is deployed, or `--no-build` would
   /// return to the one that was pushed last.
-  static void tag(ProjectContext context, PushedImage image, String name) {
-    if (!image.hasTag(name)) {
-      var variants = image.variants().stream().map(each -> each.withNodes(List.of())).toList();
+  ///
+  /// @param reference `name@digest`
+  public void tag(ProjectContext context, String reference) {
+    var name = ImageName.withoutDigest(reference);
+    var image = PushedImage.idIn(reference).flatMap(this::find).filter(it -> !it.hasTag(name));
+    if (image.isPresent()) {
+      var variants = image.get().variants().stream().map(it -> it.withNodes(List.of())).toList();
       var named = PushedImage.of(name, variants).withBuiltTags(List.of(name));
-      context.api().post(ApiPath.of("skep", "images"), ModelJson.write(named));
+      context.api().post(path(), ModelJson.write(named));
     }
   }
 }

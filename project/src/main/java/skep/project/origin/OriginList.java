@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.common.WorkingDirectory;
 import skep.model.StackOrigin;
 import skep.model.StackOrigin.InPlaceSite;
@@ -29,7 +29,7 @@ public final class OriginList {
   }
 
   /// Empty if the swarm's version keeps none.
-  public static Optional<List<StackOrigin>> read(ProjectContext context) {
+  public static Optional<List<StackOrigin>> read(PlanContext context) {
     try {
       return Optional.of(context.list(StackOrigin.class, path()));
     } catch (ApiException e) {
@@ -41,19 +41,19 @@ public final class OriginList {
   }
 
   /// Empty also if the swarm's version keeps none.
-  public static Optional<StackOrigin> of(ProjectContext context, String stack) {
+  public static Optional<StackOrigin> of(PlanContext context, String stack) {
     return read(context).orElse(List.of()).stream()
         .filter(origin -> origin.id().equals(stack))
         .findFirst();
   }
 
   /// Empty unless the stack runs in place.
-  public static Optional<InPlaceSite> site(ProjectContext context, String stack) {
+  public static Optional<InPlaceSite> site(PlanContext context, String stack) {
     return of(context, stack).flatMap(StackOrigin::inPlace);
   }
 
   /// Whether the stack is known to come from this directory, or from its path in another clone.
-  public static boolean isFrom(ProjectContext context, String stack, Path directory) {
+  public static boolean isFrom(PlanContext context, String stack, Path directory) {
     var here = Checkout.read(directory, context.environment());
     return of(context, stack)
         .filter(origin -> here.match(origin.location()) == OriginMatch.SAME)
@@ -78,7 +78,7 @@ public final class OriginList {
   /// @param current the stack of that directory, which needs no flags if it has no origin
   /// @return by stack; only those whose files are in this repository, or else on this machine
   public static SortedMap<String, List<String>> upFlags(
-      ProjectContext context, Optional<String> current) {
+      PlanContext context, Optional<String> current) {
     var flags = new TreeMap<String, List<String>>();
     current.ifPresent(stack -> flags.put(stack, List.of()));
     var origins = read(context).orElse(List.of());

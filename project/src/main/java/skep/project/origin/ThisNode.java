@@ -14,6 +14,7 @@ import skep.client.MountSources.NodeSources;
 import skep.common.Exit;
 import skep.common.ProjectContext;
 import skep.common.UserError;
+import skep.compose.ComposeApp;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.text.Value;
@@ -33,6 +34,19 @@ public record ThisNode(ProjectContext context) {
     return context.list(Node.class, ApiPath.of("nodes")).stream()
         .filter(node -> node.id().equals(id))
         .findFirst();
+  }
+
+  /// The project's directory without links.
+  public Path directory(ComposeApp app) {
+    try {
+      return Utf8Paths.of(app.directory()).toRealPath();
+    } catch (IOException e) {
+      throw UserError.unreadable(app.directory(), e, "nothing was changed");
+    }
+  }
+
+  public boolean exists(Path path) {
+    return Files.exists(path);
   }
 
   /// Whether the node's Engine has this very directory. It may not if the command runs in a

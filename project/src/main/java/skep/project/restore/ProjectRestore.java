@@ -46,6 +46,7 @@ import skep.project.data.VolumeCensus;
 import skep.project.env.SwarmVariables;
 import skep.project.files.FileHandling;
 import skep.project.files.GuardedPaths;
+import skep.project.files.NodeReader;
 import skep.project.files.ProjectFiles;
 import skep.project.restore.ProjectData.DataUse;
 import skep.project.restore.RestorePlan.FoundSnapshot;
@@ -137,20 +138,31 @@ public final class ProjectRestore {
         options.isDry());
   }
 
+  /// What a restore needs of the project's plan.
+  ///
   /// @param specs with their images
-  public static void run(
-      ProjectContext context,
+  public record RestoreRequest(
       RestoreOptions options,
       DataGuard guard,
       StackSpecs specs,
       List<Service> deployed,
       FileHandling handling,
-      SwarmVariables variables) {
-    context.warn("Looking for the volumes of " + specs.stack());
+      SwarmVariables variables) {}
+
+  public static void run(ProjectContext context, RestoreRequest request) {
+    var deployed = request.deployed();
+    context.warn("Looking for the volumes of " + request.specs().stack());
     // Only the names of the volumes matter here. The plan that counts follows the restore.
-    var files = ProjectFiles.locate(context, guard, specs, deployed, handling, options.isDry());
-    new ProjectRestore(context, options, files.specs())
-        .restore(files.newHomes(), variables, !deployed.isEmpty());
+    var files =
+        ProjectFiles.locate(
+            new NodeReader(context),
+            request.guard(),
+            request.specs(),
+            deployed,
+            request.handling(),
+            request.options().isDry());
+    new ProjectRestore(context, request.options(), files.specs())
+        .restore(files.newHomes(), request.variables(), !deployed.isEmpty());
   }
 
   /// An interrupted run may have left a restore that the leader is still installing.

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import skep.client.ApiPath;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.compose.StackSpecs;
 import skep.model.Feature;
 import skep.model.ModelJson;
@@ -22,14 +22,14 @@ public final class AddressFamilies {
 
   private AddressFamilies() {}
 
-  public static StackSpecs fitted(ProjectContext context, StackSpecs specs) {
+  public static StackSpecs fitted(PlanContext context, StackSpecs specs) {
     var services = new TreeMap<>(specs.services());
     services.replaceAll((_, spec) -> fitted(context, spec));
     return specs.withServices(services);
   }
 
   /// Reads nothing from the swarm unless the service's spec has such a port.
-  public static Value fitted(ProjectContext context, Value spec) {
+  public static Value fitted(PlanContext context, Value spec) {
     if (spec.at(PORTS).items().stream().noneMatch(AddressFamilies::hasWildcard)) {
       return spec;
     }

@@ -2,7 +2,8 @@ package skep.project.stack;
 
 import skep.client.RevisionInfo;
 import skep.common.Exit;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
+import skep.common.Question;
 import skep.common.UserError;
 import skep.model.Deployment.DeploymentVerdict;
 
@@ -15,7 +16,7 @@ public final class FailedRelease {
   /// @param asks false for a dry run, or if the user has agreed by a flag
   /// @throws UserError if the user declines
   public static void confirm(
-      ProjectContext context, String stack, RevisionInfo release, boolean asks) {
+      PlanContext context, String stack, RevisionInfo release, boolean asks) {
     if (release.hasSucceeded()) {
       return;
     }
@@ -27,7 +28,9 @@ public final class FailedRelease {
             .orElse("one of its services has a version without a success");
     context.warn(
         "warning: revision %s of %s has not succeeded (%s)".formatted(release.name(), stack, why));
-    if (asks && context.ui().canAsk() && !context.ui().confirmsFailedRelease()) {
+    if (asks
+        && context.canAsk()
+        && !context.answer(new Question.DeployFailed(stack, release.number()))) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION,
           "not confirmed; nothing was changed",

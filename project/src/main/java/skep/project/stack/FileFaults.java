@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import skep.common.Exit;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.common.UserError;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeFaults.Fault;
@@ -13,7 +13,7 @@ import skep.compose.ComposeFaults.Fault;
 public final class FileFaults {
   private FileFaults() {}
 
-  public static UserError refused(ProjectContext context, ComposeException e) {
+  public static UserError refused(PlanContext context, ComposeException e) {
     var faults = e.faults();
     if (faults.size() == 1) {
       return new UserError(Exit.FAILED, faults.getFirst().toString(), e.hint());
@@ -26,7 +26,7 @@ public final class FileFaults {
   }
 
   /// Prints one line for all warnings with the same text.
-  public static void warn(ProjectContext context, List<Fault> warnings) {
+  public static void warn(PlanContext context, List<Fault> warnings) {
     var alike = new LinkedHashMap<String, List<Fault>>();
     for (var warning : warnings) {
       var key = warning.path().replaceFirst("^services\\.[^.]+\\.", "") + ": " + warning.message();

@@ -63,15 +63,13 @@ public final class StackBasis {
     }
   }
 
-  /// Takes the stack as it is after the command has removed some of its services.
+  /// Takes the stack as it is now, if it has exactly these services. That allows for the command's
+  /// own removals, and stands in for the check that older managers do not make.
   ///
-  /// @param staying the others, as they were read
   /// @throws OutdatedPlan if anything else has changed
-  public void afterRemoval(ProjectContext context, List<Service> staying) {
-    if (state.isEmpty()) {
-      return;
-    }
-    var now = snapshot.load(stack, reads);
+  public void requireServices(ProjectContext context, List<Service> staying) {
+    snapshot.forget();
+    var now = state.flatMap(_ -> snapshot.load(stack, reads));
     if (!versions(context.list(Service.class, Stacks.servicesOf(stack))).equals(versions(staying))
         || (now.isPresent() && rival(state.get(), now.get(), _ -> false).isPresent())) {
       throw new OutdatedPlan();

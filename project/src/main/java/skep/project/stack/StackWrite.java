@@ -4,12 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.ProjectChange;
 import skep.client.StackDocument.StackChanges;
 import skep.common.Exit;
+import skep.common.PlanContext;
 import skep.common.ProjectContext;
 import skep.common.UserError;
 import skep.common.VersionConflicts;
@@ -114,7 +117,26 @@ public final class StackWrite {
     return this;
   }
 
+  /// Moves the names of pushed images in the same write. An older leader ignores it.
+  ///
+  /// @param references `name@digest`
+  public StackWrite naming(List<String> references) {
+    if (!references.isEmpty()) {
+      document = document.with("images", Value.ofTexts(references));
+    }
+    return this;
+  }
+
   public StackChanges send(ProjectContext context) {
+    return send(context, text -> context.api().post(path, text));
+  }
+
+  /// What the leader would change.
+  public StackChanges preview(PlanContext context) {
+    return dry(true).send(context, text -> context.query(path, text));
+  }
+
+  private StackChanges send(PlanContext context, UnaryOperator<String> post) {
     var services = new LinkedHashMap<>(document.get("services").fields());
     services.replaceAll((_, spec) -> AddressFamilies.fitted(context, spec));
     var text = JsonText.write(document.withFilled("services", new Value.Fields(services)));
@@ -128,7 +150,7 @@ public final class StackWrite {
               + " external; nothing was changed");
     }
     try {
-      return ModelJson.read(StackChanges.class, context.api().post(path, text));
+      return ModelJson.read(StackChanges.class, post.apply(text));
     } catch (ApiException e) {
       if (hasBasis && VersionConflicts.isConflict(e)) {
         throw new OutdatedPlan();

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import skep.common.Exit;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeConfig;
@@ -17,8 +17,6 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.TaskSpec.RestartCondition;
 import skep.project.data.DataGuard;
-import skep.project.image.ImageResolver;
-import skep.project.image.ProjectImages;
 import skep.project.stack.SpecJson;
 import skep.project.stack.SpecJson.MountJson;
 import skep.project.stack.Stacks;
@@ -33,7 +31,8 @@ import skep.text.Value;
 /// attempt.
 final class AdjustedServices {
 
-  private final ProjectContext context;
+  private final PlanContext context;
+  private final UpImages reader;
   private final ImageOptions images;
   private final ServiceOverrides overrides;
   private final DataGuard data;
@@ -42,8 +41,13 @@ final class AdjustedServices {
   private Optional<ComposeConfig> files = Optional.empty();
 
   AdjustedServices(
-      ProjectContext context, UpOptions options, DataGuard data, List<Service> deployed) {
+      PlanContext context,
+      UpImages reader,
+      UpOptions options,
+      DataGuard data,
+      List<Service> deployed) {
     this.context = context;
+    this.reader = reader;
     this.images = options.images();
     this.overrides = options.overrides();
     this.data = data;
@@ -108,13 +112,11 @@ final class AdjustedServices {
     var image = ImageName.complete(own.get("image").text());
     if (image.isEmpty()
         || own.get("pull_policy").text().equals("never")
-        || ProjectImages.isPushed(context, image)) {
+        || reader.isPushed(image)) {
       return false;
     }
     return deployed(service).filter(old -> Stacks.runs(old, image)).isPresent()
-        || ImageResolver.ofRegistry(context, image, "")
-            .filter(found -> !found.digest().isEmpty())
-            .isPresent();
+        || reader.isInRegistry(image);
   }
 
   /// Another restart policy replaces the tasks, so a service that runs keeps the one that it has. A

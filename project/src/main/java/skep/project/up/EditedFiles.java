@@ -1,6 +1,5 @@
 package skep.project.up;
 
-import skep.core.deployments.VisitorTerms;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +20,7 @@ import skep.compose.ComposeMounts.FileUse;
 import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
 import skep.core.deployments.StackRead;
+import skep.core.deployments.VisitorTerms;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ProjectMount;
@@ -32,6 +32,7 @@ import skep.project.data.DataGuard;
 import skep.project.env.DeployRights;
 import skep.project.env.DeployedProject;
 import skep.project.env.SwarmVariables;
+import skep.project.files.NodeReader;
 import skep.project.files.ProjectFiles;
 import skep.project.origin.OriginList;
 import skep.project.stack.SpecJson;
@@ -126,7 +127,7 @@ public final class EditedFiles {
             .toList();
     this.files =
         ProjectFiles.reread(
-            context,
+            new NodeReader(context),
             data,
             app.specs().withServices(wanted),
             context.list(Service.class, Stacks.servicesOf(app.name())),
@@ -244,7 +245,7 @@ public final class EditedFiles {
     if (storedPaths.isEmpty()) {
       return;
     }
-    var changes = new StackWrite(specs()).editing().dry(true).send(context);
+    var changes = new StackWrite(specs()).editing().preview(context);
     services.keySet().retainAll(Stacks.changedServices(changes).keySet());
     changes.changes().stream()
         .filter(change -> !change.kind().equals("service"))
@@ -273,11 +274,13 @@ public final class EditedFiles {
     if (services.isEmpty()) {
       return new TreeMap<>();
     }
-    files.send(false);
+    var steps = new ArrayList<UpStep>();
+    files.upload().map(UpStep.SendFiles::new).ifPresent(steps::add);
     services.replaceAll((_, spec) -> SpecJson.restarted(spec));
+    var write = new StackWrite(specs()).editing().judgedBy(VisitorTerms.VERDICT_ONLY);
+    steps.add(new UpStep.Deploy(write.interrupting(true), basis));
     try {
-      return Stacks.changedServices(
-          new StackWrite(specs()).editing().judgedBy(VisitorTerms.VERDICT_ONLY).interrupting(true).plannedOn(basis).send(context));
+      return Stacks.changedServices(new StepExecutor(context).perform(steps).orElseThrow());
     } catch (OutdatedPlan _) {
       throw new UserError(
           Exit.CONFLICT,

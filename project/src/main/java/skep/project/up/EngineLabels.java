@@ -1,13 +1,10 @@
 package skep.project.up;
 
 import java.util.TreeMap;
-import skep.client.ApiPath;
 import skep.common.NewerManagers;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.compose.StackSpecs;
 import skep.model.ComposeLabels;
-import skep.model.Feature;
-import skep.model.Node;
 import skep.project.stack.SpecJson;
 import skep.project.up.UpOptions.ServiceOverrides;
 
@@ -15,15 +12,10 @@ import skep.project.up.UpOptions.ServiceOverrides;
 final class EngineLabels {
   private EngineLabels() {}
 
-  /// The specs as these managers take them. Older ones refuse a deployer's unknown labels, and
-  /// would start a created service.
-  static StackSpecs fitted(ProjectContext context, StackSpecs specs, ServiceOverrides overrides) {
-    boolean areKnown =
-        context.list(Node.class, ApiPath.of("nodes")).stream()
-            .filter(Node::isManagerOrToBe)
-            .allMatch(node -> node.description().level() >= Feature.CREATED_SERVICES.level());
+  /// The specs as these managers take them.
+  static StackSpecs fitted(PlanContext context, StackSpecs specs, ServiceOverrides overrides) {
     var services = new TreeMap<>(specs.services());
-    if (areKnown) {
+    if (OlderNodes.of(context).knowCreatedServices()) {
       if (overrides.onlyCreates()) {
         services.replaceAll((_, spec) -> SpecJson.withLabel(spec, ComposeLabels.CREATED, "true"));
       }

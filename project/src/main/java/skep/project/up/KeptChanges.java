@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import skep.client.ApiPath;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.compose.StackSpecs;
 import skep.model.Network;
 import skep.model.Service;
@@ -25,7 +25,7 @@ import skep.spec.ServiceSetting.SettingKind;
 public record KeptChanges(
     StackSpecs files, SortedMap<String, CommandChanges> merges, boolean resets) {
 
-  static KeptChanges read(ProjectContext context, StackSpecs files, boolean resets) {
+  static KeptChanges read(PlanContext context, StackSpecs files, boolean resets) {
     var changed =
         context.list(Service.class, Stacks.servicesOf(files.stack())).stream()
             .filter(service -> !service.spec().setByCommand().isEmpty())
@@ -45,7 +45,7 @@ public record KeptChanges(
     return new KeptChanges(files, merges, resets);
   }
 
-  private static UnaryOperator<String> networkNames(ProjectContext context) {
+  private static UnaryOperator<String> networkNames(PlanContext context) {
     var names = new TreeMap<String, String>();
     context
         .list(Network.class, ApiPath.of("skep", "networks"))
@@ -54,7 +54,7 @@ public record KeptChanges(
   }
 
   /// Names what `up` would keep in these services, and cannot bring back after their removal.
-  public static void warnOfLoss(ProjectContext context, List<Service> leaving) {
+  public static void warnOfLoss(PlanContext context, List<Service> leaving) {
     for (var service : leaving) {
       var names = service.spec().setByCommand();
       if (names.isEmpty()) {
@@ -85,7 +85,7 @@ public record KeptChanges(
     return files.withServices(services);
   }
 
-  public void show(ProjectContext context) {
+  public void show(PlanContext context) {
     merges.forEach(
         (name, merge) -> {
           var overruled = merge.overruled().stream().filter(each -> !isStart(each)).toList();

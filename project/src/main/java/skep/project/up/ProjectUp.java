@@ -1,118 +1,132 @@
 package skep.project.up;
 
 import java.util.Optional;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
+import skep.common.Exit;
 import skep.common.UserError;
 import skep.compose.ComposeFaults.ComposeException;
-import skep.project.data.DataChoice;
-import skep.project.data.DataChoice.DataOptions;
-import skep.project.data.DataGuard;
-import skep.project.files.UploadConsent;
 import skep.project.restore.ProjectRestore;
 import skep.project.restore.ProjectRestore.RestoreOptions;
 import skep.project.stack.FileFaults;
 import skep.project.stack.StackBasis.OutdatedPlan;
+import skep.project.up.PlanningContext.OpenQuestion;
 
-/// Deploys a Compose project: [#plan] checks and builds it, and [#apply] writes. Used for one run.
+/// Deploys a Compose project: it has [UpPlanner] plan, asks the user the open questions, and has
+/// [StepExecutor] perform the steps, until a plan has deployed. Used for one run.
 public final class ProjectUp {
   private final UpTarget target;
   private final UpOptions options;
-  private final DataChoice choice;
-  private final UpImages images;
-  private final SiteChoice site;
-  private final UploadConsent consent = new UploadConsent();
+  private final PlanningContext planning;
+  private final UpFacts facts;
+  private final StepExecutor executor;
 
-  /// The services that an attempt has removed, to hand their data over or to change their site.
-  private final SortedSet<String> removed = new TreeSet<>();
+  /// Empty when the swarm was read again.
+  private Optional<UpPlanner> planner = Optional.empty();
 
-  private Optional<UpAttempt> planned = Optional.empty();
+  private Optional<RestoreOptions> restore = Optional.empty();
 
   public ProjectUp(UpTarget target, UpOptions options) {
     this.target = target;
     this.options = options;
-    this.choice =
-        new DataChoice(
-            target.context(),
-            new DataOptions(
-                options.data(), options.isDry(), options.restore().isPresent(), options.prunes()));
-    this.images = new UpImages(target.context(), options);
-    this.site = new SiteChoice(target.context(), options);
+    this.planning = new PlanningContext(target.context());
+    this.facts = UpFacts.of(planning, target, options);
+    this.executor = new StepExecutor(target.context(), target::write, facts.images().built()::add);
   }
 
-  /// Restores what the swarm lacks. The plan comes afterwards, because it depends on that.
-  public void restore(RestoreOptions wanted) {
-    RestoreOptions chosen;
+  /// @param show gets each plan before its steps are performed
+  /// @return empty for a dry run
+  /// @throws UserError for a refusal, or if other code was deployed meanwhile
+  public Optional<UpResult> run(Consumer<UpPlan> show) {
     try {
-      chosen =
-          ProjectRestore.variables(target.context(), wanted, target.given(), target.variables());
+      if (options.restore().isPresent()) {
+        restore =
+            Optional.of(
+                ProjectRestore.variables(
+                    target.context(), options.restore().get(), target.given(), target.variables()));
+      }
+      return deploy(show);
     } catch (ComposeException e) {
-      throw FileFaults.refused(target.context(), e);
-    }
-    var specs = untilCurrent(UpAttempt::withImages);
-    planned.orElseThrow().restore(chosen, specs);
-    target.readAgain();
-  }
-
-  /// Runs all guards, builds and pushes the images, and asks the leader what would change.
-  ///
-  /// @throws UserError with the exit code of a conflict if other code was deployed meanwhile
-  public UpPlan plan() {
-    return notingRemoval(() -> untilCurrent(attempt -> attempt.plan(consent, removed)));
-  }
-
-  /// Sends the files of the last plan, and deploys it.
-  ///
-  /// @return empty if the stack has changed meanwhile, so that it needs a new plan
-  /// @throws UserError with the exit code of a conflict if other code was deployed meanwhile
-  public Optional<UpResult> apply(UpPlan plan) {
-    try {
-      return Optional.of(planned.orElseThrow().apply(plan, removed));
-    } catch (OutdatedPlan _) {
-      return notingRemoval(
-          () -> {
-            target.retry();
-            return Optional.empty();
-          });
+      throw notingRemoval(FileFaults.refused(target.context(), e));
+    } catch (UserError e) {
+      throw notingRemoval(e);
     }
   }
 
-  private <T> T untilCurrent(Function<UpAttempt, T> step) {
+  private Optional<UpResult> deploy(Consumer<UpPlan> show) throws ComposeException {
     while (true) {
+      Optional<PlannedStack> shown = Optional.empty();
       try {
-        planned = Optional.of(attempt());
-        return step.apply(planned.get());
+        var plan = plan();
+        show.accept(plan);
+        shown = plan.stack();
+        if (options.isDry()) {
+          // Only a restore knows what it would do.
+          var _ =
+              executor.perform(
+                  plan.steps().stream().filter(UpStep.RestoreData.class::isInstance).toList());
+          return Optional.empty();
+        }
+        var changes = executor.perform(plan.steps());
+        if (changes.isPresent()) {
+          changes.get().warnings().forEach(it -> target.context().warn("warning: " + it));
+          var stack = plan.stack().orElseThrow();
+          return Optional.of(
+              new UpResult(stack, stack.specs(), changes.get(), executor.restarted()));
+        }
+        prepareNext(plan);
       } catch (OutdatedPlan _) {
+        planner = Optional.empty();
         target.retry();
+        shown.ifPresent(
+            stack ->
+                planning
+                    .ui()
+                    .warn(
+                        "note: %s has changed meanwhile; planning again"
+                            .formatted(stack.specs().stack())));
       }
     }
+  }
+
+  private UpPlan plan() throws ComposeException {
+    while (true) {
+      try {
+        if (planner.isEmpty()) {
+          planner = Optional.of(new UpPlanner(facts, options));
+        }
+        return planner.get().plan(restore);
+      } catch (OpenQuestion open) {
+        planning.settle(open.question);
+        target.beforeNextPlan();
+      }
+    }
+  }
+
+  /// After a build the guards still hold, unless the stack has changed.
+  private void prepareNext(UpPlan done) {
+    for (var step : done.steps()) {
+      if (step instanceof UpStep.PlanAgain(var keptImages)) {
+        facts.images().keep(keptImages);
+        restore = Optional.empty();
+        planner = Optional.empty();
+        target.readAgain();
+        return;
+      }
+    }
+    target.requireCurrent();
   }
 
   /// Refusals say that nothing was changed, which after a removal is not the whole truth.
-  private <T> T notingRemoval(Supplier<T> step) {
-    try {
-      return step.get();
-    } catch (UserError e) {
-      if (removed.isEmpty()) {
-        throw e;
-      }
-      throw new UserError(
-          e.exit(),
-          "%s was removed, and its data is kept. After that: %s"
-              .formatted(String.join(", ", removed), e.getMessage()),
-          e.hint().replace("nothing was changed", "nothing else was changed"));
+  private UserError notingRemoval(UserError e) {
+    if (executor.removed().isEmpty()
+        || e.exit() == Exit.TIMED_OUT
+        || e.exit() == Exit.INTERRUPTED) {
+      return e;
     }
-  }
-
-  private UpAttempt attempt() {
-    try {
-      var data =
-          DataGuard.open(target.context(), choice, target.given(), options.withDependencies());
-      return new UpAttempt(target, options, data, images, site);
-    } catch (ComposeException e) {
-      throw FileFaults.refused(target.context(), e);
-    }
+    return new UserError(
+        e.exit(),
+        "%s was removed, and its data is kept. After that: %s"
+            .formatted(String.join(", ", executor.removed()), e.getMessage()),
+        e.hint().replace("nothing was changed", "nothing else was changed"));
   }
 }

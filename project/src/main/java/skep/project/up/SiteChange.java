@@ -1,56 +1,28 @@
 package skep.project.up;
 
-import java.nio.file.Files;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.common.Exit;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.common.UserError;
-import skep.common.Wait;
 import skep.compose.StackSpecs;
 import skep.core.access.Owners;
 import skep.core.volumes.InPlaceVolumes;
-import skep.model.BackupInfo;
-import skep.model.Node;
-import skep.model.Node.NodeState;
 import skep.model.ProjectMount;
 import skep.model.Service;
 import skep.model.StackOrigin.InPlaceSite;
-import skep.model.Task;
 import skep.model.VolumeInfo;
-import skep.project.origin.OriginList;
+import skep.project.data.VolumeCensus;
+import skep.project.origin.ThisNode;
 import skep.project.stack.SpecJson;
-import skep.project.stack.StackWrite;
-import skep.project.volume.VolumeClient;
-import skep.text.Value;
 import skep.tree.Utf8Paths;
 
 /// Where a stack runs in place before and after a deployment.
 ///
 /// If these differ, its services are removed and created again. Then nothing writes the old place
 /// any more, and no rollback can lead back to data that has become outdated.
-public record SiteChange(
-    ProjectContext context,
-    String stack,
-    Optional<InPlaceSite> before,
-    Optional<InPlaceSite> after) {
-  private static final Duration POLL = Duration.ofMillis(200);
-  private static final Duration DELETION_TIMEOUT = Duration.ofMinutes(1);
-
-  /// Forgets that a stack without services ran in place. Its directory stays.
-  public static void forget(ProjectContext context, String stack) {
-    var site = OriginList.site(context, stack);
-    if (site.isPresent()) {
-      var _ = new StackWrite(stack, Value.noFields()).changingSite(true).send(context);
-      new SiteChange(context, stack, site, Optional.empty()).removeUnusedVolumes();
-      context.line(
-          "%s no longer runs in place; the files in %s stay".formatted(stack, site.get().text()));
-    }
-  }
-
+record SiteChange(String stack, Optional<InPlaceSite> before, Optional<InPlaceSite> after) {
   boolean isChange() {
     return !before.equals(after);
   }
@@ -61,7 +33,7 @@ public record SiteChange(
   }
 
   /// The services that have to go before the deployment, with the jobs of `run`.
-  List<Service> leaving() {
+  List<Service> leaving(PlanContext context) {
     return isChange()
         ? context.list(Service.class, ApiPath.of("services")).stream()
             .filter(service -> Owners.stackOf(service.spec()).equals(stack))
@@ -85,7 +57,7 @@ public record SiteChange(
   ///
   /// @param specs with their final mounts
   /// @throws UserError if a directory that services wrote gets no volume
-  void requireAllData(StackSpecs specs) {
+  void requireAllData(PlanContext context, ThisNode here, StackSpecs specs) {
     if (!isMove()) {
       return;
     }
@@ -96,9 +68,9 @@ public record SiteChange(
             .flatMap(mount -> ProjectMount.of(mount.parsed()).stream())
             .map(mount -> project.resolve(Utf8Paths.of(mount.path())).normalize())
             .toList();
-    for (var volume : volumes()) {
+    for (var volume : volumes(context)) {
       var directory = Utf8Paths.of(InPlaceVolumes.directory(volume.name()).orElseThrow());
-      if (Files.exists(directory) && copied.stream().noneMatch(directory::startsWith)) {
+      if (here.exists(directory) && copied.stream().noneMatch(directory::startsWith)) {
         throw new UserError(
             Exit.CONFLICT,
             "no service of this run writes %s, so its data would stay behind"
@@ -110,96 +82,15 @@ public record SiteChange(
   }
 
   /// The volumes of the earlier directory that no other stack mounts.
-  private List<VolumeInfo> volumes() {
+  List<VolumeInfo> volumes(PlanContext context) {
     var prefix = before.orElseThrow().directory() + "/";
-    return new VolumeClient(context)
-        .all().stream()
-            .filter(
-                volume ->
-                    InPlaceVolumes.directory(volume.name())
-                        .filter(path -> (path + "/").startsWith(prefix))
-                        .isPresent())
-            .filter(volume -> volume.services().stream().allMatch(it -> it.startsWith(stack + "_")))
-            .toList();
-  }
-
-  /// Removes the services, and waits until their containers have ended.
-  void takeDown(List<Service> services, Duration timeout) {
-    KeptChanges.warnOfLoss(context, services);
-    context.line(
-        "removing the services of %s first; if this command fails, `skep up` brings them back as they were"
-            .formatted(stack));
-    services.forEach(service -> context.api().delete(ApiPath.of("services", service.id())));
-    var ids = services.stream().map(Service::id).toList();
-    var exit =
-        new Wait(context.pacer(), timeout, POLL)
-            .until(context, "", () -> haveEnded(ids), () -> Exit.TIMED_OUT);
-    if (exit != Exit.OK) {
-      throw new UserError(
-          exit,
-          "tasks of %s are still ending, so nothing was deployed".formatted(stack),
-          "when `skep stack ps %s` shows none, run this command again".formatted(stack));
-    }
-  }
-
-  /// A host that has joined again leaves its tasks on a node that stays down.
-  private boolean haveEnded(List<String> serviceIds) {
-    var up =
-        context.list(Node.class, ApiPath.of("nodes")).stream()
-            .filter(node -> node.status().state() != NodeState.DOWN)
-            .map(Node::id)
-            .toList();
-    return context.list(Task.class, ApiPath.of("tasks")).stream()
-        .filter(task -> serviceIds.contains(task.serviceId()))
-        .allMatch(
-            task -> task.state().isTerminal() || task.nodeId().filter(up::contains).isEmpty());
-  }
-
-  /// Comes after the deployment.
-  void finish() {
-    if (!isChange()) {
-      return;
-    }
-    if (before.isPresent()) {
-      removeUnusedVolumes();
-    }
-    context.line(
-        after.isPresent()
-            ? "%s runs in place, in %s".formatted(stack, after.get().text())
-            : "%s is movable now: its data is in volumes, and %s is no longer the data"
-                .formatted(stack, before.orElseThrow().directory()));
-  }
-
-  /// Otherwise a schedule would go on backing up a directory that is no longer the data.
-  private void removeUnusedVolumes() {
-    for (var volume : volumes()) {
-      if (!volume.services().isEmpty()) {
-        continue;
-      }
-      if (volume.backup().flatMap(BackupInfo::nextRun).isPresent()) {
-        context.warn(
-            "note: the backup schedule of %s ends; one that x-skep-backup sets follows the data"
-                .formatted(volume.name()));
-      }
-      if (!remove(volume.name())) {
-        context.warn(
-            "warning: volume %1$s is left over; `skep volume rm %1$s` removes it, and leaves its files"
-                .formatted(volume.name()));
-      }
-    }
-  }
-
-  private boolean remove(String volume) {
-    try {
-      return new Wait(context.pacer(), DELETION_TIMEOUT, POLL)
-              .until(
-                  context,
-                  "",
-                  () -> context.api().delete(VolumeClient.path(volume)).isBlank(),
-                  () -> Exit.TIMED_OUT)
-          == Exit.OK;
-    } catch (ApiException e) {
-      return e.status() == 404;
-    }
+    return VolumeCensus.volumes(context).stream()
+        .filter(
+            volume ->
+                InPlaceVolumes.directory(volume.name())
+                    .filter(path -> (path + "/").startsWith(prefix))
+                    .isPresent())
+        .filter(volume -> volume.services().stream().allMatch(it -> it.startsWith(stack + "_")))
+        .toList();
   }
 }

@@ -1,12 +1,10 @@
 package skep.project.up;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import skep.client.ApiPath;
 import skep.common.Exit;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
+import skep.common.Question;
 import skep.common.UserError;
 import skep.common.WorkingDirectory;
 import skep.compose.ComposeApp;
@@ -15,23 +13,23 @@ import skep.model.Node;
 import skep.model.Service;
 import skep.model.StackOrigin.InPlaceSite;
 import skep.project.data.CopiedPath;
+import skep.project.data.VolumeCensus;
 import skep.project.origin.OriginList;
 import skep.project.origin.ThisNode;
 import skep.project.stack.SpecJson;
 import skep.project.up.UpOptions.SiteWish;
-import skep.project.volume.VolumeClient;
 import skep.tree.Utf8Paths;
 
-/// Decides whether a project runs in place. Used for one run, in which it asks at most once.
+/// Decides whether a project runs in place.
 final class SiteChoice {
-  private final ProjectContext context;
+  private final PlanContext context;
   private final ThisNode here;
   private final boolean isDry;
-  private SiteWish wish;
+  private final SiteWish wish;
 
-  SiteChoice(ProjectContext context, UpOptions options) {
+  SiteChoice(PlanContext context, ThisNode here, UpOptions options) {
     this.context = context;
-    this.here = new ThisNode(context);
+    this.here = here;
     this.isDry = options.isDry();
     this.wish = options.site();
   }
@@ -46,14 +44,14 @@ final class SiteChoice {
     if (chosen.isPresent()) {
       here.requireNoComposeContainers(app.name());
     }
-    return new SiteChange(context, app.name(), stored, chosen);
+    return new SiteChange(app.name(), stored, chosen);
   }
 
   private Optional<InPlaceSite> ofInPlace(ComposeApp app, InPlaceSite stored) {
     var node = here.find();
     boolean isThere =
         node.filter(it -> it.id().equals(stored.nodeId())).isPresent()
-            && Utf8Paths.text(directory(app)).equals(stored.directory());
+            && Utf8Paths.text(here.directory(app)).equals(stored.directory());
     if (!isThere && wish == SiteWish.THIS_DIRECTORY) {
       return Optional.of(establish(app));
     }
@@ -67,7 +65,7 @@ final class SiteChoice {
               "%s, and this is %s on %s%s"
                   .formatted(
                       runs,
-                      Utf8Paths.text(directory(app)),
+                      Utf8Paths.text(here.directory(app)),
                       node.get().name(),
                       hasRejoined(node.get(), stored) ? ", which has joined again" : ""),
               "if this directory has the project's data now, run `skep up --use-directory`");
@@ -93,6 +91,7 @@ final class SiteChoice {
   }
 
   private Optional<InPlaceSite> ofOther(ComposeApp app, List<Service> deployed) {
+    var wish = this.wish;
     if (wish == SiteWish.UNSTATED && mayAsk(app, deployed)) {
       context.warn(
           """
@@ -101,7 +100,7 @@ final class SiteChoice {
             Otherwise: they use copies and can move to other nodes, but the directory never gets their data.
           --in-place and --no-in-place answer this in advance."""
               .formatted(app.name()));
-      wish = context.ui().choosesInPlace() ? SiteWish.IN_PLACE : SiteWish.NOT_IN_PLACE;
+      wish = context.answer(new Question.InPlace()) ? SiteWish.IN_PLACE : SiteWish.NOT_IN_PLACE;
     }
     if (List.of(SiteWish.UNSTATED, SiteWish.NOT_IN_PLACE, SiteWish.MOVABLE).contains(wish)) {
       return Optional.empty();
@@ -134,13 +133,16 @@ final class SiteChoice {
 
   /// The conditions that need no request come first.
   private boolean mayAsk(ComposeApp app, List<Service> deployed) {
-    return context.ui().canAsk()
+    return context.canAsk()
         && !isDry
         && mountsOwnPath(app)
         && !exists(app, deployed)
         && copies(app).isEmpty()
         && here.find()
-            .filter(node -> tooOld(node).isEmpty() && here.sees(node, directory(app)))
+            .filter(
+                node ->
+                    OlderNodes.of(context).withoutInPlace(node).isEmpty()
+                        && here.sees(node, here.directory(app)))
             .isPresent();
   }
 
@@ -153,11 +155,11 @@ final class SiteChoice {
             path ->
                 !path.isAbsolute()
                     || WorkingDirectory.withoutLink(path, context.environment())
-                        .startsWith(directory(app)));
+                        .startsWith(here.directory(app)));
   }
 
   private List<CopiedPath> copies(ComposeApp app) {
-    return CopiedPath.of(app.name(), new VolumeClient(context).all());
+    return CopiedPath.of(app.name(), VolumeCensus.volumes(context));
   }
 
   private InPlaceSite establish(ComposeApp app) {
@@ -167,9 +169,9 @@ final class SiteChoice {
                 () ->
                     refusal(
                         "a project runs in place only if the command runs on a node, and this one reaches the swarm through "
-                            + context.api().place(),
+                            + context.place(),
                         "put the project on a node, and run the command there"));
-    var old = tooOld(node);
+    var old = OlderNodes.of(context).withoutInPlace(node);
     if (!old.isEmpty()) {
       throw refusal(
           "%s needs a newer version of skep on %s"
@@ -177,33 +179,15 @@ final class SiteChoice {
           "upgrade with `skep bootstrap apply`");
     }
     requireSameFiles(node, app);
-    return new InPlaceSite(node.id(), node.name(), Utf8Paths.text(directory(app)));
+    return new InPlaceSite(node.id(), node.name(), Utf8Paths.text(here.directory(app)));
   }
 
   private void requireSameFiles(Node node, ComposeApp app) {
-    if (!here.sees(node, directory(app))) {
+    if (!here.sees(node, here.directory(app))) {
       throw refusal(
           "the node %s does not have this machine's directory %s"
-              .formatted(node.name(), Utf8Paths.text(directory(app))),
+              .formatted(node.name(), Utf8Paths.text(here.directory(app))),
           "run the command on the node itself, outside a container");
-    }
-  }
-
-  /// An older leader would drop the choice without a word.
-  private List<String> tooOld(Node own) {
-    return context.list(Node.class, ApiPath.of("nodes")).stream()
-        .filter(node -> node.isManagerOrToBe() || node.id().equals(own.id()))
-        .filter(node -> node.description().level() < Feature.IN_PLACE.level())
-        .map(Node::name)
-        .sorted()
-        .toList();
-  }
-
-  private static Path directory(ComposeApp app) {
-    try {
-      return Utf8Paths.of(app.directory()).toRealPath();
-    } catch (IOException e) {
-      throw UserError.unreadable(app.directory(), e, "nothing was changed");
     }
   }
 

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.client.ApiPath;
 import skep.common.Exit;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.common.UserError;
 import skep.common.WorkingDirectory;
 import skep.compose.ComposeApp;
@@ -30,7 +30,7 @@ final class UpClashes {
 
   /// @param isWithheld whether a service only runs as a job, without ports and routes
   static void check(
-      ProjectContext context,
+      PlanContext context,
       UpOptions options,
       ProjectOptions given,
       DataGuard data,
@@ -69,7 +69,7 @@ final class UpClashes {
     }
   }
 
-  private static void checkNames(ProjectContext context, ProjectCopies copies, ClashReport report) {
+  private static void checkNames(PlanContext context, ProjectCopies copies, ClashReport report) {
     var specs = copies.app().specs();
     var networks = context.list(Network.class, ApiPath.of("skep", "networks"));
     var names = new NameClashes(copies, networks, report);
@@ -84,7 +84,7 @@ final class UpClashes {
   }
 
   private static String wayOut(
-      ProjectContext context,
+      PlanContext context,
       UpOptions options,
       ProjectOptions given,
       ComposeApp app,

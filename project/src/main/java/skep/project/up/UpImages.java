@@ -2,19 +2,25 @@ package skep.project.up;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import skep.common.ProjectContext;
 import skep.compose.ComposeApp;
-import skep.compose.ComposeBuild;
 import skep.compose.StackSpecs;
 import skep.model.Service;
 import skep.project.image.ImagePins;
 import skep.project.image.ImagePins.Resolve;
+import skep.project.image.ImageResolver;
 import skep.project.image.ImagesFrom;
 import skep.project.image.PendingPulls;
 import skep.project.image.ProjectImages;
+import skep.project.image.ProjectImages.ImagePlan;
 import skep.project.image.RegistryImages;
 import skep.project.image.RunningDigests;
 import skep.project.stack.SpecJson;
@@ -22,17 +28,17 @@ import skep.project.stack.Stacks;
 import skep.project.up.UpOptions.ImageOptions;
 import skep.project.up.UpOptions.PullMode;
 
-/// Gives the services of a project pinned images: those of `build:` are built and pushed, and the
-/// others resolved. Used for one run, which builds only once unless the builds change.
+/// Reads which images the services of a project get, and which have to be built first. Used for one
+/// run.
 final class UpImages {
   private final ProjectContext context;
   private final UpOptions options;
   private final ImageOptions images;
   private final ImagePins pins;
-  private Map<String, ComposeBuild> lastBuilds = Map.of();
+  private final ProjectImages built;
 
-  /// What [#lastBuilds] have given, by image name. Another deployment may have moved the names.
-  private final Map<String, String> references = new TreeMap<>();
+  /// The references of another stack's builds.
+  private final Set<String> taken = new TreeSet<>();
 
   /// By the name of a service.
   private final Map<String, String> kept = new TreeMap<>();
@@ -42,32 +48,49 @@ final class UpImages {
     this.options = options;
     this.images = options.images();
     this.pins = ImagePins.ofProject(context, images.sendsLogins());
+    this.built = new ProjectImages(context, images.isQuiet());
   }
 
-  /// Makes later attempts use the images of these specs, whose services are about to be removed.
-  void keep(StackSpecs specs) {
-    specs.services().forEach((name, spec) -> kept.put(name, SpecJson.image(spec)));
+  ProjectImages built() {
+    return built;
   }
 
-  /// The specs with the images of [#keep].
-  StackSpecs withKept(StackSpecs specs) {
-    var services = new TreeMap<>(specs.services());
+  /// The images of these specs, by service, with the digests that the deployed services run.
+  SortedMap<String, String> running(StackSpecs specs, List<Service> deployed) {
+    var running = new TreeMap<String, String>();
+    RunningDigests.applied(context, specs, deployed, _ -> true)
+        .services()
+        .forEach((name, spec) -> running.put(name, SpecJson.image(spec)));
+    return running;
+  }
+
+  /// Makes later plans use these images, by service.
+  void keep(Map<String, String> byService) {
+    kept.putAll(byService);
+  }
+
+  /// The specs with the images that this run has pushed, and those of [#keep].
+  StackSpecs completed(StackSpecs specs) {
+    var services = new TreeMap<>(built.withPushed(specs).services());
     kept.forEach(
         (name, image) ->
             services.computeIfPresent(name, (_, spec) -> SpecJson.withImage(spec, image)));
     return specs.withServices(services);
   }
 
+  /// The references whose names the deployment has to move.
+  List<String> names() {
+    return Stream.concat(built.pushed().stream(), taken.stream()).toList();
+  }
+
   /// @param reuses whether an earlier build of a service's image will do
-  StackSpecs pinned(ComposeApp app, List<Service> deployed, Predicate<String> reuses) {
+  ImagePlan plan(ComposeApp app, List<Service> deployed, Predicate<String> reuses) {
     if (images.source().isPresent()) {
-      return ImagesFrom.pinned(
-          pins,
-          images.source().get(),
-          app,
-          deployed,
-          options.isDry(),
-          !options.isDry() && !options.files().allowsLarge());
+      taken.clear();
+      boolean asks = !options.isDry() && !options.files().allowsLarge();
+      return new ImagePlan(
+          ImagesFrom.pinned(pins, images.source().get(), app, deployed, asks, taken::add),
+          Optional.empty());
     }
     var oneOff =
         options.overrides().oneOff().map(run -> StackSpecs.serviceName(app.name(), run.key()));
@@ -78,17 +101,20 @@ final class UpImages {
                 PendingPulls.applied(resolved(specs), deployed),
                 deployed,
                 name -> oneOff.filter(name::equals).isPresent());
-    if (!images.builds()) {
-      return ProjectImages.withoutBuilding(context, app, deployed, options.isDry(), others);
-    }
-    if (!app.builds().equals(lastBuilds)) {
-      lastBuilds = app.builds();
-      references.clear();
-    }
-    return new ProjectImages(context, app, images.isQuiet())
-        .reusing(reuses)
-        .keeping(references)
-        .pinned(app.specs(), options.isDry(), others);
+    return images.builds()
+        ? built.plan(app, reuses, others)
+        : built.withoutBuilding(app, deployed, others);
+  }
+
+  /// Whether the name means a pushed image.
+  boolean isPushed(String image) {
+    return ProjectImages.isPushed(context, image);
+  }
+
+  boolean isInRegistry(String image) {
+    return ImageResolver.ofRegistry(context, image, "")
+        .filter(found -> !found.digest().isEmpty())
+        .isPresent();
   }
 
   /// As in Compose, a tag that has moved does not change a running service unless that is asked

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.client.ApiPath;
 import skep.common.Exit;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.common.UserError;
 import skep.compose.StackSpecs;
 import skep.model.Network;
@@ -31,7 +31,7 @@ final class UpOmissions {
   /// For `--no-backups`.
   ///
   /// @throws UserError if the stack has backups now
-  static StackSpecs withoutBackups(ProjectContext context, StackSpecs specs) {
+  static StackSpecs withoutBackups(PlanContext context, StackSpecs specs) {
     for (var service : context.get(Stacks.servicesOf(specs.stack())).items()) {
       if (SpecBackups.areIn(service.get("Spec"))) {
         throw new UserError(
@@ -52,7 +52,7 @@ final class UpOmissions {
 
   /// Leaves out a service's short name in a shared network where it means another stack's service.
   /// A deployer may not take that name.
-  static StackSpecs withoutTakenAliases(ProjectContext context, StackSpecs specs) {
+  static StackSpecs withoutTakenAliases(PlanContext context, StackSpecs specs) {
     var parsed = SpecJson.read(specs);
     var shared = new TreeSet<String>();
     parsed.values().forEach(spec -> shared.addAll(networksOf(spec)));
@@ -91,7 +91,7 @@ final class UpOmissions {
   }
 
   private static List<String> freeAliases(
-      ProjectContext context,
+      PlanContext context,
       String stack,
       String name,
       NetworkTarget use,

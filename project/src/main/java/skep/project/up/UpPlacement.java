@@ -5,16 +5,11 @@ import java.util.TreeMap;
 import skep.client.ApiPath;
 import skep.client.MountSources;
 import skep.client.MountSources.NodeSources;
-import skep.common.Exit;
-import skep.common.ProjectContext;
-import skep.common.UserError;
+import skep.common.PlanContext;
 import skep.compose.StackSpecs;
 import skep.model.DevicePaths;
-import skep.model.Feature;
 import skep.model.ModelJson;
-import skep.model.Node;
 import skep.model.Service;
-import skep.model.SharedNetwork;
 import skep.model.SoftMemoryLimit;
 import skep.project.stack.SpecJson;
 import skep.text.Value;
@@ -23,11 +18,6 @@ import skep.text.Value;
 final class UpPlacement {
   private UpPlacement() {}
 
-  /// @param deployed the services that the stack has now
-  static StackSpecs fitted(ProjectContext context, StackSpecs specs, List<Service> deployed) {
-    return withEarlierReservations(withLackedDevices(context, specs), deployed);
-  }
-
   private static List<String> devices(Value spec) {
     return DevicePaths.required(SpecJson.container(spec).options()).stream()
         .filter(path -> !DevicePaths.isListed(path))
@@ -35,7 +25,7 @@ final class UpPlacement {
   }
 
   /// A node that does not respond may have the devices.
-  private static StackSpecs withLackedDevices(ProjectContext context, StackSpecs specs) {
+  static StackSpecs withLackedDevices(PlanContext context, StackSpecs specs) {
     var paths =
         specs.services().values().stream()
             .flatMap(spec -> devices(spec).stream())
@@ -45,7 +35,7 @@ final class UpPlacement {
       return specs;
     }
     var question = ModelJson.write(new MountSources(paths, List.of()));
-    var json = context.api().post(ApiPath.of("skep", "mount-sources"), question);
+    var json = context.query(ApiPath.of("skep", "mount-sources"), question);
     var nodes = ModelJson.readList(NodeSources.class, json);
     var services = new TreeMap<>(specs.services());
     services.replaceAll((_, spec) -> withLackedDevices(spec, nodes));
@@ -66,28 +56,6 @@ final class UpPlacement {
     return lacking.isEmpty()
         ? spec
         : SpecJson.withLabel(spec, DevicePaths.LACKING_LABEL, String.join(",", lacking));
-  }
-
-  /// An earlier leader would run the service without any network, and call that a success.
-  static void requireSharedNetworks(ProjectContext context, StackSpecs specs) {
-    if (specs.services().values().stream()
-        .allMatch(spec -> SharedNetwork.owner(SpecJson.container(spec)).orElse("").isEmpty())) {
-      return;
-    }
-    var old =
-        context.list(Node.class, ApiPath.of("nodes")).stream()
-            .filter(node -> node.managerStatus().isPresent())
-            .filter(node -> node.description().level() < Feature.SHARED_NETWORKS.level())
-            .map(Node::name)
-            .sorted()
-            .toList();
-    if (!old.isEmpty()) {
-      throw new UserError(
-          Exit.CONFLICT,
-          "%s needs a newer version of skep on %s"
-              .formatted(Feature.SHARED_NETWORKS.name(), String.join(", ", old)),
-          "upgrade with `skep bootstrap apply`; nothing was changed");
-    }
   }
 
   /// Earlier versions made `mem_reservation` a reservation in the template. It stays there until

@@ -1,38 +1,9 @@
 package skep.project.up;
 
-import skep.client.StackDocument.StackChange;
-import skep.compose.StackSpecs;
-import skep.project.files.ProjectFiles;
+import java.util.List;
+import java.util.Optional;
 
-/// What `up` is going to do. Nothing has been written for it, except images.
+/// What `up` is going to do. Nothing has been written for it.
 ///
-/// @param specs of the services to deploy
-/// @param prepared the same with the withheld services
-/// @param changes as the leader foresees them
-/// @param files to send
-/// @param hasAllServices false if profiles or the choice of services leave some out
-/// @param hasComposeRules whether all managers know them; an earlier leader names no order
-public record UpPlan(
-    StackSpecs specs,
-    StackSpecs prepared,
-    PlannedChanges changes,
-    KeptChanges kept,
-    ProjectFiles files,
-    UpRestarts restarts,
-    boolean hasAllServices,
-    boolean hasComposeRules) {
-
-  /// Whether the change would name an order if it replaced a running task. Jobs have none, and
-  /// restarts are added after the plan.
-  public boolean hasOrder(StackChange change) {
-    return hasComposeRules
-        && !restarts.services().containsKey(change.name())
-        && changes.deployed().stream()
-            .anyMatch(old -> old.id().equals(change.id()) && !old.spec().mode().isJob());
-  }
-
-  /// Whether no service is withheld.
-  public boolean isWhole() {
-    return specs.services().size() == prepared.services().size();
-  }
-}
+/// @param stack empty if that is known only after these steps
+public record UpPlan(List<UpStep> steps, Optional<PlannedStack> stack) {}

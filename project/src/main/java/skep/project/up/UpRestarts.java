@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import skep.client.ApiPath;
 import skep.client.StackDocument.StackChanges;
+import skep.common.PlanContext;
 import skep.common.ProjectContext;
 import skep.common.VersionConflicts;
 import skep.compose.StackSpecs;
@@ -31,7 +32,7 @@ public record UpRestarts(SortedMap<String, Service> services) {
   /// @param isForced whether a service is restarted although it runs
   /// @param keepsCompleted whether only those run again that have failed
   static UpRestarts of(
-      ProjectContext context,
+      PlanContext context,
       StackSpecs specs,
       List<Service> deployed,
       Predicate<String> isForced,
@@ -52,8 +53,8 @@ public record UpRestarts(SortedMap<String, Service> services) {
   }
 
   /// Reads a stack's tasks once, and only if a service needs them.
-  private record TaskLists(ProjectContext context, Map<String, Map<String, List<Task>>> byStack) {
-    TaskLists(ProjectContext context) {
+  private record TaskLists(PlanContext context, Map<String, Map<String, List<Task>>> byStack) {
+    TaskLists(PlanContext context) {
       this(context, new TreeMap<>());
     }
 
@@ -71,7 +72,7 @@ public record UpRestarts(SortedMap<String, Service> services) {
 
   /// A job runs again only if it has failed and others await it.
   private static boolean hasExited(
-      ProjectContext context,
+      PlanContext context,
       TaskLists all,
       Service service,
       boolean isOneShot,
@@ -84,7 +85,7 @@ public record UpRestarts(SortedMap<String, Service> services) {
     if (tasks.isEmpty() || tasks.stream().anyMatch(Task::isLive)) {
       return false;
     }
-    var health = ServiceHealth.of(service, tasks, List.of(), context.pacer().now());
+    var health = ServiceHealth.of(service, tasks, List.of(), context.now());
     return !(mode.isJob() || keepsCompleted)
         || health.slots().stream()
             .anyMatch(slot -> slot.getFirst().task().state() != TaskState.COMPLETE);

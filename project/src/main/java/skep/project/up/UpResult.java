@@ -10,4 +10,7 @@ import skep.compose.StackSpecs;
 /// @param changes the leader's response
 /// @param restarted ids by name of the services that start again
 public record UpResult(
-    UpPlan plan, StackSpecs specs, StackChanges changes, SortedMap<String, String> restarted) {}
+    PlannedStack plan,
+    StackSpecs specs,
+    StackChanges changes,
+    SortedMap<String, String> restarted) {}

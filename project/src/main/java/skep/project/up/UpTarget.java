@@ -20,6 +20,7 @@ import skep.project.env.SwarmVariables;
 import skep.project.origin.OriginGuard;
 import skep.project.origin.OriginOptions;
 import skep.project.stack.StackBasis;
+import skep.project.stack.StackBasis.OutdatedPlan;
 import skep.project.stack.StackWrite;
 import skep.project.stack.Stacks;
 
@@ -119,7 +120,23 @@ public final class UpTarget {
     startAttempt().renew(this::includes);
   }
 
-  /// The same after an [OutdatedPlan].
+  /// Renews the snapshot after a long step.
+  ///
+  /// @throws OutdatedPlan if the stack or its variables have changed
+  void requireCurrent() {
+    var basis = basisOf(stack);
+    basis.requireCurrent();
+    if (basis.token().isPresent() && !variables.areCurrent(stack)) {
+      throw new OutdatedPlan();
+    }
+  }
+
+  /// What was reported so far is not repeated.
+  void beforeNextPlan() {
+    context.nextAttempt();
+  }
+
+  /// The same as [#readAgain], after an [OutdatedPlan].
   void retry() {
     startAttempt().retry(this::includes);
   }

@@ -83,7 +83,7 @@ final class ImageVolumeMountsTest {
     var sources = Map.of("n1", new NodeSources("n1", "", List.of(), List.of(image)));
     var facts =
         new SwarmFacts("p", List.of(), deployed, List.of(), volumes, new TreeMap<>(sources));
-    new ImageVolumeMounts(new OfflineContext(), facts, new FilePlan())
+    new ImageVolumeMounts(new NodeReader(new OfflineContext()), facts, new FilePlan())
         .add(List.of(service), List.of(volumesFrom), false);
     return service;
   }

@@ -22,7 +22,7 @@ import skep.project.image.EarlierImages;
 import skep.project.image.ProjectImages;
 import skep.project.origin.OriginList;
 import skep.project.stack.FileFaults;
-import skep.project.up.SiteChange;
+import skep.project.up.SiteMove;
 import skep.project.volume.VolumeClient;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -157,7 +157,7 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
             progress, stack.name(), name -> isWhole() || keys().contains(stack.keyOf(name)));
       }
       if (purges()) {
-        SiteChange.forget(progress, stack.name());
+        new SiteMove(progress).forget(stack.name());
       }
     }
     return Exit.OK;

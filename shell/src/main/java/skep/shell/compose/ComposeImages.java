@@ -17,6 +17,7 @@ import skep.compose.ComposeFaults.ComposeException;
 import skep.project.env.DeployRights;
 import skep.project.env.SwarmVariables;
 import skep.project.image.EarlierImages;
+import skep.project.image.ImageBuild;
 import skep.project.image.ImageResolver;
 import skep.project.image.PendingPulls;
 import skep.project.image.ProjectImages;
@@ -156,9 +157,12 @@ final class ComposeImages {
     }
     var builds = new TreeMap<>(app.builds());
     builds.replaceAll((_, build) -> withFlags(build, arguments, stack.files().variables()));
-    var _ =
-        new ProjectImages(progress, app.withBuilds(builds), false)
-            .pinned(app.specs(), ComposeArguments.isDry(arguments), specs -> specs);
+    var build = ImageBuild.ofAll(app.withBuilds(builds));
+    if (ComposeArguments.isDry(arguments)) {
+      build.describe(progress).forEach(progress::line);
+    } else {
+      var _ = build.run(progress, true);
+    }
     return Exit.OK;
   }
 

@@ -264,7 +264,10 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
               .extendedWhile(graces::areRunning)
               .found(
                   () -> {
-                    var up = stack.tasks(service).stream().filter(task -> TaskStart.isUp(task) && known.contains(task.id())).toList();
+                    var up =
+                        stack.tasks(service).stream()
+                            .filter(task -> TaskStart.isUp(task) && known.contains(task.id()))
+                            .toList();
                     graces.observe(up);
                     return up.isEmpty() ? Optional.of(service) : Optional.empty();
                   },

@@ -54,7 +54,8 @@ final class ManPage {
     page.item("SKEP_AUTHOR", "Your name in the history of changes; your login when not set");
     page.item("SKEP_KEEP_CONNECTION", "0: each command makes an SSH login of its own");
     page.item("SKEP_COMPLETION_MS", "How long another shell's Tab may take; 400 when not set");
-    page.item("SKEP_DEBUG", "1: a bug in skep is shown with its stack trace");
+    page.item(
+        "SKEP_DEBUG", "1: a bug in skep is shown with its stack trace, and up lists its steps");
     page.exitStatus();
     return page.text();
   }

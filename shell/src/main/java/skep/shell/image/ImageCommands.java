@@ -103,7 +103,7 @@ public final class ImageCommands {
             "would push %s for %s: at most %s"
                 .formatted(ImageName.complete(name), platforms(all), size(all)));
       } else {
-        pusher.push(name, variants, false);
+        pusher.push(name, variants, ImagePusher.Naming.LASTING);
       }
     } catch (IOException e) {
       throw ImagePusher.failed(name, e);

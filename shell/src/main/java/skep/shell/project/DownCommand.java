@@ -15,6 +15,8 @@ import skep.project.origin.OriginGuard;
 import skep.project.stack.FileFaults;
 import skep.project.stack.Stacks;
 import skep.project.up.KeptChanges;
+import skep.project.up.StepExecutor;
+import skep.project.up.UpStep;
 import skep.project.volume.VolumeClient;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -96,7 +98,8 @@ public final class DownCommand {
       StackDeploy.show(context, plan, "WOULD");
       return Exit.OK;
     }
-    new MountRecorder(context, VolumeCensus.read(context), name).beforeRemoval(project.name());
+    var labels = new MountRecorder(VolumeCensus.read(context), name).beforeRemoval(project.name());
+    var _ = new StepExecutor(context).perform(List.of(new UpStep.LabelVolumes(labels, false)));
     boolean hadJobs = staying.isEmpty() && OneOffs.remove(context, name);
     if (!StackRemoval.remove(context, name, staying) && !hadJobs) {
       context.warn("%s is not deployed; see `skep stack ls`".formatted(name));

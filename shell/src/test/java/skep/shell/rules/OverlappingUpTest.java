@@ -134,9 +134,9 @@ final class OverlappingUpTest {
     assertThat(variables(name)).contains("VERSION=v1");
   }
 
-  /// On one machine, the other build takes the local name too, so only a new build helps.
+  /// The rival's push leaves the image that waits for its deployment, so nothing is built again.
   @ParameterizedTest
-  @CsvSource({"apart, other, v2 v1", "shared, '', v2 v1 v2"})
+  @CsvSource({"apart, other, v2 v1", "shared, '', v2 v1"})
   void a_newer_commit_goes_on_with_its_own_image(String name, String machine, String builds)
       throws IOException {
     var clones =
@@ -152,9 +152,8 @@ final class OverlappingUpTest {
           var own = skep("image ls --format {{.ID}}").exits(0).out().lines().toList();
           swarm.skep(elsewhere, clones.older().line("up --no-wait")).exits(0);
           older.add(inspect(name + "_web", ".TaskTemplate.ContainerSpec.Image"));
-          swarm.await(
-              "the image without a name is deleted",
-              () -> !skep("image ls --format {{.ID}}").out().lines().toList().containsAll(own));
+          swarm.pass(Duration.ofMinutes(2));
+          assertThat(skep("image ls --format {{.ID}}").out().lines()).containsAll(own);
         });
 
     spy.run(environment(), clones.newer().line("up")).exits(0);

@@ -85,7 +85,7 @@ public final class PushedImageEndpoints {
     return writes.submit(
         call,
         call.flag("content")
-            ? new ControlRequest.PushImage(image, true)
+            ? new ControlRequest.PushImage(image, true, !call.flag("unnamed"))
             : new ControlRequest.PushImage(image),
         _ -> {
           var nodes = new TreeSet<>(ImageCopies.fetchers(writes.manager().state()));

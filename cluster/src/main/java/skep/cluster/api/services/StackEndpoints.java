@@ -148,7 +148,8 @@ public final class StackEndpoints {
                 call.flag("changeSite"),
                 call.request().query("canary").map(StackEndpoints::canary),
                 new VisitorTerms(urlTimeout(call), call.flag("takeBack")),
-call.flag("edit")));
+                call.flag("edit"),
+                given.images()));
     var before = writes.manager().state();
     var changes =
         call.flag("dryRun")

@@ -1,36 +1,33 @@
 package skep.project.up;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import skep.client.ApiPath;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
+import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.StackSpecs;
-import skep.model.Feature;
-import skep.model.Node;
 import skep.model.Service;
 import skep.model.StackOrigin;
 import skep.model.StackOrigin.WrittenPaths;
+import skep.project.data.DataChoice;
+import skep.project.data.DataChoice.DataOptions;
 import skep.project.data.DataGuard;
-import skep.project.data.MountRecorder;
-import skep.project.data.VolumeCensus;
 import skep.project.env.DeployRights;
 import skep.project.env.SpecBackups;
 import skep.project.env.SwarmVariables;
 import skep.project.files.FileHandling;
 import skep.project.files.ProjectFiles;
-import skep.project.files.UploadConsent;
-import skep.project.image.RunningDigests;
+import skep.project.image.ProjectImages.ImagePlan;
 import skep.project.origin.OriginGuard;
 import skep.project.restore.ProjectRestore;
 import skep.project.restore.ProjectRestore.RestoreOptions;
+import skep.project.restore.ProjectRestore.RestoreRequest;
 import skep.project.stack.AddressFamilies;
 import skep.project.stack.FileFaults;
 import skep.project.stack.StackBasis;
@@ -38,11 +35,12 @@ import skep.project.stack.StackBasis.OutdatedPlan;
 import skep.project.stack.StackWrite;
 import skep.project.stack.Stacks;
 
-/// One attempt to deploy a project, on one reading of the swarm. Its constructor runs the guards
-/// that need neither images nor files.
-final class UpAttempt {
-  private final UpTarget target;
-  private final ProjectContext context;
+/// Turns a project, facts and options into steps, and changes nothing. It ends with a [UserError]
+/// for a refusal, and with an open question if it needs an answer. Its constructor runs the guards
+/// that need no images, so that they come before a build. Used for one reading of the swarm.
+final class UpPlanner {
+  private final UpFacts facts;
+  private final PlanContext context;
   private final StackBasis basis;
   private final UpOptions options;
   private final SwarmVariables variables;
@@ -55,21 +53,27 @@ final class UpAttempt {
   private final SiteChange site;
   private final Optional<StackOrigin> origin;
 
-  /// Whether the leader can remove some services of a stack and leave others.
-  private final boolean canSpare;
-
+  private final OlderNodes older;
   private final List<String> spared;
 
-  UpAttempt(UpTarget target, UpOptions options, DataGuard data, UpImages images, SiteChoice sites) {
-    this.target = target;
-    this.context = target.context();
+  private final ImagePlan imagePlan;
+
+  UpPlanner(UpFacts facts, UpOptions options) throws ComposeException {
+    var target = facts.target();
+    var rules =
+        new DataOptions(
+            options.data(), options.isDry(), options.restore().isPresent(), options.prunes());
+    this.facts = facts;
+    this.context = facts.context();
+    this.data =
+        DataGuard.open(
+            context, new DataChoice(context, rules), target.given(), options.withDependencies());
     this.basis = target.basisOf(data.app().name());
     this.options = options;
     this.variables = target.variables();
-    this.data = data;
-    this.images = images;
+    this.images = facts.images();
     this.deployed = context.list(Service.class, Stacks.servicesOf(data.app().name()));
-    this.adjusted = new AdjustedServices(context, options, data, deployed);
+    this.adjusted = new AdjustedServices(context, images, options, data, deployed);
     this.app = withOmissions(adjusted.app());
     if (options.restore().isPresent()) {
       ProjectRestore.requireRepository(app);
@@ -81,16 +85,19 @@ final class UpAttempt {
             context, variables, app.withSpecs(SpecBackups.withoutNeedless(app.specs(), deployed)))
         .beforeUp(options.images().builds() && source.isEmpty());
     this.guard = target.guardOf(app);
-    this.site = sites.decide(app, deployed);
+    this.site = new SiteChoice(context, facts.here(), options).decide(app, deployed);
     site.requireWhole(leftOut());
     this.origin =
         guard
             .originOf(app, target.given(), options.overrides().oneOff().isPresent(), source)
             .map(it -> it.withInPlace(site.after()));
-    this.canSpare = checkManagers();
+    this.older = OlderNodes.of(context);
+    older.requireCanaries(options.canary(), app.specs());
+    older.warning().ifPresent(context::warn);
     this.spared = checkOrphans();
     UpClashes.check(context, options, target.given(), data, app, adjusted::withholds);
-    UpPlacement.requireSharedNetworks(context, app.specs());
+    older.requireSharedNetworks(app.specs());
+    this.imagePlan = images.plan(app, deployed, adjusted::reusesImage);
   }
 
   /// The deployed services that this run neither deploys nor removes.
@@ -116,24 +123,6 @@ final class UpAttempt {
         options.site() == UpOptions.SiteWish.THIS_DIRECTORY);
   }
 
-  /// Removes the services of a stack that changes its site, unless the deployment is known to fail.
-  ///
-  /// @throws OutdatedPlan if there were any
-  private void takeDown(StackSpecs specs, Collection<String> removed) {
-    var leaving = site.leaving();
-    if (leaving.isEmpty() || options.isDry()) {
-      return;
-    }
-    var located = ProjectFiles.locate(context, data, specs, deployed, handling(), true).specs();
-    site.requireAllData(located);
-    var _ = foresee(kept(located).specs());
-    images.keep(RunningDigests.applied(context, specs, deployed, _ -> true));
-    new MountRecorder(context, VolumeCensus.read(context), app.name()).beforeRemoval(target.name());
-    leaving.forEach(service -> removed.add(service.name()));
-    site.takeDown(leaving, options.timeout());
-    throw new OutdatedPlan();
-  }
-
   /// The leader checks where the files of a stack that runs in place come from, also in a dry run.
   private StackWrite write(StackSpecs specs) {
     boolean isPartial =
@@ -145,6 +134,7 @@ final class UpAttempt {
     var hostData = DataClashes.hostData(data.usualName(), app.directory(), specs, kept);
     return new StackWrite(specs)
         .from(origin.map(it -> it.withHostData(Optional.of(hostData))))
+        .naming(older.holdImages() ? images.names() : List.of())
         .changingSite(site.isChange());
   }
 
@@ -155,28 +145,58 @@ final class UpAttempt {
         options.omitsBackups() ? UpOmissions.withoutBackups(context, specs) : specs);
   }
 
-  void restore(RestoreOptions restore, StackSpecs specs) {
-    ProjectRestore.run(context, restore, data, specs, deployed, handling(), variables);
+  /// A plan ends early at a step whose result the rest depends on. A dry run goes on with the
+  /// images that the swarm has.
+  ///
+  /// @param restore present while that is still to be done
+  /// @throws OutdatedPlan if the stack has changed since it was read
+  UpPlan plan(Optional<RestoreOptions> restore) {
+    var steps = new ArrayList<UpStep>();
+    imagePlan
+        .build()
+        .filter(build -> !images.built().hasPushed(build))
+        .map(UpStep.BuildImages::new)
+        .ifPresent(steps::add);
+    if (!steps.isEmpty() && !options.isDry()) {
+      return new UpPlan(steps, Optional.empty());
+    }
+    var pinned =
+        UpPlacement.withEarlierReservations(
+            UpPlacement.withLackedDevices(context, images.completed(imagePlan.specs())), deployed);
+    if (restore.isPresent()) {
+      steps.add(
+          new UpStep.RestoreData(
+              new RestoreRequest(restore.get(), data, pinned, deployed, handling(), variables)));
+      steps.add(new UpStep.PlanAgain(new TreeMap<>()));
+      return new UpPlan(steps, Optional.empty());
+    }
+    var stack = stack(pinned);
+    var leaving = site.leaving(context);
+    if (!leaving.isEmpty()) {
+      steps.add(new UpStep.LabelVolumes(data.labelsBeforeRemoval(), false));
+      steps.add(new UpStep.TakeDown(app.name(), leaving, options.timeout()));
+      steps.add(new UpStep.PlanAgain(images.running(pinned, deployed)));
+    }
+    steps.addAll(preparation(stack));
+    steps.addAll(deployment(stack));
+    steps.removeIf(step -> step instanceof UpStep.LabelVolumes(var labels, _) && labels.isEmpty());
+    return new UpPlan(steps, Optional.of(stack));
   }
 
-  /// @param removed receives the services that are removed because the stack changes its site
-  /// @throws OutdatedPlan if the stack has changed since it was read
-  UpPlan plan(UploadConsent consent, Collection<String> removed) {
-    var pinned = withImages();
-    takeDown(pinned, removed);
+  private PlannedStack stack(StackSpecs pinned) {
     var files =
-        ProjectFiles.plan(context, data, pinned, deployed, options.files(), handling(), consent);
-    site.requireAllData(files.specs());
+        ProjectFiles.plan(
+            facts.nodes(), data, pinned, deployed, options.files(), handling(), facts.consent());
+    site.requireAllData(context, facts.here(), files.specs());
     files.keepEarlierForms(
         this::isRecreated,
-        earlier ->
-            Stacks.changedServices(write(kept(earlier).specs()).dry(true).send(context)).keySet());
+        earlier -> Stacks.changedServices(write(kept(earlier).specs()).preview(context)).keySet());
     var services = new TreeMap<>(files.specs().services());
     services.keySet().removeIf(adjusted::withholds);
     var kept = kept(files.specs().withServices(services));
     var specs = kept.specs();
     var changes = new PlannedChanges(foresee(specs), deployed);
-    return new UpPlan(
+    return new PlannedStack(
         specs,
         kept(files.specs()).specs(),
         changes,
@@ -184,55 +204,54 @@ final class UpAttempt {
         files,
         UpRestarts.of(context, specs, deployed, this::isRecreated, changes.onlyAddsLabels()),
         app.omitted().isEmpty(),
-        canSpare);
+        older.knowComposeRules());
   }
 
-  /// @param removed receives the services that are removed before the deployment
-  /// @throws OutdatedPlan if the stack has changed since it was read
-  UpResult apply(UpPlan plan, Collection<String> removed) {
-    plan.files().send(false);
-    if (!data.replaced().isEmpty()) {
-      // The upload may have taken long, and a refusal must come before a service is removed.
-      var _ = foresee(plan.specs());
+  /// What may still fail comes before what a user can see.
+  private List<UpStep> preparation(PlannedStack stack) {
+    var steps = new ArrayList<UpStep>();
+    stack.files().upload().map(UpStep.SendFiles::new).ifPresent(steps::add);
+    var removed = deployed.stream().filter(it -> data.replaced().contains(it.name())).toList();
+    var staying = deployed.stream().filter(it -> !removed.contains(it)).toList();
+    if (!removed.isEmpty()) {
+      steps.add(new UpStep.CheckDeployment(forecast(stack.specs())));
     }
-    data.handOver(options.timeout());
-    if (!data.replaced().isEmpty()) {
-      removed.addAll(data.replaced());
-      basis.afterRemoval(
-          context, deployed.stream().filter(old -> !removed.contains(old.name())).toList());
+    stack.files().newHomes().stream().map(UpStep.CreateHome::new).forEach(steps::add);
+    steps.add(new UpStep.LabelVolumes(data.labelsBefore(), true));
+    if (!removed.isEmpty() || !data.takeovers().isEmpty()) {
+      steps.add(
+          new UpStep.HandOver(app.name(), removed, staying, data.takeovers(), options.timeout()));
     }
-    if (basis.token().isEmpty()) {
-      // Older managers would not notice that a command has changed a service during the upload.
-      basis.requireCurrent();
+    if (!removed.isEmpty() || basis.token().isEmpty()) {
+      steps.add(new UpStep.RequireServices(basis, staying));
     }
-    var specs = kept(plan.kept().files()).specs();
+    if (!older.holdImages() && !images.names().isEmpty()) {
+      steps.add(new UpStep.NameImages(images.names()));
+    }
+    return steps;
+  }
+
+  private List<UpStep> deployment(PlannedStack stack) {
     var write =
-        write(plan.restarts().addedTo(specs))
-            .with(variables.deployment(data.app(), specs.services().keySet()))
+        write(stack.restarts().addedTo(stack.specs()))
+            .with(variables.deployment(data.app(), stack.specs().services().keySet()))
             .pruning(options.prunes(), spared)
             .interrupting(options.interrupts())
             .withCanary(options.canary())
-            .judgedBy(options.visitors())
-            .plannedOn(basis);
-    var changes = target.write(write);
-    guard.afterUp();
-    data.finish();
-    site.finish();
-    changes.warnings().forEach(warning -> context.warn("warning: " + warning));
-    var restarted = plan.restarts().finish(context, plan.changes().changes(), changes);
-    return new UpResult(plan, specs, changes, restarted);
-  }
-
-  /// @throws OutdatedPlan if the stack has changed during the build
-  StackSpecs withImages() {
-    var specs = images.withKept(images.pinned(app, deployed, adjusted::reusesImage));
-    if (!app.builds().isEmpty() && !options.isDry()) {
-      basis.requireCurrent();
-      if (basis.token().isPresent() && !variables.areCurrent(app.name())) {
-        throw new OutdatedPlan();
-      }
+            .judgedBy(options.visitors());
+    var steps = new ArrayList<UpStep>();
+    steps.add(new UpStep.Deploy(write, basis));
+    steps.add(new UpStep.RememberSwarm(guard));
+    if (data.hasVolumes()) {
+      steps.add(new UpStep.RecordMounts(data));
     }
-    return UpPlacement.fitted(context, specs, deployed);
+    if (site.isChange()) {
+      steps.add(new UpStep.ChangeSite(app.name(), site.before(), site.after()));
+    }
+    if (!stack.restarts().services().isEmpty()) {
+      steps.add(new UpStep.Restart(stack.restarts(), stack.changes()));
+    }
+    return steps;
   }
 
   private boolean isRecreated(String service) {
@@ -244,51 +263,32 @@ final class UpAttempt {
         context, SpecBackups.withoutNeedless(specs, deployed), options.resets());
   }
 
-  /// A service that hands its data to a renamed one goes also without `--remove-orphans`.
   private StackChanges foresee(StackSpecs specs) {
+    var plan = forecast(specs).preview(context);
     if (options.prunes() || data.replaced().isEmpty()) {
-      return dryRun(specs, options.prunes(), spared);
+      return plan;
     }
-    var others = new TreeSet<String>();
-    deployed.forEach(service -> others.add(service.name()));
-    others.removeAll(specs.services().keySet());
-    others.removeAll(data.replaced());
-    var plan = dryRun(specs, canSpare || others.isEmpty(), List.copyOf(others));
     var changes = new ArrayList<>(plan.changes());
     changes.removeIf(
         change -> change.action().equals(StackChange.REMOVE) && !change.kind().equals("service"));
     return new StackChanges(changes, plan.unchanged(), plan.warnings());
   }
 
-  private StackChanges dryRun(StackSpecs specs, boolean prunes, List<String> staying) {
-    return write(specs)
-        .with(variables.unchanged(app.name()))
-        .pruning(prunes, staying)
-        .withCanary(options.canary())
-        .plannedOn(basis)
-        .dry(true)
-        .send(context);
-  }
-
-  /// @return whether all managers know Compose's rules
-  private boolean checkManagers() {
-    var nodes = context.list(Node.class, ApiPath.of("nodes"));
-    OlderAgents.requireCanaries(nodes, options.canary(), app.specs());
-    var older =
-        nodes.stream()
-            .filter(Node::isManagerOrToBe)
-            .filter(node -> node.description().level() < Feature.ORDERED_DEPLOYS.level())
-            .map(Node::name)
-            .sorted()
-            .toList();
-    if (!older.isEmpty()) {
-      context.warn(
-          "warning: skep on %s is too old for Compose's rules, so updates do not wait for depends_on and services run by Swarm's rules; `up` also drops what was set by command; `skep bootstrap apply` upgrades it"
-              .formatted(String.join(", ", older)));
-    } else {
-      OlderAgents.warning(nodes).ifPresent(context::warn);
+  /// A service that hands its data to a renamed one goes also without `--remove-orphans`.
+  private StackWrite forecast(StackSpecs specs) {
+    var write =
+        write(specs)
+            .with(variables.unchanged(app.name()))
+            .withCanary(options.canary())
+            .plannedOn(basis);
+    if (options.prunes() || data.replaced().isEmpty()) {
+      return write.pruning(options.prunes(), spared);
     }
-    return older.isEmpty();
+    var others = new TreeSet<String>();
+    deployed.forEach(service -> others.add(service.name()));
+    others.removeAll(specs.services().keySet());
+    others.removeAll(data.replaced());
+    return write.pruning(older.knowComposeRules() || others.isEmpty(), others);
   }
 
   /// @return the deployed services that are in the files, and that this run leaves out
@@ -300,7 +300,7 @@ final class UpAttempt {
         others.stream()
             .filter(name -> app.omitted().contains(name) || adjusted.withholds(name))
             .toList();
-    if (options.prunes() && !omitted.isEmpty() && !canSpare) {
+    if (options.prunes() && !omitted.isEmpty() && !older.knowComposeRules()) {
       throw UserError.usage(
           "with these managers --remove-orphans would also remove %s, which this run leaves out"
               .formatted(String.join(", ", omitted)),

@@ -8,7 +8,7 @@ import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
 
-class OlderAgentsTest {
+class OlderNodesTest {
   private static Node node(String name, String state, int level) {
     var json =
         "{'ID': '%s', 'Spec': {}, 'Description': {'Hostname': '%s'}, 'Status': {'State': '%s'}}"
@@ -21,8 +21,8 @@ class OlderAgentsTest {
   void only_older_nodes_that_can_get_tasks_are_named() {
     var current = node("a", "ready", Feature.LEVEL);
 
-    assertThat(OlderAgents.warning(List.of(current, node("b", "down", 18)))).isEmpty();
-    assertThat(OlderAgents.warning(List.of(current, node("c", "ready", 18))).orElseThrow())
+    assertThat(new OlderNodes(List.of(current, node("b", "down", 18))).warning()).isEmpty();
+    assertThat(new OlderNodes(List.of(current, node("c", "ready", 18))).warning().orElseThrow())
         .startsWith("warning: skep on c is too old");
   }
 }

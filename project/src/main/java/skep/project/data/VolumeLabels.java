@@ -1,0 +1,6 @@
+package skep.project.data;
+
+import skep.client.VolumeChanges.VolumeUpdate;
+
+/// A change of a volume's labels.
+public record VolumeLabels(String volume, VolumeUpdate update) {}

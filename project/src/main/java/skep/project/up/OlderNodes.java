@@ -1,0 +1,104 @@
+package skep.project.up;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import skep.client.ApiPath;
+import skep.common.Exit;
+import skep.common.PlanContext;
+import skep.common.UserError;
+import skep.compose.StackSpecs;
+import skep.model.CanaryRule;
+import skep.model.Feature;
+import skep.model.Node;
+import skep.model.Node.NodeState;
+import skep.model.SharedNetwork;
+import skep.project.image.SwarmImages;
+import skep.project.stack.SpecJson;
+
+/// What `up` does differently, or refuses, while nodes run earlier versions of skep.
+record OlderNodes(List<Node> nodes) {
+  /// Names of the managers that lack a feature.
+  private List<String> managersWithout(Feature feature) {
+    return without(feature, Node::isManagerOrToBe);
+  }
+
+  private List<String> without(Feature feature, Predicate<Node> counts) {
+    return nodes.stream()
+        .filter(node -> counts.test(node) && node.description().level() < feature.level())
+        .map(Node::name)
+        .sorted()
+        .toList();
+  }
+
+  /// Whether the leader follows `depends_on`, and can remove some services of a stack and leave
+  /// others.
+  boolean knowComposeRules() {
+    return managersWithout(Feature.ORDERED_DEPLOYS).isEmpty();
+  }
+
+  boolean holdImages() {
+    return SwarmImages.holdsImages(nodes);
+  }
+
+  Optional<String> warning() {
+    if (!knowComposeRules()) {
+      return Optional.of(
+          "warning: skep on %s is too old for Compose's rules, so updates do not wait for depends_on and services run by Swarm's rules; `up` also drops what was set by command; `skep bootstrap apply` upgrades it"
+              .formatted(String.join(", ", managersWithout(Feature.ORDERED_DEPLOYS))));
+    }
+    // The start timeout changed no format, and was released with this feature.
+    var agents = without(Feature.SLOT_HOSTNAMES, node -> node.status().state() == NodeState.READY);
+    return agents.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "warning: skep on %s is too old to wait for slow starts, and stops tasks whose health check fails; `skep bootstrap apply` upgrades it"
+                .formatted(String.join(", ", agents)));
+  }
+
+  /// An older leader would ignore the request, and roll the new version out at once.
+  ///
+  /// @param asked by the flag
+  void requireCanaries(Optional<CanaryRule> asked, StackSpecs specs) {
+    boolean hasKey =
+        specs.services().values().stream()
+            .anyMatch(spec -> spec.get("Labels").get(CanaryRule.LABEL).isPresent());
+    var older = managersWithout(Feature.CANARIES);
+    if (asked.map(rule -> !rule.isOff()).orElse(hasKey) && !older.isEmpty()) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "a canary needs a newer version of skep on " + String.join(", ", older),
+          "upgrade with `skep bootstrap apply`, or deploy with --canary 0; nothing was changed");
+    }
+  }
+
+  /// An earlier leader would run the service without any network, and call that a success.
+  void requireSharedNetworks(StackSpecs specs) {
+    var older = managersWithout(Feature.SHARED_NETWORKS);
+    if (!older.isEmpty()
+        && specs.services().values().stream()
+            .anyMatch(
+                spec -> !SharedNetwork.owner(SpecJson.container(spec)).orElse("").isEmpty())) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "%s needs a newer version of skep on %s"
+              .formatted(Feature.SHARED_NETWORKS.name(), String.join(", ", older)),
+          "upgrade with `skep bootstrap apply`; nothing was changed");
+    }
+  }
+
+  /// The nodes that cannot run a project in place; an older leader would drop that choice without a
+  /// word.
+  List<String> withoutInPlace(Node own) {
+    return without(Feature.IN_PLACE, node -> node.isManagerOrToBe() || node.id().equals(own.id()));
+  }
+
+  /// Older managers refuse a deployer's unknown labels, and would start a created service.
+  boolean knowCreatedServices() {
+    return managersWithout(Feature.CREATED_SERVICES).isEmpty();
+  }
+
+  static OlderNodes of(PlanContext context) {
+    return new OlderNodes(context.list(Node.class, ApiPath.of("nodes")));
+  }
+}

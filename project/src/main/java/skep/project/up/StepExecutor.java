@@ -1,0 +1,151 @@
+package skep.project.up;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import skep.base.Failures;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.StackDocument.StackChanges;
+import skep.client.UnreachableException;
+import skep.common.Exit;
+import skep.common.ProjectContext;
+import skep.common.UserError;
+import skep.common.Wait;
+import skep.model.ModelJson;
+import skep.model.Service;
+import skep.model.Task;
+import skep.project.data.VolumeCensus;
+import skep.project.data.VolumeLabels;
+import skep.project.image.SwarmImages;
+import skep.project.restore.ProjectRestore;
+import skep.project.stack.StackWrite;
+import skep.project.stack.Stacks;
+
+/// Performs steps. It decides nothing, and keeps what they have done. Used for one run.
+public final class StepExecutor {
+  private static final Duration POLL = Duration.ofMillis(200);
+
+  private final ProjectContext context;
+  private final Function<StackWrite, StackChanges> writer;
+  private final Consumer<Map<String, String>> images;
+  private final SortedSet<String> removed = new TreeSet<>();
+  private final SortedMap<String, String> restarted = new TreeMap<>();
+  private Optional<StackChanges> changes = Optional.empty();
+
+  public StepExecutor(ProjectContext context) {
+    this(context, write -> write.send(context), _ -> {});
+  }
+
+  /// @param writer sends a deployment
+  /// @param images receives the references of pushed images, by name
+  StepExecutor(
+      ProjectContext context,
+      Function<StackWrite, StackChanges> writer,
+      Consumer<Map<String, String>> images) {
+    this.context = context;
+    this.writer = writer;
+    this.images = images;
+  }
+
+  /// Stops at a [UpStep.PlanAgain].
+  ///
+  /// @return the leader's response, if a step has deployed
+  /// @throws OutdatedPlan if the stack has changed since it was read
+  public Optional<StackChanges> perform(List<? extends UpStep> steps) {
+    steps.stream().takeWhile(step -> !(step instanceof UpStep.PlanAgain)).forEach(this::perform);
+    return changes;
+  }
+
+  private void perform(UpStep step) {
+    switch (step) {
+      case UpStep.BuildImages(var build) -> images.accept(build.run(context, false));
+      case UpStep.RestoreData(var request) -> ProjectRestore.run(context, request);
+      case UpStep.PlanAgain _ -> throw new IllegalStateException("that is up to the caller");
+      case UpStep.SendFiles(var upload) -> upload.send(context);
+      case UpStep.CreateHome(var home) ->
+          context.api().post(ApiPath.of("skep", "volumes", "create"), ModelJson.write(home));
+      case UpStep.CheckDeployment(var write) -> write.preview(context);
+      case UpStep.LabelVolumes(var labels, var isRequired) -> label(() -> labels, isRequired);
+      case UpStep.TakeDown down -> {
+        down.services().forEach(service -> removed.add(service.name()));
+        new SiteMove(context).takeDown(down);
+      }
+      case UpStep.HandOver handOver -> handOver(handOver);
+      case UpStep.RequireServices(var basis, var services) ->
+          basis.requireServices(context, services);
+      case UpStep.NameImages(var references) -> {
+        var swarm = SwarmImages.read(context);
+        references.forEach(reference -> swarm.tag(context, reference));
+      }
+      case UpStep.Deploy(var write, var basis) ->
+          changes = Optional.of(writer.apply(write.plannedOn(basis)));
+      case UpStep.RememberSwarm(var guard) -> guard.afterUp();
+      case UpStep.RecordMounts(var data) ->
+          label(() -> data.labelsAfter(VolumeCensus.read(context)), false);
+      case UpStep.ChangeSite change -> new SiteMove(context).finish(change);
+      case UpStep.Restart(var restarts, var planned) ->
+          restarted.putAll(restarts.finish(context, planned.changes(), changes.orElseThrow()));
+    }
+  }
+
+  /// A failure to record must not hide what the command has done.
+  private void label(Supplier<List<VolumeLabels>> labels, boolean isRequired) {
+    try {
+      for (var each : labels.get()) {
+        var path = ApiPath.of("skep", "volumes", each.volume(), "update");
+        context.api().post(path, ModelJson.write(each.update()));
+      }
+    } catch (ApiException | UnreachableException e) {
+      if (isRequired) {
+        throw e;
+      }
+      context.warn(
+          "warning: cannot record where the volumes are mounted, so a later rename may go unnoticed: "
+              + Failures.message(e));
+    }
+  }
+
+  private void handOver(UpStep.HandOver step) {
+    for (var service : step.removed()) {
+      context.api().delete(ApiPath.of("services", service.id()));
+      removed.add(service.name());
+      context.line("removed %s, whose data is kept".formatted(service.name()));
+    }
+    var exit =
+        new Wait(context.pacer(), step.timeout(), POLL)
+            .until(context, "", () -> haveWritersEnded(step), () -> Exit.TIMED_OUT);
+    if (exit != Exit.OK) {
+      throw new UserError(
+          exit,
+          "a task of a removed service may still write the kept data, so nothing was deployed",
+          "see `skep stack ps %s`, then run `skep up` again".formatted(step.stack()));
+    }
+  }
+
+  private boolean haveWritersEnded(UpStep.HandOver step) {
+    var staying = step.staying().stream().map(Service::id).toList();
+    return context.list(Task.class, Stacks.tasksOf(step.stack())).stream()
+        .filter(task -> !task.state().isTerminal() && !staying.contains(task.serviceId()))
+        .flatMap(task -> task.spec().containerSpec().mounts().stream())
+        .noneMatch(mount -> step.data().stream().anyMatch(each -> each.overlaps(mount.source())));
+  }
+
+  /// Names of the services that were removed before a deployment.
+  SortedSet<String> removed() {
+    return removed;
+  }
+
+  /// Ids by name of the services that start again.
+  SortedMap<String, String> restarted() {
+    return restarted;
+  }
+}

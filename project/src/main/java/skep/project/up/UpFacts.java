@@ -1,0 +1,29 @@
+package skep.project.up;
+
+import skep.common.PlanContext;
+import skep.project.files.NodeReader;
+import skep.project.files.UploadConsent;
+import skep.project.origin.ThisNode;
+
+/// The readers from which [UpPlanner] gets its facts. None of them can change the swarm.
+///
+/// @param context the swarm's snapshot, and the user's answers
+/// @param target the project's files, name, origin and variables
+/// @param consent how much the user lets this run send
+record UpFacts(
+    PlanContext context,
+    UpTarget target,
+    UpImages images,
+    ThisNode here,
+    NodeReader nodes,
+    UploadConsent consent) {
+  static UpFacts of(PlanningContext context, UpTarget target, UpOptions options) {
+    return new UpFacts(
+        context,
+        target,
+        new UpImages(context, options),
+        new ThisNode(context),
+        new NodeReader(context),
+        new UploadConsent());
+  }
+}

@@ -1,0 +1,85 @@
+package skep.project.up;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import skep.client.VolumeChanges.VolumeCreation;
+import skep.model.Service;
+import skep.model.StackOrigin.InPlaceSite;
+import skep.project.data.DataGuard;
+import skep.project.data.DataMount;
+import skep.project.data.VolumeLabels;
+import skep.project.files.TreeUpload;
+import skep.project.image.ImageBuild;
+import skep.project.origin.OriginGuard;
+import skep.project.restore.ProjectRestore.RestoreRequest;
+import skep.project.stack.StackBasis;
+import skep.project.stack.StackWrite;
+
+/// One effect of a command on a project. Planners list steps, and [StepExecutor] performs them.
+public sealed interface UpStep {
+  /// Builds images and sends them to nodes, without moving their names.
+  record BuildImages(ImageBuild build) implements UpStep {}
+
+  /// Restores the volumes, secrets and variables that the swarm lacks.
+  record RestoreData(RestoreRequest request) implements UpStep {}
+
+  /// The steps before this one change the facts, so those after it are only a forecast.
+  ///
+  /// @param keptImages by service, images that the next plan has to use
+  record PlanAgain(SortedMap<String, String> keptImages) implements UpStep {}
+
+  /// Stores trees of files, which no service sees before the deployment.
+  record SendFiles(TreeUpload upload) implements UpStep {}
+
+  /// Gives a host directory its home.
+  record CreateHome(VolumeCreation home) implements UpStep {}
+
+  /// Has the leader check the deployment again, because an upload may have taken long.
+  record CheckDeployment(StackWrite write) implements UpStep {}
+
+  /// @param isRequired false if a failure is only a warning
+  record LabelVolumes(List<VolumeLabels> labels, boolean isRequired) implements UpStep {}
+
+  /// Removes all services of a stack that changes its site, and waits until they have ended.
+  record TakeDown(String stack, List<Service> services, Duration timeout) implements UpStep {}
+
+  /// Removes services whose data goes to others, and waits until nothing writes it.
+  ///
+  /// @param staying the stack's other services
+  /// @param data mounts by which services get kept data for the first time
+  record HandOver(
+      String stack,
+      List<Service> removed,
+      List<Service> staying,
+      List<DataMount> data,
+      Duration timeout)
+      implements UpStep {}
+
+  /// Ends the plan unless the stack has exactly these services.
+  record RequireServices(StackBasis basis, List<Service> services) implements UpStep {}
+
+  /// Moves the names of images before the deployment, for managers that cannot do it in one write.
+  ///
+  /// @param references `name@digest`
+  record NameImages(List<String> references) implements UpStep {}
+
+  /// The one write that changes services, and the names of their images.
+  ///
+  /// @param basis the leader refuses the write if the stack has changed since
+  record Deploy(StackWrite write, StackBasis basis) implements UpStep {}
+
+  /// Notes on this machine which swarm the project went to.
+  record RememberSwarm(OriginGuard guard) implements UpStep {}
+
+  /// Writes into the volumes where the deployed services mount them.
+  record RecordMounts(DataGuard data) implements UpStep {}
+
+  /// Forgets the volumes of the directory that a stack has left.
+  record ChangeSite(String stack, Optional<InPlaceSite> before, Optional<InPlaceSite> after)
+      implements UpStep {}
+
+  /// Names the services that start again, and asks an older leader for each.
+  record Restart(UpRestarts restarts, PlannedChanges changes) implements UpStep {}
+}

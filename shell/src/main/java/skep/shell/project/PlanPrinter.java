@@ -1,0 +1,103 @@
+package skep.shell.project;
+
+import java.util.stream.Stream;
+import skep.common.UserError;
+import skep.model.ComposeLabels;
+import skep.project.restore.BackupWarnings;
+import skep.project.stack.Stacks;
+import skep.project.up.PlannedStack;
+import skep.project.up.UpPlan;
+import skep.project.up.UpStep;
+import skep.shell.format.TextTable;
+import skep.shell.kit.CommandContext;
+import skep.shell.stack.StackDeploy;
+
+/// Prints the plans of one `up`. A dry run also names the steps that otherwise report when they are
+/// performed.
+final class PlanPrinter {
+  private final CommandContext context;
+  private final boolean isDry;
+
+  /// Whether the last plan has shown what follows its removal of services.
+  private boolean isForetold;
+
+  PlanPrinter(CommandContext context, boolean isDry) {
+    this.context = context;
+    this.isDry = isDry;
+  }
+
+  private boolean isDebug() {
+    return "1".equals(context.environment().get("SKEP_DEBUG"));
+  }
+
+  /// With `SKEP_DEBUG=1`, tells where a refusal comes from.
+  void trace(UserError refusal) {
+    Stream.of(refusal.getStackTrace())
+        .filter(frame -> isDebug() && frame.getClassName().startsWith("skep.project."))
+        .forEach(
+            frame ->
+                context.warn(
+                    "debug: at %s:%d".formatted(frame.getFileName(), frame.getLineNumber())));
+  }
+
+  void print(UpPlan plan) {
+    if (isDebug()) {
+      plan.steps().forEach(step -> context.warn("debug: step " + step.getClass().getSimpleName()));
+    }
+    if (isDry) {
+      plan.steps().stream().flatMap(this::before).forEach(context::line);
+    }
+    if (!isForetold) {
+      plan.stack().ifPresent(this::print);
+    }
+    isForetold = plan.steps().stream().anyMatch(UpStep.TakeDown.class::isInstance);
+    if (isDry) {
+      plan.steps().stream().flatMap(PlanPrinter::after).forEach(context::line);
+      plan.stack().ifPresent(stack -> StackDeploy.warn(context, stack.changes().changes()));
+    }
+  }
+
+  private Stream<String> before(UpStep step) {
+    return switch (step) {
+      case UpStep.BuildImages(var build) -> build.describe(context).stream();
+      case UpStep.TakeDown(var stack, _, _) ->
+          Stream.of("would remove the services of %s first".formatted(stack));
+      default -> Stream.empty();
+    };
+  }
+
+  private static Stream<String> after(UpStep step) {
+    return switch (step) {
+      case UpStep.Restart(var restarts, var planned) ->
+          restarts.services().keySet().stream()
+              .filter(name -> !Stacks.changedServices(planned.changes()).containsKey(name))
+              .map(name -> "would restart " + name);
+      case UpStep.ChangeSite(var stack, _, var site) ->
+          Stream.of(
+              site.map(it -> "%s would run in place, in %s".formatted(stack, it.text()))
+                  .orElse(stack + " would be movable"));
+      default -> Stream.empty();
+    };
+  }
+
+  private void print(PlannedStack plan) {
+    plan.kept().show(context);
+    if (!plan.files().rows().isEmpty()) {
+      var table = new TextTable("FILES  BECOME  DETAIL");
+      plan.files().rows().forEach(table::row);
+      context.console().out().print(table.toString());
+    }
+    var changes = plan.changes().changes();
+    if (plan.changes().onlyAddsLabels()) {
+      context.line(
+          "%s is unchanged: its services %s the %s labels, which select Docker Compose's rules; no task is replaced"
+              .formatted(
+                  plan.specs().stack(), isDry ? "would only get" : "only get", ComposeLabels.MARK));
+    } else if (!changes.changes().isEmpty()) {
+      StackDeploy.show(context, changes, isDry ? "WOULD" : "PLAN", plan::hasOrder);
+    } else if (plan.isWhole()) {
+      context.line(plan.files().upToDate());
+    }
+    BackupWarnings.print(context, plan.specs(), plan.hasAllServices());
+  }
+}

@@ -1,0 +1,157 @@
+package skep.shell.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import skep.architecture.PlannerCode;
+import skep.base.Directories;
+import skep.project.up.UpStep;
+import skep.text.GoDuration;
+
+/// The planner of `up`, by the cases in `plans/`. A case is a text file with these sections, in the
+/// order in which they happen:
+///
+/// | heading | body |
+/// |---|---|
+/// | `--- nodes ROLE…` | none; first, for more nodes than one |
+/// | `--- file PATH` | the content; `compose.yaml` can use [ComposeDirectory]'s `*base` |
+/// | `--- run` | commands that must succeed, and the directives of [#direct] |
+/// | `--- plan COMMAND [< ANSWER…]` | what it prints with `SKEP_DEBUG=1`, and its exit code |
+///
+/// `$ROOT` is the parent of the working directory `shop`. A dry run of each plan, and a plan that
+/// is refused, must change nothing. `-Dskep.rewrite=true` writes the bodies of plans, and
+/// `-Dskep.case=REGEX` chooses cases.
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class PlanCasesTest {
+  private static final Path CASES = Path.of("src/test/resources/plans");
+  private static final String CHOSEN = System.getProperty("skep.case", ".*");
+  private static final String STEP = "debug: step ";
+  private static final String FRAME = "debug: at ";
+
+  /// The steps and the lines of code that the cases have reached.
+  private static final Set<String> REACHED = ConcurrentHashMap.newKeySet();
+
+  @TempDir Path directory;
+
+  static List<String> cases() throws IOException {
+    return Directories.list(CASES).stream()
+        .map(file -> String.valueOf(file.getFileName()))
+        .filter(name -> name.matches(CHOSEN))
+        .sorted()
+        .toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("cases")
+  @Order(1)
+  void a_case_has_its_plan(String name) throws IOException {
+    var text = Files.readString(CASES.resolve(name));
+    var nodes = Pattern.compile("(?m)^--- nodes (.*)").matcher(text);
+    var seen = new StringBuilder();
+    try (var bench =
+        new PlanBench(directory, nodes.find() ? nodes.group(1).split(" ") : new String[0])) {
+      for (var section : text.split("(?m)^(?=--- )", -1)) {
+        var parts = section.replace("$ROOT", bench.root.toString()).split("\n", 2);
+        var words = parts[0].split(" ", 3);
+        var kind = words[0].equals("---") ? words[1] : "";
+        if (kind.equals("file") && words[2].equals("compose.yaml")) {
+          bench.here().compose(parts[1]);
+        } else if (kind.equals("file")) {
+          bench.here().write(words[2], parts[1]);
+        } else if (kind.equals("run")) {
+          for (var line : parts[1].lines().toList()) {
+            direct(bench, line);
+          }
+        }
+        seen.append(
+            kind.equals("plan")
+                ? section.lines().findFirst().orElseThrow() + "\n" + plan(bench, words[2])
+                : section);
+      }
+    }
+    if (Boolean.getBoolean("skep.rewrite")) {
+      Files.writeString(CASES.resolve(name), seen);
+    } else {
+      assertThat(seen.toString()).isEqualTo(text);
+    }
+  }
+
+  private static void direct(PlanBench bench, String line) throws IOException {
+    var words = line.split(" ", 3);
+    switch (words[0]) {
+      case "!cd" -> bench.enter(words[1]);
+      case "!env" -> bench.environment.put(words[1], words[2]);
+      case "!image" -> bench.image(words[1]);
+      case "!kill" -> bench.swarm.killHost(Integer.parseInt(words[1]));
+      case "!level" -> bench.level = Integer.parseInt(words[1]);
+      case "!pass" -> bench.swarm.pass(GoDuration.parse(words[1]));
+      case "!rm" -> Directories.deleteTree(bench.here().path().resolve(words[1]));
+      default -> bench.skep(line).exits(0);
+    }
+  }
+
+  private static String plan(PlanBench bench, String command) {
+    var parts = command.split(" < ", 2);
+    var answers = parts.length == 1 ? new String[0] : parts[1].split(" ");
+    var before = bench.visibleState();
+    bench.environment.put("SKEP_DEBUG", "1");
+    bench.skep(parts[0].replaceFirst("^(compose )?\\w+", "$0 --dry-run"));
+    assertThat(bench.visibleState()).as("after a dry run").isEqualTo(before);
+
+    var run = bench.skep(parts[0], answers);
+
+    bench.environment.remove("SKEP_DEBUG");
+    var lines = (run.err() + run.out()).lines().toList();
+    lines.stream()
+        .filter(line -> line.startsWith(STEP) || line.startsWith(FRAME))
+        .forEach(REACHED::add);
+    if (lines.stream().anyMatch(line -> line.contains("nothing was changed"))) {
+      assertThat(bench.visibleState()).as("after a refusal").isEqualTo(before);
+    }
+    return lines.stream()
+            .filter(line -> !line.startsWith(FRAME))
+            .map(line -> line.replace(STEP, "step ").replace(bench.root.toString(), "$ROOT"))
+            .map(line -> line.replace(bench.root.toString().replace("/", "--"), "--$ROOT"))
+            .map(
+                line ->
+                    line.replaceAll("(?<=\\S) {2,}", "  ")
+                            .replaceAll("^ {3,}", "  ")
+                            .replaceAll("\\S+(?=:\\$ROOT)", "MACHINE")
+                            .stripTrailing()
+                        + "\n")
+            .collect(Collectors.joining())
+        + "exit "
+        + run.exit()
+        + "\n";
+  }
+
+  @Test
+  @Order(2)
+  void every_refusal_and_every_kind_of_step_has_a_case() throws IOException {
+    assertThat(cases()).isNotEmpty();
+    if (CHOSEN.equals(".*")) {
+      var steps =
+          Stream.of(UpStep.class.getPermittedSubclasses()).map(it -> STEP + it.getSimpleName());
+      var refusals = new PlannerCode().refusals().stream().map(FRAME::concat);
+
+      assertThat(Stream.concat(steps, refusals).filter(it -> !REACHED.contains(it)))
+          .as("without a case")
+          .isEmpty();
+    }
+  }
+}
