@@ -67,6 +67,7 @@ public final class TransferStream implements AutoCloseable {
   private boolean isOutputEnded;
   private boolean isClosed;
   private Optional<String> failure = Optional.empty();
+  private Optional<Duration> readTimeout = Optional.empty();
 
   private TransferStream(DaemonDialer.Connection connection, String peer) throws IOException {
     this.connection = connection;
@@ -95,6 +96,14 @@ public final class TransferStream implements AutoCloseable {
   /// What the peer writes. Closing it has no effect.
   public InputStream in() {
     return in;
+  }
+
+  /// Fails each later read that waits this long for data, although the peer is reachable. The
+  /// timeout is checked at each of the peer's pings.
+  public void setReadTimeout(Duration timeout) {
+    synchronized (state) {
+      readTimeout = Optional.of(timeout);
+    }
   }
 
   /// Closing it tells the peer that the data is complete; input stays open.
@@ -304,11 +313,13 @@ public final class TransferStream implements AutoCloseable {
       }
       int count;
       int granted;
+      long startNanos = System.nanoTime();
       synchronized (state) {
         while (received.isEmpty()) {
           if (isInputEnded && !isClosed) {
             return -1;
           }
+          requireInTime(startNanos);
           awaitChange(0);
         }
         var next = received.element();
@@ -324,6 +335,15 @@ public final class TransferStream implements AutoCloseable {
             TransferFrame.CREDIT, ByteBuffer.allocate(Integer.BYTES).putInt(granted).array());
       }
       return count;
+    }
+
+    private void requireInTime(long startNanos) throws IOException {
+      var waited = Duration.ofNanos(System.nanoTime() - startNanos);
+      if (readTimeout.isPresent() && waited.compareTo(readTimeout.get()) >= 0) {
+        throw new IOException(
+            "the transfer timed out: its sender sent no data for %d s"
+                .formatted(readTimeout.get().toSeconds()));
+      }
     }
 
     private int creditFor(int count) {

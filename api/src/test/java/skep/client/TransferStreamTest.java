@@ -77,6 +77,19 @@ class TransferStreamTest {
   }
 
   @Test
+  @Timeout(20)
+  void pings_do_not_extend_a_read_timeout() throws IOException {
+    var a = TransferStream.over(near, "b", Duration.ofMillis(400));
+    var b = TransferStream.over(far, "a", Duration.ofMillis(400));
+    b.setReadTimeout(Duration.ofSeconds(1));
+    a.out().write(7);
+
+    assertThat(b.in().read()).isEqualTo(7);
+    assertThatThrownBy(() -> b.in().read())
+        .hasMessage("the transfer timed out: its sender sent no data for 1 s");
+  }
+
+  @Test
   void a_reader_that_pauses_holds_up_the_writer_and_is_not_taken_for_dead() throws Exception {
     var a = TransferStream.over(near, "b", Duration.ofMillis(200));
     var b = TransferStream.over(far, "a", Duration.ofMillis(200));

@@ -117,7 +117,7 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
             repair);
     this.fetcher = new ImageFetcher(leader, transfers, store);
     this.sweeper = new ImageSweeper(engine, ended, clock);
-    transfers.register(PushedImages.RECEIVE, this::receive);
+    transfers.registerUpload(PushedImages.RECEIVE, this::receive);
     transfers.register(PushedImages.SEND, this::send);
     transfers.register(PushedImages.CHECK, this::check);
     transfers.register(PushedImages.PRUNE, this::prune);

@@ -25,6 +25,7 @@ import skep.client.TransferStream;
 public final class Transfers implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Transfers.class.getName());
   private static final Duration GRANT_LIFETIME = Duration.ofSeconds(15);
+  private static final Duration UPLOAD_READ_TIMEOUT = Duration.ofMinutes(5);
   private static final int CONNECTIONS_MAX = 512;
 
   private final String nodeId;
@@ -65,6 +66,17 @@ public final class Transfers implements AutoCloseable {
 
   public void register(String kind, TransferHandler handler) {
     handlers.put(kind, handler);
+  }
+
+  /// For a kind whose sender has its data ready. The handler holds space or a lock, so the transfer
+  /// fails if the sender stays connected and sends nothing.
+  public void registerUpload(String kind, TransferHandler handler) {
+    register(
+        kind,
+        (grant, stream) -> {
+          stream.setReadTimeout(UPLOAD_READ_TIMEOUT);
+          handler.serve(grant, stream);
+        });
   }
 
   /// Opens a stream to a handler on another node, or on this one. Blocks.

@@ -102,7 +102,7 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
         List.of(
             new BackgroundJob("fetching project files", keeper::catchUp),
             new BackgroundJob("removing unused project files", this::sweep));
-    transfers.register(TreeExchange.COMPARE, this::compare);
+    transfers.registerUpload(TreeExchange.COMPARE, this::compare);
   }
 
   public void start() {
@@ -169,7 +169,9 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
     return CompletableFuture.runAsync(
         () -> {
           progress.accept("receiving project files");
-          try {
+          var trees = UsedTrees.namedBy(task.spec(), true);
+          try (var _ = store.pin(trees);
+              var _ = secrets.pin(trees)) {
             for (var mount : task.spec().containerSpec().mounts()) {
               prefetch(engine.get(), mount);
             }
@@ -211,7 +213,7 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
             _ ->
                 new Preparation(
                     CompletableFuture.supplyAsync(
-                        () -> problem(engine.get(), task, isStarting), threads),
+                        () -> pinnedProblem(engine.get(), task, isStarting), threads),
                     System.nanoTime()));
     return work.result()
         .whenComplete((_, _) -> running.remove(key, work))
@@ -235,6 +237,15 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
       long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos) / 30 * 30;
       return "project files are still being written"
           + (seconds == 0 ? "" : " after %d s".formatted(seconds));
+    }
+  }
+
+  /// The task's first tree must not expire while the others arrive, or while it fills a volume.
+  private Optional<String> pinnedProblem(EngineMounts mounts, Task task, boolean isStarting) {
+    var trees = UsedTrees.namedBy(task.spec(), true);
+    try (var _ = store.pin(trees);
+        var _ = secrets.pin(trees)) {
+      return problem(mounts, task, isStarting);
     }
   }
 

@@ -38,8 +38,9 @@ final class TreeKeeper {
     this.transfers = transfers;
     this.nodeId = nodeId;
     this.state = state;
-    transfers.register(TreeExchange.PUT, (_, stream) -> exchange(stream).receive(store, true));
-    transfers.register(TreeExchange.MISSING, (_, stream) -> exchange(stream).receive(store, false));
+    transfers.registerUpload(TreeExchange.PUT, this::receive);
+    transfers.registerUpload(
+        TreeExchange.MISSING, (_, stream) -> exchange(stream).receive(store, false));
     transfers.register(TreeExchange.GET, this::send);
     transfers.register(TreeExchange.REPLICATE, this::replicate);
   }
@@ -93,6 +94,12 @@ final class TreeKeeper {
     return ids;
   }
 
+  private void receive(TransferGrant unused, TransferStream stream) throws IOException {
+    try (var received = store.pin(Set.of())) {
+      exchange(stream).receive(received, true);
+    }
+  }
+
   private void send(TransferGrant grant, TransferStream stream) throws IOException {
     var id = grant.param(TreeExchange.TREE);
     boolean asksOthers = state.get().isPresent() && !grant.param(OWN_ONLY).equals("true");
@@ -102,8 +109,11 @@ final class TreeKeeper {
   }
 
   private void replicate(TransferGrant unused, TransferStream stream) throws IOException {
-    for (var id : stream.readText().lines().toList()) {
-      obtain(id);
+    var ids = stream.readText().lines().toList();
+    try (var _ = store.pin(ids)) {
+      for (var id : ids) {
+        obtain(id);
+      }
     }
     stream.writeText("");
   }

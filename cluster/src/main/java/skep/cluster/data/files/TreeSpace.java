@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 import skep.base.Directories;
@@ -24,8 +25,11 @@ final class TreeSpace {
   private final Path root;
   private final Supplier<DiskBudget> disk;
 
-  /// Stored files and those that are being received; empty until they are counted.
-  private OptionalLong claimed = OptionalLong.empty();
+  /// Stored files; empty until they are counted.
+  private OptionalLong storedBytes = OptionalLong.empty();
+
+  /// Files that are being received.
+  private long claimedBytes;
 
   TreeSpace(Path root, Supplier<DiskBudget> disk) {
     this.root = root;
@@ -36,9 +40,9 @@ final class TreeSpace {
   ///
   /// @throws IOException if they do not fit
   synchronized void claim(Path directory, Collection<Long> sizes) throws IOException {
-    if (claimed.isEmpty()) {
+    if (storedBytes.isEmpty()) {
       var stored = Directories.list(directory).stream().map(file -> file.toFile().length());
-      claimed = OptionalLong.of(counted(stored.toList()));
+      storedBytes = OptionalLong.of(counted(stored.toList()));
     }
     var space = disk.get().requireInodes(DiskUse.UPLOAD, root, sizes.size());
     long bytes = sizes.stream().mapToLong(size -> Math.min(size, FILE_BYTES_MAX)).sum();
@@ -52,23 +56,29 @@ final class TreeSpace {
                   root,
                   ByteSize.format(space.freeBytes())));
     }
-    long total = claimed.getAsLong() + counted(sizes);
+    long total = storedBytes.getAsLong() + claimedBytes + counted(sizes);
     if (total > space.totalBytes() / 2) {
       throw new IOException(
           "project files would take %s in %s, more than half of its disk; remove services with large files, or wait %d minutes until unused files are deleted"
               .formatted(ByteSize.format(total), root, TreeStore.GRACE.toMinutes()));
     }
-    claimed = OptionalLong.of(total);
+    claimedBytes += counted(sizes);
+  }
+
+  /// Counts a claimed file as stored.
+  synchronized void stored(long size) {
+    release(List.of(size));
+    storedBytes.ifPresent(bytes -> storedBytes = OptionalLong.of(bytes + counted(List.of(size))));
   }
 
   /// Gives back the claim for files that were not written.
   synchronized void release(Collection<Long> sizes) {
-    claimed.ifPresent(bytes -> claimed = OptionalLong.of(bytes - counted(sizes)));
+    claimedBytes -= counted(sizes);
   }
 
-  /// Has the files counted again. Call it only while no transfer runs.
+  /// Has the stored files counted again.
   synchronized void forget() {
-    claimed = OptionalLong.empty();
+    storedBytes = OptionalLong.empty();
   }
 
   private static long counted(Collection<Long> sizes) {

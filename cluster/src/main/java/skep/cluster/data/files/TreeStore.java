@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -53,6 +55,7 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
   private static final long UNPACKED_ENTRY_BYTES = 4 << 10;
   private static final String SEALED = "sealed-";
   private static final String RESEALING = "resealing";
+  private static final String INCOMING = "incoming-";
 
   private final Path root;
   private final Path unpacked;
@@ -71,11 +74,48 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
   /// for the next attempt; later transfers do not extend that time.
   private volatile Optional<Instant> strayBlobsSince;
 
-  /// Read: a tree is being stored or unpacked. Write: unused files are being removed.
+  private final Set<Pin> pins = ConcurrentHashMap.newKeySet();
+
+  /// Read: files are being added or unpacked. Write: they are being removed or resealed. No thread
+  /// waits for the network while it holds this lock.
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
   /// The directory of the files that one data key seals.
   private record Sealed(Path directory, SealKey key) {}
+
+  /// Keeps trees and blobs from the sweep until it is closed, which counts as a use. As a sink, it
+  /// also keeps each tree that it receives, so that none expires while the next one arrives.
+  final class Pin implements TreeExchange.TreeSink, AutoCloseable {
+    private final Set<String> names = ConcurrentHashMap.newKeySet();
+
+    @Override
+    public boolean has(String id) throws IOException {
+      names.add(id);
+      boolean isStored = TreeStore.this.has(id);
+      if (!isStored) {
+        names.remove(id);
+      }
+      return isStored;
+    }
+
+    @Override
+    public SortedMap<String, Long> missing(FileTree tree) {
+      return TreeStore.this.missing(tree);
+    }
+
+    @Override
+    public void store(FileTree tree, SortedMap<String, Long> missing, InputStream blobs)
+        throws IOException {
+      TreeStore.this.store(tree, missing, blobs);
+      names.add(tree.id());
+    }
+
+    @Override
+    public void close() {
+      names.forEach(name -> lastUse.replace(name, clock.instant()));
+      pins.remove(this);
+    }
+  }
 
   /// @param root is created with the first tree
   TreeStore(Path root, DataKeys dataKeys, InstantSource clock) {
@@ -89,6 +129,18 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
     this.unpacked = root.resolve("trees");
     this.clock = clock;
     this.strayBlobsSince = Optional.of(clock.instant());
+  }
+
+  /// @param names ids of trees or digests of blobs, which need not be stored yet
+  Pin pin(Collection<String> names) {
+    var pin = new Pin();
+    pin.names.addAll(names);
+    pins.add(pin);
+    return pin;
+  }
+
+  private boolean isPinned(String name) {
+    return pins.stream().anyMatch(pin -> pin.names.contains(name));
   }
 
   private Sealed sealedWith(SealKey dataKey) {
@@ -124,7 +176,7 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
     resealMissing(to, draft);
     try {
       if (!lock.writeLock().tryLock(1, TimeUnit.SECONDS)) {
-        throw new IOException("project files are being transferred");
+        throw new IOException("project files are being written");
       }
     } catch (InterruptedException e) {
       throw Failures.interrupted("the node's daemon is stopping");
@@ -155,7 +207,7 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
               AtomicFile.at(copy).unsynced().fill(part -> resealFile(file, from, draft, part)));
         }
       } catch (NoSuchFileException | SealException e) {
-        // It was removed meanwhile, is still being received, or is damaged.
+        // It was removed meanwhile, or is damaged.
         if (Files.notExists(draft.directory())) {
           throw e;
         }
@@ -272,30 +324,76 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
     var sizes = new ArrayList<>(missing.values());
     sizes.add((long) bytes.size());
     var unwritten = new ArrayDeque<Long>();
+    var incoming = new Sealed(root.resolve(INCOMING + UUID.randomUUID()), sealed().key());
+    var needed = new ArrayList<>(tree.blobs().keySet());
+    needed.add(name(incoming.directory()));
+    var pin = pin(needed);
+    try {
+      claim(incoming, sizes);
+      unwritten.addAll(sizes);
+      for (var blob : missing.entrySet()) {
+        adopt(incoming, seal(incoming, blob.getKey(), blob.getValue(), blobs));
+        space.stored(unwritten.removeFirst());
+      }
+      commit(tree, missing.keySet(), bytes.toByteArray());
+      space.stored(unwritten.removeFirst());
+    } finally {
+      space.release(unwritten);
+      Directories.deleteTreeQuietly(incoming.directory());
+      lock.readLock().lock();
+      try {
+        pin.close();
+        strayBlobsSince = strayBlobsSince.or(() -> Optional.of(clock.instant()));
+      } finally {
+        lock.readLock().unlock();
+      }
+    }
+  }
+
+  /// Creates the directories of an upload, and claims its space.
+  private void claim(Sealed incoming, List<Long> sizes) throws IOException {
     lock.readLock().lock();
     try {
       Directories.createPrivate(root);
+      Directories.createPrivate(incoming.directory());
+      space.claim(Directories.createPrivate(directory()), sizes);
+    } finally {
+      lock.readLock().unlock();
+    }
+  }
+
+  /// Moves a received blob into the store, whose key may have changed meanwhile.
+  private void adopt(Sealed incoming, Path blob) throws IOException {
+    lock.readLock().lock();
+    try {
       var to = sealed();
-      Directories.createPrivate(to.directory());
-      space.claim(to.directory(), sizes);
-      unwritten.addAll(sizes);
-      var written = new ArrayList<Path>();
-      for (var blob : missing.entrySet()) {
-        written.add(seal(to, blob.getKey(), blob.getValue(), blobs));
-        unwritten.removeFirst();
+      var target = to.directory().resolve(name(blob));
+      if (to.key().equals(incoming.key())) {
+        AtomicFile.renameUnsynced(blob, target);
+      } else {
+        space.require(Files.size(blob));
+        var file = AtomicFile.at(target).concurrent().unsynced();
+        file.fill(draft -> resealFile(blob, incoming, to, draft));
+        Files.delete(blob);
       }
-      TreeWriter.force(written);
+    } finally {
+      lock.readLock().unlock();
+    }
+  }
+
+  /// Syncs the received blobs, and then writes the manifest.
+  private void commit(FileTree tree, Set<String> received, byte[] manifest) throws IOException {
+    lock.readLock().lock();
+    try {
       if (!missing(tree).isEmpty()) {
         throw new IOException("files were removed during the transfer; try again");
       }
-      var manifest =
-          seal(to, tree.id(), bytes.size(), new ByteArrayInputStream(bytes.toByteArray()));
-      unwritten.removeFirst();
-      TreeWriter.force(List.of(manifest, to.directory()));
+      var to = sealed();
+      TreeWriter.force(received.stream().map(to.directory()::resolve).toList());
+      var file = seal(to, tree.id(), manifest.length, new ByteArrayInputStream(manifest));
+      TreeWriter.force(List.of(file, to.directory()));
       lastUse.put(tree.id(), clock.instant());
     } finally {
-      space.release(unwritten);
-      strayBlobsSince = strayBlobsSince.or(() -> Optional.of(clock.instant()));
       lock.readLock().unlock();
     }
   }
@@ -391,7 +489,8 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
     }
   }
 
-  /// Removes what was not used for {@link #GRACE}. Does nothing during a transfer.
+  /// Removes what is not pinned and was not used for {@link #GRACE}. Does nothing while another
+  /// thread holds the lock.
   ///
   /// @param kept trees that this node holds for the swarm
   /// @param mounted trees that containers of this node mount; only these stay unpacked
@@ -421,6 +520,11 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
 
   private void sweepSealed(Set<String> kept, Instant now) throws IOException {
     deleteOthers();
+    for (var other : Directories.list(root)) {
+      if (name(other).startsWith(INCOMING) && !isPinned(name(other))) {
+        Directories.deleteTree(other);
+      }
+    }
     var directory = directory();
     kept.forEach(id -> lastKept.put(id, now));
     lastKept.values().removeIf(time -> time.plus(GRACE).isBefore(now));
@@ -443,7 +547,7 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
         manifest(id).ifPresent(tree -> used.addAll(tree.blobs().keySet()));
       }
       for (var file : Directories.list(directory)) {
-        if (!used.contains(name(file))) {
+        if (!used.contains(name(file)) && !isPinned(name(file))) {
           Files.delete(file);
         }
       }
@@ -452,7 +556,7 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
   }
 
   private boolean isExpired(String id, Instant now) {
-    return lastUse.computeIfAbsent(id, _ -> now).plus(GRACE).isBefore(now);
+    return !isPinned(id) && lastUse.computeIfAbsent(id, _ -> now).plus(GRACE).isBefore(now);
   }
 
   /// For a node that has left its swarm.

@@ -35,7 +35,7 @@ class RouteRolesTest {
 
   /// The first argument where a node registers a handler of transfers.
   private static final Pattern REGISTERED =
-      Pattern.compile("transfers\\s*\\.(?:register|accept)\\(\\s*([^,]+),");
+      Pattern.compile("transfers\\s*\\.(?:register|registerUpload|accept)\\(\\s*([^,]+),");
 
   @Test
   void every_route_has_a_role() {

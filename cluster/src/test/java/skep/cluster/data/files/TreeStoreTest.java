@@ -2,6 +2,7 @@ package skep.cluster.data.files;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -168,6 +170,100 @@ final class TreeStoreTest {
     assertThat(after.find(during.id())).contains(during);
     after.unpack(after.find(tree.id()).orElseThrow(), 0);
     assertThat(after.unpacked().resolve(tree.id() + "/b")).hasContent("x".repeat(131_072));
+  }
+
+  /// Uploads a tree, and runs `meanwhile` while the store waits for the last blob.
+  private void putStalling(FileTree tree, ThrowingCallable meanwhile) throws IOException {
+    var missing = store.missing(tree);
+    var bytes = new ByteArrayOutputStream();
+    for (var blob : missing.entrySet()) {
+      trees.copy(blob.getKey(), blob.getValue(), bytes);
+    }
+    long stall = bytes.size() - missing.lastEntry().getValue();
+    var content =
+        new ByteArrayInputStream(bytes.toByteArray()) {
+          @Override
+          public synchronized int read(byte[] buffer, int offset, int length) {
+            if (pos == stall && length > 0) {
+              assertThatCode(meanwhile).doesNotThrowAnyException();
+            }
+            return super.read(buffer, offset, length);
+          }
+        };
+    store.store(tree, missing, content);
+  }
+
+  @Test
+  void a_sweep_during_a_stalled_upload_removes_all_but_what_the_upload_needs() throws IOException {
+    var unused = put(trees.of("a=shared b=unused"));
+    var tree = trees.of("a=shared b=first c=second");
+
+    putStalling(tree, () -> sweepLater(Set.of(), Set.of()));
+
+    assertThat(store.hasManifest(unused.id())).isFalse();
+    assertThat(store.missing(unused)).hasSize(1);
+    assertThat(store.find(tree.id())).contains(tree);
+  }
+
+  @Test
+  void the_trees_of_one_transfer_expire_only_after_its_end() throws IOException {
+    var known = put(trees.of("a=known"));
+    var sent = trees.of("a=sent");
+    try (var transfer = store.pin(Set.of())) {
+      assertThat(transfer.has(known.id())).isTrue();
+      transfer.store(
+          sent, transfer.missing(sent), new ByteArrayInputStream("sent".getBytes(ISO_8859_1)));
+      sweepLater(Set.of(), Set.of());
+    }
+    store.sweep(Set.of(), Set.of());
+    assertThat(store.hasManifest(known.id()) && store.hasManifest(sent.id())).isTrue();
+
+    sweepLater(Set.of(), Set.of());
+    assertThat(files()).isEmpty();
+  }
+
+  @Test
+  void a_stalled_upload_continues_under_a_new_key() throws IOException {
+    var root = directory.resolve("files");
+    var keys = new ArrayList<>(List.of(SealKey.random()));
+    store = new TreeStore(root, () -> keys, () -> now);
+    var tree = trees.of("a=first b=second");
+
+    putStalling(
+        tree,
+        () -> {
+          keys.addFirst(SealKey.random());
+          store.reseal();
+        });
+
+    assertThat(Directories.list(root)).hasSize(1);
+    var after = new TreeStore(root, keys.getFirst(), () -> now);
+    after.unpack(after.find(tree.id()).orElseThrow(), 0);
+    assertThat(after.unpacked().resolve(tree.id() + "/a")).hasContent("first");
+    assertThat(after.unpacked().resolve(tree.id() + "/b")).hasContent("second");
+  }
+
+  @Test
+  void a_stalled_upload_keeps_its_claim_through_a_sweep() throws IOException {
+    openOnSmallDisk(0);
+
+    putStalling(
+        numbered(1, 1_500_000),
+        () -> {
+          sweepLater(Set.of(), Set.of());
+          assertThatThrownBy(() -> put(numbered(2, 1_000_000)))
+              .hasMessageContaining("more than half of its disk");
+        });
+  }
+
+  @Test
+  void a_sweep_removes_the_upload_that_a_crash_has_left() throws IOException {
+    Files.writeString(
+        Files.createDirectories(directory.resolve("files/incoming-1")).resolve("a"), "torn");
+
+    store.sweep(Set.of(), Set.of());
+
+    assertThat(files()).isEmpty();
   }
 
   /// A disk of 4 MiB, on which other programs have `foreign` bytes.
