@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.stream.Collectors;
+import skep.base.DiskBudget;
 import skep.base.Failures;
 import skep.client.TransferGrant;
 import skep.client.TransferStream;
@@ -314,7 +315,8 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
       }
       throw unwritable(directory);
     }
-    var writer = new TreeWriter(store, mounts.firstUserId());
+    var space = new TreeSpace(directory, () -> DiskBudget.of(directory));
+    var writer = new TreeWriter(store, mounts.firstUserId(), space);
     if (!volume.isFilled()) {
       volume.fill(content.version(), keeper.obtain(content.seed()), writer);
     } else if (volume.version() < content.version()
@@ -329,6 +331,9 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
             Level.WARNING,
             "%s in %s was changed by a service and stays".formatted(path, directory));
       }
+    } else if (volume.version() < content.version()) {
+      // The task's predecessor keeps running while the update does not fit.
+      volume.requireSpace(keeper.obtain(content.tree()), space);
     }
     volume.provide(mount.subpath(), writer);
   }

@@ -12,12 +12,15 @@ import skep.base.Directories;
 import skep.base.DiskBudget;
 import skep.base.DiskBudget.DiskUse;
 import skep.text.ByteSize;
+import skep.tree.FileTree.TreeEntry;
 
-/// The disk space of a {@link TreeStore}. The Raft log is on the same disk, so stored files take at
-/// most half of it, and no write exceeds the {@link DiskBudget}. Thread-safe.
+/// The disk space of a {@link TreeStore} or of a volume. No write exceeds the {@link DiskBudget}. A
+/// store shares its disk with the Raft log, so stored files take at most half of it. Thread-safe.
 final class TreeSpace {
   /// By default ext4 has one inode for this many bytes, so small files cannot use them up.
   private static final long FILE_BYTES_MIN = 16 << 10;
+
+  private static final long BLOCK_BYTES = 4 << 10;
 
   /// Larger than any disk, and small enough that the sizes of a tree add up without an overflow.
   private static final long FILE_BYTES_MAX = 1L << 45;
@@ -83,6 +86,27 @@ final class TreeSpace {
 
   private static long counted(Collection<Long> sizes) {
     return sizes.stream().mapToLong(size -> Math.clamp(size, FILE_BYTES_MIN, FILE_BYTES_MAX)).sum();
+  }
+
+  /// @throws IOException if creating these entries would enter the reserve
+  void requireFor(Collection<TreeEntry> entries) throws IOException {
+    if (entries.isEmpty()) {
+      return;
+    }
+    var space = disk.get().requireInodes(DiskUse.UPLOAD, root, entries.size());
+    long bytes =
+        entries.stream()
+            .mapToLong(entry -> Math.clamp(entry.size(), BLOCK_BYTES, FILE_BYTES_MAX))
+            .sum();
+    if (bytes > space.spareBytes(DiskUse.UPLOAD)) {
+      // The free space is left out: the leader fails an update only if its obstacle stays the same.
+      throw new IOException(
+          "not enough disk space: the files need %s and a reserve of %s in %s; free disk space on that node"
+              .formatted(
+                  ByteSize.format(bytes),
+                  ByteSize.format(space.reserveBytes(DiskUse.UPLOAD)),
+                  root));
+    }
   }
 
   /// @throws IOException if `bytes` more would enter the reserve

@@ -476,9 +476,7 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
       // A tree can name one blob many times, and directories take space too.
       space.require(UNPACKED_ENTRY_BYTES * tree.entries().size());
       try {
-        new TreeWriter(
-                (digest, size, out) -> blobs.copy(digest, size, space.guarded(out)), firstUserId)
-            .unpack(tree, draft);
+        new TreeWriter(blobs, firstUserId, space).unpack(tree, draft);
       } catch (IOException e) {
         Directories.deleteTree(draft);
         throw e;

@@ -20,7 +20,8 @@ import skep.tree.Utf8Paths;
 /// Creates the files of a tree, in a place that no container can reach yet.
 ///
 /// @param firstUserId host id of a container's root
-record TreeWriter(BlobSource blobs, int firstUserId) {
+/// @param space of the disk that is written
+record TreeWriter(BlobSource blobs, int firstUserId, TreeSpace space) {
   private static final boolean MAY_CHOWN = "root".equals(System.getProperty("user.name"));
 
   /// Durable on return.
@@ -56,7 +57,7 @@ record TreeWriter(BlobSource blobs, int firstUserId) {
       case LINK -> Files.createSymbolicLink(path, Utf8Paths.of(entry.content()));
       case FILE -> {
         try (var out = Files.newOutputStream(path, CREATE_NEW, WRITE)) {
-          blobs.copy(entry.content(), entry.size(), out);
+          blobs.copy(entry.content(), entry.size(), space.guarded(out));
         }
         if (entry.modifiedMillis() != 0) {
           Files.setLastModifiedTime(path, FileTime.fromMillis(entry.modifiedMillis()));

@@ -122,11 +122,23 @@ final class VolumeSync {
   void fill(long version, FileTree seed, TreeWriter writer) throws IOException {
     Files.deleteIfExists(record);
     Directories.deleteTree(filling);
-    writer.unpack(seed, filling);
     var base = new TreeMap<>(seed.entries());
     base.values().removeIf(entry -> entry.kind() == EntryKind.UNTRACKED);
+    // The root replaces the volume's directory, so an empty seed needs no space.
+    writer.space().requireFor(base.tailMap("", false).values());
+    try {
+      writer.unpack(seed, filling);
+    } catch (IOException e) {
+      Directories.deleteTreeQuietly(filling);
+      throw e;
+    }
     save(version, base);
     AtomicFile.rename(filling, data.root());
+  }
+
+  /// @throws IOException if {@link #update} would not fit now
+  void requireSpace(FileTree wanted, TreeSpace space) throws IOException {
+    space.requireFor(SyncPlan.of(base(), wanted, data).writes.stream().map(wanted::at).toList());
   }
 
   /// Applies what does not conflict with a service's writes.
@@ -178,12 +190,17 @@ final class VolumeSync {
   private void stage(
       SyncPlan plan, FileTree wanted, TreeWriter writer, SortedMap<String, Path> staged)
       throws IOException {
-    for (var path : plan.writes) {
-      if (!staged.containsKey(path)) {
+    var paths = plan.writes.stream().filter(path -> !staged.containsKey(path)).toList();
+    try {
+      writer.space().requireFor(paths.stream().map(wanted::at).toList());
+      for (var path : paths) {
         var file = staging.resolve(String.valueOf(staged.size()));
         writer.write(wanted.at(path), file);
         staged.put(path, file);
       }
+    } catch (IOException e) {
+      Directories.deleteTreeQuietly(staging);
+      throw e;
     }
   }
 

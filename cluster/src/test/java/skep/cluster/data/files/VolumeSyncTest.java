@@ -21,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.Directories;
+import skep.base.DiskBudget;
+import skep.base.Inodes;
 import skep.tree.FileTree;
 import skep.tree.Utf8Paths;
 
@@ -31,7 +33,14 @@ final class VolumeSyncTest {
   @TempDir Path directory;
 
   private final SampleTrees trees = new SampleTrees();
-  private final TreeWriter writer = new TreeWriter(trees, 0);
+
+  /// Of a disk of 100 MB, whose reserve is 5 MB.
+  private long freeBytes = 50_000_000;
+
+  private Inodes inodes = Inodes.UNLIMITED;
+  private final TreeSpace space =
+      new TreeSpace(Path.of("/volume"), () -> new DiskBudget(100_000_000, freeBytes, 0, inodes));
+  private final TreeWriter writer = new TreeWriter(trees, 0, space);
   private Path data;
   private VolumeSync volume;
 
@@ -118,6 +127,78 @@ final class VolumeSyncTest {
   }
 
   @Test
+  void a_fill_that_would_enter_the_reserve_writes_nothing() throws IOException {
+    var tree = trees.of(Map.of("a", "x".repeat(600_000), "b", "x".repeat(600_000)));
+    freeBytes = 6_000_000;
+
+    assertThatThrownBy(() -> volume.fill(1, tree, failingAfter(0)))
+        .hasMessage(
+            "not enough disk space: the files need 1.144MiB and a reserve of 4.768MiB in /volume; free disk space on that node");
+    assertThat(volume.isFilled()).isFalse();
+
+    freeBytes = 7_000_000;
+    volume.fill(1, tree, writer);
+    assertThat(volume.isFilled()).isTrue();
+  }
+
+  @Test
+  void a_fill_leaves_the_reserve_of_inodes() {
+    inodes = new Inodes(51, 1000);
+
+    assertThatThrownBy(() -> volume.fill(1, trees.of("a=1 b=2"), failingAfter(0)))
+        .hasMessageStartingWith("not enough inodes");
+  }
+
+  @Test
+  void an_update_that_would_enter_the_reserve_changes_nothing() throws IOException {
+    volume.fill(1, trees.of("a=1 b=1"), writer);
+    freeBytes = 5_000_000;
+
+    volume.requireSpace(trees.of("a=1"), space);
+    assertThatThrownBy(() -> volume.requireSpace(trees.of("a=2"), space))
+        .hasMessageStartingWith("not enough disk space");
+    assertThatThrownBy(() -> volume.update(2, trees.of("a=2"), "", failingAfter(0)))
+        .hasMessageStartingWith("not enough disk space");
+    assertThat(volume.version()).isEqualTo(1);
+    assertThat(content()).isEqualTo(SampleTrees.parse("a=1 b=1"));
+  }
+
+  @Test
+  void what_writes_no_file_works_on_a_full_disk() throws IOException {
+    freeBytes = 0;
+
+    volume.fill(1, trees.of(""), writer);
+    volume.update(2, trees.of(""), "", writer);
+    volume.provide("logs", writer);
+
+    assertThat(data.resolve("logs")).isDirectory();
+  }
+
+  @Test
+  void a_disk_that_fills_meanwhile_gets_its_space_back() throws IOException {
+    var crowded =
+        new TreeWriter(
+            (digest, size, out) -> {
+              trees.copy(digest, size, out);
+              freeBytes = 5_000_000;
+            },
+            0,
+            space);
+
+    assertThatThrownBy(() -> volume.fill(1, trees.of("a=1 b=2"), crowded))
+        .hasMessageContaining("except for its reserve");
+    assertThat(volume.isFilled()).isFalse();
+    assertThat(Directories.list(data.getParent())).containsExactly(data);
+
+    freeBytes = 50_000_000;
+    volume.fill(1, trees.of("a=1 b=2"), writer);
+    assertThatThrownBy(() -> volume.update(2, trees.of("a=3 b=4"), "", crowded))
+        .hasMessageContaining("except for its reserve");
+    assertThat(content()).isEqualTo(SampleTrees.parse("a=1 b=2"));
+    assertThat(data.resolveSibling("skep-staging")).doesNotExist();
+  }
+
+  @Test
   void a_write_during_the_update_is_kept() throws IOException {
     volume.fill(1, trees.of("a=1"), writer);
     var racing =
@@ -126,7 +207,8 @@ final class VolumeSyncTest {
               serviceWrites(Map.of("a", "x"));
               trees.copy(digest, size, out);
             },
-            0);
+            0,
+            space);
 
     assertThat(volume.update(2, trees.of("a=2"), "", racing)).containsExactly("a");
     assertThat(data.resolve("a")).hasContent("x");
@@ -227,7 +309,8 @@ final class VolumeSyncTest {
           }
           trees.copy(digest, size, out);
         },
-        0);
+        0,
+        space);
   }
 
   private static Map<String, String> randomFiles(Random random, String version) {
