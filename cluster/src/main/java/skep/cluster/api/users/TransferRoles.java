@@ -7,6 +7,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import skep.client.MountSources;
 import skep.client.PushedImages;
 import skep.client.TaskTransfers;
@@ -15,6 +16,7 @@ import skep.client.VolumeBackups;
 import skep.cluster.api.Call;
 import skep.cluster.api.users.Scopes.ScopeQuery;
 import skep.cluster.data.copier.VolumeCopier;
+import skep.cluster.data.files.NodeFiles;
 import skep.core.access.AccessRules;
 import skep.core.access.ImageScope;
 import skep.core.requests.ControlException;
@@ -23,10 +25,13 @@ import skep.core.volumes.TypedMount;
 import skep.core.volumes.TypedMount.ProjectVolumeMount;
 import skep.core.volumes.TypedMount.VolumeMount;
 import skep.core.volumes.UsedTrees;
+import skep.model.ContainerSpec.Mount;
 import skep.model.Feature;
 import skep.model.Limits;
 import skep.model.ModelJson;
+import skep.model.ProjectMount;
 import skep.model.PushedImage;
+import skep.model.Service;
 import skep.model.Task;
 import skep.model.User.UserRole;
 import skep.tree.TreeExchange;
@@ -83,7 +88,11 @@ public final class TransferRoles {
   static Call check(ScopeQuery asked) {
     var request = asked.call().body(TransferRequest.class);
     RULES.getOrDefault(request.kind(), TransferRoles::refuse).accept(asked, request);
-    return request.kind().equals(MountSources.PULL) ? withImageScope(asked, request) : asked.call();
+    return switch (request.kind()) {
+      case MountSources.PULL -> withImageScope(asked, request);
+      case TreeExchange.COMPARE -> withVolumeRefusal(asked, request);
+      default -> asked.call();
+    };
   }
 
   /// The image of a pull is named in the stream, which only the node reads.
@@ -92,6 +101,35 @@ public final class TransferRoles {
     var params = new TreeMap<>(request.params());
     params.keySet().retainAll(List.of(MountSources.WITH_PROGRESS));
     params.put(ImageScope.PARAMETER, scope);
+    return withParams(asked, request, params);
+  }
+
+  /// A volume is closed if the deployer may enter none of its services. `up` must still learn that
+  /// their project files are unchanged, so a node that can confirm only that gets the refusal.
+  private static Call withVolumeRefusal(ScopeQuery asked, TransferRequest request) {
+    var name = request.param(TreeExchange.VOLUME);
+    var services = mounting(asked, name);
+    var refusals =
+        services.stream()
+            .flatMap(it -> AccessRules.checkEntry(asked.user(), asked.state(), it).stream())
+            .toList();
+    if (refusals.size() < services.size()) {
+      return asked.call();
+    }
+    boolean hasProjectFiles =
+        services.stream()
+            .flatMap(service -> mounts(service, name))
+            .anyMatch(mount -> ProjectMount.of(mount).flatMap(ProjectMount::content).isPresent());
+    if (!hasProjectFiles || !nodeKnows(asked, request, Feature.CLOSED_VOLUMES)) {
+      throw Scopes.refused(refusals.getFirst());
+    }
+    var params = new TreeMap<>(request.params());
+    params.put(NodeFiles.REFUSAL, refusals.getFirst());
+    return withParams(asked, request, params);
+  }
+
+  private static Call withParams(
+      ScopeQuery asked, TransferRequest request, SortedMap<String, String> params) {
     var scoped = new TransferRequest(request.node(), request.kind(), params);
     var call = asked.call();
     var http = call.request();
@@ -105,11 +143,15 @@ public final class TransferRoles {
 
   private static void requireLevel(
       ScopeQuery asked, TransferRequest request, Feature feature, String what) {
-    var node = asked.state().node(request.node());
-    if (node.filter(it -> it.description().level() >= feature.level()).isEmpty()) {
+    if (!nodeKnows(asked, request, feature)) {
       throw new ControlException(
           Kind.PRECONDITION, what + " needs a newer version of skep on its node");
     }
+  }
+
+  private static boolean nodeKnows(ScopeQuery asked, TransferRequest request, Feature feature) {
+    var node = asked.state().node(request.node());
+    return node.filter(it -> it.description().level() >= feature.level()).isPresent();
   }
 
   private static void refuse(ScopeQuery asked, TransferRequest unused) {
@@ -183,14 +225,22 @@ public final class TransferRoles {
 
   private static void ownVolume(ScopeQuery asked, TransferRequest request) {
     var name = request.param(TreeExchange.VOLUME);
-    if (asked
-        .ownContainers()
-        .flatMap(container -> TypedMount.of(container).stream())
-        .filter(typed -> typed instanceof VolumeMount || typed instanceof ProjectVolumeMount)
-        .noneMatch(typed -> typed.mount().source().equals(name))) {
+    if (mounting(asked, name).isEmpty()) {
       throw Scopes.refused(
           "the volume %s belongs to no stack of %s"
               .formatted(Limits.shortened(name), asked.user().name()));
     }
+  }
+
+  /// The user's services that mount the volume.
+  private static List<Service> mounting(ScopeQuery asked, String volume) {
+    return asked.ownServices().filter(it -> mounts(it, volume).findAny().isPresent()).toList();
+  }
+
+  private static Stream<Mount> mounts(Service service, String volume) {
+    return TypedMount.of(service.spec().taskTemplate().containerSpec()).stream()
+        .filter(typed -> typed instanceof VolumeMount || typed instanceof ProjectVolumeMount)
+        .map(TypedMount::mount)
+        .filter(mount -> mount.source().equals(volume));
   }
 }

@@ -53,6 +53,10 @@ import skep.tree.TreeExchange;
 /// The project files of one node: provides them to its tasks, and removes them when unused.
 /// Thread-safe.
 public final class NodeFiles implements MountPreparer, AutoCloseable {
+  /// Parameter of {@link TreeExchange#COMPARE}, from the leader: the client may not read the
+  /// volume, and gets this error unless it has all tracked files as the volume received them.
+  public static final String REFUSAL = "refusal";
+
   private static final System.Logger LOG = System.getLogger(NodeFiles.class.getName());
   private static final Duration SWEEP_PERIOD = Duration.ofSeconds(20);
 
@@ -368,6 +372,7 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
 
   private void compare(TransferGrant grant, TransferStream stream) throws IOException {
     var name = grant.param(TreeExchange.VOLUME);
+    var refusal = grant.param(REFUSAL);
     var exchange = TreeKeeper.exchange(stream);
     var tree = exchange.readTree();
     try {
@@ -379,7 +384,15 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
       exchange.report(
           volume.isEmpty()
               ? SyncReport.UNFILLED
-              : locks.holding(name, () -> volume.get().compare(tree)));
+              : locks.holding(
+                  name,
+                  () ->
+                      refusal.isEmpty()
+                          ? volume.get().compare(tree)
+                          : volume
+                              .get()
+                              .confirm(tree)
+                              .orElseThrow(() -> new IOException(refusal))));
     } catch (EngineException e) {
       throw new IOException(e.getMessage(), e);
     }

@@ -14,6 +14,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.base.AtomicFile;
@@ -115,6 +116,25 @@ final class VolumeSync {
         List.copyOf(plan.dropped),
         List.copyOf(plan.conflicts),
         seeded);
+  }
+
+  /// The comparison for a client that may not read the volume; empty unless `wanted` has exactly
+  /// the tracked files that the volume received. It reads no data and names no file.
+  Optional<SyncReport> confirm(FileTree wanted) throws IOException {
+    if (!isFilled()) {
+      return Optional.of(SyncReport.UNFILLED);
+    }
+    var received = base();
+    received.values().removeIf(entry -> !entry.isTracked() || entry.kind() == EntryKind.DIRECTORY);
+    var offered = new TreeMap<>(wanted.entries());
+    offered.values().removeIf(entry -> entry.kind() == EntryKind.DIRECTORY);
+    boolean isSame =
+        received.keySet().equals(offered.keySet())
+            && received.entrySet().stream()
+                .allMatch(each -> each.getValue().hasContentOf(wanted.at(each.getKey())));
+    return isSame
+        ? Optional.of(new SyncReport(true, version(), List.of(), List.of(), List.of(), Set.of()))
+        : Optional.empty();
   }
 
   /// Fills a new volume, wholly or not at all. The kernel refuses the last step if the volume is no

@@ -3,6 +3,7 @@ package skep.cluster.api.users;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,7 @@ import skep.cluster.api.SampleSwarm;
 import skep.cluster.api.users.Scopes.ScopeQuery;
 import skep.core.access.ImageScope;
 import skep.core.store.ClusterState;
+import skep.model.ClusterObject;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -22,7 +24,9 @@ import skep.model.NodeDescription.Platform;
 import skep.model.ProjectMount;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
+import skep.model.Service;
 import skep.model.ServiceSpec;
+import skep.model.StackOrigin;
 import skep.model.User.UserRole;
 import skep.tree.TreeExchange;
 
@@ -43,7 +47,7 @@ class TransferRolesTest {
       """
           .formatted(ProjectMount.TREES + TREE);
 
-  private final ClusterState state =
+  private ClusterState state =
       ClusterState.of(
           1,
           0,
@@ -78,6 +82,68 @@ class TransferRolesTest {
     assertThatThrownBy(
             () -> ask("new", TreeExchange.COMPARE, Map.of(TreeExchange.VOLUME, "blog_data")))
         .hasMessage("the volume blog_data belongs to no stack of ci");
+  }
+
+  private static Service mounting(String name, boolean isPrivileged, String mount) {
+    var spec =
+        """
+        {"Name":"shop_%s","Labels":{"com.docker.stack.namespace":"shop"},
+         "TaskTemplate":{"ContainerSpec":{"Image":"a","CapabilityAdd":[%s],"Mounts":[
+          {"Type":"volume","Source":"shop_data","Target":"/a"%s}]}}}
+        """
+            .formatted(name, isPrivileged ? "\"CAP_SYS_ADMIN\"" : "", mount);
+    return SampleSwarm.service(name, "", 1).withSpec(ModelJson.read(ServiceSpec.class, spec));
+  }
+
+  private void deploy(ClusterObject... objects) {
+    var all = new ArrayList<>(List.of(objects));
+    all.addAll(List.of(node("new", Feature.LEVEL), node("old", 44)));
+    state = ClusterState.of(1, 0, all);
+  }
+
+  private TransferRequest compare(String node) {
+    return ask(node, TreeExchange.COMPARE, Map.of(TreeExchange.VOLUME, "shop_data"));
+  }
+
+  @Test
+  void the_volume_of_a_privileged_service_is_not_compared() {
+    deploy(mounting("agent", true, ""));
+
+    assertThatThrownBy(() -> compare("new"))
+        .hasMessageContainingAll("service shop_agent has", "only an administrator may enter it");
+  }
+
+  @Test
+  void the_volume_of_a_project_in_place_is_not_compared() {
+    var origin =
+        """
+        {"ID":"shop","UpdatedAt":"2026-01-01T00:00:00Z","Location":{},"Selection":{},
+         "InPlace":{"NodeID":"new","Node":"new","Directory":"/srv/shop"}}
+        """;
+    deploy(mounting("web", false, ""), ModelJson.read(StackOrigin.class, origin));
+
+    assertThatThrownBy(() -> compare("new")).hasMessageContaining("a project that runs in place");
+  }
+
+  @Test
+  void a_volume_that_the_deployer_can_read_through_another_service_is_compared() {
+    deploy(mounting("agent", true, ""), mounting("web", false, ""));
+
+    assertThat(compare("old").params()).containsOnlyKeys(TreeExchange.VOLUME);
+  }
+
+  @Test
+  void the_node_gets_the_refusal_for_project_files_of_a_privileged_service() {
+    var files =
+        """
+        ,"VolumeOptions":{"Labels":
+         {"skep.files.path":"data","skep.files.version":"1","skep.files.tree":"%s"}}
+        """;
+    deploy(mounting("agent", true, files.formatted(TREE)));
+
+    assertThat(compare("new").param("refusal")).contains("only an administrator may enter it");
+    assertThatThrownBy(() -> compare("old"))
+        .hasMessageContaining("only an administrator may enter it");
   }
 
   @Test

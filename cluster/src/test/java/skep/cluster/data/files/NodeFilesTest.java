@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static skep.base.testing.Await.await;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,10 +18,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.DiskBudget;
 import skep.client.ApiException;
+import skep.client.TransferGrant;
+import skep.client.TransferRequest;
 import skep.cluster.api.FakeManager;
 import skep.cluster.api.SampleSwarm;
+import skep.cluster.engine.EngineMounts;
 import skep.cluster.seal.SealKey;
 import skep.cluster.transfer.Transfers;
 import skep.core.store.ClusterState;
@@ -29,6 +36,7 @@ import skep.model.ProjectMount;
 import skep.tree.FileTree;
 import skep.tree.FileTree.EntryKind;
 import skep.tree.FileTree.TreeEntry;
+import skep.tree.TreeExchange;
 
 final class NodeFilesTest {
   @TempDir Path directory;
@@ -104,6 +112,47 @@ final class NodeFilesTest {
     assertThatThrownBy(
             () -> MountLinks.requireUnmounted(volume, update, () -> Set.of(volume + "/a/b")))
         .hasMessageContaining("a would become a link");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void a_comparison_ends_with_the_leaders_refusal_unless_nothing_has_changed() throws IOException {
+    var trees = new SampleTrees();
+    var data = Files.createDirectories(directory.resolve("volume/_data"));
+    var space = new TreeSpace(data, () -> new DiskBudget(1L << 30, 1L << 30, 0));
+    new VolumeSync(data).fill(1, trees.of("a=1 b=~2"), new TreeWriter(trees, 0, space));
+    var params = Map.of(TreeExchange.VOLUME, "volume", NodeFiles.REFUSAL, "for administrators");
+    var request = new TransferRequest("n1", TreeExchange.COMPARE, params);
+    var settings =
+        new NodeFiles.Settings(directory, SealKey.random(), "n1", () -> false, Optional::empty);
+
+    try (var transfers =
+            new Transfers(
+                "n1",
+                asked -> new TransferGrant("g", "n1", "n1", "n1", asked, "n1", ""),
+                _ -> {
+                  throw new IOException("not reachable");
+                });
+        var _ = new NodeFiles(settings, Optional.of(engineWithVolume(data)), transfers);
+        var same = transfers.open(request);
+        var changed = transfers.open(request)) {
+      assertThat(TreeKeeper.exchange(same).compare(trees.of("a=1")).seeded()).isEmpty();
+      assertThatThrownBy(() -> TreeKeeper.exchange(changed).compare(trees.of("a=2")))
+          .hasMessage("for administrators");
+    }
+  }
+
+  private EngineMounts engineWithVolume(Path data) {
+    return (EngineMounts)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {EngineMounts.class},
+            (_, method, _) ->
+                switch (method.getName()) {
+                  case "directory" -> Optional.of(data);
+                  case "memoryDirectory" -> directory.resolve("memory");
+                  default -> throw new UnsupportedOperationException(method.getName());
+                });
   }
 
   private static List<String> problems(NodeFiles files) {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +25,8 @@ import skep.base.Directories;
 import skep.base.DiskBudget;
 import skep.base.Inodes;
 import skep.tree.FileTree;
+import skep.tree.FileTree.TreeEntry;
+import skep.tree.SyncReport;
 import skep.tree.Utf8Paths;
 
 @EnabledOnOs(OS.LINUX)
@@ -196,6 +199,23 @@ final class VolumeSyncTest {
         .hasMessageContaining("except for its reserve");
     assertThat(content()).isEqualTo(SampleTrees.parse("a=1 b=2"));
     assertThat(data.resolveSibling("skep-staging")).doesNotExist();
+  }
+
+  @Test
+  void a_closed_volume_confirms_only_all_of_its_tracked_files_at_once() throws IOException {
+    assertThat(volume.confirm(trees.of("a=1"))).contains(SyncReport.UNFILLED);
+    volume.fill(3, trees.of("a=1 d/b=2 seeded=~3"), writer);
+    serviceWrites(Map.of("a", "x", "written", "4"));
+    var otherOwner = new TreeMap<>(trees.of("a=1 d/b=2").entries());
+    otherOwner.replaceAll(
+        (_, it) -> new TreeEntry(it.kind(), it.mode(), 7, 7, it.size(), it.content(), 0, true));
+
+    assertThat(volume.confirm(new FileTree(otherOwner)))
+        .contains(new SyncReport(true, 3, List.of(), List.of(), List.of(), Set.of()));
+    for (var guess :
+        List.of("", "a=1", "a=1 d/b=?", "a=x d/b=2", "a=1 d/b=2 seeded=3", "a=1 d/b=2 written=4")) {
+      assertThat(volume.confirm(trees.of(guess))).as(guess).isEmpty();
+    }
   }
 
   @Test
