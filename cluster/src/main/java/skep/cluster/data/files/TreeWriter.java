@@ -56,7 +56,7 @@ record TreeWriter(BlobSource blobs, int firstUserId, TreeSpace space) {
       case DIRECTORY -> Files.createDirectory(path);
       case LINK -> Files.createSymbolicLink(path, Utf8Paths.of(entry.content()));
       case FILE -> {
-        try (var out = Files.newOutputStream(path, CREATE_NEW, WRITE)) {
+        try (var out = new SparseOutput(Files.newByteChannel(path, CREATE_NEW, WRITE))) {
           blobs.copy(entry.content(), entry.size(), space.guarded(out));
         }
         if (entry.modifiedMillis() != 0) {

@@ -1,5 +1,6 @@
 package skep.cluster.data.files;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -24,7 +25,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.Directories;
 import skep.base.DiskBudget;
 import skep.base.Inodes;
+import skep.base.Subprocess;
 import skep.tree.FileTree;
+import skep.tree.FileTree.EntryKind;
 import skep.tree.FileTree.TreeEntry;
 import skep.tree.SyncReport;
 import skep.tree.Utf8Paths;
@@ -216,6 +219,30 @@ final class VolumeSyncTest {
         List.of("", "a=1", "a=1 d/b=?", "a=x d/b=2", "a=1 d/b=2 seeded=3", "a=1 d/b=2 written=4")) {
       assertThat(volume.confirm(trees.of(guess))).as(guess).isEmpty();
     }
+  }
+
+  @Test
+  void long_runs_of_zeros_become_holes() throws Exception {
+    var zeros = "\0".repeat(2 << 20);
+    var files =
+        Map.of("all", zeros, "inner", "a" + zeros + "b", "last", "a" + zeros, "short", "\0");
+
+    volume.fill(1, trees.of(files), writer);
+
+    for (var file : files.entrySet()) {
+      assertThat(data.resolve(file.getKey())).hasBinaryContent(file.getValue().getBytes(UTF_8));
+    }
+    var usage = Subprocess.of(List.of("du", "-sk", data.toString())).run().stdout();
+    assertThat(Integer.parseInt(usage.split("\\s", 2)[0])).as("KiB on disk").isLessThan(1024);
+  }
+
+  @Test
+  void a_directory_keeps_its_sticky_bit() throws IOException {
+    var sticky = new TreeEntry(EntryKind.DIRECTORY, 01777, 0, 0, 0, "", 0, false);
+
+    volume.fill(1, new FileTree(new TreeMap<>(Map.of("", sticky))), writer);
+
+    assertThat(Files.getAttribute(data, "unix:mode")).isEqualTo(041777);
   }
 
   @Test
