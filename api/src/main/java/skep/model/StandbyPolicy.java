@@ -2,8 +2,12 @@ package skep.model;
 
 import io.avaje.jsonb.Json;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import skep.model.ContainerSpec.Mount;
 import skep.text.GoDuration;
+import skep.text.Value;
 
 /// How a standby copy is kept. Users set it with labels of the volume or of its mounts.
 ///
@@ -46,6 +50,24 @@ public record StandbyPolicy(
     }
     return Optional.of(
         "invalid value \"%s\" for %s (valid: %s)".formatted(Limits.shortened(value), label, valid));
+  }
+
+  /// The mount without the policy's labels. The leader reads them from the service and never from a
+  /// task, so a change of them needs no new container.
+  static Mount removedFrom(Mount mount) {
+    var labels = new TreeMap<>(mount.volumeOptions().get("Labels").fields());
+    if (!labels.keySet().removeAll(List.of(INTERVAL_LABEL, MAX_PAUSE_LABEL))) {
+      return mount;
+    }
+    return new Mount(
+        mount.type(),
+        mount.source(),
+        mount.target(),
+        mount.readOnly(),
+        mount.volumeOptions().with("Labels", new Value.Fields(labels)),
+        mount.bindOptions(),
+        mount.tmpfsOptions(),
+        mount.imageOptions());
   }
 
   private static Optional<Duration> parse(String text, Duration min, Duration max) {

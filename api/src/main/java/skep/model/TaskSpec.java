@@ -66,14 +66,29 @@ public record TaskSpec(
         .and(containerSpec.feature());
   }
 
-  /// Whether both ask for the same, even if one spells out defaults or has lists in another order.
+  /// Whether both ask for the same container, even if one spells out defaults, has lists in another
+  /// order, or has other standby settings on its volumes.
   public boolean isEquivalent(TaskSpec other) {
     // Most templates that differ have different images, and the canonical form is costly.
     return containerSpec.image().equals(other.containerSpec.image())
-        && (equals(other) || CanonicalSpec.of(this).equals(CanonicalSpec.of(other)));
+        && (equals(other)
+            || withoutStandby().canonical().equals(other.withoutStandby().canonical()));
   }
 
-  /// The one form of all templates that are {@link #isEquivalent equivalent} to this.
+  /// Whether both have the same mounts, apart from their standby settings.
+  public boolean hasMountsOf(TaskSpec other) {
+    return withoutStandby()
+        .containerSpec
+        .mounts()
+        .equals(other.withoutStandby().containerSpec.mounts());
+  }
+
+  private TaskSpec withoutStandby() {
+    var mounts = containerSpec.mounts().stream().map(StandbyPolicy::removedFrom).toList();
+    return withContainerSpec(containerSpec.withMounts(mounts));
+  }
+
+  /// The one form of all templates that differ only in spelled-out defaults and the order of lists.
   public TaskSpec canonical() {
     return CanonicalSpec.of(this);
   }

@@ -353,7 +353,8 @@ public final class AccessRules {
     var template = now.taskTemplate();
     var next = mayRestart ? template.withForceUpdate(old.taskTemplate().forceUpdate()) : template;
     boolean isRestart = template.forceUpdate() != old.taskTemplate().forceUpdate();
-    return next.isEquivalent(old.taskTemplate())
+    // Not `isEquivalent`: a standby setting replaces no task, but needs the right to the service.
+    return next.canonical().equals(old.taskTemplate().canonical())
         && withoutNotes(now.withTaskTemplate(old.taskTemplate())).equals(withoutNotes(old))
         && (isRestart
             || (after.previousSpec().equals(before.previousSpec())

@@ -130,7 +130,7 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
   /// Whether `old` has the template's volumes already, and shares none with other slots.
   private boolean keepsOwnVolumes(Task old) {
     var mounts = service.spec().taskTemplate().containerSpec().mounts();
-    return mounts.equals(old.spec().containerSpec().mounts())
+    return service.spec().taskTemplate().hasMountsOf(old.spec())
         && (old.slot() == 0
             || mounts.stream()
                 .filter(DataMounts::isNamedVolume)

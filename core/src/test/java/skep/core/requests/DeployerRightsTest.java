@@ -277,6 +277,11 @@ class DeployerRightsTest extends DeployerFixture {
     ask(DEPLOYER, deploy(agent, spec("shop_web", "C.Image='app:2'")));
     refused(
         DEPLOYER, deploy(spec("shop_agent", PRIVILEGED)), "SkepOptions.Privileged", "change it");
+    var copied = mount("'Source':'shop_state','VolumeOptions':{'Labels':{'skep.standby':'5m'}}");
+    refused(
+        DEPLOYER,
+        deploy(spec("shop_agent", PRIVILEGED, script, copied, "C.Image='agent:1'")),
+        "change it");
     refused(DEPLOYER, update(spec("shop_agent")), "change it");
     refused(DEPLOYER, update(agent.withMode(ServiceMode.replicated(2))), "change it");
     refused(DEPLOYER, down("shop"), "remove it");

@@ -126,7 +126,7 @@ public final class DataWarnings {
           && task.isLive()
           && task.state() == TaskState.RUNNING
           && own.image().equals(container.image())
-          && own.mounts().equals(container.mounts())) {
+          && task.spec().hasMountsOf(service.spec().taskTemplate())) {
         var request = NodeRequests.get("/local/image-volumes", new TreeMap<>());
         return NodeRequests.list(
                 manager, node.get().id(), request, ImageVolumes.class, NODE_TIMEOUT)
