@@ -201,6 +201,23 @@ public record ComposeApp(
     return Optional.of(location.directory()).filter(_ -> !location.files().isEmpty());
   }
 
+  /// The Compose file that is read first: absolute, or `-`; empty if none is found.
+  public static Optional<String> firstFile(ProjectOptions options) {
+    var faults = new ComposeFaults();
+    var files = new SourceFiles(options.source(), faults);
+    return ProjectLocation.find(options, Dialect.COMPOSE, files, faults).files().stream()
+        .findFirst();
+  }
+
+  /// The error for an empty Compose file that hides the project's real one, if there is such a
+  /// file.
+  public static Optional<String> hidingFile(ProjectOptions options) {
+    var faults = new ComposeFaults();
+    var files = new SourceFiles(options.source(), faults);
+    var _ = ProjectLocation.find(options, Dialect.COMPOSE, files, faults);
+    return faults.hidingFile();
+  }
+
   /// The project's directory, if the project is named after it.
   public static Optional<String> namingDirectory(ProjectOptions options) {
     var faults = new ComposeFaults();

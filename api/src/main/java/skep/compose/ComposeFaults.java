@@ -76,6 +76,7 @@ public final class ComposeFaults {
   private Predicate<String> isIgnored = _ -> false;
   private SortedMap<String, String> hidden = new TreeMap<>();
   private boolean lacksDotEnv;
+  private Optional<String> hidingFile = Optional.empty();
 
   /// What follows `skep env set` to name the project; absent if it can have no stored variables.
   private Optional<String> projectFlag = Optional.empty();
@@ -103,6 +104,17 @@ public final class ComposeFaults {
   /// The project's `.env` is an `env_file`, and there is neither the file nor a stored variable.
   void missingDotEnv() {
     lacksDotEnv = true;
+  }
+
+  /// The search for the default file has found an empty one before the real one.
+  void hides(String empty, String real) {
+    hidingFile = Optional.of("%s is empty and hides %s; remove it".formatted(empty, real));
+    fault(ComposeNode.Place.NOWHERE, "", hidingFile.get());
+  }
+
+  /// The message of [#hides].
+  Optional<String> hidingFile() {
+    return hidingFile;
   }
 
   private String hint(String flag) {

@@ -164,6 +164,11 @@ record ProjectLocation(
         absolute(directory, names).stream()
             .filter(path -> files.bytes(path, ComposeNode.Place.NOWHERE, "").isPresent())
             .toList();
+    // The shell leaves such a file behind when a command with `>>compose.yaml` fails.
+    if (found.size() > 1 && files.isBlank(found.getFirst())) {
+      faults.hides(files.shown(found.getFirst()), files.shown(found.get(1)));
+      return Optional.of(found.get(1));
+    }
     for (var other : found.stream().skip(1).toList()) {
       faults.warn(
           ComposeNode.Place.NOWHERE,

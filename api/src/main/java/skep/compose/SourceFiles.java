@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import skep.compose.ComposeNode.Mapping;
 import skep.compose.ComposeProject.Source;
+import skep.text.TextFile;
 
 /// The files of one reading. Each is read and parsed once. Not thread-safe.
 final class SourceFiles {
@@ -42,6 +43,14 @@ final class SourceFiles {
       faults.fault(place, key, "%s: %s".formatted(shown(path), e.getMessage()));
       return Optional.of(new byte[0]);
     }
+  }
+
+  /// Whether the file has been read, and holds only white space.
+  boolean isBlank(String path) {
+    return contents
+        .getOrDefault(path, Optional.empty())
+        .filter(bytes -> TextFile.decode(bytes).isBlank())
+        .isPresent();
   }
 
   private Optional<byte[]> read(String path) {

@@ -6,8 +6,10 @@ import java.util.List;
 import skep.common.Exit;
 import skep.common.PlanContext;
 import skep.common.UserError;
+import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeFaults.Fault;
+import skep.compose.ProjectOptions;
 
 /// Reports what is wrong with Compose files.
 public final class FileFaults {
@@ -23,6 +25,16 @@ public final class FileFaults {
         Exit.FAILED,
         "the files have these faults",
         "nothing was changed; " + (e.hint().isEmpty() ? "correct them first" : e.hint()));
+  }
+
+  /// For commands that would otherwise go on without the project's files.
+  ///
+  /// @throws UserError if an empty Compose file hides the real one
+  public static void refuseHidingFile(ProjectOptions options) {
+    var fault = ComposeApp.hidingFile(options);
+    if (fault.isPresent()) {
+      throw new UserError(Exit.FAILED, fault.get(), "");
+    }
   }
 
   /// Prints one line for all warnings with the same text.

@@ -1,6 +1,7 @@
 package skep.shell.names;
 
 import java.util.Optional;
+import skep.project.stack.FileFaults;
 import skep.shell.kit.CommandContext;
 
 /// Tells the project of the user's directory. A daemon cannot read that directory, and has what the
@@ -12,6 +13,11 @@ public interface ProjectFinder {
         @Override
         public boolean mayExist(CommandContext context) {
           return CurrentProject.name(context.console().environment()).isPresent();
+        }
+
+        @Override
+        public void refuseHidingFile(CommandContext context) {
+          FileFaults.refuseHidingFile(CurrentProject.options(context.console().environment()));
         }
 
         @Override
@@ -29,6 +35,9 @@ public interface ProjectFinder {
 
   /// Asks no daemon.
   boolean mayExist(CommandContext context);
+
+  /// Fails if there seems to be no project only because an empty file hides its Compose file.
+  default void refuseHidingFile(CommandContext context) {}
 
   /// A guess at [#stack] that asks no daemon; empty where guessing would save no time.
   default Optional<String> likelyStack(CommandContext context) {

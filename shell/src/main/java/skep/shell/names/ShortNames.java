@@ -68,9 +68,14 @@ public final class ShortNames {
             && resolved.positionals().isEmpty()
             && !resolved.has("--project-name")
             && !(resolved.has("--all") && resolved.isOn("--all"));
-    return isOpen && finder.mayExist(context)
-        ? new Arguments(command, resolved.values(), finder.stack(context).stream().toList())
-        : resolved;
+    if (!isOpen) {
+      return resolved;
+    }
+    if (!finder.mayExist(context)) {
+      finder.refuseHidingFile(context);
+      return resolved;
+    }
+    return new Arguments(command, resolved.values(), finder.stack(context).stream().toList());
   }
 
   /// Some commands have `--confirm` for an object's name, and then take the flag twice.
