@@ -756,7 +756,7 @@ _skep() {
     takes=' --command --confirm --known-hosts-secret --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout '
     ;;
   'backup')
-    flags='--confirm --file -f --keep --known-hosts-file --password-file --project-directory --project-name -p --repo --s3-key-file --s3-key-id-file --s3-region --schedule --setup --ssh-key-file --verify --help'
+    flags='--confirm --file -f --keep --known-hosts-file --password-file --project-directory --project-name -p --repo --s3-key-file --s3-key-id-file --s3-region --schedule --setup --ssh-key-file --verify --write --help'
     takes=' --confirm --file -f --keep --known-hosts-file --password-file --project-directory --project-name -p --repo --s3-key-file --s3-key-id-file --s3-region --schedule --ssh-key-file '
     ;;
   'changes')

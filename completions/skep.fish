@@ -1610,6 +1610,7 @@ complete -c skep -n '__skep_typed backup' -l schedule -x -d 'Setup: when to back
 complete -c skep -n '__skep_typed backup' -l setup -d 'Ask for a repository, try it, and print the Compose file\'s lines'
 complete -c skep -n '__skep_typed backup' -l ssh-key-file -r -F -d 'Setup: the private SSH key, without passphrase'
 complete -c skep -n '__skep_typed backup' -l verify -d 'Then restore each backup into scratch space and check it'
+complete -c skep -n '__skep_typed backup' -l write -d 'Setup: add the lines to the Compose file instead of printing them'
 complete -c skep -n '__skep_typed changes' -l format -x -d 'Format output: table, wide, json, yaml, name, \'table TEMPLATE\' or \'TEMPLATE\''
 complete -c skep -n '__skep_typed changes' -l since -x -d 'Show entries since a time, or a duration ago (12h, 7d)'
 complete -c skep -n '__skep_typed changes' -s n -l tail -x -d 'Show only this many of the newest entries'

@@ -130,7 +130,7 @@ final class VolumeProtection {
     ages.add(VolumeText.backupAge(volume, now));
     var backup = volume.backup();
     var project = services.getFirst().stack();
-    var setup = "skep backup --setup -p " + project;
+    var setup = "skep backup --setup --write -p " + project;
     var run = "skep backup -p %s %s".formatted(project, volume.name());
     var failure = backup.map(BackupInfo::failure).orElse("");
     if (!failure.isEmpty()) {

@@ -122,11 +122,11 @@ final class ProjectCheckTest {
           'Standby' => 'X' & 'shop_db','Type' => 'in-place--db','Type' | NOTE | cannot have a standby       | -
           14:02:30 => 13:02:30                              | GAP     | standby 60m LATE                        | volume inspect --pretty shop_db
           'AsOf':'[^']*02:30Z','Since':'[^']*' => 'Since':'2026-01-01T14:03:00Z' | NOTE | no standby yet   | -
-          'Backup' => 'X'                                   | GAP     | standby 52s, no backup; on             | backup --setup -p shop
-          'Backup' => 'X' & 'Standby' => 'Y'                       | GAP     | no standby, no backup; on              | backup --setup -p shop
+          'Backup' => 'X'                                   | GAP     | standby 52s, no backup; on             | backup --setup --write -p shop
+          'Backup' => 'X' & 'Standby' => 'Y'                       | GAP     | no standby, no backup; on              | backup --setup --write -p shop
           'Last' => 'X'                                     | GAP     | no backup yet                          | backup -p shop
           'Backup' => 'X' & 'Labels':\\{ => $0'skep.compose.backup.repo':'r', | GAP | no backup            | backup -p shop
-          'Schedule' => 'X' & 'NextRun' => 'Y'              | GAP     | no schedule                            | backup --setup -p shop
+          'Schedule' => 'X' & 'NextRun' => 'Y'              | GAP     | no schedule                            | backup --setup --write -p shop
           T14:28 => T13:30                                  | GAP     | backup 35m LATE                        | backup -p shop shop_db
           'NextRun' => 'Failure':'denied','NextRun'         | FAILING | the backup failed: denied              | backup -p shop shop_db
           'Verification' => 'X'                             | GAP     | never verified                         | backup --verify -p shop

@@ -19,7 +19,8 @@ final class RunbooksTest {
       "root@192.0.2.%1$d1 root@192.0.2.%1$d2 root@192.0.2.%1$d3";
 
   private static final String SET_UP_BACKUPS =
-      "skep backup --setup --repo s3:s3.example.com/backups --password-file ~/restic-password.txt"
+      "skep backup --setup --write --repo s3:s3.example.com/backups"
+          + " --password-file ~/restic-password.txt"
           + " --s3-key-id-file ~/s3-key-id.txt --s3-key-file ~/s3-secret-key.txt";
 
   /// The guide's health checks would add seconds to the start of each task.
@@ -166,7 +167,7 @@ final class RunbooksTest {
     reader.types("skep env import .env && skep up -q").ok();
     reader.writesAnOrder();
     s3.awaitReady();
-    reader.types(SET_UP_BACKUPS + " >>compose.yaml && skep up -q").ok();
+    reader.types(SET_UP_BACKUPS + " && skep up -q").ok();
   }
 
   private Host databaseHost() {

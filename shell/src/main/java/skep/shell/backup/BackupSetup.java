@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import skep.base.Failures;
 import skep.client.ApiPath;
 import skep.common.Exit;
 import skep.common.UserError;
@@ -21,11 +22,16 @@ import skep.spec.BackupOptions;
 import skep.spec.ProjectBackup;
 
 /// `skep backup --setup`. It stores no plan: the Compose file is to be the only place that has one.
-/// Only that file's lines go to stdout, and only once a backup has worked.
-record BackupSetup(CommandContext context, ProjectVolumes project) {
+/// That file's lines are written or printed only once a backup has worked, and nothing else goes to
+/// stdout.
+record BackupSetup(CommandContext context, ProjectVolumes project, SetupFile file) {
   /// @param isInFiles whether the project's files have backup settings
   Exit run(Arguments arguments, boolean isInFiles) {
     var volumes = unscheduled(isInFiles);
+    boolean isWrite = arguments.isOn("--write");
+    if (isWrite) {
+      file.check();
+    }
     var answers = new SetupAnswers(context, arguments);
     var settings = settings(arguments, answers.repository());
     var needed = RepositoryCredential.of(settings.firstEntry().getValue());
@@ -51,7 +57,7 @@ record BackupSetup(CommandContext context, ProjectVolumes project) {
           "correct the cause and repeat the command; a repository that exists needs its own password");
     }
     round.verify();
-    return conclude(settings, round.exit() == Exit.OK);
+    return conclude(BackupSnippet.of(settings), isWrite, round.exit() == Exit.OK);
   }
 
   /// A volume with a schedule of its own keeps it also under the project's settings.
@@ -138,18 +144,14 @@ record BackupSetup(CommandContext context, ProjectVolumes project) {
     return round;
   }
 
-  private Exit conclude(SequencedMap<String, String> settings, boolean isComplete) {
+  private Exit conclude(String lines, boolean isWrite, boolean isComplete) {
     context.warn(
         "\nKeep the repository's address, password and keys in a password manager: without them,"
             + " nobody can read the backups.");
-    context.console().out().print(BackupSnippet.of(settings));
-    context.warn(
-        context.console().isTerminal()
-            ? "\nAdd these lines to the Compose file, then run `skep up`."
-            : "Printed %s. See that the Compose file has it, then run `skep up`."
-                .formatted(ProjectBackup.KEY));
-    if (settings.containsKey(ProjectBackup.STANDBY)) {
-      context.warn("The standby copies restart the services with volumes once.");
+    if (isWrite) {
+      write(lines);
+    } else {
+      print(lines);
     }
     if (!isComplete) {
       context.warn(
@@ -157,5 +159,38 @@ record BackupSetup(CommandContext context, ProjectVolumes project) {
               + " above and run `skep backup --verify`");
     }
     return isComplete ? Exit.OK : Exit.PARTLY_FAILED;
+  }
+
+  private void write(String lines) {
+    try {
+      file.add(lines);
+    } catch (UserError e) {
+      // The file has changed since the check, or the disk is full. The secrets and backups stay.
+      context.console().out().print(lines);
+      throw new UserError(
+          e.exit(),
+          Failures.message(e),
+          "the first backup is made; add the printed lines to the Compose file, then run `skep up`");
+    }
+    context.warn(
+        "Added %s to %s. Run `skep up` to apply it.".formatted(ProjectBackup.KEY, file.name()));
+  }
+
+  private void print(String lines) {
+    // Before the lines are printed, because stdout may be that file.
+    boolean wouldBreak = file.wouldBreakWith(lines);
+    context.console().out().print(lines);
+    if (wouldBreak) {
+      context.warn(
+          ("warning: these lines cannot be appended to %s as they are; fit them into the file as"
+                  + " a top-level key, then run `skep up`")
+              .formatted(file.name()));
+    } else if (context.console().isTerminal()) {
+      context.warn("\nAdd these lines to the Compose file, then run `skep up`.");
+    } else {
+      context.warn(
+          "Printed %s. See that the Compose file has it, then run `skep up`."
+              .formatted(ProjectBackup.KEY));
+    }
   }
 }

@@ -14,12 +14,15 @@ import skep.compose.ComposeFaults.ComposeException;
 import skep.model.VolumeBackup.BackupSource;
 import skep.model.VolumeInfo;
 import skep.project.env.DeployRights;
+import skep.project.origin.OriginGuard;
+import skep.project.stack.FileFaults;
 import skep.project.volume.BackupClient;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
+import skep.shell.kit.Confirmation;
 import skep.shell.project.CommandProject;
 import skep.shell.project.ProjectFlags;
 import skep.shell.volume.BackupFlags;
@@ -42,6 +45,8 @@ public final class ProjectBackupCommand {
             ProjectFlags.DIRECTORY,
             ProjectFlags.NAME,
             flag("--setup", "", "Ask for a repository, try it, and print the Compose file's lines"),
+            flag(
+                "--write", "", "Setup: add the lines to the Compose file instead of printing them"),
             flag("--verify", "", "Then restore each backup into scratch space and check it"));
     return Command.of("backup", "Back up the project's volumes, or set that up")
         .takes(Positionals.any("[VOLUME...]"))
@@ -49,7 +54,7 @@ public final class ProjectBackupCommand {
             Stream.concat(own, SetupAnswers.FLAGS.stream())
                 .sorted(Comparator.comparing(Option::name))
                 .toList())
-        .examples("skep backup --setup >>compose.yaml", "skep backup", "skep backup --verify data")
+        .examples("skep backup --setup --write", "skep backup", "skep backup --verify data")
         .changesProject()
         .runs(ProjectBackupCommand::run);
   }
@@ -62,6 +67,7 @@ public final class ProjectBackupCommand {
     if (!isSetup) {
       var names = SetupAnswers.FLAGS.stream().map(each -> each.name().substring(2)).toList();
       BackupFlags.refuse(arguments, names, "without --setup");
+      BackupFlags.refuse(arguments, List.of("write"), "without --setup");
     }
     var project = open(context, arguments);
     var user = DeployRights.deployer(context);
@@ -73,7 +79,14 @@ public final class ProjectBackupCommand {
     }
     var volumes = ProjectVolumes.read(context, project.stack());
     if (isSetup) {
-      return new BackupSetup(context, volumes).run(arguments, isInFiles(project));
+      if (arguments.isOn("--write") && project.guard().isEmpty()) {
+        // With -p, the files here may be those of another project.
+        var _ =
+            OriginGuard.check(
+                context, Confirmation.ofOrigin(arguments), project.stack(), project.given());
+      }
+      var file = new SetupFile(project.name().options());
+      return new BackupSetup(context, volumes, file).run(arguments, isInFiles(project));
     }
     var planned = withPlans(context, volumes);
     if (!planned.hasPlan()) {
@@ -84,7 +97,7 @@ public final class ProjectBackupCommand {
                   project.stack(),
                   isInFiles(project)
                       ? "`skep up` applies its " + ProjectBackup.KEY
-                      : "`skep backup --setup` sets one up"),
+                      : "`skep backup --setup --write` sets one up"),
           "");
     }
     var round = new BackupRound(context, new TreeMap<>());
@@ -101,8 +114,12 @@ public final class ProjectBackupCommand {
     try {
       var project = CommandProject.open(context, arguments, List.of());
       project.name().noteEarlierName();
+      if (arguments.isOn("--setup")) {
+        FileFaults.refuseHidingFile(project.given());
+      }
       return project;
     } catch (ComposeException e) {
+      FileFaults.refuseHidingFile(CommandProject.options(context, arguments, List.of()));
       throw new UserError(
           Exit.FAILED,
           String.valueOf(e.getMessage()),
@@ -153,6 +170,6 @@ public final class ProjectBackupCommand {
                 new UserError(
                     Exit.FAILED,
                     "volume %s has no backup repository".formatted(volume.name()),
-                    "`skep backup --setup` sets one up for the rest of the project"));
+                    "`skep backup --setup --write` sets one up for the rest of the project"));
   }
 }

@@ -53,7 +53,7 @@ public record CommandHints(CommandTable table, UserRole role) {
       maintenance off | maintenance off, app live
       volume | volumes
       backup | backups, pg backups
-      backup --setup | pg backups schedule
+      backup --setup --write | pg backups schedule
       volume restore | restore, pg backups restore
       volume snapshots | snapshots, volumes snapshots
       node ls | server, servers, hosts

@@ -83,7 +83,7 @@ final class BackupSetupTest {
         skep(swarm, "backup")
             .exits(4)
             .complains(
-                "error: project shop has no backup repository; `skep backup --setup` sets one up\n");
+                "error: project shop has no backup repository; `skep backup --setup --write` sets one up\n");
 
         var run = skep(swarm, "backup --setup", directory + "/backups/", PASSWORD, PASSWORD);
         run.exits(0)
