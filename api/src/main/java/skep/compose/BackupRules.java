@@ -28,6 +28,14 @@ record BackupRules(ComposeProject project) {
     }
     var place = settings.get().place();
     var labels = labels(file, settings.get());
+    if (List.copyOf(file.fields(ProjectBackup.KEY).keySet())
+        .equals(List.of(ProjectBackup.EXCLUDE))) {
+      var excluded = String.join("\n", ProjectBackup.exclusions(labels));
+      var own = new TreeMap<String, String>();
+      own.put(ProjectBackup.NO_BACKUP_LABEL, excluded);
+      return ComposeProject.eachService(
+          file, (_, service) -> labelled(service, own, settings.get()));
+    }
     var commands = commands(file, settings.get());
     try {
       ProjectBackup.of(labels).orElseThrow().options().plan();
@@ -44,11 +52,17 @@ record BackupRules(ComposeProject project) {
               Optional.ofNullable(commands.get(name))
                   .map(command -> withCommand(labels, name, command))
                   .orElse(labels);
-          var deploy = service.mapping("deploy").orElse(new Mapping(new LinkedHashMap<>(), place));
-          var all = new LinkedHashMap<>(deploy.fields("labels"));
-          own.forEach((label, value) -> all.put(label, ComposeNode.text(value, place)));
-          return service.with("deploy", deploy.with("labels", new Mapping(all, place)));
+          return labelled(service, own, settings.get());
         });
+  }
+
+  private static Mapping labelled(
+      Mapping service, Map<String, String> labels, ComposeNode settings) {
+    var place = settings.place();
+    var deploy = service.mapping("deploy").orElse(new Mapping(new LinkedHashMap<>(), place));
+    var all = new LinkedHashMap<>(deploy.fields("labels"));
+    labels.forEach((label, value) -> all.put(label, ComposeNode.text(value, place)));
+    return service.with("deploy", deploy.with("labels", new Mapping(all, place)));
   }
 
   /// Gives the label to each volume that is the project's own, holds data and has not decided.

@@ -48,6 +48,43 @@ public final class DataMounts {
           "/etc/machine-id",
           "/usr/share/zoneinfo");
 
+  /// Directories of the operating system; one below them may still hold a service's data.
+  private static final List<String> SYSTEM_DIRECTORIES =
+      List.of(
+          "/etc",
+          "/etc/ssl",
+          "/tmp",
+          "/usr",
+          "/usr/local",
+          "/usr/share",
+          "/usr/src",
+          "/var",
+          "/var/lib",
+          "/var/log",
+          "/var/tmp");
+
+  private static final List<String> SYSTEM_TREES =
+      List.of(
+          "/bin",
+          "/boot",
+          "/etc/ssl/certs",
+          "/lib",
+          "/lib64",
+          "/sbin",
+          "/tmp/.X11-unix",
+          "/usr/bin",
+          "/usr/include",
+          "/usr/lib",
+          "/usr/lib64",
+          "/usr/local/bin",
+          "/usr/sbin",
+          "/usr/share/zoneinfo",
+          "/usr/src/kernels",
+          "/var/lib/containerd",
+          "/var/lib/docker",
+          "/var/lib/skep",
+          "/var/log/journal");
+
   private static final String SLOT = "{{.Task.Slot}}";
 
   private DataMounts() {}
@@ -210,6 +247,23 @@ public final class DataMounts {
     return path.endsWith(".sock")
         || path.equals("/")
         || SYSTEM_PATHS.stream().anyMatch(system -> (path + "/").startsWith(system + "/"));
+  }
+
+  /// Whether a host path belongs to the operating system, and holds no data of a service.
+  public static boolean belongsToSystem(String path) {
+    return isSystemPath(path)
+        || SYSTEM_DIRECTORIES.contains(path)
+        || SYSTEM_TREES.stream().anyMatch(tree -> isWithin(path, tree));
+  }
+
+  /// The host directory for which the mount's volume stands.
+  public static Optional<String> hostDirectory(Mount mount) {
+    return ProjectMount.of(mount).filter(ProjectMount::isHostDirectory).map(ProjectMount::path);
+  }
+
+  /// Whether a host path is `directory`, or below it.
+  public static boolean isWithin(String path, String directory) {
+    return (path + "/").startsWith(directory + "/");
   }
 
   /// Whether a task must stop before its replacement starts, whatever the update order, because

@@ -23,6 +23,10 @@ public record ProjectBackup(BackupOptions options, List<String> excluded) {
   public static final String LABEL_PREFIX = ComposeLabels.MARK + ".backup.";
   public static final String EXCLUDE = "exclude";
 
+  /// Has the excluded names of a project whose key has nothing else. It lacks [#LABEL_PREFIX],
+  /// because managers refuse such labels without a repository.
+  public static final String NO_BACKUP_LABEL = ComposeLabels.MARK + ".no-backup";
+
   /// One command for all services, or one for each of some.
   public static final String VERIFY_COMMAND = "verify-command";
 
@@ -63,6 +67,16 @@ public record ProjectBackup(BackupOptions options, List<String> excluded) {
         new ProjectBackup(
             new BackupOptions(KEY + ".", values),
             excluded.map(text -> text.lines().toList()).orElse(List.of())));
+  }
+
+  /// The names that need no backup, with or without a repository.
+  ///
+  /// @param labels of a service
+  public static List<String> exclusions(Map<String, String> labels) {
+    return labels
+        .getOrDefault(LABEL_PREFIX + EXCLUDE, labels.getOrDefault(NO_BACKUP_LABEL, ""))
+        .lines()
+        .toList();
   }
 
   /// The names under which a mount can be excluded.

@@ -188,6 +188,7 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       compose.container-name  container name
       compose.created  wait for the first start  OPAQUE
       compose.attachable  attachable
+      compose.no-backup  excluded from backups
       compose.in-place  runs in place from
       compose.pulled  pulled image
       compose.kept-as  name in the project

@@ -8,6 +8,7 @@ import static skep.view.ProjectStatus.StatusState.OK;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -15,11 +16,14 @@ import skep.client.RevisionInfo;
 import skep.client.SwarmStatus;
 import skep.model.ComposeLabels;
 import skep.model.Deployment;
+import skep.model.Service;
 import skep.model.ServiceMode;
 import skep.spec.DataMounts;
+import skep.spec.ProjectData;
 import skep.view.BackupText;
 import skep.view.ProblemKind;
 import skep.view.ProjectStatus;
+import skep.view.ProjectStatus.StatusEntry;
 import skep.view.ProjectStatus.StatusTopic;
 import skep.view.QuorumText;
 import skep.view.ServiceHealth;
@@ -218,18 +222,23 @@ public final class ProjectCheck {
     if (sheet.isUnread(StatusTopic.DATA, "skep volume ls")) {
       return;
     }
-    var volumes =
-        swarm.data().volumes().stream()
-            .filter(volume -> volume.services().stream().anyMatch(sheet::hasService))
-            .toList();
-    var specs = project.services().stream().map(ServiceHealth::service).toList();
-    volumes.forEach(
-        volume ->
-            sheet.add(VolumeProtection.of(volume, specs, swarm.objects().nodes().size(), now)));
-    if (swarm.data().volumes().isEmpty()
-        && specs.stream().anyMatch(service -> !DataMounts.volumes(service, 1).isEmpty())) {
+    var services = project.services().stream().map(ServiceHealth::service).toList();
+    var known = swarm.data().volumes();
+    var data = ProjectData.of(services.stream().map(Service::spec).toList(), known);
+    var paths = new PathProtection(project, data);
+    var lines = new ArrayList<StatusEntry>();
+    for (var item : data.items()) {
+      if (item.volume().isEmpty()) {
+        paths.line(item).ifPresent(lines::add);
+      } else if (item.volume().get().services().stream().anyMatch(sheet::hasService)) {
+        lines.add(VolumeProtection.of(item, paths, swarm.objects().nodes().size(), now));
+      }
+    }
+    lines.forEach(sheet::add);
+    if (known.isEmpty()
+        && services.stream().anyMatch(service -> !DataMounts.volumes(service, 1).isEmpty())) {
       sheet.unknown(StatusTopic.DATA, "the volumes could not be read", "skep volume ls");
-    } else if (!sheet.addProblems(StatusTopic.DATA) && volumes.isEmpty()) {
+    } else if (!sheet.addProblems(StatusTopic.DATA) && lines.isEmpty()) {
       sheet.add(StatusTopic.DATA, NOTE, "no volumes");
     }
   }

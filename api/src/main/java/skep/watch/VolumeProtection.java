@@ -9,20 +9,22 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.model.BackupInfo;
 import skep.model.BackupPlan;
 import skep.model.BackupResult;
 import skep.model.BackupVerification;
-import skep.model.ContainerSpec.Mount;
-import skep.model.Service;
+import skep.model.StandbyInfo;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
+import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeInfo.VolumeType;
+import skep.spec.BackupOptions;
 import skep.spec.ProjectBackup;
-import skep.spec.ProjectVolume;
+import skep.spec.ProjectData.DataCoverage;
+import skep.spec.ProjectData.DataItem;
+import skep.spec.ProjectData.DataKind;
 import skep.view.BackupText;
 import skep.view.DivergedText;
 import skep.view.ProblemKind;
@@ -36,23 +38,26 @@ import skep.view.VolumeText;
 /// the causes. State and command are those of the first of its worst findings.
 final class VolumeProtection {
   private final VolumeInfo volume;
-  private final List<Service> services;
+  private final DataItem item;
+  private final PathProtection paths;
   private final Instant now;
   private final List<String> ages = new ArrayList<>();
   private final List<String> causes = new ArrayList<>();
   private StatusState state = OK;
   private String next = "";
 
-  private VolumeProtection(VolumeInfo volume, List<Service> services, Instant now) {
-    this.volume = volume;
-    this.services = services;
+  private VolumeProtection(DataItem item, PathProtection paths, Instant now) {
+    this.volume = item.volume().orElseThrow();
+    this.item = item;
+    this.paths = paths;
     this.now = now;
   }
 
-  /// @param services of the project
+  /// @param item has a volume
   /// @param nodes how many the swarm has
-  static StatusEntry of(VolumeInfo volume, List<Service> services, int nodes, Instant now) {
-    var check = new VolumeProtection(volume, services, now);
+  static StatusEntry of(DataItem item, PathProtection paths, int nodes, Instant now) {
+    var check = new VolumeProtection(item, paths, now);
+    var volume = check.volume;
     var inspection = "skep volume inspect --pretty " + volume.name();
     if (!volume.problem().isEmpty()) {
       check.found(FAILING, volume.problem(), inspection);
@@ -62,12 +67,17 @@ final class VolumeProtection {
 
     var exemption = check.exemption();
     boolean isPlanned = volume.backup().flatMap(BackupInfo::plan).isPresent();
-    if (exemption.isEmpty() || isPlanned) {
+    boolean isUnreachable = item.coverage() == DataCoverage.UNREACHABLE;
+    boolean canProtect = exemption.isEmpty() && !isUnreachable;
+    if (canProtect || isPlanned) {
       check.backup();
+    } else if (isUnreachable) {
+      check.found(GAP, PathProtection.fix(item), paths.nextForUnreachable());
     } else {
-      check.found(NOTE, exemption.get(), "");
+      check.found(NOTE, exemption.orElseThrow(), "");
     }
-    check.standby(exemption.isEmpty(), nodes, inspection);
+    check.standby(canProtect, nodes, inspection);
+    check.repository(canProtect);
     StandbyText.runningMove(volume)
         .ifPresent(move -> check.found(NOTE, StandbyText.move(move, now), ""));
 
@@ -89,47 +99,20 @@ final class VolumeProtection {
     }
   }
 
-  /// Why the volume cannot or need not be protected; an empty text if its place says so.
+  /// Why the volume need not be protected; an empty text if its place says so.
   private Optional<String> exemption() {
-    if (volume.type() == VolumeType.SCRATCH) {
-      return Optional.of("");
-    }
-    if (volume.type() == VolumeType.SHARED
-        || (volume.type() == VolumeType.PER_NODE
-            && volume.copies().stream().filter(CopyInfo::exists).count() > 1)) {
-      return Optional.of("skep cannot back that up");
-    }
-    var mounts = services.stream().flatMap(this::mounts).toList();
-    if (!mounts.isEmpty() && mounts.stream().allMatch(Mount::readOnly)) {
-      return Optional.of("the project only reads it");
-    }
-    for (var service : services) {
-      var settings = ProjectBackup.of(service.labels());
-      if (settings.isPresent() && mounts(service).anyMatch(settings.get()::excludes)) {
-        return Optional.of("excluded from backups");
-      }
-    }
-    return Optional.empty();
-  }
-
-  /// A source may be a template, such as `db-{{.Task.Slot}}`.
-  private Stream<Mount> mounts(Service service) {
-    return service.spec().taskTemplate().containerSpec().mounts().stream()
-        .filter(mount -> volume.services().contains(service.name()))
-        .filter(
-            mount ->
-                volume
-                    .name()
-                    .matches(
-                        Stream.of(mount.source().split("\\{\\{.*?}}", -1))
-                            .map(Pattern::quote)
-                            .collect(Collectors.joining(".+"))));
+    return switch (item.coverage()) {
+      case SCRATCH, SYSTEM -> Optional.of("");
+      case READ_ONLY -> Optional.of("the project only reads it");
+      case EXCLUDED -> Optional.of(PathProtection.EXCLUDED);
+      case SCHEDULED, INSIDE, UNSCHEDULED, UNREACHABLE -> Optional.empty();
+    };
   }
 
   private void backup() {
     ages.add(VolumeText.backupAge(volume, now));
     var backup = volume.backup();
-    var project = services.getFirst().stack();
+    var project = paths.project().name();
     var setup = "skep backup --setup --write -p " + project;
     var run = "skep backup -p %s %s".formatted(project, volume.name());
     var failure = backup.map(BackupInfo::failure).orElse("");
@@ -140,8 +123,7 @@ final class VolumeProtection {
     boolean hasPlan = backup.flatMap(BackupInfo::plan).isPresent();
     if (last.flatMap(BackupResult::takenAt).isEmpty()) {
       // Only the first backup tells that another volume's plan covers this one.
-      boolean isCovered =
-          services.stream().anyMatch(service -> ProjectBackup.of(service.labels()).isPresent());
+      boolean isCovered = paths.data().settings().isPresent();
       found(GAP, "", hasPlan || isCovered ? "skep backup -p " + project : setup);
       return;
     }
@@ -156,9 +138,44 @@ final class VolumeProtection {
         found(GAP, problem.cause(), "skep volume inspect --pretty " + volume.name());
       }
     }
-    if (last.get().isOnNode()) {
-      found(NOTE, "the backup is in a directory of " + last.get().node(), "");
+  }
+
+  /// A backup in a directory of the volume's own node is lost with that node.
+  private void repository(boolean isNeeded) {
+    var last = volume.backup().flatMap(BackupInfo::last).filter(BackupResult::isOnNode);
+    if (last.isEmpty()) {
+      return;
     }
+    var node = last.get().node();
+    boolean isElsewhere =
+        volume.standby().flatMap(StandbyInfo::asOf).isPresent()
+            || volume.copies(CopyRole.HOME).stream().anyMatch(home -> !home.node().equals(node));
+    var place = "the backup is in a directory of " + node;
+    if (isElsewhere || !isNeeded) {
+      found(NOTE, place, "");
+    } else if (volume.standby().isPresent()) {
+      var cause = "every copy is on %s until the first standby copy is whole".formatted(node);
+      found(GAP, cause, "skep volume inspect --pretty " + volume.name());
+    } else {
+      var cause = "every copy is on %s, the backup too: ".formatted(node);
+      var key = repositoryKey();
+      found(
+          GAP,
+          cause + key.map(it -> "set " + it + " to").orElse("use") + " an s3: or sftp: repository",
+          key.isPresent()
+              ? "skep up"
+              : "skep volume backup %s --schedule CRON --repo URL --password-secret SECRET"
+                  .formatted(volume.name()));
+    }
+  }
+
+  /// Where the Compose file names the volume's repository; empty if flags do.
+  private Optional<String> repositoryKey() {
+    var data = paths.data();
+    return data.uses().stream()
+            .anyMatch(use -> use.volume().equals(volume.name()) && use.labels().isPresent())
+        ? Optional.of(BackupOptions.LABEL_PREFIX + "repo")
+        : data.settings().map(_ -> ProjectBackup.KEY + ".repo");
   }
 
   private void verification(Optional<BackupVerification> verification, String command) {
@@ -193,8 +210,7 @@ final class VolumeProtection {
     } else if (isNeeded) {
       if (nodes < 2) {
         found(NOTE, "no second node for a standby", "");
-      } else if (volume.type() != VolumeType.LOCAL
-          || volume.name().startsWith(ProjectVolume.IN_PLACE_PREFIX)) {
+      } else if (volume.type() != VolumeType.LOCAL || item.kind() == DataKind.HOST_DIRECTORY) {
         found(NOTE, "it cannot have a standby", "");
       } else if (volume.copies().stream().noneMatch(CopyInfo::exists)) {
         found(NOTE, "", "");

@@ -119,7 +119,7 @@ final class ProjectCheckTest {
           """
           'Standby' => 'X'                                  | GAP     | no standby, backup 35m                 | volume update --standby 5m shop_db
           'Standby' => 'X' & ,\\s+\\{'ID':'n[23]'.*} =>     | NOTE    | no second node                         | -
-          'Standby' => 'X' & 'shop_db','Type' => 'in-place--db','Type' | NOTE | cannot have a standby       | -
+          'Standby' => 'X' & 'Source':'shop_db' => $0,'VolumeOptions':{'Labels':{'skep.files.path':'/db'}} | NOTE | cannot have a standby       | -
           14:02:30 => 13:02:30                              | GAP     | standby 60m LATE                        | volume inspect --pretty shop_db
           'AsOf':'[^']*02:30Z','Since':'[^']*' => 'Since':'2026-01-01T14:03:00Z' | NOTE | no standby yet   | -
           'Backup' => 'X'                                   | GAP     | standby 52s, no backup; on             | backup --setup --write -p shop
@@ -135,7 +135,15 @@ final class ProjectCheckTest {
           'Destination':'[^']*' => 'Node':'n1','Destination':'/b' | NOTE | in a directory of n1             | -
           'State':'ok' => 'State':'missing','Problem':'it is gone' | FAILING | it is gone                   | volume inspect --pretty shop_db
           'Backup' => 'X' & 'Standby' => 'Y' & 'local' => 'scratch' | NOTE   | scratch data                           | -
-          'Backup' => 'X' & 'Standby' => 'Y' & 'local' => 'shared' | NOTE    | skep cannot back that up               | -
+          'Backup' => 'X' & 'Standby' => 'Y' & 'local' => 'shared' | GAP     | cannot back up shared storage          | up
+          'Backup' => 'X' & 'Standby' => 'Y' & 'local' => 'shared' & 'Labels':\\{ => $0'skep.compose.no-backup':'shop_db', | NOTE | excluded | -
+          'Standby' => 'X' & 'Destination':'[^']*' => 'Node':'docker-node01','Destination':'/b' | GAP | every copy is on docker-node01 | volume update --standby 5m shop_db
+          'Standby' => 'X' & 'Destination':'[^']*' => 'Node':'docker-node01','Destination':'/b' & ,\\s+\\{'ID':'n[23]'.*} => | GAP | s3: or sftp: | volume backup shop_db --schedule CRON --repo URL --password-secret SECRET
+          'Destination':'[^']*' => 'Node':'docker-node01','Destination':'/b' | NOTE | in a directory of docker-node01 | -
+          'volume','Source':'shop_db' => 'bind','Source':'/srv/db' | GAP | /srv/db: no backup; on docker-node01; skep cannot back up a plain bind mount | up
+          'volume','Source':'shop_db' => 'bind','Source':'/var/log' | OK  | shop_uploads                    | -
+          'volume','Source':'shop_db' => 'bind','Source':'/srv/db.sock' | OK | shop_uploads                 | -
+          'volume','Source':'shop_db' => 'bind','ReadOnly':true,'Source':'/srv/db' | OK | shop_uploads      | -
           'Backup' => 'X' & 'Standby' => 'Y' & 'Target' => 'ReadOnly':true,$0 | NOTE | only reads it               | -
           'Backup' => 'X' & 'Standby' => 'Y' & 'Labels':\\{ => $0'skep.compose.backup.exclude':'shop_db', | NOTE | excluded from backups | -
           'Backup' => 'X' & 'Standby' => 'Y' & 'Source':'shop_db' => 'Source':'shop_{{.X}}' & 'Labels':\\{ => $0'skep.compose.backup.exclude':'shop_{{.X}}', | NOTE | excluded | -

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -27,43 +26,6 @@ import skep.tree.Utf8Paths;
 /// Gives writable host directories a home: each becomes a volume that binds the directory. Other
 /// host paths stay bind mounts. Pure.
 public final class HostMounts {
-  /// Directories of the operating system; one below them may still hold a service's data.
-  private static final Set<String> SYSTEM_DIRECTORIES =
-      Set.of(
-          "/etc",
-          "/etc/ssl",
-          "/tmp",
-          "/usr",
-          "/usr/local",
-          "/usr/share",
-          "/usr/src",
-          "/var",
-          "/var/lib",
-          "/var/log",
-          "/var/tmp");
-
-  private static final List<String> SYSTEM_TREES =
-      List.of(
-          "/bin",
-          "/boot",
-          "/etc/ssl/certs",
-          "/lib",
-          "/lib64",
-          "/sbin",
-          "/tmp/.X11-unix",
-          "/usr/bin",
-          "/usr/include",
-          "/usr/lib",
-          "/usr/lib64",
-          "/usr/local/bin",
-          "/usr/sbin",
-          "/usr/share/zoneinfo",
-          "/usr/src/kernels",
-          "/var/lib/containerd",
-          "/var/lib/docker",
-          "/var/lib/skep",
-          "/var/log/journal");
-
   private final SwarmFacts facts;
   private final FilePlan plan;
   private final GuardedPaths guarded;
@@ -83,10 +45,7 @@ public final class HostMounts {
 
   /// Whether the path belongs to the operating system, and holds no data of a service.
   public static boolean isSystemPath(Path path) {
-    var text = Utf8Paths.text(path);
-    return DataMounts.isSystemPath(text)
-        || SYSTEM_DIRECTORIES.contains(text)
-        || SYSTEM_TREES.stream().anyMatch(path::startsWith);
+    return DataMounts.belongsToSystem(Utf8Paths.text(path));
   }
 
   private HostPathCensus census(Path path) {

@@ -54,7 +54,9 @@ record InPlaceMounts(
 
   /// Backups know a directory by the path in its mount, which is absolute here.
   private static Value withExclusions(Value spec, InPlaceSite site) {
-    var excluded = SpecJson.read(spec).labels().get(EXCLUDE);
+    var labels = SpecJson.read(spec).labels();
+    var label = labels.containsKey(EXCLUDE) ? EXCLUDE : ProjectBackup.NO_BACKUP_LABEL;
+    var excluded = labels.get(label);
     if (excluded == null) {
       return spec;
     }
@@ -65,10 +67,9 @@ record InPlaceMounts(
             .map(
                 name ->
                     name.startsWith(".") || name.startsWith("/")
-                        ? Utf8Paths.text(
-                            LocalFiles.real(project.resolve(Utf8Paths.of(name)).normalize()))
+                        ? Utf8Paths.text(LocalFiles.asMounted(project.resolve(Utf8Paths.of(name)).normalize()))
                         : name);
-    return SpecJson.withLabel(spec, EXCLUDE, String.join("\n", paths.toList()));
+    return SpecJson.withLabel(spec, label, String.join("\n", paths.toList()));
   }
 
   /// @param sources the absolute path of each of the service's bind mounts

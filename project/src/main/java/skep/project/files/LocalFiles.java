@@ -344,6 +344,11 @@ final class LocalFiles implements BlobSource {
     }
   }
 
+  /// The path by which a mount in place names it: that of a file keeps its links.
+  static Path asMounted(Path path) {
+    return Files.isRegularFile(path) ? path : real(path);
+  }
+
   /// The path without the links in its existing part.
   static Path real(Path path) {
     for (var existing = path; existing != null; existing = existing.getParent()) {

@@ -3,17 +3,17 @@ package skep.project.restore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 import skep.client.ApiPath;
 import skep.common.ProjectContext;
 import skep.compose.StackSpecs;
-import skep.model.BackupInfo;
 import skep.model.Feature;
 import skep.model.Node;
-import skep.model.VolumeInfo;
+import skep.project.stack.SpecJson;
 import skep.project.volume.VolumeClient;
 import skep.spec.ProjectBackup;
+import skep.spec.ProjectData;
+import skep.spec.ProjectData.DataCoverage;
 
 /// Warns when a project's backups will not be what its files suggest.
 public final class BackupWarnings {
@@ -22,44 +22,31 @@ public final class BackupWarnings {
   /// @param specs with their final mounts
   /// @param isWhole whether they have all services of the files
   public static void print(ProjectContext context, StackSpecs specs, boolean isWhole) {
-    boolean hasSettings = ProjectData.hasSettings(specs);
-    if (!hasSettings && ProjectData.of(specs, List.of()).uses().isEmpty()) {
+    var services = SpecJson.read(specs).values();
+    boolean hasSettings = ProjectData.hasSettings(services);
+    if (!hasSettings && ProjectData.of(services, List.of()).uses().isEmpty()) {
       return;
     }
     var volumes = new VolumeClient(context);
-    var known = volumes.all();
-    var data = ProjectData.of(specs, known);
-    var planned = planned(known, data);
-    if (!hasSettings && data.uses().stream().noneMatch(use -> planned.contains(use.volume()))) {
+    var data = ProjectData.of(services, volumes.all());
+    if (!hasSettings && data.with(DataCoverage.SCHEDULED).isEmpty()) {
       return;
     }
     var lines = new ArrayList<String>();
-    var uncovered = data.uncovered(planned);
+    var uncovered = data.uncovered();
     if (!uncovered.isEmpty()) {
       lines.add(
           "no backup schedule covers %s; %s"
               .formatted(String.join(", ", uncovered), advice(data.settings())));
     }
     data.settings().ifPresent(settings -> lines.addAll(obstacles(context, specs, settings)));
-    var idle = isWhole ? ProjectData.idleExclusions(specs) : List.<String>of();
+    var idle = isWhole ? ProjectData.idleExclusions(services) : List.<String>of();
     if (!idle.isEmpty()) {
       lines.add(
-          "%s.exclude has no effect for %s: it takes whole volumes and mounted directories"
+          "%s.exclude has no effect for %s: it takes whole volumes and mounted paths"
               .formatted(ProjectBackup.KEY, String.join(", ", idle)));
     }
     volumes.warn(lines);
-  }
-
-  /// Those that flags or another project give a schedule.
-  private static Set<String> planned(List<VolumeInfo> known, ProjectData data) {
-    var planned = new TreeSet<String>();
-    known.stream()
-        .filter(volume -> volume.backup().flatMap(BackupInfo::nextRun).isPresent())
-        .forEach(volume -> planned.add(volume.name()));
-    data.uses().stream()
-        .filter(use -> data.optionsOf(use).isPresent())
-        .forEach(use -> planned.remove(use.volume()));
-    return planned;
   }
 
   private static String advice(Optional<ProjectBackup> settings) {

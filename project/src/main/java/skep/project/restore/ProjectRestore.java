@@ -48,9 +48,9 @@ import skep.project.files.FileHandling;
 import skep.project.files.GuardedPaths;
 import skep.project.files.NodeReader;
 import skep.project.files.ProjectFiles;
-import skep.project.restore.ProjectData.DataUse;
 import skep.project.restore.RestorePlan.FoundSnapshot;
 import skep.project.restore.RestorePlan.RestoreStep;
+import skep.project.stack.SpecJson;
 import skep.project.stack.StackWrite;
 import skep.project.stack.Stacks;
 import skep.project.volume.BackupClient;
@@ -59,6 +59,8 @@ import skep.project.volume.RepositoryClient;
 import skep.project.volume.VolumeClient;
 import skep.spec.BackupOptions;
 import skep.spec.ProjectBackup;
+import skep.spec.ProjectData;
+import skep.spec.ProjectData.DataUse;
 import skep.text.ByteSize;
 import skep.text.Value;
 import skep.tree.Utf8Paths;
@@ -92,12 +94,12 @@ public final class ProjectRestore {
     this.specs = specs;
     this.isDry = options.isDry();
     this.known = volumesAtRest();
-    this.data = ProjectData.of(specs, known);
+    this.data = ProjectData.of(SpecJson.read(specs).values(), known);
   }
 
   /// Refuses before anything is built.
   public static void requireRepository(ComposeApp app) {
-    if (!ProjectData.hasSettings(app.specs())) {
+    if (!ProjectData.hasSettings(SpecJson.read(app.specs()).values())) {
       throw UserError.usage(
           "the Compose files name no repository to restore from",
           "add the top-level key %s, with repo and password-secret".formatted(ProjectBackup.KEY));
@@ -169,7 +171,7 @@ public final class ProjectRestore {
   private List<VolumeInfo> volumesAtRest() {
     var client = new VolumeClient(context);
     var all = client.all();
-    var names = ProjectData.of(specs, all).uses().stream().map(DataUse::volume).toList();
+    var names = ProjectData.of(SpecJson.read(specs).values(), all).uses().stream().map(DataUse::volume).toList();
     var running =
         context.list(VolumeMove.class, ApiPath.of("skep", "volume-moves")).stream()
             .filter(move -> !move.phase().isOver())

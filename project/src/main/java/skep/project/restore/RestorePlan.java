@@ -17,8 +17,8 @@ import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.project.data.VolumeAliases;
-import skep.project.restore.ProjectData.DataUse;
 import skep.spec.DataMounts;
+import skep.spec.ProjectData.DataUse;
 
 /// Decides which snapshot restores each volume of a project, and on which node. Pure.
 ///

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -21,8 +20,11 @@ import skep.compose.ProjectOptions;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.model.VolumeInfo;
 import skep.project.data.VolumeAliases;
 import skep.project.restore.RestorePlan.FoundSnapshot;
+import skep.project.stack.SpecJson;
+import skep.spec.ProjectData;
 
 class RestorePlanTest {
   private static final String SCHEDULED =
@@ -43,7 +45,7 @@ class RestorePlanTest {
             .formatted(name));
   }
 
-  private static ProjectData data(String file) throws ComposeException {
+  private static ProjectData data(String file, VolumeInfo... known) throws ComposeException {
     var source =
         new ComposeProject.Source(
             List.of(),
@@ -51,7 +53,8 @@ class RestorePlanTest {
             new TreeMap<>(),
             List.of(),
             path -> Optional.of(file.getBytes(UTF_8)).filter(_ -> path.equals("/p/compose.yaml")));
-    return ProjectData.of(ComposeApp.read(ProjectOptions.of(source)).specs(), List.of());
+    return ProjectData.of(
+        SpecJson.read(ComposeApp.read(ProjectOptions.of(source)).specs()).values(), List.of(known));
   }
 
   private void snapshot(String id, boolean isDump, List<Node> nodes, String... volumes) {
@@ -187,11 +190,16 @@ class RestorePlanTest {
           cache: {}
         """;
     var files = file.formatted(SCHEDULED);
+    var planned =
+        ModelJson.read(
+            VolumeInfo.class,
+            """
+            {"Name": "p_up", "Type": "local", "Backup": {"NextRun": "2026-01-01T00:00:00Z"}}""");
 
-    assertThat(data(files).uncovered(Set.of())).containsExactly("p_cache", "p_nfs", "p_up");
-    assertThat(data(files).uncovered(Set.of("p_up"))).containsExactly("p_cache", "p_nfs");
-    assertThat(data(file.formatted(SCHEDULED + ", skep.backup.command: dump")).uncovered(Set.of()))
+    assertThat(data(files).uncovered()).containsExactly("p_cache", "p_nfs", "p_up");
+    assertThat(data(files, planned).uncovered()).containsExactly("p_cache", "p_nfs");
+    assertThat(data(file.formatted(SCHEDULED + ", skep.backup.command: dump")).uncovered())
         .contains("p_wal");
-    assertThat(data(SETTINGS + files).uncovered(Set.of())).containsExactly("p_nfs");
+    assertThat(data(SETTINGS + files).uncovered()).containsExactly("p_nfs");
   }
 }

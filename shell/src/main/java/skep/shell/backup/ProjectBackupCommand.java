@@ -78,6 +78,9 @@ public final class ProjectBackupCommand {
           "`skep volume ls` shows the last backups");
     }
     var volumes = ProjectVolumes.read(context, project.stack());
+    if (arguments.positionals().isEmpty()) {
+      volumes.printOmissions(context);
+    }
     if (isSetup) {
       if (arguments.isOn("--write") && project.guard().isEmpty()) {
         // With -p, the files here may be those of another project.

@@ -1,0 +1,119 @@
+package skep.shell.rules;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import skep.cluster.data.copier.InProcessCopier;
+import skep.cluster.sim.VirtualSwarm;
+import skep.shell.Run;
+import skep.text.JsonText;
+
+/// Status, backups and restores know the data of a project that runs in place by its paths.
+final class DataPathsTest {
+  @AutoClose private static VirtualSwarm swarm;
+
+  @TempDir Path directory;
+
+  @BeforeAll
+  static void start() throws IOException {
+    InProcessCopier.requirePrograms();
+    swarm = new VirtualSwarm();
+    swarm.shareFiles(1);
+  }
+
+  private ComposeDirectory project(String name, String services) throws IOException {
+    return ComposeDirectory.create(directory.toRealPath(), name)
+        .write("key", "secret")
+        .compose(services);
+  }
+
+  private String settings(String excluded) {
+    return """
+      secrets: {key: {file: ./key}}
+      x-skep-backup: {repo: %s, password-secret: key, schedule: "0 0 29 2 *", exclude: [%s]}
+      """
+        .formatted(directory.resolve("repository"), excluded);
+  }
+
+  private static Run in(ComposeDirectory project, String line) {
+    return swarm.skep(Map.of("HOME", "/nowhere", "PWD", project.path().toString()), line);
+  }
+
+  /// Each line as `TOPIC:STATE:TEXT:NEXT`.
+  private static String status(ComposeDirectory project) {
+    var lines = JsonText.read(in(project, "status --format json").out()).get("Lines").items();
+    return lines.stream()
+        .map(
+            line ->
+                Stream.of("Topic", "State", "Text", "Next")
+                    .map(field -> line.get(field).text())
+                    .collect(joining(":", "", "\n")))
+        .collect(joining());
+  }
+
+  @Test
+  void a_file_that_no_backup_covers_is_a_gap_until_it_is_excluded() throws IOException {
+    var services =
+        """
+        services:
+          app:
+            <<: *base
+            volumes: ["./app.db:/app.db", "./uploads:/up", "/run/app.sock:/app.sock"]
+          index: {<<: *base, volumes: ["./uploads/index:/index"]}
+        """;
+    var wiki =
+        project("wiki", services + settings("")).write("app.db", "1").write("uploads/index", "2");
+    var up = in(wiki, "up --in-place").exits(0);
+
+    var backup = in(wiki, "backup --verify").exits(0);
+
+    assertThat(status(wiki))
+        .containsPattern("data:gap:./app.db: no backup; on node1; .*single file.*:skep up\n")
+        .contains("data:note:./uploads/index: in the backups of ./uploads")
+        .doesNotContain("app.sock");
+    assertThat(backup.err()).contains("no backup covers ./app.db").doesNotContain("index");
+    assertThat(up.err()).contains("no backup schedule covers ./app.db;");
+
+    wiki.compose(services + settings("./app.db"));
+    assertThat(in(wiki, "up").exits(0).err()).doesNotContain("backup");
+    assertThat(status(wiki)).contains("data:note:./app.db: on node1; excluded from backups");
+    assertThat(in(wiki, "backup").exits(0).err())
+        .contains("excluded from backups: ./app.db")
+        .doesNotContain("warning");
+  }
+
+  @Test
+  void a_project_without_a_repository_can_exclude_its_file() throws IOException {
+    var services = "services: {app: {<<: *base, volumes: ['./app.db:/app.db']}}\n";
+    var tiny = project("tiny", services).write("app.db", "1");
+    in(tiny, "up --in-place").exits(0);
+    var app = swarm.container("tiny_app");
+    assertThat(status(tiny)).contains("data:gap:./app.db: no backup");
+    assertThat(in(tiny, "backup").exits(4).err()).contains("./app.db");
+
+    tiny.compose(services + "x-skep-backup: {exclude: [./app.db]}");
+    assertThat(in(tiny, "up").exits(0).err()).doesNotContain("backup");
+
+    assertThat(status(tiny)).contains("data:note:./app.db").doesNotContain("data:gap");
+    assertThat(swarm.container("tiny_app")).isSameAs(app);
+  }
+
+  @Test
+  void a_backup_on_the_node_of_its_data_is_a_gap() throws IOException {
+    var services = "services: {app: {<<: *base, volumes: ['./up:/up']}}\n";
+    var near = project("near", services + settings("")).write("up/photo", "a");
+    in(near, "up --in-place").exits(0);
+
+    in(near, "backup --verify").exits(0);
+
+    assertThat(status(near)).containsPattern("data:gap:.*every copy is on node1.*x-skep-backup.repo");
+  }
+}
