@@ -98,16 +98,25 @@ public final class VolumeBackups {
   /// @param sources by the name of each volume to restore: its name in the backup, or an empty text
   ///   if the whole archive is its content
   /// @param bound the volumes to create first, with the options that bind them to a host directory
+  /// @param emptied directories that are restored without their content, as `VOLUME/PATH` with the
+  ///   volume's name in the backup; needs [skep.model.Feature#NESTED_RESTORES]
   @Json
   public record RestoreSpec(
       @Json.Property("Snapshot") String snapshot,
       @Json.Property("Sources") SortedMap<String, String> sources,
-      @Json.Property("Bound") List<VolumeCreation> bound) {
+      @Json.Property("Bound") List<VolumeCreation> bound,
+      @Json.Property("Emptied") List<String> emptied) {
     @Json.Creator
     public RestoreSpec {
       snapshot = Fields.text(snapshot);
       sources = Fields.map(sources);
       bound = Fields.list(bound);
+      emptied = Fields.list(emptied);
+    }
+
+    public RestoreSpec(
+        String snapshot, SortedMap<String, String> sources, List<VolumeCreation> bound) {
+      this(snapshot, sources, bound, List.of());
     }
 
     public RestoreSpec(String snapshot, SortedMap<String, String> sources) {

@@ -95,6 +95,7 @@ public record Feature(String name, int level) {
   public static final Feature CLAIMED_NAMES = new Feature("the name that a client claims", 44);
 
   // The changes of the next release all have level 45.
+  public static final Feature NESTED_RESTORES = new Feature("restoring nested directories", 45);
   public static final Feature GUARDED_BINDS = new Feature("`create_host_path: false`", 45);
   public static final Feature STOP_TIMEOUTS = new Feature("a stop with its own timeout", 45);
   public static final Feature NODE_RESOURCES = new Feature("a node's exhausted resources", 45);

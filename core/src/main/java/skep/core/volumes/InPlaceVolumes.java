@@ -25,6 +25,16 @@ public final class InPlaceVolumes {
         : Optional.empty();
   }
 
+  /// The host directory for which a volume stands, in place or in a copied project.
+  public static Optional<String> hostDirectory(String volume) {
+    return directory(volume)
+        .or(
+            () ->
+                ProjectVolume.parse("", volume)
+                    .filter(ProjectVolume::isOnHost)
+                    .map(ProjectVolume::path));
+  }
+
   public static boolean isOne(String volume) {
     return directory(volume).isPresent();
   }

@@ -36,6 +36,7 @@ public record MoveRules(CopyFacts facts, NodeFit fit) {
       return Optional.of(lost(move.target().nodeId(), move.target().nodeName()));
     }
     return sharedPerNode(move)
+        .or(() -> InnerMounts.obstacle(facts.volumes(), move))
         .or(() -> move.cause() == MoveCause.MOVE ? ofSource(move, homes) : Optional.empty())
         .or(() -> ofTarget(move, homes, target.get()));
   }

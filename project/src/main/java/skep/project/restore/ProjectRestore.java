@@ -171,7 +171,10 @@ public final class ProjectRestore {
   private List<VolumeInfo> volumesAtRest() {
     var client = new VolumeClient(context);
     var all = client.all();
-    var names = ProjectData.of(SpecJson.read(specs).values(), all).uses().stream().map(DataUse::volume).toList();
+    var names =
+        ProjectData.of(SpecJson.read(specs).values(), all).uses().stream()
+            .map(DataUse::volume)
+            .toList();
     var running =
         context.list(VolumeMove.class, ApiPath.of("skep", "volume-moves")).stream()
             .filter(move -> !move.phase().isOver())
@@ -268,7 +271,7 @@ public final class ProjectRestore {
                     .orElse("size unknown"),
                 describe(snapshot)));
     if (!isDry) {
-      repository.restore(snapshot, step.names(), step.bound(), step.node());
+      repository.restore(snapshot, step.spec(), step.node());
     }
   }
 

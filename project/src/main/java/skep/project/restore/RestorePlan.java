@@ -11,6 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.client.VolumeBackups.BackupSnapshot;
+import skep.client.VolumeBackups.RestoreSpec;
 import skep.client.VolumeChanges.VolumeCreation;
 import skep.model.Constraint;
 import skep.model.Feature;
@@ -33,11 +34,17 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
 
   /// @param names in the snapshot, by volume
   /// @param bound the volumes that are host directories
+  /// @param emptied directories of the snapshot that later steps fill
   record RestoreStep(
       FoundSnapshot source,
       SortedMap<String, String> names,
       List<VolumeCreation> bound,
-      Node node) {}
+      List<String> emptied,
+      Node node) {
+    RestoreSpec spec() {
+      return new RestoreSpec(source.snapshot().id(), names, bound, emptied);
+    }
+  }
 
   /// @param wanted the volumes without data
   /// @param homes node ids by volume name
@@ -101,10 +108,12 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
                           it.name(),
                           "it is a host directory; upgrade skep on " + node.get().name()));
             }
-            steps.add(new RestoreStep(source, own, bound, node.get()));
+            steps.add(new RestoreStep(source, own, bound, List.of(), node.get()));
           });
     }
-    return new RestorePlan(steps, obstacles);
+    var nested = NestedRestores.of(uses, steps);
+    nested.obstacles().forEach(obstacles::putIfAbsent);
+    return new RestorePlan(nested.ordered(), obstacles);
   }
 
   private static Optional<String> obstacle(DataUse use, BackupSnapshot snapshot) {

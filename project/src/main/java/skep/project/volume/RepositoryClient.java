@@ -13,7 +13,6 @@ import skep.client.VolumeBackups;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.client.VolumeBackups.RestoreSpec;
 import skep.client.VolumeChanges.InstallOrder;
-import skep.client.VolumeChanges.VolumeCreation;
 import skep.common.Exit;
 import skep.common.ProjectContext;
 import skep.common.UserError;
@@ -46,22 +45,15 @@ public record RepositoryClient(ProjectContext context, SortedMap<String, String>
   }
 
   /// Makes part of a snapshot the data of volumes, and waits for that.
-  ///
-  /// @param sources their names in the snapshot
-  /// @param bound those that are host directories
-  public void restore(
-      BackupSnapshot snapshot,
-      SortedMap<String, String> sources,
-      List<VolumeCreation> bound,
-      Node node) {
+  public void restore(BackupSnapshot snapshot, RestoreSpec spec, Node node) {
     String copy;
     try (var stream = client().open(VolumeBackups.RESTORE, node, options)) {
-      stream.writeText(ModelJson.write(new RestoreSpec(snapshot.id(), sources, bound)));
+      stream.writeText(ModelJson.write(spec));
       copy = stream.readText();
     } catch (IOException e) {
       throw failed(snapshot, e);
     }
-    install(context, node, sources, copy);
+    install(context, node, spec.sources(), copy);
   }
 
   /// A dump that fits into memory.

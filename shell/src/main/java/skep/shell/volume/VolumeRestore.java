@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
@@ -24,6 +25,7 @@ import skep.client.VolumeBackups.BackupSnapshot;
 import skep.client.VolumeBackups.RestoreSpec;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.core.volumes.InPlaceVolumes;
 import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -36,6 +38,7 @@ import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
 import skep.spec.BackupOptions;
+import skep.spec.DataMounts;
 import skep.text.ByteSize;
 import skep.view.BackupText;
 import skep.view.ScheduleText;
@@ -282,11 +285,11 @@ final class VolumeRestore {
                 origin
                     .map(text -> "the backup of " + text)
                     .orElse("an archive without a checksum")));
+    var all = new VolumeClient(context).all();
     var replaced =
-        new VolumeClient(context)
-            .all().stream()
-                .filter(each -> sources.containsKey(each.name()) && !each.copies().isEmpty())
-                .toList();
+        all.stream()
+            .filter(each -> sources.containsKey(each.name()) && !each.copies().isEmpty())
+            .toList();
     for (var each : replaced) {
       if (StandbyText.isLost(each)) {
         context.warn("LOST: everything that was written to %s after that.".formatted(each.name()));
@@ -303,11 +306,25 @@ final class VolumeRestore {
                       ? ""
                       : ", and " + String.join(", ", each.services()) + " restarted"));
     }
+    for (var each : all) {
+      if (each.copyOn(node.id()).isPresent() && isInside(each.name(), sources.keySet())) {
+        context.warn("That includes %s, which is a directory inside it.".formatted(each.name()));
+      }
+    }
     var users = replaced.stream().flatMap(each -> each.services().stream()).toList();
     takenAt.ifPresent(at -> MigrationWarnings.print(context, users, at));
     if (!replaced.isEmpty()) {
       Confirmation.severe(context, arguments, "volume", volume);
     }
+  }
+
+  private static boolean isInside(String volume, Set<String> restored) {
+    var inner = InPlaceVolumes.hostDirectory(volume);
+    return inner.isPresent()
+        && !restored.contains(volume)
+        && restored.stream()
+            .flatMap(name -> InPlaceVolumes.hostDirectory(name).stream())
+            .anyMatch(outer -> DataMounts.isWithin(inner.get(), outer));
   }
 
   private String time(Instant at) {

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -11,13 +12,22 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.Directories;
 import skep.cluster.data.copier.InProcessCopier;
 import skep.cluster.sim.VirtualSwarm;
+import skep.core.volumes.InPlaceVolumes;
 import skep.shell.Run;
 import skep.text.JsonText;
 
 /// Status, backups and restores know the data of a project that runs in place by its paths.
 final class DataPathsTest {
+  private static final String NESTED =
+      """
+      services:
+        app: {<<: *base, volumes: ["./data:/data"]}
+        db: {<<: *base, volumes: ["./data/db:/db"]}
+      """;
+
   @AutoClose private static VirtualSwarm swarm;
 
   @TempDir Path directory;
@@ -44,7 +54,11 @@ final class DataPathsTest {
   }
 
   private static Run in(ComposeDirectory project, String line) {
-    return swarm.skep(Map.of("HOME", "/nowhere", "PWD", project.path().toString()), line);
+    return swarm.skep(environment(project), line);
+  }
+
+  private static Map<String, String> environment(ComposeDirectory project) {
+    return Map.of("HOME", "/nowhere", "PWD", project.path().toString());
   }
 
   /// Each line as `TOPIC:STATE:TEXT:NEXT`.
@@ -57,6 +71,10 @@ final class DataPathsTest {
                     .map(field -> line.get(field).text())
                     .collect(joining(":", "", "\n")))
         .collect(joining());
+  }
+
+  private static String volume(ComposeDirectory project, String path) {
+    return InPlaceVolumes.name(project.path().resolve(path).toString());
   }
 
   @Test
@@ -114,6 +132,90 @@ final class DataPathsTest {
 
     in(near, "backup --verify").exits(0);
 
-    assertThat(status(near)).containsPattern("data:gap:.*every copy is on node1.*x-skep-backup.repo");
+    assertThat(status(near))
+        .containsPattern("data:gap:.*every copy is on node1.*x-skep-backup.repo");
+  }
+
+  @Test
+  void nested_directories_come_back_from_their_own_snapshots() throws IOException {
+    var nest =
+        project("nest", NESTED + settings("")).write("data/photo", "a").write("data/db/old", "1");
+    in(nest, "up --in-place").exits(0);
+    in(nest, "backup").exits(0);
+    Directories.deleteTree(nest.path().resolve("data/db/old"));
+    nest.write("data/db/rows", "5000");
+    in(nest, "backup --verify " + volume(nest, "data/db")).exits(0);
+    in(nest, "down").exits(0);
+    Directories.deleteTree(nest.path().resolve("data"));
+
+    in(nest, "up --in-place --restore").exits(0);
+
+    assertThat(nest.path().resolve("data/photo")).hasContent("a");
+    assertThat(nest.path().resolve("data/db").toFile().list()).containsExactly("rows");
+
+    in(nest, "down").exits(0);
+    Directories.deleteTree(nest.path().resolve("data"));
+    try (var next = new VirtualSwarm()) {
+      next.shareFiles(1);
+      next.skep(environment(nest), "up --in-place --restore").exits(0);
+    }
+    assertThat(nest.path().resolve("data/photo")).hasContent("a");
+    assertThat(nest.path().resolve("data/db").toFile().list()).containsExactly("rows");
+  }
+
+  @Test
+  void a_link_in_the_outer_snapshot_does_not_empty_its_target() throws IOException {
+    var link = project("link", NESTED + settings("")).write("data/db/rows", "5000");
+    in(link, "up --in-place").exits(0);
+    in(link, "backup").exits(0);
+    var db = link.path().resolve("data/db");
+    var moved = Files.move(db, directory.resolve("moved"));
+    Files.createSymbolicLink(db, moved);
+    in(link, "backup ./data").exits(0);
+    in(link, "down").exits(0);
+    Directories.deleteTree(link.path().resolve("data"));
+
+    assertThat(in(link, "up --restore").exits(1).err()).contains("a symbolic link in the snapshot");
+
+    assertThat(moved.resolve("rows")).hasContent("5000");
+  }
+
+  @Test
+  void nested_directories_come_back_from_one_snapshot() throws IOException {
+    var services =
+        """
+        services:
+          app: {<<: *base, volumes: ["./data:/data", "./both:/both"]}
+          db: {<<: *base, volumes: ["./data/db:/db", "./both:/both"]}
+        """;
+    var tied = project("tied", services + settings("")).write("data/db/rows", "5000");
+    in(tied, "up --in-place").exits(0);
+    in(tied, "backup " + volume(tied, "both")).exits(0);
+    in(tied, "down").exits(0);
+    Directories.deleteTree(tied.path().resolve("data"));
+
+    in(tied, "up --restore").exits(0);
+
+    assertThat(tied.path().resolve("data/db/rows")).hasContent("5000");
+  }
+
+  @Test
+  void a_restore_stops_nothing_while_another_service_uses_a_path_inside() throws IOException {
+    var busy = project("busy", NESTED + settings("")).write("data/db/rows", "5000");
+    in(busy, "up --in-place").exits(0);
+    in(busy, "backup").exits(0);
+    busy.write("data/db/rows", "5001");
+    var app = swarm.container("busy_app");
+    var restore = "volume restore --confirm %1$s %1$s".formatted(volume(busy, "data"));
+
+    assertThat(in(busy, restore).exits(4).err()).contains("/data/db", "`skep stop busy_db`");
+    assertThat(swarm.container("busy_app")).isSameAs(app);
+    assertThat(busy.path().resolve("data/db/rows")).hasContent("5001");
+
+    in(busy, "stop busy_db").exits(0);
+    assertThat(in(busy, restore).exits(0).err())
+        .contains("That includes " + volume(busy, "data/db"));
+    assertThat(busy.path().resolve("data/db/rows")).hasContent("5000");
+    in(busy, "start busy_db").exits(0);
   }
 }

@@ -152,6 +152,7 @@ record BackupTransfers(
       var directories = new HostDirectories(copier, spec.bound());
       directories.createEmpty();
       restic.restore(snapshot.id(), incoming);
+      HostDirectories.empty(incoming, spec.emptied());
       directories.bind();
       commit(incoming, spec, snapshot.volumes(), snapshot.takenAt());
     }
