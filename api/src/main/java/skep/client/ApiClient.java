@@ -13,19 +13,23 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import skep.base.Closeables;
 import skep.base.Failures;
 import skep.client.ApiClient.LineHandler;
+import skep.client.ServiceCreated.ServiceUpdated;
+import skep.model.ClusterObject.Version;
 import skep.model.ModelJson;
+import skep.model.ServiceSpec;
 
 /// Client of one daemon, with one connection per call. Every call blocks until the daemon answers,
 /// refuses ({@link ApiException}) or cannot be reached ({@link UnreachableException}).
 ///
 /// Thread-safe, immutable.
-public final class ApiClient {
+public final class ApiClient implements SwarmReads {
   /// Header that identifies a request, so that a retry is done only once.
   public static final String REQUEST_ID = "Skep-Request-Id";
 
@@ -124,6 +128,33 @@ public final class ApiClient {
   /// What to do when the daemon does not answer.
   public String hint() {
     return hint.get();
+  }
+
+  @Override
+  public String read(ApiPath path) {
+    return get(path.toString()).body();
+  }
+
+  /// Returns once the service is stored, before its tasks run.
+  public ServiceCreated createService(ServiceSpec spec) {
+    return send(ApiPath.of("services", "create"), spec, ServiceCreated.class);
+  }
+
+  /// Replaces a service's spec, and does not wait for the rollout.
+  ///
+  /// @param version of the service when it was read; the daemon refuses an outdated one
+  public ServiceUpdated updateService(String name, Version version, ServiceSpec spec) {
+    var path = ApiPath.of("services", name, "update").with("version", "" + version.index());
+    return send(path, spec, ServiceUpdated.class);
+  }
+
+  public void removeService(String name) {
+    delete(ApiPath.of("services", name).toString(), UUID.randomUUID().toString());
+  }
+
+  private <T> T send(ApiPath path, ServiceSpec spec, Class<T> responseType) {
+    var response = post(path.toString(), ModelJson.write(spec), UUID.randomUUID().toString());
+    return ModelJson.read(responseType, response.bytes());
   }
 
   public ApiAnswer get(String pathAndQuery) {

@@ -1,9 +1,9 @@
 /// Client of a daemon's API: a small HTTP/1.1 client over any pair of streams, usually a unix
 /// socket, that starts quickly.
 ///
-/// What belongs here: requests, responses and errors. What does not: interpreting a response
-/// (callers use {@link skep.model.ModelJson}), and anything of the daemon. Any package may import
-/// it. Of skep it imports only `base`, `model`, `text` and `view`.
+/// What belongs here: requests, responses as records ({@link skep.client.SwarmReads}) and errors.
+/// What does not: anything of the daemon. Any package may import it. Of skep it imports only
+/// `base`, `model`, `text` and `view`.
 @NullMarked
 package skep.client;
 

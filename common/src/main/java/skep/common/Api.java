@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.client.SwarmReads;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 
@@ -12,6 +13,11 @@ import skep.client.TransferStream;
 /// answers.
 public interface Api {
   String get(ApiPath path);
+
+  /// The same reads with records as their results.
+  default SwarmReads swarm() {
+    return this::get;
+  }
 
   /// Announces reads that are about to follow, so that a distant daemon gets them in one round
   /// trip. Each response serves one [#get] in the next moments, unless a write comes first.

@@ -5,6 +5,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.model.ModelJson;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -24,6 +25,17 @@ public record SpecUpdate(List<String> segments, Value read) {
 
   public static SpecUpdate ofSwarm(Value read) {
     return new SpecUpdate(List.of("swarm"), read);
+  }
+
+  /// The spec that was read, as JSON: an edit of it keeps the fields that this version does not
+  /// know.
+  public Value spec() {
+    return read.get("Spec");
+  }
+
+  /// The object that was read, as a record.
+  public <T> T before(Class<T> type) {
+    return ModelJson.read(type, JsonText.write(read));
   }
 
   /// @return the response
