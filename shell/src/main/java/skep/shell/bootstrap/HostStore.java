@@ -15,7 +15,6 @@ import skep.common.UserError;
 import skep.common.VersionConflicts;
 import skep.model.HostList;
 import skep.model.ModelJson;
-import skep.model.Node;
 import skep.shell.context.ClaimedName;
 import skep.shell.context.ConnectionNotes;
 import skep.shell.context.Contexts;
@@ -24,7 +23,6 @@ import skep.shell.context.DaemonEndpoint;
 import skep.shell.context.RemoteDaemon;
 import skep.shell.context.RemoteDaemon.ApiOverSsh;
 import skep.shell.kit.CommandContext;
-import skep.text.JsonText;
 
 /// The swarm's list of hosts, through one daemon's API.
 record HostStore(Api api) {
@@ -88,11 +86,11 @@ record HostStore(Api api) {
   }
 
   HostRoster read() {
-    return new HostRoster(list(), ModelJson.readList(Node.class, api.get(ApiPath.of("nodes"))));
+    return new HostRoster(list(), api.swarm().nodes());
   }
 
   boolean hasQuorum() {
-    return JsonText.read(api.get(ApiPath.of("skep", "status"))).at("Writable").isTrue();
+    return api.swarm().status().writable();
   }
 
   /// Applies a change to the latest list, again if another administrator wrote in between.

@@ -1,11 +1,11 @@
 package skep.shell.bootstrap;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import skep.bootstrap.host.HostException;
@@ -20,8 +20,15 @@ import skep.bootstrap.run.SwarmAdmin;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.client.SwarmReads;
 import skep.client.UnreachableException;
 import skep.common.VersionConflicts;
+import skep.model.Cluster;
+import skep.model.Cluster.JoinTokens;
+import skep.model.Node;
+import skep.model.Node.NodeRole;
+import skep.model.Node.NodeState;
+import skep.model.Task.TaskState;
 import skep.shell.context.RemoteDaemon.ApiOverSsh;
 import skep.text.JsonText;
 import skep.text.Value;
@@ -46,36 +53,31 @@ final class SwarmOverSsh implements SwarmAdmin {
 
   @Override
   public SwarmMembership membership(RemoteHost host) throws HostException {
-    var info = get(host, ApiPath.of("info"));
-    var version = get(host, ApiPath.of("version"));
-    var node = info.at("Swarm.NodeID").text();
+    var info = answer(() -> read(host, ApiPath.of("info")));
+    SwarmReads received = _ -> info;
+    var self = received.membership();
+    var version = ask(host, SwarmReads::version).version();
     var labels = new TreeMap<String, String>();
-    if (!node.isEmpty() && info.at("Swarm.LocalNodeState").text().equals("active")) {
+    if (!self.nodeId().isEmpty() && self.isActive()) {
       try {
-        labels.putAll(texts(get(host, ApiPath.of("nodes", node)).at("Spec.Labels")));
+        labels.putAll(ask(host, swarm -> swarm.node(self.nodeId())).spec().labels());
       } catch (HostException _) {
         // without a quorum they are not known; then nothing is done either
       }
     }
-    var state = info.at("Swarm.LocalNodeState").text();
+    // The first release has no address pool, and the record would fill in the default one.
+    var cluster = JsonText.read(info).at("Swarm.Cluster");
     return new SwarmMembership(
-        state.isEmpty() ? "inactive" : state,
-        node,
-        info.at("Swarm.Cluster.ID").text(),
-        info.at("Swarm.ControlAvailable").isTrue(),
-        version.at("Version").text(),
-        info.at("Swarm.Error").text(),
+        self.localNodeState(),
+        self.nodeId(),
+        self.cluster().map(Cluster::id).orElse(""),
+        self.controlAvailable(),
+        version,
+        self.error(),
         labels,
-        info.at("Swarm.NodeAddr").text(),
+        self.nodeAddr(),
         new PoolSettings(
-            info.at("Swarm.Cluster.DefaultAddrPool").items().stream().map(Value::text).toList(),
-            number(info, "Swarm.Cluster.SubnetSize")));
-  }
-
-  private static SortedMap<String, String> texts(Value value) {
-    var texts = new TreeMap<String, String>();
-    value.fields().forEach((name, each) -> texts.put(name, each.text()));
-    return texts;
+            cluster.get("DefaultAddrPool").texts(), (int) cluster.get("SubnetSize").number()));
   }
 
   @Override
@@ -93,8 +95,11 @@ final class SwarmOverSsh implements SwarmAdmin {
   @Override
   public void join(RemoteHost host, Work.Join work, RemoteHost manager, String address)
       throws HostException {
-    var role = work.role() == Role.MANAGER ? "Manager" : "Worker";
-    var token = get(manager, ApiPath.of("swarm")).at("JoinTokens." + role).text();
+    var tokens = ask(manager, SwarmReads::cluster).joinTokens();
+    var token =
+        tokens
+            .map(work.role() == Role.MANAGER ? JoinTokens::manager : JoinTokens::worker)
+            .orElse("");
     var request =
         Value.noFields()
             .with("ListenAddr", "0.0.0.0:" + work.port())
@@ -138,44 +143,40 @@ final class SwarmOverSsh implements SwarmAdmin {
 
   @Override
   public Health health(RemoteHost host) throws HostException {
-    var status = get(host, ApiPath.of("skep", "status"));
-    var unready = new ArrayList<String>();
-    int count = 0;
-    for (var node : visibleNodes(host)) {
-      count++;
-      if (!node.at("Status.State").text().equals("ready")) {
-        unready.add(node.at("Description.Hostname").text());
-      }
-    }
+    var status = ask(host, SwarmReads::status);
+    var nodes = visibleNodes(host);
+    var unready = nodes.stream().filter(node -> !isReady(node)).map(Node::hostname).toList();
     return new Health(
-        number(status, "Voters"),
-        number(status, "Reachable"),
-        status.at("Managers").items().size(),
-        number(status, "Tolerance"),
-        status.at("Writable").isTrue(),
-        count,
-        count - unready.size(),
-        !status.at("Self").text().isEmpty()
-            && status.at("Self").text().equals(status.at("Leader").text()),
+        status.voters(),
+        status.reachable(),
+        status.managers().size(),
+        status.tolerance(),
+        status.writable(),
+        nodes.size(),
+        nodes.size() - unready.size(),
+        status.leader().filter(id -> !id.isEmpty() && id.equals(status.self())).isPresent(),
         unready);
   }
 
   /// All nodes; on a worker that may not see them, its own.
-  private static List<Value> visibleNodes(RemoteHost host) throws HostException {
+  private static List<Node> visibleNodes(RemoteHost host) throws HostException {
     try {
-      return get(host, ApiPath.of("nodes")).items();
+      return ask(host, SwarmReads::nodes);
     } catch (HostException e) {
-      var info = get(host, ApiPath.of("info"));
-      if (info.at("Swarm.ControlAvailable").isTrue()) {
+      var self = ask(host, SwarmReads::membership);
+      if (self.controlAvailable()) {
         throw e;
       }
-      return List.of(get(host, ApiPath.of("nodes", info.at("Swarm.NodeID").text())));
+      return ask(host, swarm -> List.of(swarm.node(self.nodeId())));
     }
   }
 
-  private static int number(Value status, String field) {
-    var text = status.at(field).text();
-    return text.matches("\\d{1,6}") ? Integer.parseInt(text) : 0;
+  private static boolean isReady(Node node) {
+    return node.status().state() == NodeState.READY;
+  }
+
+  private static boolean hasManagerAddress(Node node) {
+    return node.managerStatus().filter(status -> !status.addr().isEmpty()).isPresent();
   }
 
   @Override
@@ -185,7 +186,7 @@ final class SwarmOverSsh implements SwarmAdmin {
 
   @Override
   public void announceRestart(RemoteHost host, Duration gracePeriod) throws HostException {
-    var node = get(host, ApiPath.of("info")).at("Swarm.NodeID").text();
+    var node = ask(host, SwarmReads::membership).nodeId();
     post(
         host,
         ApiPath.of("skep", "nodes", node, "await")
@@ -223,19 +224,18 @@ final class SwarmOverSsh implements SwarmAdmin {
       boolean isReady) {}
 
   List<NodeRow> nodes(RemoteHost manager) throws HostException {
-    return get(manager, ApiPath.of("nodes")).items().stream()
+    return ask(manager, SwarmReads::nodes).stream()
         .map(
             node ->
                 new NodeRow(
-                    node.at("ID").text(),
-                    texts(node.at("Spec.Labels"))
-                        .getOrDefault(
-                            BootstrapPlan.INVENTORY_NAME, node.at("Description.Hostname").text()),
-                    node.at("Description.Hostname").text(),
-                    node.at("Status.Addr").text(),
-                    node.at("Spec.Role").text().equals("manager")
-                        || !node.at("ManagerStatus.Addr").text().isEmpty(),
-                    node.at("Status.State").text().equals("ready")))
+                    node.id(),
+                    node.spec()
+                        .labels()
+                        .getOrDefault(BootstrapPlan.INVENTORY_NAME, node.hostname()),
+                    node.hostname(),
+                    node.status().addr(),
+                    node.spec().role() == NodeRole.MANAGER || hasManagerAddress(node),
+                    isReady(node)))
         .toList();
   }
 
@@ -245,11 +245,7 @@ final class SwarmOverSsh implements SwarmAdmin {
     if (node.isManager()) {
       update(manager, node.id(), spec -> spec.with("Role", "worker"));
       await(
-          () ->
-              get(manager, ApiPath.of("nodes", node.id()))
-                  .at("ManagerStatus.Addr")
-                  .text()
-                  .isEmpty(),
+          () -> !hasManagerAddress(ask(manager, swarm -> swarm.node(node.id()))),
           node.hostname() + " is still a manager");
     }
     delete(manager, node.id());
@@ -262,11 +258,9 @@ final class SwarmOverSsh implements SwarmAdmin {
     await(
         () ->
             nodes(manager).stream().noneMatch(row -> row.id().equals(node) && row.isReady())
-                || get(manager, ApiPath.of("tasks")).items().stream()
-                    .noneMatch(
-                        task ->
-                            task.at("NodeID").text().equals(node)
-                                && task.at("Status.State").text().equals("running")),
+                || ask(manager, SwarmReads::tasks).stream()
+                    .filter(task -> task.state() == TaskState.RUNNING)
+                    .noneMatch(task -> task.nodeId().equals(Optional.of(node))),
         "tasks still run there");
   }
 
@@ -296,8 +290,8 @@ final class SwarmOverSsh implements SwarmAdmin {
     }
   }
 
-  private static Value get(RemoteHost host, ApiPath path) throws HostException {
-    return JsonText.read(answer(() -> read(host, path)));
+  private static <T> T ask(RemoteHost host, Function<SwarmReads, T> query) throws HostException {
+    return answer(() -> query.apply(path -> read(host, path)));
   }
 
   private static void post(RemoteHost host, ApiPath path, String json) throws HostException {
@@ -305,7 +299,7 @@ final class SwarmOverSsh implements SwarmAdmin {
   }
 
   private static String read(RemoteHost host, ApiPath path) {
-    return api(host).withTimeout(READ_TIMEOUT).get(path.toString()).body();
+    return api(host).withTimeout(READ_TIMEOUT).read(path);
   }
 
   private static String write(RemoteHost host, ApiPath path, String json) {
@@ -315,7 +309,7 @@ final class SwarmOverSsh implements SwarmAdmin {
         .body();
   }
 
-  private static String answer(Supplier<String> call) throws HostException {
+  private static <T> T answer(Supplier<T> call) throws HostException {
     try {
       return call.get();
     } catch (UnreachableException e) {

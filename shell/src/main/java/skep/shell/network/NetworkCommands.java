@@ -9,10 +9,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.client.NetworkRequests.NetworkCreated;
 import skep.client.NetworkRequests.NetworkResource;
+import skep.client.NetworkRequests.NetworksPruned;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.model.Fields;
 import skep.model.IpRange;
+import skep.model.ModelJson;
 import skep.shell.flags.Environment;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
@@ -108,10 +112,11 @@ public final class NetworkCommands {
             .with("IPAM.Config", new Value.Items(subnets(arguments)))
             .with("Options", map(arguments.texts("--opt")))
             .with("Labels", map(arguments.texts("--label")));
-    var created = context.post(ApiPath.of("networks", "create"), body);
-    context.line(created.get("Id").text());
-    if (!created.get("Warning").text().isEmpty()) {
-      context.warn(created.get("Warning").text());
+    var response = context.api().post(ApiPath.of("networks", "create"), JsonText.write(body));
+    var created = ModelJson.read(NetworkCreated.class, response);
+    context.line(created.id());
+    if (!Fields.text(created.warning()).isEmpty()) {
+      context.warn(created.warning());
     }
     return Exit.OK;
   }
@@ -187,27 +192,25 @@ public final class NetworkCommands {
 
   private static Exit runLs(CommandContext context, Arguments arguments) {
     var path = OutputFlags.filtered(ApiPath.of("networks"), arguments, FILTERS);
-    var networks = new ArrayList<>(context.get(path).items());
-    networks.sort((a, b) -> NaturalOrder.ORDER.compare(a.get("Name").text(), b.get("Name").text()));
+    var networks = new ArrayList<>(context.list(NetworkResource.class, path));
+    networks.sort((a, b) -> NaturalOrder.ORDER.compare(a.name(), b.name()));
     boolean isWhole = arguments.isOn("--no-trunc");
     var listing =
         Listing.of(networks)
-            .column("ID", "NETWORK ID", network -> id(network, isWhole))
-            .column("Name", network -> network.get("Name").text())
-            .column("Driver", network -> network.get("Driver").text())
-            .column("Scope", network -> network.get("Scope").text());
+            .column(
+                "ID",
+                "NETWORK ID",
+                network -> isWhole ? network.id() : OutputFlags.shortId(network.id()))
+            .column("Name", NetworkResource::name)
+            .column("Driver", NetworkResource::driver)
+            .column("Scope", NetworkResource::scope);
     OutputFlags.list(context, arguments, listing);
     return Exit.OK;
   }
 
-  private static String id(Value network, boolean isWhole) {
-    var id = network.get("Id").text();
-    return isWhole ? id : OutputFlags.shortId(id);
-  }
-
   private static Exit runPrune(CommandContext context, Arguments arguments) {
     var path = OutputFlags.filtered(ApiPath.of("networks", "prune"), arguments, List.of("label"));
-    var deleted = context.post(path, Value.noFields()).get("NetworksDeleted").texts();
+    var deleted = ModelJson.read(NetworksPruned.class, context.api().post(path, "{}")).deleted();
     if (!deleted.isEmpty()) {
       context.line("Deleted Networks:");
       deleted.forEach(context::line);

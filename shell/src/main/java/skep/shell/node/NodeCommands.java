@@ -7,14 +7,22 @@ import static skep.shell.kit.Command.Option.value;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import skep.client.ApiPath;
+import skep.client.DaemonInfo.SwarmInfo;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.VersionConflicts;
+import skep.model.Cluster;
+import skep.model.GenericResource;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.model.Node.ManagerStatus;
+import skep.model.NodeDescription.Plugin;
+import skep.model.NodeDescription.TlsInfo;
 import skep.project.volume.VolumeClient;
 import skep.shell.flags.Environment;
 import skep.shell.format.Listing;
@@ -26,7 +34,6 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.ForEachName;
 import skep.shell.kit.OutputFlags;
 import skep.shell.kit.TaskRows;
-import skep.spec.ServiceParts;
 import skep.text.ByteSize;
 import skep.text.Cpus;
 import skep.text.JsonText;
@@ -57,7 +64,7 @@ public final class NodeCommands {
             .flags(OutputFlags.INSPECT_FORMAT, OutputFlags.PRETTY)
             .examples("skep node inspect self --pretty")
             .reads()
-            .runs(OutputFlags.inspecting(Node.class, NodeCommands::fetch, PrettyNode::of)),
+            .runs(OutputFlags.inspecting(Node.class, NodeCommands::document, PrettyNode::of)),
         Command.of("node ls", "List nodes in the swarm")
             .flags(OutputFlags.LIST)
             .examples("skep node ls", "skep node ls --filter role=manager -q")
@@ -97,11 +104,12 @@ public final class NodeCommands {
 
   private static Exit runLs(CommandContext context, Arguments arguments) {
     var path = OutputFlags.filtered(ApiPath.of("nodes"), arguments, FILTERS);
-    var nodes = new ArrayList<>(context.get(path).items());
+    var nodes = new ArrayList<>(context.list(Node.class, path));
     nodes.sort(NodeCommands::byName);
     boolean needsInfo = !nodes.isEmpty() && !arguments.isOn("--quiet");
-    var info = needsInfo ? context.get("info") : Value.noFields();
-    OutputFlags.list(context, arguments, NodeRows.listing(nodes, info.get("Swarm")));
+    var self =
+        needsInfo ? Optional.of(context.api().swarm().membership()) : Optional.<SwarmInfo>empty();
+    OutputFlags.list(context, arguments, NodeRows.listing(nodes, self));
     if (needsInfo) {
       nodes.forEach(node -> warnOfNetworks(context, node));
       nodes.forEach(node -> warnOfResources(context, node));
@@ -109,17 +117,14 @@ public final class NodeCommands {
     return Exit.OK;
   }
 
-  private static void warnOfResources(CommandContext context, Value node) {
-    NodeHealth.resourceProblems(ModelJson.read(Node.class, JsonText.write(node)))
+  private static void warnOfResources(CommandContext context, Node node) {
+    NodeHealth.resourceProblems(node)
         .forEach(problem -> context.warn(problem.text() + ": " + problem.fix()));
   }
 
-  /// Read without the model, which this command does not load otherwise.
-  private static void warnOfNetworks(CommandContext context, Value node) {
-    var level = node.at("Description.SkepLevel").text();
-    boolean knowsNetworks = !level.isEmpty() && !level.equals("0");
-    if (knowsNetworks && node.at("Description.SkepDataPath.MTU").text().isEmpty()) {
-      var name = NodeRows.hostname(node);
+  private static void warnOfNetworks(CommandContext context, Node node) {
+    if (node.description().level() > 0 && node.description().dataPath().isEmpty()) {
+      var name = node.hostname();
       context.warn(
           "%s takes no tasks with networks: %s"
               .formatted(name, NodeHealth.GET_NETWORKS.formatted(name)));
@@ -127,21 +132,20 @@ public final class NodeCommands {
   }
 
   /// Written out: comparators made of others are linked again at each start.
-  private static int byName(Value a, Value b) {
-    int order = NaturalOrder.ORDER.compare(NodeRows.hostname(a), NodeRows.hostname(b));
-    return order == 0 ? a.get("ID").text().compareTo(b.get("ID").text()) : order;
+  private static int byName(Node a, Node b) {
+    int order = NaturalOrder.ORDER.compare(a.hostname(), b.hostname());
+    return order == 0 ? a.id().compareTo(b.id()) : order;
   }
 
   private static Exit runPs(CommandContext context, Arguments arguments) {
     var names = arguments.positionals().isEmpty() ? List.of("self") : arguments.positionals();
-    return TaskRows.printEach(
-        context, arguments, names, "node", name -> fetch(context, name).get("ID").text());
+    return TaskRows.printEach(context, arguments, names, "node", name -> fetch(context, name).id());
   }
 
   private static Exit runUpdate(CommandContext context, Arguments arguments) {
     var name = arguments.positional(0);
     var node = fetch(context, name);
-    var before = node.at("Spec.Role").text();
+    var before = node.spec().role().wire();
     var role = arguments.has("--role") ? arguments.text("--role") : before;
     if (!role.equals("manager") && !role.equals("worker")) {
       throw UserError.usage("invalid role \"" + role + "\"", "use worker or manager");
@@ -196,7 +200,7 @@ public final class NodeCommands {
             arguments.positionals(),
             name -> {
               var node = fetch(context, name);
-              if (node.at("Spec.Role").text().equals(role)) {
+              if (node.spec().role().wire().equals(role)) {
                 context.line("Node " + name + " is already a " + role + ".");
                 return;
               }
@@ -231,8 +235,8 @@ public final class NodeCommands {
         .ifPresent(node -> volumes.warn(volumes.onNode(node.id(), node.name()).removalEffects()));
   }
 
-  static NodeData dataOn(CommandContext context, Value node) {
-    return new VolumeClient(context).onNode(node.get("ID").text(), NodeRows.hostname(node));
+  static NodeData dataOn(CommandContext context, Node node) {
+    return new VolumeClient(context).onNode(node.id(), node.hostname());
   }
 
   /// A node changes by itself too, as when it comes and goes: then the edit is made on what it has
@@ -240,7 +244,7 @@ public final class NodeCommands {
   static void update(CommandContext context, String name, UnaryOperator<Value> edit) {
     VersionConflicts.retry(
         () -> {
-          var node = fetch(context, name);
+          var node = document(context, name);
           var path =
               ApiPath.of("nodes", node.get("ID").text(), "update")
                   .with("version", node.at("Version.Index").text());
@@ -248,97 +252,95 @@ public final class NodeCommands {
         });
   }
 
-  /// The node's document; `self` is the one whose daemon answers.
-  static Value fetch(CommandContext context, String name) {
-    var id = name;
-    if (name.equals("self")) {
-      id = context.get("info").at("Swarm.NodeID").text();
-      if (id.isEmpty()) {
-        throw new UserError(
-            Exit.FAILED,
-            "this node is not part of a swarm",
-            "run `skep swarm init` or `skep swarm join`");
-      }
+  static Node fetch(CommandContext context, String name) {
+    return context.api().swarm().node(resolved(context, name));
+  }
+
+  private static Value document(CommandContext context, String name) {
+    return context.get("nodes", resolved(context, name));
+  }
+
+  /// Replaces `self` by the id of the node whose daemon answers.
+  private static String resolved(CommandContext context, String name) {
+    if (!name.equals("self")) {
+      return name;
     }
-    return context.get("nodes", id);
+    var id = context.api().swarm().membership().nodeId();
+    if (id.isEmpty()) {
+      throw new UserError(
+          Exit.FAILED,
+          "this node is not part of a swarm",
+          "run `skep swarm init` or `skep swarm join`");
+    }
+    return id;
   }
 
   /// A node for people, in the layout of Docker's `node inspect --pretty`.
   static final class PrettyNode {
     private PrettyNode() {}
 
-    static String of(Value node) {
+    static String of(Value document) {
+      var node = ModelJson.read(Node.class, JsonText.write(document));
+      var host = node.description();
       var lines = new Lines();
-      lines.add("ID:\t\t\t" + node.get("ID").text());
-      lines.given("Name:\t\t\t", node.at("Spec.Name").text());
-      labels(lines, "Labels:", node.at("Spec.Labels"));
-      lines.add("Hostname:              \t" + node.at("Description.Hostname").text());
-      lines.add("Joined at:             \t" + node.get("CreatedAt").text());
+      lines.add("ID:\t\t\t" + node.id());
+      lines.given("Name:\t\t\t", node.spec().name());
+      labels(lines, "Labels:", node.spec().labels());
+      lines.add("Hostname:              \t" + node.hostname());
+      lines.add("Joined at:             \t" + document.get("CreatedAt").text());
       lines.add("Status:");
-      lines.add(" State:\t\t\t" + OutputFlags.capital(node.at("Status.State").text()));
-      lines.given(" Message:\t\t", OutputFlags.capital(node.at("Status.Message").text()));
+      lines.add(" State:\t\t\t" + OutputFlags.capital(node.status().state().wire()));
+      lines.given(" Message:\t\t", OutputFlags.capital(node.status().message()));
       lines.add(
-          " Availability:         \t" + OutputFlags.capital(node.at("Spec.Availability").text()));
-      lines.given(" Address:\t\t", node.at("Status.Addr").text());
-      manager(lines, node.get("ManagerStatus"));
+          " Availability:         \t" + OutputFlags.capital(node.spec().availability().wire()));
+      lines.given(" Address:\t\t", node.status().addr());
+      node.managerStatus().ifPresent(status -> manager(lines, status));
       lines.add("Platform:");
-      lines.add(" Operating System:\t" + node.at("Description.Platform.OS").text());
-      lines.add(" Architecture:\t\t" + node.at("Description.Platform.Architecture").text());
+      lines.add(" Operating System:\t" + host.platform().os());
+      lines.add(" Architecture:\t\t" + host.platform().architecture());
       lines.add("Resources:");
-      lines.add(" CPUs:\t\t\t" + Cpus.format(node.at("Description.Resources.NanoCPUs").number()));
-      long memory = node.at("Description.Resources.MemoryBytes").number();
-      lines.add(" Memory:\t\t" + ByteSize.format(memory));
-      lines.given(
-          " Generic:\t\t",
-          ServiceParts.genericResources(node.at("Description.Resources.GenericResources")));
-      plugins(lines, node.at("Description.Engine.Plugins"));
-      lines.add("Engine Version:\t\t" + node.at("Description.Engine.EngineVersion").text());
-      lines.given("skep Version:\t\t", node.at("Description.SkepVersion").text());
-      labels(lines, "Engine Labels:", node.at("Description.Engine.Labels"));
-      tls(lines, node.at("Description.TLSInfo"));
+      lines.add(" CPUs:\t\t\t" + Cpus.format(host.resources().nanoCpus()));
+      lines.add(" Memory:\t\t" + ByteSize.format(host.resources().memoryBytes()));
+      var generic = host.resources().generic().stream().map(GenericResource::toString).toList();
+      lines.given(" Generic:\t\t", String.join(", ", generic));
+      plugins(lines, host.engine().plugins());
+      lines.add("Engine Version:\t\t" + host.engine().engineVersion());
+      lines.given("skep Version:\t\t", host.skepVersion().orElse(""));
+      labels(lines, "Engine Labels:", host.engine().labels());
+      host.tlsInfo().ifPresent(tls -> tls(lines, tls));
       return lines.toString();
     }
 
-    private static void manager(Lines lines, Value status) {
-      if (!status.isPresent()) {
-        return;
-      }
+    private static void manager(Lines lines, ManagerStatus status) {
       lines.add("Manager Status:");
-      lines.add(" Address:\t\t" + status.get("Addr").text());
-      lines.add(" Raft Status:\t\t" + OutputFlags.capital(status.get("Reachability").text()));
-      lines.add(" Leader:\t\t" + (status.get("Leader").isTrue() ? "Yes" : "No"));
-      lines.given(" Message:\t\t", status.get("Message").text());
+      lines.add(" Address:\t\t" + status.addr());
+      lines.add(" Raft Status:\t\t" + OutputFlags.capital(status.reachability().wire()));
+      lines.add(" Leader:\t\t" + (status.leader() ? "Yes" : "No"));
+      lines.given(" Message:\t\t", status.message());
     }
 
-    private static void plugins(Lines lines, Value plugins) {
-      if (!plugins.isTrue()) {
+    private static void plugins(Lines lines, List<Plugin> plugins) {
+      if (plugins.isEmpty()) {
         return;
       }
       var byType = new TreeMap<String, String>();
-      for (var plugin : plugins.items()) {
-        byType.merge(plugin.get("Type").text(), plugin.get("Name").text(), (a, b) -> a + ", " + b);
-      }
+      plugins.forEach(plugin -> byType.merge(plugin.type(), plugin.name(), (a, b) -> a + ", " + b));
       lines.add("Plugins:");
       byType.forEach((type, names) -> lines.add(" " + type + ":\t\t" + names));
     }
 
-    private static void tls(Lines lines, Value tls) {
-      if (!tls.isPresent()) {
-        return;
-      }
+    private static void tls(Lines lines, TlsInfo tls) {
       lines.add("TLS Info:");
-      lines.add(" TrustRoot:").add(tls.get("TrustRoot").text().strip());
-      lines.given(" Issuer Subject:\t", tls.get("CertIssuerSubject").text());
-      lines.given(" Issuer Public Key:\t", tls.get("CertIssuerPublicKey").text());
+      lines.add(" TrustRoot:").add(tls.trustRoot().strip());
+      lines.given(" Issuer Subject:\t", tls.certIssuerSubject());
+      lines.given(" Issuer Public Key:\t", tls.certIssuerPublicKey());
     }
 
-    private static void labels(Lines lines, String title, Value labels) {
-      if (!labels.isTrue()) {
-        return;
+    private static void labels(Lines lines, String title, Map<String, String> labels) {
+      if (!labels.isEmpty()) {
+        lines.add(title);
+        labels.forEach((key, value) -> lines.add(" - " + key + "=" + value));
       }
-      lines.add(title);
-      new TreeMap<>(labels.fields())
-          .forEach((key, value) -> lines.add(" - " + key + "=" + value.text()));
     }
   }
 
@@ -347,49 +349,37 @@ public final class NodeCommands {
 
     private NodeRows() {}
 
-    /// @param nodes as the API gives them; read without the model, whose adapters take longer to
-    ///   make than all the rest of a command
-    /// @param swarm `Swarm` of `/info`: tells which node is this one and what root the swarm trusts
-    static Listing<Value> listing(List<Value> nodes, Value swarm) {
+    /// @param self tells which node is this one and what root the swarm trusts
+    static Listing<Node> listing(List<Node> nodes, Optional<SwarmInfo> self) {
+      var selfId = self.map(SwarmInfo::nodeId).orElse("");
+      var trusted = root(self.flatMap(SwarmInfo::cluster).flatMap(Cluster::tlsInfo));
       return Listing.of(nodes)
-          .column("ID", node -> node.get("ID").text())
-          .column("Hostname", node -> hostname(node))
-          .column(
-              "Status", node -> OutputFlags.capital(or(node.at("Status.State").text(), "unknown")))
-          .column(
-              "Availability",
-              node -> OutputFlags.capital(or(node.at("Spec.Availability").text(), "active")))
-          .column("ManagerStatus", node -> managerStatus(node.get("ManagerStatus")))
-          .column("EngineVersion", node -> node.at("Description.Engine.EngineVersion").text())
-          .wide("TLSStatus", node -> tlsStatus(node, swarm))
-          .wide("SkepVersion", node -> node.at("Description.SkepVersion").text())
-          .marked("Self", node -> swarm.get("NodeID").text().equals(node.get("ID").text()));
+          .column("ID", Node::id)
+          .column("Hostname", Node::hostname)
+          .column("Status", node -> OutputFlags.capital(node.status().state().wire()))
+          .column("Availability", node -> OutputFlags.capital(node.spec().availability().wire()))
+          .column("ManagerStatus", node -> node.managerStatus().map(NodeRows::manager).orElse(""))
+          .column("EngineVersion", node -> node.description().engine().engineVersion())
+          .wide("TLSStatus", node -> tlsStatus(root(node.description().tlsInfo()), trusted))
+          .wide("SkepVersion", node -> node.description().skepVersion().orElse(""))
+          .marked("Self", node -> node.id().equals(selfId));
     }
 
-    static String hostname(Value node) {
-      return node.at("Description.Hostname").text();
-    }
-
-    private static String or(String text, String usual) {
-      return text.isEmpty() ? usual : text;
-    }
-
-    private static String managerStatus(Value status) {
-      if (!status.isPresent()) {
-        return "";
-      }
-      if (status.get("Leader").isTrue()) {
+    private static String manager(ManagerStatus status) {
+      if (status.leader()) {
         return "Leader";
       }
-      if (status.get("Voter").isTrue()) {
-        return OutputFlags.capital(or(status.get("Reachability").text(), "unknown"));
+      if (status.voter()) {
+        return OutputFlags.capital(status.reachability().wire());
       }
-      return status.get("Message").text().isEmpty() ? "Joining" : "Unreachable";
+      return status.message().isEmpty() ? "Joining" : "Unreachable";
     }
 
-    private static String tlsStatus(Value node, Value swarm) {
-      var trusted = swarm.at("Cluster.TLSInfo.TrustRoot").text();
-      var own = node.at("Description.TLSInfo.TrustRoot").text();
+    private static String root(Optional<TlsInfo> tls) {
+      return tls.map(TlsInfo::trustRoot).orElse("");
+    }
+
+    private static String tlsStatus(String own, String trusted) {
       if (trusted.isEmpty() || own.isEmpty()) {
         return "Unknown";
       }

@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.Wait;
+import skep.model.Task;
 import skep.project.volume.VolumeClient;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -26,7 +26,6 @@ import skep.shell.kit.Failure;
 import skep.shell.kit.ForEachName;
 import skep.shell.volume.Evacuation;
 import skep.text.GoDuration;
-import skep.text.JsonText;
 import skep.text.Value;
 import skep.view.NodeData;
 
@@ -130,10 +129,9 @@ public final class NodeTools {
   private static boolean moveVolumes(CommandContext context, Arguments arguments, String name) {
     var leaving =
         arguments.positionals().stream()
-            .map(each -> NodeCommands.fetch(context, each).get("ID").text())
+            .map(each -> NodeCommands.fetch(context, each).id())
             .toList();
-    var evacuation =
-        new Evacuation(context, NodeCommands.fetch(context, name).get("ID").text(), "", leaving);
+    var evacuation = new Evacuation(context, NodeCommands.fetch(context, name).id(), "", leaving);
     if (!arguments.isOn("--dry-run")) {
       evacuation.run();
       return true;
@@ -165,10 +163,10 @@ public final class NodeTools {
   /// @return the node's id
   private static String setAvailability(CommandContext context, String name, String wanted) {
     var node = NodeCommands.fetch(context, name);
-    if (!node.at("Spec.Availability").text().equals(wanted)) {
+    if (!node.spec().availability().wire().equals(wanted)) {
       NodeCommands.update(context, name, spec -> spec.with("Availability", wanted));
     }
-    return node.get("ID").text();
+    return node.id();
   }
 
   private static Exit runLabel(CommandContext context, Arguments arguments) {
@@ -185,9 +183,9 @@ public final class NodeTools {
           context, name, spec -> spec.with("Labels", changed(spec.get("Labels"), changes)));
     }
     NodeCommands.fetch(context, name)
-        .at("Spec.Labels")
-        .fields()
-        .forEach((key, text) -> context.line(key + "=" + text.text()));
+        .spec()
+        .labels()
+        .forEach((key, text) -> context.line(key + "=" + text));
     return Exit.OK;
   }
 
@@ -233,23 +231,15 @@ public final class NodeTools {
   private static boolean isSo(CommandContext context, String name, String what) {
     var node = NodeCommands.fetch(context, name);
     return what.equals("empty")
-        ? liveTasks(context, node.get("ID").text()).isEmpty()
-        : node.at("Status.State").text().equals(what);
+        ? liveTasks(context, node.id()).isEmpty()
+        : node.status().state().wire().equals(what);
   }
 
-  /// Tasks on a node that have not ended, by id.
-  static Map<String, Value> liveTasks(CommandContext context, String nodeId) {
-    var found = context.api().get(ApiPath.of("tasks").filter("node", nodeId));
-    var live = new LinkedHashMap<String, Value>();
-    for (var task : JsonText.read(found).items()) {
-      boolean hasEnded =
-          List.of("complete", "shutdown", "failed", "rejected", "remove", "orphaned")
-              .contains(task.at("Status.State").text());
-      if (!hasEnded) {
-        live.put(task.get("ID").text(), task);
-      }
-    }
-    return live;
+  /// Tasks on a node that have not ended.
+  private static List<Task> liveTasks(CommandContext context, String nodeId) {
+    return context.api().swarm().tasksOfNode(nodeId).stream()
+        .filter(task -> !task.state().isTerminal())
+        .toList();
   }
 
   /// Waits until drained nodes run nothing any more and the services they ran have their tasks
@@ -307,12 +297,10 @@ public final class NodeTools {
         nodes.forEach(
             (name, id) -> {
               var live = NodeTools.liveTasks(context, id);
-              live.values()
-                  .forEach(
-                      task -> {
-                        moved.add(task.get("ID").text());
-                        services.put(task.get("ServiceID").text(), task.get("ServiceName").text());
-                      });
+              for (var task : live) {
+                moved.add(task.id());
+                services.put(task.serviceId(), task.serviceName());
+              }
               if (!live.isEmpty()) {
                 open.add("%s still has %d tasks".formatted(name, live.size()));
               }
@@ -337,14 +325,12 @@ public final class NodeTools {
       if (services.isEmpty()) {
         return missing;
       }
-      var all = context.get(ApiPath.of("services").with("status", "true"));
-      for (var service : all.items()) {
-        long running = service.at("ServiceStatus.RunningTasks").number();
-        long desired = service.at("ServiceStatus.DesiredTasks").number();
-        boolean isReplicated = service.at("Spec.Mode.Replicated").isPresent();
-        if (services.containsKey(service.get("ID").text()) && isReplicated && running < desired) {
-          missing.add(
-              "%s runs %d of %d tasks".formatted(service.at("Spec.Name").text(), running, desired));
+      for (var service : context.api().swarm().servicesWithStatus()) {
+        long running = service.serviceStatus().map(status -> status.runningTasks()).orElse(0L);
+        long desired = service.serviceStatus().map(status -> status.desiredTasks()).orElse(0L);
+        boolean isReplicated = service.spec().mode().replicated().isPresent();
+        if (services.containsKey(service.id()) && isReplicated && running < desired) {
+          missing.add("%s runs %d of %d tasks".formatted(service.name(), running, desired));
         }
       }
       return missing;

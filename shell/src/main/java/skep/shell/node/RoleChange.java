@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.Wait;
@@ -14,7 +13,6 @@ import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeState;
 import skep.shell.kit.CommandContext;
-import skep.text.Value;
 import skep.view.ManagerAdvice;
 import skep.view.ManagerChange;
 import skep.view.ManagerCount;
@@ -46,12 +44,12 @@ public final class RoleChange {
   }
 
   /// What the change does to the managers, to be asked before it is made.
-  String effect(Value node, String role) {
-    var nodes = nodes(context);
+  String effect(Node node, String role) {
+    var nodes = context.api().swarm().nodes();
     var before = ManagerCount.of(nodes);
     boolean isAnswering =
         nodes.stream()
-            .filter(known -> known.id().equals(node.get("ID").text()))
+            .filter(known -> known.id().equals(node.id()))
             .anyMatch(ManagerCount::isAnswering);
     var change =
         role.equals(MANAGER)
@@ -61,9 +59,9 @@ public final class RoleChange {
   }
 
   /// The swarm has taken the change.
-  void asked(String name, Value node, String role, String effect) {
+  void asked(String name, Node node, String role, String effect) {
     context.warn(effect);
-    asked.put(node.get("ID").text(), new Asked(name, role.equals(MANAGER)));
+    asked.put(node.id(), new Asked(name, role.equals(MANAGER)));
   }
 
   /// Waits until all changes are carried out or something is in the way, for 30 s at most.
@@ -113,7 +111,7 @@ public final class RoleChange {
   /// @param demoted ids of nodes that are not to be suggested as managers
   private static void advise(CommandContext context, List<String> demoted) {
     try {
-      var nodes = nodes(context);
+      var nodes = context.api().swarm().nodes();
       var others = nodes.stream().filter(node -> !demoted.contains(node.id())).toList();
       ManagerAdvice.of(ManagerCount.of(nodes), ManagerCount.candidates(others))
           .ifPresent(advice -> context.warn(advice));
@@ -164,7 +162,7 @@ public final class RoleChange {
   /// Nothing while the managers sort out who leads, as they do when the leader is demoted.
   private List<Node> found() {
     try {
-      return nodes(context);
+      return context.api().swarm().nodes();
     } catch (ApiException _) {
       forgetSelf();
       return List.of();
@@ -177,18 +175,14 @@ public final class RoleChange {
   /// nodes ({@code swarm update --worker-access}).
   private void forgetSelf() {
     try {
-      var swarm = context.get("info").get("Swarm");
-      var self = swarm.get("NodeID").text();
-      boolean isWorker = !swarm.get("ControlAvailable").isTrue();
+      var swarm = context.api().swarm().membership();
+      var self = swarm.nodeId();
+      boolean isWorker = !swarm.controlAvailable();
       Optional.ofNullable(asked.get(self))
           .filter(change -> isWorker && !change.isPromotion())
           .ifPresent(_ -> asked.remove(self));
     } catch (ApiException | UnreachableException _) {
       // asked again soon
     }
-  }
-
-  private static List<Node> nodes(CommandContext context) {
-    return context.list(Node.class, ApiPath.of("nodes"));
   }
 }

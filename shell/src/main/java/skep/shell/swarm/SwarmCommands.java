@@ -8,10 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.client.DaemonInfo;
+import skep.client.DaemonInfo.SwarmInfo;
 import skep.common.Exit;
-import skep.common.SpecUpdate;
 import skep.common.UserError;
 import skep.model.AddressPool;
+import skep.model.Cluster.JoinTokens;
+import skep.model.Node.ManagerStatus;
 import skep.shell.ingress.IngressCommands.IngressSettings;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -212,8 +215,7 @@ public final class SwarmCommands {
     var starter = starter(context, arguments);
     starter.enterSwarm(
         () -> context.api().post(ApiPath.of("swarm", "join"), JsonText.write(request)));
-    var info = context.get("info");
-    var role = info.at("Swarm.ControlAvailable").isTrue() ? "manager" : "worker";
+    var role = context.api().swarm().membership().controlAvailable() ? "manager" : "worker";
     context.line("This node joined a swarm as a " + role + ".");
     starter.startAtBoot(true);
     RoleChange.advise(context);
@@ -256,15 +258,14 @@ public final class SwarmCommands {
       context.line(token(context, role));
       return Exit.OK;
     }
-    var info = context.get("info");
-    printJoinCommand(context, info.at("Swarm.NodeID").text(), role);
+    printJoinCommand(context, context.api().swarm().membership().nodeId(), role);
     return Exit.OK;
   }
 
   private static void rotate(CommandContext context, String role) {
-    var swarm = swarm(context);
+    var swarm = SwarmTrustCommands.swarm(context);
     var flag = "rotate" + OutputFlags.capital(role) + "Token";
-    SpecUpdate.ofSwarm(swarm).send(context, swarm.get("Spec"), path -> path.with(flag, "true"));
+    swarm.send(context, swarm.spec(), path -> path.with(flag, "true"));
   }
 
   private static Exit runLeave(CommandContext context, Arguments arguments) {
@@ -286,9 +287,9 @@ public final class SwarmCommands {
   /// The node at the other end of a context, which the user has not named: asks whether it is
   /// meant.
   private static String remoteNode(CommandContext context, Arguments arguments) {
-    var info = context.get("info");
-    var name = info.get("Name").text();
-    if (!info.at("Swarm.LocalNodeState").text().equals("inactive")) {
+    var info = context.get(DaemonInfo.class, ApiPath.of("info"));
+    var name = info.name();
+    if (!info.swarm().map(SwarmInfo::localNodeState).orElse("").equals("inactive")) {
       context.warn("%s reaches node %s.".formatted(context.api().place(), name));
       Confirmation.severe(context, arguments, "node", name);
     }
@@ -313,18 +314,15 @@ public final class SwarmCommands {
         .with("Availability", availability);
   }
 
-  private static Value swarm(CommandContext context) {
-    return context.get("swarm");
-  }
-
   private static String token(CommandContext context, String role) {
-    return swarm(context).at("JoinTokens." + OutputFlags.capital(role)).text();
+    var tokens = context.api().swarm().cluster().joinTokens();
+    return tokens.map(role.equals("manager") ? JoinTokens::manager : JoinTokens::worker).orElse("");
   }
 
   /// Prints how others join; false when this node's address is not known.
   private static boolean printJoinCommand(CommandContext context, String nodeId, String role) {
-    var node = context.get("nodes", nodeId);
-    var address = node.at("ManagerStatus.Addr").text();
+    var node = context.api().swarm().node(nodeId);
+    var address = node.managerStatus().map(ManagerStatus::addr).orElse("");
     if (address.isEmpty()) {
       return false;
     }

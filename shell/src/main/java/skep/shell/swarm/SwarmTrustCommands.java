@@ -12,15 +12,19 @@ import java.util.List;
 import java.util.stream.Stream;
 import skep.base.Hashes;
 import skep.client.ApiPath;
+import skep.client.SwarmRequests.UnlockKeyBody;
 import skep.common.Exit;
 import skep.common.SpecUpdate;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
 import skep.common.Wait;
+import skep.model.Cluster;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.MetricsAddress;
+import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.NodeDescription.TlsInfo;
 import skep.model.Service;
 import skep.model.SocketAccess;
 import skep.shell.ingress.IngressCommands.IngressSettings;
@@ -32,7 +36,6 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.Console.Keyboard;
 import skep.shell.kit.HelpText;
 import skep.text.GoDuration;
-import skep.text.JsonText;
 import skep.text.Value;
 
 /// `skep swarm ...`: a swarm's settings, its root CA, and the lock of its managers.
@@ -167,13 +170,14 @@ public final class SwarmTrustCommands {
       return printRoot(context);
     }
     var swarm = swarm(context);
+    long rotations = swarm.before(Cluster.class).spec().caConfig().forceRotate();
     var spec =
         swarm
-            .get("Spec")
+            .spec()
             .with("CAConfig.SigningCACert", file(arguments, "--ca-cert"))
             .with("CAConfig.SigningCAKey", file(arguments, "--ca-key"))
-            .with("CAConfig.ForceRotate", swarm.at("Spec.CAConfig.ForceRotate").number() + 1);
-    SpecUpdate.ofSwarm(swarm).send(context, settings(spec, arguments), path -> path);
+            .with("CAConfig.ForceRotate", rotations + 1);
+    swarm.send(context, settings(spec, arguments), path -> path);
     if (arguments.isOn("--detach")) {
       return Exit.OK;
     }
@@ -184,7 +188,7 @@ public final class SwarmTrustCommands {
   }
 
   private static Exit printRoot(CommandContext context) {
-    var root = swarm(context).at("TLSInfo.TrustRoot").text();
+    var root = context.api().swarm().cluster().tlsInfo().map(TlsInfo::trustRoot).orElse("");
     if (root.isEmpty()) {
       throw new UserError(Exit.FAILED, "no CA information available", "");
     }
@@ -193,7 +197,7 @@ public final class SwarmTrustCommands {
   }
 
   private static Exit runUnlock(CommandContext context, Arguments arguments) {
-    var state = context.get("info").at("Swarm.LocalNodeState").text();
+    var state = context.api().swarm().membership().localNodeState();
     if (state.isEmpty() || state.equals("inactive") || state.equals("error")) {
       throw new UserError(Exit.FAILED, "this node is not part of a swarm", "");
     }
@@ -205,10 +209,7 @@ public final class SwarmTrustCommands {
       throw new UserError(
           Exit.FAILED, "no unlock key was given", "type it, or: skep swarm unlock <key-file");
     }
-    context
-        .api()
-        .post(
-            ApiPath.of("swarm", "unlock"), JsonText.write(Value.noFields().with("UnlockKey", key)));
+    context.api().post(ApiPath.of("swarm", "unlock"), ModelJson.write(new UnlockKeyBody(key)));
     return Exit.OK;
   }
 
@@ -222,14 +223,13 @@ public final class SwarmTrustCommands {
     boolean isQuiet = arguments.isOn("--quiet");
     if (arguments.isOn("--rotate")) {
       var swarm = swarm(context);
-      if (!swarm.at("Spec.EncryptionConfig.AutoLockManagers").isTrue()) {
+      if (!swarm.before(Cluster.class).spec().encryption().autoLockManagers()) {
         throw new UserError(
             Exit.CONFLICT,
             "cannot rotate because autolock is not turned on",
             "turn it on with: skep swarm update --autolock");
       }
-      SpecUpdate.ofSwarm(swarm)
-          .send(context, swarm.get("Spec"), path -> path.with("rotateManagerUnlockKey", "true"));
+      swarm.send(context, swarm.spec(), path -> path.with("rotateManagerUnlockKey", "true"));
       if (!isQuiet) {
         context.line("Successfully rotated manager unlock key.\n");
       }
@@ -259,35 +259,33 @@ public final class SwarmTrustCommands {
       }
     }
     var swarm = swarm(context);
-    boolean wasLocking = swarm.at("Spec.EncryptionConfig.AutoLockManagers").isTrue();
-    var spec = settings(swarm.get("Spec"), arguments);
+    var before = swarm.before(Cluster.class).spec();
+    var spec = settings(swarm.spec(), arguments);
     spec = ExternalAccountFlags.edit(context, spec, arguments);
+    var webhook = arguments.text(WEBHOOK);
     if (arguments.has(WEBHOOK)) {
-      var url = arguments.text(WEBHOOK);
-      spec =
-          spec.with(
-              "SkepWebhook", url.equals("-") ? secret(context.console().keyboard(), "URL") : url);
+      webhook = webhook.equals("-") ? secret(context.console().keyboard(), "URL") : webhook;
+      spec = spec.with("SkepWebhook", webhook);
     }
-    SpecUpdate.ofSwarm(swarm).send(context, spec, path -> PoolFlags.addTo(path, arguments));
+    swarm.send(context, spec, path -> PoolFlags.addTo(path, arguments));
     PoolFlags.verify(context, arguments);
     ExternalAccountFlags.verify(context, arguments);
     context.line("Swarm updated.");
     if (arguments.has(SOCKET_ACCESS)) {
-      reportRunning(context, swarm.at("Spec.SkepSocketAccess").text(), arguments);
+      reportRunning(context, before.servicesMay().wire(), arguments);
     }
-    if (arguments.isOn("--autolock") && !wasLocking) {
+    if (arguments.isOn("--autolock") && !before.encryption().autoLockManagers()) {
       printUnlock(context, unlockKey(context));
     }
-    var webhook = spec.get("SkepWebhook").text();
-    if (webhook.isEmpty() || !arguments.has(WEBHOOK)) {
+    if (webhook.isEmpty()) {
       return Exit.OK;
     }
-    if (webhook.equals(swarm.at("Spec.SkepWebhook").text())) {
+    if (webhook.equals(before.webhook().orElse(""))) {
       context.line("The webhook is unchanged, so it gets no first notice.");
     } else if (arguments.isOn("--detach")) {
       context.line(FirstNotice.NOT_AWAITED);
     } else {
-      return FirstNotice.await(context, swarm(context).at("Version.Index").number());
+      return FirstNotice.await(context, context.api().swarm().cluster().version().index());
     }
     return Exit.OK;
   }
@@ -295,8 +293,8 @@ public final class SwarmTrustCommands {
   /// Builds the tunnels before connections go through them, so that none is lost.
   private static Exit buildTunnels(CommandContext context) {
     var swarm = swarm(context);
-    if (!swarm.at("Spec." + PORTS).isPresent()) {
-      SpecUpdate.ofSwarm(swarm).send(context, swarm.get("Spec").with(PORTS, false), path -> path);
+    if (swarm.before(Cluster.class).spec().encryptPorts().isEmpty()) {
+      swarm.send(context, swarm.spec().with(PORTS, false), path -> path);
     }
     return new Wait(context.pacer(), TUNNELS_TIMEOUT, TUNNELS_POLL)
         .until(
@@ -313,7 +311,7 @@ public final class SwarmTrustCommands {
   }
 
   private static List<String> withoutTunnel(CommandContext context) {
-    return context.list(Node.class, ApiPath.of("nodes")).stream()
+    return context.api().swarm().nodes().stream()
         .filter(node -> node.status().state() != NodeState.DOWN)
         .filter(node -> !node.description().hasPortTunnel())
         .map(Node::name)
@@ -321,12 +319,11 @@ public final class SwarmTrustCommands {
   }
 
   /// Names the services whose containers were made with the setting before.
-  private static void reportRunning(CommandContext context, String before, Arguments arguments) {
-    var was = before.isEmpty() ? SocketAccess.READ.wire() : before;
+  private static void reportRunning(CommandContext context, String was, Arguments arguments) {
     if (was.equals(arguments.text(SOCKET_ACCESS))) {
       return;
     }
-    context.list(Service.class, ApiPath.of("services")).stream()
+    context.api().swarm().services().stream()
         .map(Service::spec)
         .filter(SocketAccess::isAskedBy)
         .filter(service -> !service.labels().containsKey(SocketAccess.LABEL))
@@ -413,11 +410,11 @@ public final class SwarmTrustCommands {
   }
 
   static String unlockKey(CommandContext context) {
-    return context.get("swarm", "unlockkey").get("UnlockKey").text();
+    return context.get(UnlockKeyBody.class, ApiPath.of("swarm", "unlockkey")).unlockKey();
   }
 
-  private static Value swarm(CommandContext context) {
-    return context.get("swarm");
+  static SpecUpdate swarm(CommandContext context) {
+    return SpecUpdate.ofSwarm(context.get("swarm"));
   }
 
   static String file(Arguments arguments, String flag) {
@@ -440,6 +437,7 @@ public final class SwarmTrustCommands {
   /// waits for.
   static final class RootRotationWait {
     private static final Duration POLL = Duration.ofMillis(200);
+    private static final TlsInfo NO_TLS = new TlsInfo("", "", "");
     private static final String FAREWELL =
         "Operation continuing in background.\nUse `skep swarm ca` to see the root CA,"
             + " `skep info` whether its rotation is in progress.";
@@ -474,18 +472,17 @@ public final class SwarmTrustCommands {
     }
 
     private boolean poll() {
-      var swarm = context.get("swarm");
-      var wanted = swarm.get("TLSInfo");
-      var nodes = context.get("nodes").items();
-      boolean isGoingOn = swarm.get("RootRotationInProgress").isTrue();
+      var swarm = context.api().swarm().cluster();
+      var wanted = swarm.tlsInfo().orElse(NO_TLS);
+      var nodes = context.api().swarm().nodes();
+      boolean isGoingOn = swarm.rootRotationInProgress();
       int certificates = 0;
       int roots = 0;
       var waiting = new ArrayList<String>();
       for (var node : nodes) {
-        var has = node.at("Description.TLSInfo");
-        boolean isRotated =
-            has.get("CertIssuerPublicKey").text().equals(wanted.get("CertIssuerPublicKey").text());
-        boolean isTrusting = has.get("TrustRoot").text().equals(wanted.get("TrustRoot").text());
+        var has = node.description().tlsInfo().orElse(NO_TLS);
+        boolean isRotated = has.certIssuerPublicKey().equals(wanted.certIssuerPublicKey());
+        boolean isTrusting = has.trustRoot().equals(wanted.trustRoot());
         certificates += isRotated ? 1 : 0;
         roots += isRotated && isTrusting && !isGoingOn ? 1 : 0;
         if (!isRotated || (!isGoingOn && !isTrusting)) {
@@ -495,18 +492,15 @@ public final class SwarmTrustCommands {
       awaited = waiting;
       show(
           List.of(
-              "desired root digest: " + digest(wanted.get("TrustRoot").text()),
+              "desired root digest: " + digest(wanted.trustRoot()),
               "  rotated TLS certificates:  %d/%d nodes".formatted(certificates, nodes.size()),
               "  rotated CA certificates:   %d/%d nodes".formatted(roots, nodes.size())));
       return !isGoingOn && roots == nodes.size();
     }
 
-    private static String name(Value node) {
-      var hostname = node.at("Description.Hostname").text();
-      return (hostname.isEmpty() ? node.get("ID").text() : hostname)
-          + " ("
-          + node.at("Status.State").text()
-          + ")";
+    private static String name(Node node) {
+      var name = node.hostname().isEmpty() ? node.id() : node.hostname();
+      return name + " (" + node.status().state().wire() + ")";
     }
 
     private void show(List<String> lines) {

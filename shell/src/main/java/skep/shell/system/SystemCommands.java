@@ -2,11 +2,16 @@ package skep.shell.system;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import skep.client.DaemonInfo;
+import skep.client.DaemonInfo.SwarmInfo;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.model.ClusterSpec;
+import skep.model.ClusterSpec.IngressConfig;
+import skep.model.ModelJson;
 import skep.shell.docs.BashCompletion;
 import skep.shell.docs.FishCompletion;
 import skep.shell.docs.ZshCompletion;
@@ -22,6 +27,7 @@ import skep.shell.kit.Shell;
 import skep.shell.swarm.SwarmStatusCommand;
 import skep.text.ByteSize;
 import skep.text.GoDuration;
+import skep.text.JsonText;
 import skep.text.Value;
 
 /// Commands without a noun.
@@ -83,47 +89,45 @@ public final class SystemCommands {
   }
 
   private static Exit runInfo(CommandContext context, Arguments arguments) {
-    var info = context.get("info");
-    boolean isMember = info.at("Swarm.LocalNodeState").text().equals("active");
+    var document = context.get("info");
+    var info = ModelJson.read(DaemonInfo.class, JsonText.write(document));
+    boolean isMember = info.swarm().filter(SwarmInfo::isActive).isPresent();
     var quorum = isMember && !arguments.has("--format") ? SwarmStatusCommand.line(context) : "";
-    show(context, arguments, DaemonInfo.class, info, InfoText.of(info, quorum));
-    info.get("Warnings").texts().forEach(context::warn);
+    show(context, arguments, DaemonInfo.class, document, InfoText.of(info, document, quorum));
+    info.warnings().forEach(context::warn);
     return Exit.OK;
   }
 
   private static Exit runVersion(CommandContext context, Arguments arguments) {
-    var client =
-        Value.noFields()
-            .with("Version", context.version())
-            .with("GitCommit", BuildVersion.ofThisProgram().commit().orElse("unknown"))
-            .with("Java", Runtime.version().toString())
-            .with("OsArch", System.getProperty("os.name") + "/" + System.getProperty("os.arch"));
-    var text =
-        new Lines()
-            .add("Client: skep")
-            .add(" Version:           " + client.get("Version").text())
-            .add(" Git commit:        " + client.get("GitCommit").text())
-            .add(" Java version:      " + client.get("Java").text())
-            .add(" OS/Arch:           " + client.get("OsArch").text());
-    if (!arguments.has("--format")) {
-      context.console().out().print(text);
-      context.console().out().flush();
-    }
-    var server = context.get("version");
+    var commit = BuildVersion.ofThisProgram().commit().orElse("unknown");
+    var platform = System.getProperty("os.name") + "/" + System.getProperty("os.arch");
     if (arguments.has("--format")) {
-      var both = Value.noFields().with("Client", client).with("Server", server);
+      var both =
+          Value.noFields()
+              .with("Client.Version", context.version())
+              .with("Client.GitCommit", commit)
+              .with("Client.Java", Runtime.version().toString())
+              .with("Client.OsArch", platform)
+              .with("Server", context.get("version"));
       show(context, arguments, Object.class, both, "");
       return Exit.OK;
     }
-    context
-        .console()
-        .out()
-        .print(
-            new Lines()
-                .add("")
-                .add("Server: skep")
-                .add(" Version:           " + server.get("Version").text())
-                .add(" API version:       " + server.get("ApiVersion").text()));
+    var out = context.console().out();
+    out.print(
+        new Lines()
+            .add("Client: skep")
+            .add(" Version:           " + context.version())
+            .add(" Git commit:        " + commit)
+            .add(" Java version:      " + Runtime.version())
+            .add(" OS/Arch:           " + platform));
+    out.flush();
+    var server = context.api().swarm().version();
+    out.print(
+        new Lines()
+            .add("")
+            .add("Server: skep")
+            .add(" Version:           " + server.version())
+            .add(" API version:       " + server.apiVersion()));
     return Exit.OK;
   }
 
@@ -150,81 +154,73 @@ public final class SystemCommands {
   static final class InfoText {
     private InfoText() {}
 
+    /// @param document `info` as it was sent, for the fields that only a Docker Engine has
     /// @param quorum the manager group in one line; empty outside a swarm
-    static String of(Value info, String quorum) {
+    static String of(DaemonInfo info, Value document, String quorum) {
       var lines = new Lines();
       lines.add("Server:");
-      lines.given(" Containers: ", info.get("Containers").text());
-      lines.given(" Server Version: ", info.get("ServerVersion").text());
-      swarm(lines, info.get("Swarm"), quorum);
-      lines.given(" Kernel Version: ", info.get("KernelVersion").text());
-      lines.given(" Operating System: ", info.get("OperatingSystem").text());
-      lines.given(" OSType: ", info.get("OSType").text());
-      lines.given(" Architecture: ", info.get("Architecture").text());
-      lines.given(" CPUs: ", info.get("NCPU").number() > 0 ? info.get("NCPU").text() : "");
-      long memory = info.get("MemTotal").number();
-      lines.given(" Total Memory: ", memory > 0 ? ByteSize.format(memory) : "");
-      lines.given(" Name: ", info.get("Name").text());
+      lines.given(" Containers: ", document.get("Containers").text());
+      lines.given(" Server Version: ", info.serverVersion());
+      var state = info.swarm().map(SwarmInfo::localNodeState).orElse("");
+      lines.add(" Swarm: " + (state.isEmpty() ? "inactive" : state));
+      if (!List.of("", "inactive", "locked").contains(state)) {
+        swarm(lines, info.swarm().orElseThrow(), quorum);
+      }
+      lines.given(" Kernel Version: ", document.get("KernelVersion").text());
+      lines.given(" Operating System: ", document.get("OperatingSystem").text());
+      lines.given(" OSType: ", info.osType());
+      lines.given(" Architecture: ", info.architecture());
+      lines.given(" CPUs: ", info.cpuCount() > 0 ? Long.toString(info.cpuCount()) : "");
+      lines.given(" Total Memory: ", info.memTotal() > 0 ? ByteSize.format(info.memTotal()) : "");
+      lines.given(" Name: ", info.name());
       return lines.toString();
     }
 
-    private static void swarm(Lines lines, Value swarm, String quorum) {
-      var state = swarm.get("LocalNodeState").text();
-      lines.add(" Swarm: " + (state.isEmpty() ? "inactive" : state));
-      if (state.isEmpty() || state.equals("inactive") || state.equals("locked")) {
-        return;
-      }
-      lines.add("  NodeID: " + swarm.get("NodeID").text());
-      lines.given("  Error: ", swarm.get("Error").text());
-      boolean isManager = swarm.get("ControlAvailable").isTrue();
-      lines.add("  Is Manager: " + isManager);
+    private static void swarm(Lines lines, SwarmInfo swarm, String quorum) {
+      lines.add("  NodeID: " + swarm.nodeId());
+      lines.given("  Error: ", swarm.error());
+      lines.add("  Is Manager: " + swarm.controlAvailable());
       lines.given("  Quorum: ", quorum);
-      if (isManager && swarm.get("Cluster").isTrue()) {
-        lines.add("  ClusterID: " + swarm.at("Cluster.ID").text());
-        lines.add("  Managers: " + swarm.get("Managers").text());
-        lines.add("  Nodes: " + swarm.get("Nodes").text());
-        settings(lines, swarm.at("Cluster.Spec"));
-        lines.add(
-            "  Root Rotation In Progress: " + swarm.at("Cluster.RootRotationInProgress").isTrue());
+      if (swarm.controlAvailable() && swarm.cluster().isPresent()) {
+        var cluster = swarm.cluster().get();
+        lines.add("  ClusterID: " + cluster.id());
+        lines.add("  Managers: " + swarm.managers());
+        lines.add("  Nodes: " + swarm.nodes());
+        settings(lines, cluster.spec());
+        lines.add("  Root Rotation In Progress: " + cluster.rootRotationInProgress());
       }
-      lines.add("  Node Address: " + swarm.get("NodeAddr").text());
+      lines.add("  Node Address: " + swarm.nodeAddr());
       var managers = new TreeSet<String>();
-      swarm.get("RemoteManagers").items().forEach(peer -> managers.add(peer.get("Addr").text()));
+      swarm.remoteManagers().forEach(peer -> managers.add(peer.addr()));
       if (!managers.isEmpty()) {
         lines.add("  Manager Addresses:");
         managers.forEach(address -> lines.add("   " + address));
       }
     }
 
-    private static void settings(Lines lines, Value spec) {
+    private static void settings(Lines lines, ClusterSpec spec) {
       lines.add("  Orchestration:");
-      var history = spec.at("Orchestration.TaskHistoryRetentionLimit");
-      lines.add("   Task History Retention Limit: " + (history.isPresent() ? history.text() : "5"));
+      lines.add("   Task History Retention Limit: " + spec.orchestration().historyLimit());
       lines.add("  Raft:");
-      lines.add("   Snapshot Interval: " + spec.at("Raft.SnapshotInterval").number());
-      lines.add("   Heartbeat Tick: " + spec.at("Raft.HeartbeatTick").number());
-      lines.add("   Election Tick: " + spec.at("Raft.ElectionTick").number());
+      lines.add("   Snapshot Interval: " + spec.raft().snapshotInterval());
+      lines.add("   Heartbeat Tick: " + spec.raft().heartbeatTick());
+      lines.add("   Election Tick: " + spec.raft().electionTick());
       lines.add("  Dispatcher:");
-      lines.add(
-          "   Heartbeat Period: " + period(spec.at("Dispatcher.HeartbeatPeriod"), "1 second"));
+      lines.add("   Heartbeat Period: " + period(spec.dispatcher().heartbeatPeriod(), "1 second"));
       lines.add("  CA Configuration:");
-      lines.add("   Expiry Duration: " + period(spec.at("CAConfig.NodeCertExpiry"), "3 months"));
-      var access = spec.get("SkepWorkerAccess").text();
-      lines.add("  Worker Access: " + (access.isEmpty() ? "full" : access));
-      var sockets = spec.get("SkepSocketAccess").text();
-      lines.add("  Socket Access: " + (sockets.isEmpty() ? "read" : sockets));
-      lines.add("  Encrypted Ports: " + spec.get("SkepEncryptPorts").isTrue());
-      lines.given("  Metrics Address: ", spec.get("SkepMetricsAddress").text());
-      lines.given(
-          "  Trusted Proxies: ", String.join(", ", spec.at("SkepIngress.TrustedProxies").texts()));
-      lines.given(
-          "  PROXY Protocol From: ",
-          String.join(", ", spec.at("SkepIngress.ProxyProtocolFrom").texts()));
-      lines.given("  Webhook: ", spec.get("SkepWebhook").text());
+      lines.add("   Expiry Duration: " + period(spec.caConfig().nodeCertExpiry(), "3 months"));
+      lines.add("  Worker Access: " + spec.workersMay().wire());
+      lines.add("  Socket Access: " + spec.servicesMay().wire());
+      lines.add("  Encrypted Ports: " + spec.encryptPorts().orElse(false));
+      lines.given("  Metrics Address: ", spec.metricsAddress().orElse(""));
+      var ingress = spec.ingress().orElse(IngressConfig.DEFAULTS);
+      lines.given("  Trusted Proxies: ", String.join(", ", ingress.trustedProxies()));
+      lines.given("  PROXY Protocol From: ", String.join(", ", ingress.proxyProtocolFrom()));
+      lines.given("  Webhook: ", spec.webhook().orElse(""));
     }
 
-    private static String period(Value nanos, String whenAbsent) {
-      return nanos.isTrue() ? GoDuration.format(Duration.ofNanos(nanos.number())) : whenAbsent;
+    private static String period(Optional<Duration> period, String whenAbsent) {
+      return period.filter(given -> !given.isZero()).map(GoDuration::format).orElse(whenAbsent);
     }
   }
 }

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.host.Script;
+import skep.bootstrap.inventory.PoolSettings;
 import skep.bootstrap.plan.Work;
 
 class SwarmOverSshTest {
@@ -38,10 +39,11 @@ class SwarmOverSshTest {
           var path = exchange.getRequestURI().getPath();
           var json = "{\"Version\":{\"Index\":1},\"Spec\":{}}";
           if (path.endsWith("/tasks")) {
-            json = "[{\"NodeID\":\"n2\",\"Status\":{\"State\":\"running\"}}]";
+            json =
+                "[{\"ID\":\"t1\",\"Spec\":{\"ContainerSpec\":{}},\"NodeID\":\"n2\",\"Status\":{\"State\":\"running\"}}]";
           } else if (path.endsWith("/nodes")) {
             var state = polls.incrementAndGet() < 3 ? "ready" : "down";
-            json = "[{\"ID\":\"n2\",\"Status\":{\"State\":\"%s\"}}]".formatted(state);
+            json = "[{\"ID\":\"n2\",\"Spec\":{},\"Status\":{\"State\":\"%s\"}}]".formatted(state);
           }
           try (exchange) {
             exchange.sendResponseHeaders(200, json.length());
@@ -101,7 +103,8 @@ class SwarmOverSshTest {
     var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     var json =
         """
-        {"Swarm":{"NodeID":"n1","ControlAvailable":%b},"Status":{"State":"ready"},"message":"no"}
+        {"Swarm":{"NodeID":"n1","ControlAvailable":%b},
+         "ID":"n1","Spec":{},"Status":{"State":"ready"},"message":"no"}
         """
             .formatted(isManager);
     server.createContext(
@@ -121,6 +124,30 @@ class SwarmOverSshTest {
       } else {
         assertThat(new SwarmOverSsh().health(host).ready()).isEqualTo(1);
       }
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  @Test
+  void a_daemon_without_an_address_pool_is_not_given_the_default_one()
+      throws IOException, HostException {
+    var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    var json = "{\"Swarm\":{\"Cluster\":{\"ID\":\"c1\"}}}";
+    server.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            exchange.sendResponseHeaders(200, json.length());
+            exchange.getResponseBody().write(json.getBytes(UTF_8));
+          }
+        });
+    server.start();
+    try {
+      var membership = new SwarmOverSsh().membership(new ApiOnlyHost(server.getAddress()));
+
+      assertThat(membership.swarm()).isEqualTo("c1");
+      assertThat(membership.pool()).isEqualTo(PoolSettings.DEFAULT);
     } finally {
       server.stop(0);
     }

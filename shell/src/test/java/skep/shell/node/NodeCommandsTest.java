@@ -3,7 +3,11 @@ package skep.shell.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import skep.client.DaemonInfo.SwarmInfo;
+import skep.model.ModelJson;
+import skep.model.Node;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 import skep.text.JsonText;
@@ -61,9 +65,11 @@ class NodeCommandsTest {
             .with("ManagerStatus.Voter", true)
             .with("ManagerStatus.Reachability", "reachable")
             .with("Description.Engine.EngineVersion", "20.10.24+dfsg1");
+    var self = Value.noFields().with("NodeID", node.get("ID"));
     var listing =
         NodeCommands.NodeRows.listing(
-            List.of(node), Value.noFields().with("NodeID", node.get("ID")));
+            List.of(ModelJson.read(Node.class, node.with("Spec.Role", "manager").text())),
+            Optional.of(ModelJson.read(SwarmInfo.class, self.text())));
 
     assertThat(listing.render("", 100, false))
         .isEqualTo(

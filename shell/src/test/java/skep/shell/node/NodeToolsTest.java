@@ -60,7 +60,8 @@ class NodeToolsTest {
 
   private static String services(int running) {
     return """
-    [{"ID":"s1","Spec":{"Name":"web","Mode":{"Replicated":{"Replicas":3}}},\
+    [{"ID":"s1","Spec":{"Name":"web","TaskTemplate":{"ContainerSpec":{}},\
+    "Mode":{"Replicated":{"Replicas":3}}},\
     "ServiceStatus":{"RunningTasks":%d,"DesiredTasks":3}}]\
     """
         .formatted(running);

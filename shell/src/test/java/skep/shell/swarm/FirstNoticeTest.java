@@ -22,7 +22,7 @@ final class FirstNoticeTest {
     }
     return api.on(
             "GET /swarm",
-            "{\"Version\":{\"Index\":7},\"Spec\":{\"SkepWebhook\":\"http://old.test\"}}")
+            "{\"ID\":\"c1\",\"Version\":{\"Index\":7},\"Spec\":{\"SkepWebhook\":\"http://old.test\"}}")
         .on("POST /swarm/update", "");
   }
 

@@ -8,7 +8,7 @@ import skep.shell.Run;
 
 class SwarmCommandsTest {
   private static final String NODE =
-      "{\"ID\":\"ynz304mbltxx10v3i15ldkmj1\",\"ManagerStatus\":{\"Addr\":\"192.168.0.41:2377\"}}";
+      "{\"ID\":\"ynz304mbltxx10v3i15ldkmj1\",\"Spec\":{},\"ManagerStatus\":{\"Addr\":\"192.168.0.41:2377\"}}";
   private static final String SWARM =
       """
       {"ID":"c1","Version":{"Index":9},"Spec":{"Name":"default"},

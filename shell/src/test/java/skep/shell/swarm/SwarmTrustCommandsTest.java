@@ -37,7 +37,7 @@ class SwarmTrustCommandsTest {
 
   private static String node(String name, String trusted, String issuer) {
     return """
-    {"ID":"%s","Status":{"State":"ready"},"Description":{"Hostname":"%s",
+    {"ID":"%s","Spec":{},"Status":{"State":"ready"},"Description":{"Hostname":"%s",
      "TLSInfo":{"TrustRoot":"%s","CertIssuerPublicKey":"%s key"}}}\
     """
         .formatted(name, name, trusted, issuer);

@@ -22,7 +22,6 @@ import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.client.UserRequests;
-import skep.text.JsonText;
 import skep.tui.cells.Frame;
 import skep.tui.keys.KeyMap;
 import skep.tui.lists.DashUser;
@@ -219,8 +218,8 @@ public final class Dashboard {
         try {
           var user = UserRequests.self(setup.client());
           if (user.name().isEmpty()) {
-            var info = JsonText.read(setup.client().get("/info").body());
-            post(new DashEvent.Identified(new DashUser(user, info.at("Swarm.NodeID").text())));
+            var nodeId = setup.client().membership().nodeId();
+            post(new DashEvent.Identified(new DashUser(user, nodeId)));
             return;
           }
           post(new DashEvent.Identified(new DashUser(user, "")));
