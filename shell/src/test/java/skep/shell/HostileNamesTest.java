@@ -73,7 +73,9 @@ class HostileNamesTest {
   void logs_keep_the_colours_of_containers_but_not_those_of_names() {
     var api =
         new FakeApi()
-            .on("GET /services/web", "{\"ID\":\"s1\",\"Spec\":{\"Name\":\"web\"}}")
+            .on(
+                "GET /services/web",
+                "{\"ID\":\"s1\",\"Spec\":{\"Name\":\"web\",\"TaskTemplate\":{\"ContainerSpec\":{}}}}")
             .on(
                 "GET /services/s1/logs",
                 """

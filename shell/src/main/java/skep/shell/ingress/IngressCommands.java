@@ -17,12 +17,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import skep.base.Failures;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.IngressPort;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.ModelJson;
 import skep.model.PortConfig;
+import skep.model.Service;
 import skep.shell.format.Listing;
 import skep.shell.format.TextTable;
 import skep.shell.format.TextTable.Lines;
@@ -58,7 +58,8 @@ public final class IngressCommands {
             .reads()
             .runs(
                 (context, arguments) -> {
-                  OutputFlags.list(context, arguments, listing(ports(context)));
+                  OutputFlags.list(
+                      context, arguments, listing(context.api().swarm().ingressPorts()));
                   return Exit.OK;
                 }),
         Command.of("ingress test", "Ask every node for a published port and show who answers")
@@ -68,10 +69,6 @@ public final class IngressCommands {
                 Option.value("--timeout", "duration", "Longest wait for one node (default 2s)"))
             .examples("skep ingress test 80")
             .runs(IngressCommands::runTest));
-  }
-
-  private static List<IngressPort> ports(CommandContext context) {
-    return context.list(IngressPort.class, ApiPath.of("skep", "ingress"));
   }
 
   private static Listing<IngressPort> listing(List<IngressPort> ports) {
@@ -123,7 +120,7 @@ public final class IngressCommands {
   /// By `80` or `80/udp`.
   private static IngressPort find(CommandContext context, String name) {
     var wanted = name.contains("/") ? name : name + "/tcp";
-    var all = ports(context);
+    var all = context.api().swarm().ingressPorts();
     return all.stream()
         .filter(port -> name(port).equals(wanted))
         .findFirst()
@@ -165,68 +162,59 @@ public final class IngressCommands {
   static final class PrettyIngress {
     private PrettyIngress() {}
 
-    static String of(Value port) {
+    static String of(Value document) {
+      var port = ModelJson.read(IngressPort.class, JsonText.write(document));
       var lines = new Lines();
-      var protocol = port.get("Protocol").text();
-      lines.add("Port:\t\t" + port.get("PublishedPort").text() + "/" + protocol);
-      lines.add("Service:\t" + port.get("Service").text());
-      lines.add("Target:\t\t" + port.get("TargetPort").text() + "/" + protocol);
-      lines.given("Options:\t", String.join(", ", port.get("Options").texts()));
-      lines.add("Traffic:\t" + port.get("Active").number() + " connections now");
-      lines.add("Tasks:" + (port.get("Backends").items().isEmpty() ? "\t\tnone runs" : ""));
-      if (!port.get("Backends").items().isEmpty()) {
-        indented(lines, tasks(port.get("Backends")));
+      lines.add("Port:\t\t" + name(port));
+      lines.add("Service:\t" + port.service());
+      lines.add("Target:\t\t" + port.targetPort() + "/" + port.protocol());
+      lines.given("Options:\t", String.join(", ", port.options()));
+      lines.add("Traffic:\t" + port.active() + " connections now");
+      lines.add("Tasks:" + (port.backends().isEmpty() ? "\t\tnone runs" : ""));
+      if (!port.backends().isEmpty()) {
+        indented(lines, tasks(port.backends()));
       }
       lines.add("Nodes:");
-      indented(lines, nodes(port.get("Nodes")));
+      indented(lines, nodes(port.nodes()));
       return lines.toString();
     }
 
-    private static void indented(Lines lines, TextTable rows) {
+    static void indented(Lines lines, TextTable rows) {
       rows.toString().lines().forEach(line -> lines.add((" " + line).stripTrailing()));
     }
 
-    private static TextTable tasks(Value backends) {
+    private static TextTable tasks(List<IngressPort.Backend> backends) {
       var rows = new TextTable("TASK  NODE  ADDRESS  ON ITS NODE  TAKEN  ACTIVE  FAILED");
-      for (var one : backends.items()) {
-        long ejected = one.get("EjectedBy").number();
+      for (var one : backends) {
         rows.row(
-            one.get("Task").text(),
-            one.get("Node").text(),
-            one.get("Address").text(),
-            one.get("LocalAddress").text(),
-            text(one, "Accepted"),
-            text(one, "Active"),
-            text(one, "Failed"),
-            ejected > 0 ? "skipped by " + ejected + " nodes" : "");
+            one.task(),
+            one.node(),
+            one.address(),
+            one.localAddress(),
+            String.valueOf(one.accepted()),
+            String.valueOf(one.active()),
+            String.valueOf(one.failed()),
+            one.ejectedBy() > 0 ? "skipped by " + one.ejectedBy() + " nodes" : "");
       }
       return rows;
     }
 
-    private static TextTable nodes(Value nodes) {
+    private static TextTable nodes(List<IngressPort.OnNode> nodes) {
       var rows = new TextTable("NODE  ADDRESS  STATE  CONN/S  TAKEN  ACTIVE  REFUSED  IN  OUT");
-      for (var one : nodes.items()) {
+      for (var one : nodes) {
         rows.row(
-            one.get("Node").text(),
-            one.get("Address").text(),
-            one.get("State").text(),
-            rate(one.get("ConnectionsPerSecond").text()),
-            text(one, "Accepted"),
-            text(one, "Active"),
-            text(one, "Refused"),
-            text(one, "BytesIn"),
-            text(one, "BytesOut"),
-            one.get("Text").text());
+            one.node(),
+            one.address(),
+            one.state(),
+            String.format(Locale.ROOT, "%.1f", one.connectionsPerSecond()),
+            String.valueOf(one.accepted()),
+            String.valueOf(one.active()),
+            String.valueOf(one.refused()),
+            String.valueOf(one.bytesIn()),
+            String.valueOf(one.bytesOut()),
+            one.text());
       }
       return rows;
-    }
-
-    private static String text(Value row, String field) {
-      return String.valueOf(row.get(field).number());
-    }
-
-    private static String rate(String number) {
-      return number.isEmpty() ? "0.0" : String.format(Locale.ROOT, "%.1f", Double.valueOf(number));
     }
   }
 
@@ -349,18 +337,15 @@ public final class IngressCommands {
     private IngressNotes() {}
 
     /// Reports on stderr. The tasks are shown even without a leader.
-    public static void warn(CommandContext context, Value service) {
-      boolean isInIngress =
-          service.at("Endpoint.Ports").items().stream()
-              .anyMatch(port -> port.get("PublishMode").text().equals("ingress"));
-      if (!isInIngress) {
+    public static void warn(CommandContext context, Service service) {
+      if (service.endpoint().stream()
+          .flatMap(known -> known.ports().stream())
+          .allMatch(PortConfig::isHostMode)) {
         return;
       }
       try {
-        var id = service.get("ID").text();
-        var json = context.api().get(ApiPath.of("skep", "ingress"));
-        ModelJson.readList(IngressPort.class, json).stream()
-            .filter(port -> port.serviceId().equals(id))
+        context.api().swarm().ingressPorts().stream()
+            .filter(port -> port.serviceId().equals(service.id()))
             .flatMap(port -> lines(port).stream())
             .forEach(context::warn);
       } catch (ApiException _) {

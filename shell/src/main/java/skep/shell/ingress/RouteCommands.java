@@ -3,7 +3,6 @@ package skep.shell.ingress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import skep.client.ApiPath;
 import skep.client.RouteInfo;
 import skep.common.Exit;
 import skep.common.UserError;
@@ -11,6 +10,7 @@ import skep.model.ModelJson;
 import skep.shell.format.Listing;
 import skep.shell.format.TextTable;
 import skep.shell.format.TextTable.Lines;
+import skep.shell.ingress.IngressCommands.PrettyIngress;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
@@ -39,13 +39,9 @@ public final class RouteCommands {
             .reads()
             .runs(
                 (context, arguments) -> {
-                  OutputFlags.list(context, arguments, listing(routes(context)));
+                  OutputFlags.list(context, arguments, listing(context.api().swarm().routes()));
                   return Exit.OK;
                 }));
-  }
-
-  private static List<RouteInfo> routes(CommandContext context) {
-    return context.list(RouteInfo.class, ApiPath.of("skep", "routes"));
   }
 
   private static Listing<RouteInfo> listing(List<RouteInfo> routes) {
@@ -83,7 +79,7 @@ public final class RouteCommands {
   }
 
   private static Value document(CommandContext context, String name) {
-    return routes(context).stream()
+    return context.api().swarm().routes().stream()
         .filter(route -> route.route().equalsIgnoreCase(name))
         .findFirst()
         .map(route -> JsonText.read(ModelJson.write(route)))
@@ -95,50 +91,46 @@ public final class RouteCommands {
   private static final class PrettyRoute {
     private PrettyRoute() {}
 
-    static String of(Value route) {
+    static String of(Value document) {
+      var route = ModelJson.read(RouteInfo.class, JsonText.write(document));
       var lines = new Lines();
-      lines.add("Route:\t\t" + route.get("Route").text());
-      lines.add("Service:\t" + route.get("Service").text());
-      lines.add("Target:\t\t" + route.get("TargetPort").text() + "/tcp");
-      lines.add("State:\t\t" + route.get("State").text());
-      lines.given("Maintenance:\t", route.get("Maintenance").text());
-      lines.given("TLS:\t\t", route.get("Tls").text());
-      lines.given("Options:\t", String.join(", ", route.get("Options").texts()));
-      route.get("Notes").texts().forEach(note -> lines.add("Note:\t\t" + note));
-      lines.add("Tasks:" + (route.get("Tasks").items().isEmpty() ? "\t\tnone runs" : ""));
-      var tasks = new TextTable("TASK  NODE  ADDRESS");
-      for (var task : route.get("Tasks").items()) {
-        tasks.row(task.get("Task").text(), task.get("Node").text(), task.get("Address").text());
+      lines.add("Route:\t\t" + route.route());
+      lines.add("Service:\t" + route.service());
+      lines.add("Target:\t\t" + route.targetPort() + "/tcp");
+      lines.add("State:\t\t" + route.state());
+      lines.given("Maintenance:\t", route.maintenance());
+      lines.given("TLS:\t\t", route.tls());
+      lines.given("Options:\t", String.join(", ", route.options()));
+      route.notes().forEach(note -> lines.add("Note:\t\t" + note));
+      lines.add("Tasks:" + (route.tasks().isEmpty() ? "\t\tnone runs" : ""));
+      if (!route.tasks().isEmpty()) {
+        var tasks = new TextTable("TASK  NODE  ADDRESS");
+        route.tasks().forEach(task -> tasks.row(task.task(), task.node(), task.address()));
+        PrettyIngress.indented(lines, tasks);
       }
-      indented(lines, tasks, route.get("Tasks"));
       lines.add("Nodes:");
       var nodes = new TextTable("NODE  2XX  3XX  4XX  5XX  UNANSWERED  ACTIVE  IN  OUT");
-      for (var node : route.get("Nodes").items()) {
-        var responses = node.get("Answers").items();
+      for (var node : route.nodes()) {
         nodes.row(
-            node.get("Node").text(),
-            count(responses, 1),
-            count(responses, 2),
-            count(responses, 3),
-            count(responses, 4),
-            String.valueOf(node.get("Unanswered").number()),
-            String.valueOf(node.get("Active").number()),
-            String.valueOf(node.get("BytesIn").number()),
-            String.valueOf(node.get("BytesOut").number()),
-            node.get("Text").text());
+            node.node(),
+            count(node.answers(), 1),
+            count(node.answers(), 2),
+            count(node.answers(), 3),
+            count(node.answers(), 4),
+            String.valueOf(node.unanswered()),
+            String.valueOf(node.active()),
+            String.valueOf(node.bytesIn()),
+            String.valueOf(node.bytesOut()),
+            node.text());
       }
-      indented(lines, nodes, route.get("Nodes"));
+      if (!route.nodes().isEmpty()) {
+        PrettyIngress.indented(lines, nodes);
+      }
       return lines.toString();
     }
 
-    private static String count(List<Value> responses, int kind) {
-      return responses.size() <= kind ? "0" : String.valueOf(responses.get(kind).number());
-    }
-
-    private static void indented(Lines lines, TextTable rows, Value items) {
-      if (!items.items().isEmpty()) {
-        rows.toString().lines().forEach(line -> lines.add((" " + line).stripTrailing()));
-      }
+    private static String count(List<Long> responses, int kind) {
+      return responses.size() <= kind ? "0" : String.valueOf(responses.get(kind));
     }
   }
 }

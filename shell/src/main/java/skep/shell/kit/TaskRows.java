@@ -19,7 +19,6 @@ import skep.client.ApiPath;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.ComposeLabels;
-import skep.model.Node;
 import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.Task;
@@ -28,8 +27,6 @@ import skep.shell.format.HumanTime;
 import skep.shell.format.Listing;
 import skep.shell.kit.Command.Option;
 import skep.text.ImageName;
-import skep.text.JsonText;
-import skep.text.Value;
 import skep.view.NaturalOrder;
 import skep.view.OomText;
 import skep.view.SafeText;
@@ -144,7 +141,7 @@ public final class TaskRows {
   private static Map<String, String> nodeNames(CommandContext context) {
     var names = new TreeMap<String, String>();
     try {
-      for (var node : context.list(Node.class, ApiPath.of("nodes"))) {
+      for (var node : context.api().swarm().nodes()) {
         names.put(node.id(), node.name());
       }
     } catch (ApiException _) {
@@ -243,28 +240,27 @@ public final class TaskRows {
   public static final class TaskNames {
     private TaskNames() {}
 
-    /// The task's document. Of several tasks of a name the one that runs, else the newest.
+    /// Of several tasks of a name the one that runs, else the newest.
     ///
     /// @throws UserError when there is none
-    public static Value find(CommandContext context, String name) {
+    public static Task find(CommandContext context, String name) {
       try {
-        return context.get("tasks", name);
+        return context.api().swarm().task(name);
       } catch (ApiException e) {
         if (Failure.of(e).exit() != Exit.NOT_FOUND) {
           throw e;
         }
       }
-      var found = context.api().get(ApiPath.of("tasks").filter("name", name));
-      return JsonText.read(found).items().stream()
-          .filter(task -> of(task).equals(name))
+      return context.list(Task.class, ApiPath.of("tasks").filter("name", name)).stream()
+          .filter(task -> task.name().equals(name))
           .max(
-              Comparator.comparing((Value task) -> isRunning(task))
-                  .thenComparing(task -> task.get("CreatedAt").text()))
+              Comparator.comparing((Task task) -> task.state() == TaskState.RUNNING)
+                  .thenComparing(Task::createdAt))
           .or(
               () ->
                   NamedContainer.find(context, name, Optional.empty())
                       .flatMap(NamedContainer::task)
-                      .map(task -> context.get("tasks", task.id())))
+                      .map(task -> context.api().swarm().task(task.id())))
           .orElseThrow(
               () ->
                   new UserError(
@@ -282,19 +278,6 @@ public final class TaskRows {
         }
       }
       return "`skep service ls` and `skep service ps SERVICE` show what there is";
-    }
-
-    /// `web.1`, or of a global service `web.NODE-ID`.
-    public static String of(Value task) {
-      var job = task.at("JobIteration.SkepSlot");
-      long slot = (job.isPresent() ? job : task.get("Slot")).number();
-      return task.get("ServiceName").text()
-          + "."
-          + (slot > 0 ? String.valueOf(slot) : task.get("NodeID").text());
-    }
-
-    public static boolean isRunning(Value task) {
-      return task.at("Status.State").text().equals("running");
     }
   }
 }

@@ -1,172 +1,169 @@
 package skep.shell.service;
 
+import java.math.BigDecimal;
 import java.time.Duration;
-import java.util.TreeMap;
+import java.util.List;
+import java.util.Optional;
+import skep.model.ContainerSpec;
+import skep.model.GenericResource;
+import skep.model.ModelJson;
+import skep.model.PortConfig;
+import skep.model.PortConfig.IngressOptions;
+import skep.model.Service;
+import skep.model.Service.UpdateStatus;
+import skep.model.ServiceSpec.UpdateConfig;
+import skep.model.StoredFile.FileReference;
+import skep.model.TaskSpec.Placement;
+import skep.model.TaskSpec.ResourceLimits;
 import skep.shell.format.TextTable.Lines;
-import skep.shell.kit.OutputFlags;
-import skep.spec.PortSpec;
-import skep.spec.ServiceParts;
 import skep.text.ByteSize;
 import skep.text.Cpus;
 import skep.text.GoDuration;
+import skep.text.JsonText;
 import skep.text.Value;
 
 /// A service for people, in the layout of Docker's `service inspect --pretty`.
 final class PrettyService {
   private PrettyService() {}
 
-  static String of(Value service) {
-    var spec = service.get("Spec");
+  static String of(Value document) {
+    var service = ModelJson.read(Service.class, JsonText.write(document));
+    var spec = service.spec();
+    var template = spec.taskTemplate();
     var lines = new Lines();
-    lines.add("ID:\t\t" + service.get("ID").text());
-    lines.add("Name:\t\t" + spec.get("Name").text());
-    if (spec.get("Labels").isTrue()) {
+    lines.add("ID:\t\t" + service.id());
+    lines.add("Name:\t\t" + spec.name());
+    if (!spec.labels().isEmpty()) {
       lines.add("Labels:");
-      new TreeMap<>(spec.get("Labels").fields())
-          .forEach((key, value) -> lines.add(" " + key + "=" + value.text()));
+      spec.labels().forEach((key, value) -> lines.add(" " + key + "=" + value));
     }
-    var job = spec.at("Mode.ReplicatedJob");
-    if (spec.at("Mode.Global").isPresent()) {
-      lines.add("Service Mode:\tGlobal");
-    } else if (spec.at("Mode.GlobalJob").isPresent()) {
-      lines.add("Service Mode:\tGlobalJob");
-    } else if (job.isPresent()) {
+    var mode = spec.mode();
+    if (!mode.isReplicated()) {
+      lines.add("Service Mode:\t" + (mode.isJob() ? "GlobalJob" : "Global"));
+    } else if (mode.replicatedJob().isPresent()) {
       lines.add("Service Mode:\tReplicatedJob");
-      lines.given(" Max Concurrent:\t", job.get("MaxConcurrent").text());
-      lines.given(" Total Completions:\t", job.get("TotalCompletions").text());
+      lines.add(" Max Concurrent:\t" + mode.replicatedJob().get().concurrent());
+      lines.add(" Total Completions:\t" + mode.replicas());
     } else {
       lines.add("Service Mode:\tReplicated");
-      lines.given(" Replicas:\t", spec.at("Mode.Replicated.Replicas").text());
+      lines.add(" Replicas:\t" + mode.replicas());
     }
-    updateStatus(lines, service.get("UpdateStatus"));
-    placement(lines, spec.at("TaskTemplate.Placement"));
-    updates(lines, "UpdateConfig", "update", spec.get("UpdateConfig"));
-    updates(lines, "RollbackConfig", "rollback", spec.get("RollbackConfig"));
-    container(lines, spec.at("TaskTemplate.ContainerSpec"));
-    resources(lines, spec.at("TaskTemplate.Resources"));
-    lines.given("Endpoint Mode:\t", spec.at("EndpointSpec.Mode").text());
-    var chosen = service.at("Endpoint.Ports");
-    ports(lines, chosen.isPresent() ? chosen : spec.at("EndpointSpec.Ports"));
+    service.updateStatus().ifPresent(status -> updateStatus(lines, status));
+    placement(lines, template.placement());
+    spec.updateConfig().ifPresent(config -> updates(lines, "Update", config));
+    spec.rollbackConfig().ifPresent(config -> updates(lines, "Rollback", config));
+    container(lines, template.containerSpec());
+    lines.add("Resources:");
+    amounts(lines, " Reservations:", template.resources().reservations());
+    amounts(lines, " Limits:", template.resources().limits());
+    // The record would fill in a mode that the daemon has not sent.
+    lines.given("Endpoint Mode:\t", document.at("Spec.EndpointSpec.Mode").text());
+    ports(lines, service.ports().isEmpty() ? spec.endpointSpec().ports() : service.ports());
     return lines.toString();
   }
 
-  private static void updateStatus(Lines lines, Value status) {
-    if (!status.get("State").isTrue()) {
+  private static void updateStatus(Lines lines, UpdateStatus status) {
+    if (status.state().isEmpty()) {
       return;
     }
     lines.add("UpdateStatus:");
-    lines.add(" State:\t\t" + status.get("State").text());
-    lines.given(" Started:\t", status.get("StartedAt").text());
-    lines.given(" Completed:\t", status.get("CompletedAt").text());
-    lines.add(" Message:\t" + status.get("Message").text());
+    lines.add(" State:\t\t" + status.state());
+    status.startedAt().ifPresent(time -> lines.add(" Started:\t" + time));
+    status.completedAt().ifPresent(time -> lines.add(" Completed:\t" + time));
+    lines.add(" Message:\t" + status.message());
   }
 
-  private static void placement(Lines lines, Value placement) {
+  private static void placement(Lines lines, Placement placement) {
     lines.add("Placement:");
-    if (placement.get("Constraints").isTrue()) {
-      lines.add(" Constraints:\t[" + String.join(" ", placement.get("Constraints").texts()) + "]");
+    if (!placement.constraints().isEmpty()) {
+      lines.add(" Constraints:\t[" + String.join(" ", placement.constraints()) + "]");
     }
     var preferences =
-        placement.get("Preferences").items().stream()
-            .map(preference -> "spread=" + preference.at("Spread.SpreadDescriptor").text())
-            .toList();
-    lines.given(" Preferences:   ", String.join(", ", preferences));
-    if (placement.get("MaxReplicas").isTrue()) {
-      lines.add(" Max Replicas Per Node:   " + placement.get("MaxReplicas").text());
+        placement.preferences().stream().map(each -> "spread=" + each.spread().spreadDescriptor());
+    lines.given(" Preferences:   ", String.join(", ", preferences.toList()));
+    if (placement.maxReplicas() != 0) {
+      lines.add(" Max Replicas Per Node:   " + placement.maxReplicas());
     }
   }
 
-  private static void updates(Lines lines, String title, String noun, Value config) {
-    if (!config.isPresent()) {
-      return;
-    }
-    lines.add(title + ":");
-    lines.add(" Parallelism:\t" + config.get("Parallelism").number());
-    lines.given(" Delay:\t\t", duration(config.get("Delay")));
-    lines.given(" On failure:\t", config.get("FailureAction").text());
-    lines.given(" Monitoring Period: ", duration(config.get("Monitor")));
-    lines.add(
-        " Max failure ratio: "
-            + (config.get("MaxFailureRatio").isTrue()
-                ? config.get("MaxFailureRatio").text()
-                : "0"));
-    lines.given(" " + OutputFlags.capital(noun) + " order:      ", config.get("Order").text());
+  private static void updates(Lines lines, String noun, UpdateConfig config) {
+    lines.add(noun + "Config:");
+    lines.add(" Parallelism:\t" + config.parallelism());
+    lines.given(" Delay:\t\t", duration(config.delay()));
+    lines.given(" On failure:\t", config.failureAction());
+    lines.given(" Monitoring Period: ", duration(config.monitor()));
+    double ratio = config.maxFailureRatio();
+    var digits = BigDecimal.valueOf(ratio).stripTrailingZeros().toPlainString();
+    lines.add(" Max failure ratio: " + (ratio == 1 ? "1.0" : digits));
+    lines.given(" " + noun + " order:      ", config.order());
   }
 
-  private static String duration(Value nanos) {
-    return nanos.isTrue() ? GoDuration.format(Duration.ofNanos(nanos.number())) : "";
+  private static String duration(Optional<Duration> duration) {
+    return duration.filter(given -> !given.isZero()).map(GoDuration::format).orElse("");
   }
 
-  private static void container(Lines lines, Value container) {
+  private static void container(Lines lines, ContainerSpec container) {
     lines.add("ContainerSpec:");
-    lines.add(" Image:\t\t" + container.get("Image").text());
-    lines.given(" Args:\t\t", spaced(container.get("Args")));
-    lines.given(" Env:\t\t", spaced(container.get("Env")));
-    lines.given(" Dir:\t\t", container.get("Dir").text());
-    lines.given(" User: ", container.get("User").text());
-    lines.given(" Init:\t\t", container.get("Init").text());
-    if (container.get("Mounts").isTrue()) {
+    lines.add(" Image:\t\t" + container.image());
+    lines.given(" Args:\t\t", spaced(container.args()));
+    lines.given(" Env:\t\t", spaced(container.env()));
+    lines.given(" Dir:\t\t", container.dir());
+    lines.given(" User: ", container.user());
+    container.init().ifPresent(init -> lines.add(" Init:\t\t" + init));
+    if (!container.mounts().isEmpty()) {
       lines.add("Mounts:");
     }
-    for (var mount : container.get("Mounts").items()) {
-      lines.add(" Target:\t" + mount.get("Target").text());
-      lines.add("  Source:\t" + mount.get("Source").text());
-      lines.add("  ReadOnly:\t" + mount.get("ReadOnly").isTrue());
-      lines.add("  Type:\t\t" + mount.get("Type").text());
+    for (var mount : container.mounts()) {
+      lines.add(" Target:\t" + mount.target());
+      lines.add("  Source:\t" + mount.source());
+      lines.add("  ReadOnly:\t" + mount.readOnly());
+      lines.add("  Type:\t\t" + mount.type());
     }
-    files(lines, "Config", container.get("Configs"));
-    files(lines, "Secret", container.get("Secrets"));
+    files(lines, "Configs:", container.configs());
+    files(lines, "Secrets:", container.secrets());
   }
 
-  private static void files(Lines lines, String kind, Value files) {
-    if (files.isTrue()) {
-      lines.add(kind + "s:");
+  private static void files(Lines lines, String title, List<? extends FileReference> files) {
+    if (!files.isEmpty()) {
+      lines.add(title);
     }
-    for (var file : files.items()) {
-      lines.add(" Target:\t" + file.at("File.Name").text());
-      lines.add("  Source:\t" + file.get(kind + "Name").text());
+    for (var file : files) {
+      lines.add(" Target:\t" + file.file().name());
+      lines.add("  Source:\t" + file.name());
     }
   }
 
-  private static String spaced(Value list) {
-    return list.isTrue() ? String.join(" ", list.texts()) + " " : "";
+  private static String spaced(List<String> words) {
+    return words.isEmpty() ? "" : String.join(" ", words) + " ";
   }
 
-  private static void resources(Lines lines, Value resources) {
-    lines.add("Resources:");
-    amounts(lines, " Reservations:", resources.get("Reservations"));
-    amounts(lines, " Limits:", resources.get("Limits"));
-  }
-
-  private static void amounts(Lines lines, String title, Value amounts) {
-    long cpus = amounts.get("NanoCPUs").number();
-    long memory = amounts.get("MemoryBytes").number();
-    long pids = amounts.get("Pids").number();
-    var generic = amounts.get("GenericResources");
-    if (cpus + memory + pids == 0 && !generic.isTrue()) {
+  private static void amounts(Lines lines, String title, ResourceLimits amounts) {
+    if (amounts.equals(ResourceLimits.NONE)) {
       return;
     }
+    long memory = amounts.memoryBytes();
+    var generic = amounts.generic().stream().map(GenericResource::toString).toList();
     lines.add(title);
-    lines.given("  CPU:\t\t", cpus > 0 ? Cpus.format(cpus) : "");
+    lines.given("  CPU:\t\t", amounts.nanoCpus() > 0 ? Cpus.format(amounts.nanoCpus()) : "");
     lines.given("  Memory:\t", memory > 0 ? ByteSize.format(memory) : "");
-    lines.given("  Pids:\t\t", pids > 0 ? Long.toString(pids) : "");
-    lines.given("  Generic:\t", ServiceParts.genericResources(generic));
+    lines.given("  Pids:\t\t", amounts.pids() > 0 ? Long.toString(amounts.pids()) : "");
+    lines.given("  Generic:\t", String.join(", ", generic));
   }
 
-  private static void ports(Lines lines, Value ports) {
-    if (ports.isTrue()) {
+  private static void ports(Lines lines, List<PortConfig> ports) {
+    if (!ports.isEmpty()) {
       lines.add("Ports:");
     }
-    for (var port : ports.items()) {
-      lines.add(" PublishedPort = " + port.get("PublishedPort").number());
-      lines.add("  Protocol = " + port.get("Protocol").text());
-      lines.add("  TargetPort = " + port.get("TargetPort").number());
-      lines.add("  PublishMode = " + port.get("PublishMode").text());
-      lines.given("  HostIP = ", String.join(", ", port.get(PortSpec.HOST_IPS).texts()));
-      var options = port.get("SkepIngress");
-      lines.given("  ProxyProtocol = ", options.get("ProxyProtocol").text());
-      lines.given("  ClientAddress = ", options.get("ClientAddress").text());
-      lines.given("  Accelerate = ", options.get("Accelerate").text());
+    for (var port : ports) {
+      lines.add(" PublishedPort = " + port.publishedPort());
+      lines.add("  Protocol = " + port.protocol());
+      lines.add("  TargetPort = " + port.targetPort());
+      lines.add("  PublishMode = " + port.publishMode());
+      lines.given("  HostIP = ", String.join(", ", port.hostIps()));
+      var options = port.ingress().orElse(IngressOptions.NONE);
+      lines.given("  ProxyProtocol = ", options.proxyProtocol().orElse(""));
+      lines.given("  ClientAddress = ", options.clientAddress().orElse(""));
+      lines.given("  Accelerate = ", options.accelerate().orElse(""));
     }
   }
 }

@@ -30,8 +30,6 @@ import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.OutputFlags;
 import skep.text.GoDuration;
-import skep.text.JsonText;
-import skep.text.Value;
 import skep.view.DifferenceText;
 
 /// Lists the revisions of a service or a stack, and returns to one.
@@ -208,8 +206,7 @@ public record RevisionCommands(String noun) {
   /// Says what a plain rollback has returned.
   ///
   /// @param before the service as it was
-  static void reportPrevious(CommandContext context, Value before) {
-    var service = ModelJson.read(Service.class, JsonText.write(before));
+  static void reportPrevious(CommandContext context, Service service) {
     service.previousSpec().stream()
         .map(previous -> SpecDifference.of(service.spec(), previous, id -> id))
         .flatMap(lines -> DifferenceText.of(lines).stream())

@@ -1,28 +1,18 @@
 package skep.shell.service;
 
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.many;
-import static skep.shell.kit.Command.Option.value;
-
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.client.NetworkRequests.NetworkResource;
 import skep.client.RandomName;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.core.deployments.RolloutJudge.RolloutGoal;
-import skep.model.ComposeLabels;
-import skep.model.ModelJson;
 import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.ServiceMode;
@@ -37,19 +27,15 @@ import skep.shell.ingress.FirewallWarnings;
 import skep.shell.ingress.IngressCommands.IngressNotes;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Failure;
 import skep.shell.kit.ForEachName;
-import skep.shell.kit.NamedContainer;
 import skep.shell.kit.OutputFlags;
 import skep.shell.kit.TaskRows;
-import skep.shell.kit.TaskRows.TaskNames;
 import skep.spec.PortSpec;
 import skep.spec.RouteFlag;
 import skep.text.ImageName;
-import skep.text.JsonText;
 import skep.text.Value;
 import skep.view.NaturalOrder;
 import skep.view.ScheduleText;
@@ -110,7 +96,7 @@ public final class ServiceCommands {
             .examples("skep service restart web api", "skep service restart web.2")
             .dryRunEach()
             .changesProject()
-            .runs(ServiceCommands::runRestart),
+            .runs(ReplicaCommands::runRestart),
         new RevisionCommands("service").listCommand("web"),
         Command.of("service rm", "Remove one or more services")
             .takes(Positionals.some("SERVICE [SERVICE...]"))
@@ -134,21 +120,21 @@ public final class ServiceCommands {
             .examples("skep service scale web=5 api=3")
             .dryRunEach()
             .changesProject()
-            .runs(ServiceCommands::runScale),
+            .runs(ReplicaCommands::runScale),
         Command.of("service start", "Start stopped services with their earlier number of tasks")
             .takes(Positionals.some("SERVICE [SERVICE...]"))
             .flags(ConvergenceWait.DETACH, ConvergenceWait.TIMEOUT)
             .examples("skep service start web")
             .dryRunEach()
             .changesProject()
-            .runs(ServiceCommands::runStart),
+            .runs(ReplicaCommands::runStart),
         Command.of("service stop", "Stop the tasks of one or more replicated services")
             .takes(Positionals.some("SERVICE [SERVICE...]"))
             .flags(ConvergenceWait.DETACH, ConvergenceWait.TIMEOUT)
             .examples("skep service stop web")
             .dryRunEach()
             .changesProject()
-            .runs(ServiceCommands::runStop),
+            .runs(ReplicaCommands::runStop),
         Command.of("service update", "Update a service")
             .takes(Positionals.one("SERVICE"))
             .flags(ServiceOptions.update())
@@ -198,10 +184,7 @@ public final class ServiceCommands {
       spec = ImageResolver.pinned(context, spec);
     }
     spec = withCheckedPorts(context, arguments.texts("--publish"), spec);
-    var response = context.api().post(ApiPath.of("services", "create"), JsonText.write(spec));
-    var created = JsonText.read(response);
-    created.get("Warnings").texts().forEach(context::warn);
-    var id = created.get("ID").text();
+    var id = ServiceWrite.create(context, spec);
     context.line(id);
     return await(context, arguments, AwaitedService.changed(id, name));
   }
@@ -221,17 +204,17 @@ public final class ServiceCommands {
 
   private static Exit runUpdate(CommandContext context, Arguments arguments) {
     var name = arguments.positional(0);
-    var service = context.get("services", name);
+    var write = ServiceWrite.read(context, name);
     var edit = new ServiceSpecEdit(arguments, context.console().environment());
     var networks = new ServiceNetworks(context);
-    var spec = edit.updated(networks.named(service.get("Spec"), arguments));
+    var spec = edit.updated(networks.named(write.spec(), arguments));
     if (arguments.has("--image")) {
       spec =
           ImageResolver.updated(
-              context, service.get("Spec"), spec, !arguments.isOn(ServiceOptions.NO_RESOLVE));
+              context, write.spec(), spec, !arguments.isOn(ServiceOptions.NO_RESOLVE));
     }
     spec = withCheckedPorts(context, arguments.texts("--publish-add"), spec);
-    var awaited = ServiceWrite.update(context, service, spec);
+    var awaited = write.update(spec);
     context.line(name);
     return await(context, arguments, awaited.withName(name));
   }
@@ -259,7 +242,9 @@ public final class ServiceCommands {
       var named = new ArrayList<Value>();
       for (var network : spec.at(ListFlag.NETWORKS).items()) {
         var id = network.get("Target").text();
-        named.add(network.with("Target", context.get("networks", id).get("Name")));
+        named.add(
+            network.with(
+                "Target", context.get(NetworkResource.class, ApiPath.of("networks", id)).name()));
       }
       for (var name : arguments.texts("--network-rm")) {
         if (named.stream().noneMatch(network -> network.get("Target").text().equals(name))) {
@@ -282,16 +267,16 @@ public final class ServiceCommands {
           ? Exit.OK
           : await(context, arguments, AwaitedService.changed(changes.getFirst().id(), name));
     }
-    var service = context.get("services", name);
-    var awaited = ServiceWrite.rollBack(context, service);
-    RevisionCommands.reportPrevious(context, service);
+    var write = ServiceWrite.read(context, name);
+    var awaited = write.rollBack();
+    RevisionCommands.reportPrevious(context, write.service());
     context.line(name);
     return await(context, arguments, awaited.withName(name));
   }
 
   private static Exit runWait(CommandContext context, Arguments arguments) {
     for (var name : arguments.positionals()) {
-      var service = AwaitedService.anyVersion(context.get("services", name).get("ID").text(), name);
+      var service = AwaitedService.anyVersion(context.api().swarm().service(name).id(), name);
       var exit = ConvergenceWait.run(context, arguments, service, RolloutGoal.ALL_TASKS);
       if (exit != Exit.OK) {
         return exit;
@@ -332,68 +317,19 @@ public final class ServiceCommands {
         name -> {
           var services = found(name, () -> StackServices.find(context, name));
           services.forEach(service -> IngressNotes.warn(context, service));
-          return services.stream().map(service -> service.get("ID").text()).toList();
+          return services.stream().map(Service::id).toList();
         });
-  }
-
-  private static Exit runScale(CommandContext context, Arguments arguments) {
-    var wanted = new LinkedHashMap<String, Long>();
-    for (var specifier : arguments.positionals()) {
-      wanted.putAll(scaleOf(specifier));
-    }
-    var names = List.copyOf(wanted.keySet());
-    return changeEach(
-        context,
-        arguments,
-        wanted.containsValue(0L) ? DependentsFirst.of(context, names) : names,
-        (name, service) -> {
-          long replicas = wanted.getOrDefault(name, 0L);
-          scale(context, name, service, replicas);
-          context.line(name + " scaled to " + replicas);
-          return anyVersion(service);
-        });
-  }
-
-  private static Exit runRestart(CommandContext context, Arguments arguments) {
-    return changeEach(
-        context,
-        arguments,
-        arguments.positionals(),
-        ServiceCommands::serviceOfTask,
-        (name, service) -> {
-          if (StoppedReplicas.isStopped(service.get("Spec"))) {
-            throw new UserError(
-                Exit.CONFLICT,
-                "service %s is stopped, so it has no task to restart"
-                    .formatted(serviceOfTask(name)),
-                "`skep start %s` starts it".formatted(serviceOfTask(name)));
-          }
-          var awaited = anyVersion(service);
-          if (serviceOfTask(name).equals(name)) {
-            awaited = restart(context, service);
-          } else {
-            var task = TaskNames.find(context, name).get("ID").text();
-            context.api().post(ApiPath.of("skep", "tasks", task, "restart"), "");
-          }
-          context.line(name);
-          UnsentEdits.warn(context, ModelJson.read(Service.class, JsonText.write(service)));
-          return awaited;
-        });
-  }
-
-  private static AwaitedService anyVersion(Value service) {
-    return AwaitedService.anyVersion(service.get("ID").text(), service.at("Spec.Name").text());
   }
 
   /// Has the tasks of a service replaced, and does not wait for that.
   public static AwaitedService restart(CommandContext context, String id) {
-    return restart(context, find(context, id));
+    return restart(find(context, id));
   }
 
   /// Takes the replicas of a service away, and does not wait for that.
   public static void stop(CommandContext context, String id) {
-    var service = find(context, id);
-    ServiceWrite.update(context, service, StoppedReplicas.stopped(service.get("Spec")));
+    var write = find(context, id);
+    write.update(StoppedReplicas.stopped(write));
   }
 
   /// Whether [#stop] has taken its replicas, and not its own spec.
@@ -404,151 +340,17 @@ public final class ServiceCommands {
 
   /// Brings back the replicas that [#stop] took, or starts created ones. Does not wait for them.
   public static void start(CommandContext context, String id) {
-    var service = find(context, id);
-    if (StoppedReplicas.isStopped(service.get("Spec"))) {
-      scale(context, id, service, StoppedReplicas.earlier(service));
+    var write = find(context, id);
+    if (StoppedReplicas.isStopped(write.service())) {
+      ReplicaCommands.scale(id, write, StoppedReplicas.earlier(write.service()));
     } else {
-      ServiceWrite.update(context, service, StoppedReplicas.withoutCreated(service.get("Spec")));
+      write.update(StoppedReplicas.withoutCreated(write.spec()));
     }
   }
 
-  private static AwaitedService restart(CommandContext context, Value service) {
-    var spec = SpecJson.restarted(StoppedReplicas.withoutCreated(service.get("Spec")));
-    return ServiceWrite.update(context, service, spec);
-  }
-
-  /// `web` for the task `web.2`. Names of services have no dot.
-  private static String serviceOfTask(String name) {
-    int dot = name.indexOf('.');
-    return dot < 0 ? name : name.substring(0, dot);
-  }
-
-  private static Exit runStop(CommandContext context, Arguments arguments) {
-    return changeEach(
-        context,
-        arguments,
-        DependentsFirst.of(context, arguments.positionals()),
-        (name, service) -> {
-          requireReplicas(name, service);
-          var spec = StoppedReplicas.stopped(service.get("Spec"));
-          ServiceWrite.update(context, service, spec);
-          context.line(name);
-          if (service.at("Spec.Mode.Replicated.Replicas").number() > 0) {
-            context.warn("`skep start %s` starts it again".formatted(name));
-          }
-          return anyVersion(service);
-        });
-  }
-
-  private static Exit runStart(CommandContext context, Arguments arguments) {
-    return changeEach(
-        context,
-        arguments,
-        arguments.positionals(),
-        (name, service) -> {
-          if (StoppedReplicas.isStopped(service.get("Spec"))) {
-            long replicas = StoppedReplicas.earlier(service);
-            scale(context, name, service, replicas);
-            context.line(name + " scaled to " + replicas);
-          } else if (service.at("Spec.Labels").get(ComposeLabels.CREATED).isPresent()) {
-            start(context, service.get("ID").text());
-            context.line(name);
-          } else {
-            context.line(name + " is not stopped; nothing was changed");
-          }
-          return anyVersion(service);
-        });
-  }
-
-  /// Changes several services, then waits for each unless the user does not want to.
-  ///
-  /// @param change takes the name that was given and the service as it is
-  private static Exit changeEach(
-      CommandContext context,
-      Arguments arguments,
-      List<String> names,
-      BiFunction<String, Value, AwaitedService> change) {
-    return changeEach(context, arguments, names, name -> name, change);
-  }
-
-  /// The container of this name, if the command can take it.
-  ///
-  /// @throws ApiException `absent` if there is none
-  private static NamedContainer containerInstead(
-      CommandContext context, String name, UnaryOperator<String> serviceOf, ApiException absent) {
-    if (absent.status() != 404) {
-      throw absent;
-    }
-    return NamedContainer.find(context, name, Optional.empty())
-        .filter(found -> serviceOf.apply(found.name()).equals(found.service().name()))
-        .orElseThrow(() -> absent);
-  }
-
-  /// @param serviceOf the name of the service that is meant by a name
-  private static Exit changeEach(
-      CommandContext context,
-      Arguments arguments,
-      List<String> names,
-      UnaryOperator<String> serviceOf,
-      BiFunction<String, Value, AwaitedService> change) {
-    var changed = new LinkedHashMap<String, AwaitedService>();
-    var exit =
-        ForEachName.run(
-            context.console(),
-            names,
-            name -> {
-              var meant = name;
-              Value service;
-              try {
-                service = context.get("services", serviceOf.apply(name));
-              } catch (ApiException e) {
-                var container = containerInstead(context, name, serviceOf, e);
-                service = find(context, container.service().id());
-                meant = container.isWholeService() ? name : container.name();
-              }
-              changed.put(name, change.apply(meant, service).withName(name));
-            });
-    if (arguments.isOn("--detach")) {
-      return exit;
-    }
-    for (var service : changed.values()) {
-      var waited = ConvergenceWait.run(context, arguments, service);
-      if (waited != Exit.OK) {
-        return waited;
-      }
-    }
-    return exit;
-  }
-
-  private static void scale(CommandContext context, String name, Value service, long replicas) {
-    requireReplicas(name, service);
-    var spec = StoppedReplicas.scaled(service.get("Spec"), replicas);
-    ServiceWrite.update(context, service, spec);
-  }
-
-  private static void requireReplicas(String name, Value service) {
-    var mode = service.at("Spec.Mode");
-    if (!mode.get("Replicated").isPresent() && !mode.get("ReplicatedJob").isPresent()) {
-      throw new UserError(
-          Exit.FAILED,
-          name + ": scale can only be used with replicated or replicated-job mode",
-          "");
-    }
-  }
-
-  private static Map<String, Long> scaleOf(String specifier) {
-    int equals = specifier.indexOf('=');
-    if (equals <= 0) {
-      throw UserError.usage(
-          "invalid scale specifier '" + specifier + "'", "write it as SERVICE=REPLICAS");
-    }
-    var name = specifier.substring(0, equals);
-    var count = specifier.substring(equals + 1);
-    try {
-      return Map.of(name, ScalarFlag.count(count).number());
-    } catch (IllegalArgumentException e) {
-      throw UserError.usage(name + ": invalid replicas value " + count + ": " + e.getMessage(), "");
-    }
+  static AwaitedService restart(ServiceWrite write) {
+    var spec = SpecJson.restarted(StoppedReplicas.withoutCreated(write.spec()));
+    return write.update(spec);
   }
 
   private static Exit runRm(CommandContext context, Arguments arguments) {
@@ -566,8 +368,8 @@ public final class ServiceCommands {
         });
   }
 
-  private static Value find(CommandContext context, String name) {
-    return found(name, () -> context.get("services", name));
+  static ServiceWrite find(CommandContext context, String name) {
+    return found(name, () -> ServiceWrite.read(context, name));
   }
 
   private static <T> T found(String name, Supplier<T> lookup) {
@@ -717,91 +519,6 @@ public final class ServiceCommands {
 
     private static String range(int first, int last) {
       return first == last ? String.valueOf(first) : first + "-" + last;
-    }
-  }
-
-  /// The flags of `service create` and `service update`.
-  static final class ServiceOptions {
-    static final String NO_RESOLVE = "--no-resolve-image";
-    static final String LACKING_CREATE = "--credential-spec --isolation";
-    static final String LACKING_UPDATE = "--credential-spec --isolation --rollback!";
-
-    private static final String BOTH =
-        """
-        --cap-add list  Add Linux capabilities
-        --cap-drop list  Drop Linux capabilities
-        --entrypoint command  Overwrite the default ENTRYPOINT of the image
-        --health-cmd string  Command to run to check health
-        --health-interval duration  Time between running the check
-        --health-retries int  Consecutive failures needed to report unhealthy
-        --health-start-interval duration  Time between running the check during the start period
-        --health-start-period duration  Start period for the container to initialize before counting retries
-        --health-timeout duration  Maximum time to allow one check to run
-        --log-driver string  Logging driver for service
-        --log-opt list  Logging driver options
-        --max-concurrent uint  Number of job tasks to run concurrently (default equal to --replicas)
-        --no-healthcheck  Disable any container-specified HEALTHCHECK
-        --no-resolve-image  Use the tag of the image, without asking its registry for the digest
-        --replicas uint  Number of tasks
-        --schedule cron  Run as a job at these times ('0 3 * * *', @daily; none removes the schedule)
-        --schedule-timezone string  Time zone of the schedule (Europe/Berlin; default UTC)
-        --time-limit duration  Stop a scheduled run after this time, and count it as failed (0 removes the limit)
-        --volume-writers string  Tasks that may write a volume during an update (one, many; default one)
-        --with-registry-auth  Send registry authentication details to swarm agents
-        """;
-
-    private ServiceOptions() {}
-
-    static List<Option> create() {
-      var options = both();
-      options.add(many("--env-file", "Read in a file of environment variables"));
-      options.add(
-          value(
-              "--mode",
-              "string",
-              "Service mode (replicated, global, replicated-job, global-job; default replicated)"));
-      options.add(value("--name", "string", "Service name"));
-      for (var list : ListFlag.ALL) {
-        options.add(many("--" + list.stem(), letter(list), OutputFlags.capital(list.help())));
-      }
-      options.sort(Comparator.comparing(Option::name));
-      return options;
-    }
-
-    static List<Option> update() {
-      var options = both();
-      options.add(value("--args", "command", "Service command args"));
-      options.add(flag("--force", "", "Force update even if no changes require it"));
-      options.add(value("--image", "string", "Service image tag"));
-      for (var list : ListFlag.ALL) {
-        options.add(many("--" + list.stem() + "-add", "Add or update a " + list.help()));
-        options.add(many("--" + list.stem() + "-rm", "Remove a " + list.help()));
-      }
-      options.sort(Comparator.comparing(Option::name));
-      return options;
-    }
-
-    /// Flags that creating and updating share.
-    private static List<Option> both() {
-      var options = new ArrayList<Option>();
-      for (var line : BOTH.split("\n")) {
-        options.add(Option.of(line));
-      }
-      options.addAll(
-          List.of(ConvergenceWait.DETACH, ConvergenceWait.QUIET, ConvergenceWait.TIMEOUT));
-      for (var scalars : List.of(ScalarFlag.ALL, ScalarFlag.UPDATE, ScalarFlag.ROLLBACK)) {
-        scalars.forEach(scalar -> options.add(scalar.option()));
-      }
-      return options;
-    }
-
-    private static String letter(ListFlag list) {
-      return switch (list.stem()) {
-        case "env" -> "-e";
-        case "label" -> "-l";
-        case "publish" -> "-p";
-        default -> "";
-      };
     }
   }
 }

@@ -47,8 +47,8 @@ final class ServiceEdit {
           "an editor needs a terminal; nothing was changed",
           "in scripts: skep service update " + name);
     }
-    var service = context.get("services", name);
-    var before = JsonText.writeIndented(service.get("Spec")) + "\n";
+    var write = ServiceWrite.read(context, name);
+    var before = JsonText.writeIndented(write.spec()) + "\n";
     AwaitedService awaited;
     try {
       var file = Files.createTempFile("skep-service-", ".json");
@@ -60,7 +60,7 @@ final class ServiceEdit {
         context.line("nothing was changed");
         return Exit.OK;
       }
-      awaited = update(context, service, spec(after, file), name, file);
+      awaited = update(context, write, spec(after, file), name, file);
       Files.delete(file);
     } catch (IOException e) {
       throw new UserError(
@@ -107,17 +107,17 @@ final class ServiceEdit {
   }
 
   private static AwaitedService update(
-      CommandContext context, Value service, Value spec, String name, Path file) {
-    var before = ModelJson.read(ServiceSpec.class, JsonText.write(service.get("Spec")));
+      CommandContext context, ServiceWrite write, Value spec, String name, Path file) {
+    var before = write.service().spec();
     var after = ModelJson.read(ServiceSpec.class, JsonText.write(spec));
     DifferenceText.of(SpecDifference.of(before, after, id -> id)).forEach(context::line);
-    DryRunFlag.show(context, ServiceWrite.dryRun(context, service, spec));
+    DryRunFlag.show(context, write.dryRun(spec));
     context.console().out().flush();
     if (!context.console().keyboard().line("Update " + name + "? [y/N] ").equals("y")) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION, "nothing was changed", "your text is in " + file);
     }
-    var awaited = ServiceWrite.update(context, service, spec);
+    var awaited = write.update(spec);
     context.line(name);
     return awaited;
   }

@@ -14,7 +14,7 @@ import skep.client.LogPattern;
 import skep.client.SavedLogs;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.model.ClusterObject;
+import skep.model.Task;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
@@ -25,7 +25,6 @@ import skep.shell.kit.OutputFlags;
 import skep.shell.kit.SavedLogClient;
 import skep.shell.kit.TaskRows.TaskNames;
 import skep.shell.kit.Terminals;
-import skep.text.Value;
 import skep.view.SafeText;
 
 /// `skep service logs`: what all tasks of some services wrote, in the order of time.
@@ -129,13 +128,12 @@ public final class ServiceLogs implements MergedLog.Lines {
     try {
       var sources = new ArrayList<LogSource>();
       for (var service : StackServices.find(context, name)) {
-        int widest = service.at("Spec.Mode.Replicated.Replicas").text().length();
-        boolean isByStack =
-            !service.at("Spec.Name").text().equals(name)
-                && service.at("Spec.Labels").get(ClusterObject.STACK_LABEL).text().equals(name);
-        var saved = isByStack ? name : SavedLogs.service(service.at("Spec.Name").text());
-        var id = service.get("ID").text();
-        boolean isByName = service.at("Spec.Name").text().equals(name);
+        var mode = service.spec().mode();
+        int widest = mode.replicated().isPresent() ? Long.toString(mode.replicas()).length() : 0;
+        boolean isByName = service.name().equals(name);
+        boolean isByStack = !isByName && service.stack().equals(name);
+        var saved = isByStack ? name : SavedLogs.service(service.name());
+        var id = service.id();
         var followed = isByStack ? "stack:" + name : isByName ? saved : id;
         sources.add(new LogSource("services", id, saved, followed, widest));
       }
@@ -145,15 +143,16 @@ public final class ServiceLogs implements MergedLog.Lines {
         throw e;
       }
     }
-    Value task;
+    Task task;
     try {
       task = TaskNames.find(context, name);
     } catch (UserError absent) {
       return List.of(removed(context, arguments, name, absent));
     }
-    var id = task.get("ID").text();
-    var saved = TaskNames.of(task).equals(name) ? name : id;
-    return List.of(new LogSource("tasks", id, saved, id, task.get("Slot").text().length()));
+    var id = task.id();
+    var saved = task.name().equals(name) ? name : id;
+    int widest = task.slot() > 0 ? Integer.toString(task.slot()).length() : 0;
+    return List.of(new LogSource("tasks", id, saved, id, widest));
   }
 
   /// A service, stack or task of which only saved logs are left.

@@ -173,7 +173,7 @@ public final class ServiceRun {
 
   /// The nodes that may get a job.
   public static List<Node> activeNodes(CommandContext context) {
-    return context.list(Node.class, ApiPath.of("nodes")).stream()
+    return context.api().swarm().nodes().stream()
         .filter(
             node ->
                 node.status().state() == NodeState.READY
@@ -231,10 +231,8 @@ public final class ServiceRun {
   }
 
   private static Exit inJob(CommandContext context, Value job, Duration limit, JobUse use) {
-    var created =
-        context.post(ApiPath.of("services", "create"), AddressFamilies.fitted(context, job));
-    var run = new ServiceRun(context, created.get("ID").text());
-    created.get("Warnings").texts().forEach(context::warn);
+    var id = ServiceWrite.create(context, AddressFamilies.fitted(context, job));
+    var run = new ServiceRun(context, id);
     try (var _ = context.pacer().onInterrupt(run::remove)) {
       try {
         LeftJobs.removeEnded(context, job.get("Name").text());
@@ -374,7 +372,7 @@ public final class ServiceRun {
   }
 
   private Optional<Task> task() {
-    return context.list(Task.class, ApiPath.of("tasks").filter("service", id)).stream().findFirst();
+    return context.api().swarm().tasksOfService(id).stream().findFirst();
   }
 
   private static TaskTarget target(Task task) {

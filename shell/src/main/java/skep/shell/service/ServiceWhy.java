@@ -36,7 +36,6 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.system.ProblemReader;
-import skep.text.JsonText;
 import skep.view.DivergedText;
 import skep.view.NetworkHealth;
 import skep.view.NodeHealth;
@@ -81,7 +80,7 @@ public final class ServiceWhy {
 
   private static Exit run(CommandContext context, Arguments arguments) {
     for (var service : StackServices.find(context, arguments.positional(0))) {
-      explain(context, ModelJson.read(Service.class, JsonText.write(service)));
+      explain(context, service);
     }
     return Exit.OK;
   }
@@ -90,7 +89,7 @@ public final class ServiceWhy {
     var own = ApiPath.of("tasks").filter("service", service.id());
     context.api().prefetch(own);
     ProblemReader.prefetch(context);
-    var nodes = context.list(Node.class, ApiPath.of("nodes"));
+    var nodes = context.api().swarm().nodes();
     var tasks = context.list(Task.class, own);
     var health = ServiceHealth.of(service, tasks, nodes, context.pacer().now());
     return new ServiceWhy(context, health, nodes).explain();
@@ -434,10 +433,10 @@ public final class ServiceWhy {
         }
         return;
       }
-      var services = context.list(Service.class, ApiPath.of("services"));
+      var services = context.api().swarm().services();
       var all =
           services.stream().map(each -> ServiceHealth.of(each, List.of(), nodes, now)).toList();
-      var networks = context.list(Network.class, ApiPath.of("skep", "networks"));
+      var networks = context.api().swarm().networks();
       for (var network : networks) {
         if (isWell && ids.contains(network.id())) {
           explain(NetworkHealth.of(network, all));

@@ -1,53 +1,61 @@
 package skep.shell.service;
 
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import skep.client.ApiPath;
+import skep.client.ServiceCreated;
 import skep.client.ServiceCreated.ServiceUpdated;
 import skep.common.SpecUpdate;
-import skep.model.ClusterObject.Version;
 import skep.model.ModelJson;
+import skep.model.Service;
 import skep.project.rollout.AwaitedService;
 import skep.shell.kit.CommandContext;
+import skep.text.JsonText;
 import skep.text.Value;
 
-/// Sends a spec that is to replace what a service was when it was read.
-final class ServiceWrite {
-  private ServiceWrite() {}
-
-  static AwaitedService update(CommandContext context, Value service, Value spec) {
-    var response = send(context, service, spec, path -> path.with("registryAuthFrom", "spec"));
-    return awaited(context, service, spec, response);
+/// A service as it was read, and the writes that replace its spec.
+///
+/// @param service for decisions; edits start from [#spec], which keeps unknown fields
+record ServiceWrite(CommandContext context, Service service, SpecUpdate stored) {
+  static ServiceWrite read(CommandContext context, String name) {
+    var stored = SpecUpdate.of("services", context.get("services", name));
+    return new ServiceWrite(context, stored.before(Service.class), stored);
   }
 
-  static AwaitedService rollBack(CommandContext context, Value service) {
-    var spec = service.get("Spec");
-    var response = send(context, service, spec, path -> path.with("rollback", "previous"));
-    return awaited(context, service, spec, response);
+  /// @return the new service's id
+  static String create(CommandContext context, Value spec) {
+    var response = context.api().post(ApiPath.of("services", "create"), JsonText.write(spec));
+    var created = ModelJson.read(ServiceCreated.class, response);
+    created.warnings().forEach(context::warn);
+    return created.id();
   }
 
-  static String dryRun(CommandContext context, Value service, Value spec) {
-    return send(context, service, spec, path -> path.with("dryRun", "1"));
+  Value spec() {
+    return stored.spec();
   }
 
-  private static String send(
-      CommandContext context, Value service, Value spec, UnaryOperator<ApiPath> withQuery) {
-    return SpecUpdate.of("services", service).send(context, spec, withQuery);
+  AwaitedService update(Value spec) {
+    return awaited(spec, stored.send(context, spec, path -> path.with("registryAuthFrom", "spec")));
   }
 
-  private static AwaitedService awaited(
-      CommandContext context, Value service, Value spec, String response) {
+  AwaitedService rollBack() {
+    return awaited(spec(), stored.send(context, spec(), path -> path.with("rollback", "previous")));
+  }
+
+  String dryRun(Value spec) {
+    return stored.send(context, spec, path -> path.with("dryRun", "1"));
+  }
+
+  private AwaitedService awaited(Value spec, String response) {
     var updated = ModelJson.read(ServiceUpdated.class, response.isBlank() ? "{}" : response);
     updated.warnings().forEach(context::warn);
-    var before = new Version(service.at("SpecVersion.Index").number());
     boolean isNewVersion =
         updated
             .specVersion()
-            .map(written -> !written.equals(before))
-            .orElse(!spec.get("TaskTemplate").equals(service.at("Spec.TaskTemplate")));
+            .map(written -> !written.equals(service.specVersion()))
+            .orElse(!spec.get("TaskTemplate").equals(spec().get("TaskTemplate")));
     return new AwaitedService(
-        service.get("ID").text(),
-        service.at("Spec.Name").text(),
+        service.id(),
+        service.name(),
         isNewVersion,
         isNewVersion ? updated.specVersion() : Optional.empty(),
         false);

@@ -2,6 +2,7 @@ package skep.shell.service;
 
 import java.util.LinkedHashMap;
 import skep.model.ComposeLabels;
+import skep.model.Service;
 import skep.model.ServiceMode;
 import skep.project.stack.SpecJson;
 import skep.text.Value;
@@ -10,24 +11,20 @@ import skep.text.Value;
 /// the service, so it outlasts updates in between and needs no new stored format.
 final class StoppedReplicas {
   private static final String LABEL = ServiceMode.STOPPED_LABEL;
-  private static final String REPLICAS = "Mode.Replicated.Replicas";
-  private static final String COMPLETIONS = "Mode.ReplicatedJob.TotalCompletions";
 
   private StoppedReplicas() {}
 
-  static boolean isStopped(Value spec) {
-    return (spec.at(REPLICAS).isPresent() || spec.at(COMPLETIONS).isPresent()) && count(spec) == 0;
-  }
-
-  private static long count(Value spec) {
-    return spec.at(spec.at(COMPLETIONS).isPresent() ? COMPLETIONS : REPLICAS).number();
+  static boolean isStopped(Service service) {
+    return service.spec().mode().isReplicated() && service.spec().mode().replicas() == 0;
   }
 
   /// The spec without replicas; a second stop keeps the number of the first.
-  static Value stopped(Value spec) {
+  static Value stopped(ServiceWrite write) {
+    var spec = write.spec();
+    var mode = write.service().spec().mode();
     var labels = new LinkedHashMap<>(spec.get("Labels").fields());
-    if (count(spec) > 0) {
-      labels.put(LABEL, Value.of(String.valueOf(count(spec))));
+    if (mode.isReplicated() && mode.replicas() > 0) {
+      labels.put(LABEL, Value.of(String.valueOf(mode.replicas())));
     }
     labels.remove(ComposeLabels.CREATED);
     return ServiceSpecEdit.scaled(spec, 0).with("Labels", new Value.Fields(labels));
@@ -48,10 +45,10 @@ final class StoppedReplicas {
   }
 
   /// The number before `stop` or before the last update, or else 1.
-  static long earlier(Value service) {
-    var label = service.at("Spec.Labels").get(LABEL).text();
+  static long earlier(Service service) {
+    var label = service.labels().getOrDefault(LABEL, "");
     return label.matches("[1-9]\\d{0,8}")
         ? Long.parseLong(label)
-        : Math.max(1, count(service.get("PreviousSpec")));
+        : Math.max(1, service.previousSpec().map(spec -> spec.mode().replicas()).orElse(1L));
   }
 }

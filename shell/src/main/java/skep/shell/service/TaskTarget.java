@@ -10,10 +10,11 @@ import skep.client.TransferStream;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.ComposeLabels;
+import skep.model.Task;
+import skep.model.Task.TaskState;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Failure;
 import skep.shell.kit.TaskRows.TaskNames;
-import skep.text.Value;
 
 /// The task that a command works in.
 ///
@@ -24,31 +25,22 @@ record TaskTarget(String id, String nodeId, boolean isUp) {
   static TaskTarget find(CommandContext context, String name) {
     var task = task(context, name);
     return new TaskTarget(
-        task.get("ID").text(),
-        task.get("NodeID").text(),
-        runs(task) || task.at("Status.State").text().equals("starting"));
+        task.id(), task.nodeId().orElse(""), runs(task) || task.state() == TaskState.STARTING);
   }
 
-  /// Somebody may have started the container of a created service by hand.
-  private static boolean runs(Value task) {
-    return TaskNames.isRunning(task)
-        || (task.at("Status.State").text().equals("ready")
-            && task.at("Status.ContainerStatus.PID").isTrue());
+  private static boolean runs(Task task) {
+    return task.state() == TaskState.RUNNING || task.isStartedByHand();
   }
 
-  private static Value task(CommandContext context, String name) {
+  private static Task task(CommandContext context, String name) {
     try {
-      var service = context.get("services", name);
-      var desired =
-          service.at("Spec.Labels").get(ComposeLabels.CREATED).isPresent() ? "ready" : "running";
+      var service = context.api().swarm().service(name);
+      var desired = service.labels().containsKey(ComposeLabels.CREATED) ? "ready" : "running";
       var path =
-          ApiPath.of("tasks")
-              .filter("service", service.get("ID").text())
-              .filter("desired-state", desired);
+          ApiPath.of("tasks").filter("service", service.id()).filter("desired-state", desired);
       // A task that was kept on a Down node has an error.
-      return context.get(path).items().stream()
-          .filter(TaskTarget::runs)
-          .filter(task -> task.at("Status.Err").text().isEmpty())
+      return context.list(Task.class, path).stream()
+          .filter(task -> runs(task) && task.status().err().isEmpty())
           .findFirst()
           .orElseThrow(
               () ->

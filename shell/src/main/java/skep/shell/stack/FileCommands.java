@@ -19,7 +19,7 @@ import skep.common.Exit;
 import skep.common.SpecUpdate;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
-import skep.model.Service;
+import skep.model.ModelJson;
 import skep.model.StoredFile;
 import skep.project.rollout.AwaitedService;
 import skep.shell.format.HumanTime;
@@ -32,6 +32,7 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.ForEachName;
 import skep.shell.kit.OutputFlags;
 import skep.shell.service.ConvergenceWait;
+import skep.text.JsonText;
 import skep.text.Value;
 import skep.view.NaturalOrder;
 
@@ -59,9 +60,7 @@ public record FileCommands(String noun) {
             .reads()
             .runs(
                 OutputFlags.inspecting(
-                    noun.equals("secret") ? StoredFile.Secret.class : StoredFile.Config.class,
-                    (context, name) -> context.get(noun + "s", name),
-                    this::pretty)),
+                    type(), (context, name) -> context.get(noun + "s", name), this::pretty)),
         Command.of(noun + " ls", "List " + noun + "s")
             .flags(OutputFlags.LIST)
             .examples("skep %s ls".formatted(noun))
@@ -87,6 +86,10 @@ public record FileCommands(String noun) {
             .dryRun()
             .changesProject()
             .runs(this::runUpdate));
+  }
+
+  private Class<? extends StoredFile> type() {
+    return noun.equals("secret") ? StoredFile.Secret.class : StoredFile.Config.class;
   }
 
   private Exit runCreate(CommandContext context, Arguments arguments) {
@@ -123,36 +126,43 @@ public record FileCommands(String noun) {
 
   private Exit runLs(CommandContext context, Arguments arguments) {
     var path = OutputFlags.filtered(ApiPath.of(noun + "s"), arguments, FILTERS);
-    var files = new ArrayList<>(context.get(path).items());
-    files.sort(Comparator.comparing(file -> file.at("Spec.Name").text(), NaturalOrder.ORDER));
+    var files = new ArrayList<StoredFile>(context.list(type(), path));
+    files.sort(Comparator.comparing(StoredFile::name, NaturalOrder.ORDER));
     var now = context.pacer().now();
     var listing =
         Listing.of(files)
-            .column("ID", file -> file.get("ID").text())
-            .column("Name", file -> file.at("Spec.Name").text())
-            .column("Created", file -> ago(file.get("CreatedAt"), now))
-            .column("Updated", file -> ago(file.get("UpdatedAt"), now));
+            .column("ID", StoredFile::id)
+            .column("Name", StoredFile::name)
+            .column("Created", file -> ago(createdAt(file), now))
+            .column("Updated", file -> ago(file.updatedAt(), now));
     OutputFlags.list(context, arguments, listing);
     return Exit.OK;
   }
 
-  private static String ago(Value time, Instant now) {
-    return HumanTime.of(Duration.between(Instant.parse(time.text()), now)) + " ago";
+  private static Instant createdAt(StoredFile file) {
+    return switch (file) {
+      case StoredFile.Secret secret -> secret.createdAt();
+      case StoredFile.Config config -> config.createdAt();
+    };
   }
 
-  private String pretty(Value file) {
-    var text = new StringBuilder("ID:\t\t\t" + file.get("ID").text() + "\n");
-    text.append("Name:\t\t\t").append(file.at("Spec.Name").text()).append('\n');
-    var labels = file.at("Spec.Labels").fields();
+  private static String ago(Instant time, Instant now) {
+    return HumanTime.of(Duration.between(time, now)) + " ago";
+  }
+
+  private String pretty(Value document) {
+    StoredFile file = ModelJson.read(type(), JsonText.write(document));
+    var text = new StringBuilder("ID:\t\t\t" + file.id() + "\n");
+    text.append("Name:\t\t\t").append(file.name()).append('\n');
+    var labels = file.labels();
     if (!labels.isEmpty()) {
       text.append("Labels:\n");
-      labels.forEach((name, value) -> text.append(" - " + name + "=" + value.text() + "\n"));
+      labels.forEach((name, value) -> text.append(" - " + name + "=" + value + "\n"));
     }
-    text.append("Created at:\t\t").append(file.get("CreatedAt").text()).append('\n');
-    text.append("Updated at:\t\t").append(file.get("UpdatedAt").text()).append('\n');
+    text.append("Created at:\t\t").append(document.get("CreatedAt").text()).append('\n');
+    text.append("Updated at:\t\t").append(document.get("UpdatedAt").text()).append('\n');
     if (noun.equals("config")) {
-      var bytes = Base64.getDecoder().decode(file.at("Spec.Data").text());
-      text.append("Data:\n").append(new String(bytes, UTF_8));
+      text.append("Data:\n").append(new String(file.spec().bytes(), UTF_8));
     }
     return text.toString();
   }
@@ -163,22 +173,21 @@ public record FileCommands(String noun) {
     if (arguments.positionals().size() < 2 && !isRolled) {
       throw UserError.usage("the new data is missing", "name a file, or - for stdin");
     }
-    var before = context.get(noun + "s", name);
-    var spec = before.get("Spec");
+    var update = SpecUpdate.of(noun + "s", context.get(noun + "s", name));
+    var spec = update.spec();
     if (arguments.positionals().size() == 2) {
       spec = spec.with("Data", data(arguments.positional(1)));
     }
-    SpecUpdate.of(noun + "s", before)
-        .send(context, spec, path -> isRolled ? path.with("roll", "1") : path);
+    update.send(context, spec, path -> isRolled ? path.with("roll", "1") : path);
     context.line(name);
-    var file = context.get(noun + "s", name);
+    StoredFile file = context.get(type(), ApiPath.of(noun + "s", name));
     var users = new TreeMap<String, String>();
     var behind = new TreeSet<String>();
-    for (var service : context.list(Service.class, ApiPath.of("services"))) {
+    for (var service : context.api().swarm().services()) {
       for (var use : service.spec().taskTemplate().containerSpec().files()) {
-        if (use.id().equals(file.get("ID").text())) {
+        if (use.id().equals(file.id())) {
           users.put(service.name(), service.id());
-          if (!use.dataId().equals(file.get("SkepVersionID").text())) {
+          if (!use.dataId().equals(file.versionId())) {
             behind.add(service.name());
           }
         }

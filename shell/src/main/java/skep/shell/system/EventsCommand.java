@@ -21,12 +21,14 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.Service;
+import skep.model.Task;
 import skep.model.Volume;
 import skep.shell.flags.TimeFlag;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.TaskRows.TaskNames;
 import skep.template.Template;
 import skep.text.JsonText;
 import skep.text.Value;
@@ -105,9 +107,7 @@ public final class EventsCommand {
   }
 
   private Exit run() {
-    for (var node : context.get("nodes").items()) {
-      nodes.put(node.get("ID").text(), node.at("Description.Hostname").text());
-    }
+    context.api().swarm().nodes().forEach(node -> nodes.put(node.id(), node.hostname()));
     if (context.console().isTerminal()
         && !arguments.has("--since")
         && !arguments.isOn("--follow")) {
@@ -230,15 +230,15 @@ public final class EventsCommand {
     var object = event.get("object");
     var attributes = new LinkedHashMap<String, String>();
     switch (event.get("kind").text()) {
-      case "task" -> task(object, attributes);
+      case "task" -> task(ModelJson.read(Task.class, JsonText.write(object)), attributes);
       case "node" -> {
-        var hostname = object.at("Description.Hostname").text();
-        nodes.put(object.get("ID").text(), hostname);
-        attributes.put("name", hostname);
-        attributes.put("node", hostname);
-        attributes.put("state", object.at("Status.State").text());
-        attributes.put("availability", object.at("Spec.Availability").text());
-        attributes.put("role", object.at("Spec.Role").text());
+        var node = ModelJson.read(Node.class, JsonText.write(object));
+        nodes.put(node.id(), node.hostname());
+        attributes.put("name", node.hostname());
+        attributes.put("node", node.hostname());
+        attributes.put("state", node.status().state().wire());
+        attributes.put("availability", node.spec().availability().wire());
+        attributes.put("role", node.spec().role().wire());
       }
       case "volume" -> {
         var volume = ModelJson.read(Volume.class, JsonText.write(object));
@@ -250,9 +250,10 @@ public final class EventsCommand {
             String.join(" ", volume.setAside().stream().map(Volume.SetAside::nodeName).toList()));
       }
       case "service" -> {
-        attributes.put("name", object.at("Spec.Name").text());
-        attributes.put("service", object.at("Spec.Name").text());
-        attributes.put("image", object.at("Spec.TaskTemplate.ContainerSpec.Image").text());
+        var service = ModelJson.read(Service.class, JsonText.write(object));
+        attributes.put("name", service.name());
+        attributes.put("service", service.name());
+        attributes.put("image", service.spec().taskTemplate().containerSpec().image());
       }
       default -> attributes.put("name", object.at("Spec.Name").text());
     }
@@ -264,14 +265,12 @@ public final class EventsCommand {
     return attributes;
   }
 
-  private void task(Value object, Map<String, String> attributes) {
-    var service = object.get("ServiceName").text();
-    var node = object.get("NodeID").text();
-    attributes.put("name", TaskNames.of(object));
-    attributes.put("service", service);
-    attributes.put("node", nodes.getOrDefault(node, node));
-    attributes.put("state", object.at("Status.State").text());
-    attributes.put("desired", object.get("DesiredState").text());
+  private void task(Task task, Map<String, String> attributes) {
+    attributes.put("name", task.name());
+    attributes.put("service", task.serviceName());
+    attributes.put("node", task.nodeId().map(id -> nodes.getOrDefault(id, id)).orElse(""));
+    attributes.put("state", task.state().wire());
+    attributes.put("desired", task.desiredState().wire());
   }
 
   private static Value row(Value event, Map<String, String> attributes) {

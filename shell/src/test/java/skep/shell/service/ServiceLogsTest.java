@@ -41,7 +41,7 @@ class ServiceLogsTest {
     return new FakeApi()
         .on(
             "GET /services/web",
-            "{\"ID\":\"s1\",\"Spec\":{\"Name\":\"web\",\"Mode\":{\"Replicated\":{\"Replicas\":10}}}}")
+            "{\"ID\":\"s1\",\"Spec\":{\"Name\":\"web\",\"TaskTemplate\":{\"ContainerSpec\":{}},\"Mode\":{\"Replicated\":{\"Replicas\":10}}}}")
         .on("GET /services/s1/logs", String.join("\n", lines));
   }
 
@@ -63,7 +63,9 @@ class ServiceLogsTest {
   void what_is_removed_after_its_lookup_is_found_among_the_saved_logs() {
     var api =
         new FakeApi()
-            .on("GET /services/web", "{\"ID\":\"s1\",\"Spec\":{\"Name\":\"web\"}}")
+            .on(
+                "GET /services/web",
+                "{\"ID\":\"s1\",\"Spec\":{\"Name\":\"web\",\"TaskTemplate\":{\"ContainerSpec\":{}}}}")
             .refuse("GET /services/web", 404, "service web not found")
             .refuse("GET /services/s1/logs", 404, "service s1 not found")
             .on("GET /services", "[]")
@@ -156,7 +158,9 @@ class ServiceLogsTest {
   void several_services_and_a_pattern_are_one_request() {
     var api =
         logs()
-            .on("GET /services/api", "{\"ID\":\"s2\",\"Spec\":{\"Name\":\"api\"}}")
+            .on(
+                "GET /services/api",
+                "{\"ID\":\"s2\",\"Spec\":{\"Name\":\"api\",\"TaskTemplate\":{\"ContainerSpec\":{}}}}")
             .on("GET /skep/logs", line("stdout", 1, "refused", false) + "\n" + end());
 
     Run.of(api, "service logs --raw --grep 'refused|gone' web api").exits(0).prints("refused\n");
@@ -218,7 +222,7 @@ class ServiceLogsTest {
             .refuse("GET /tasks/web.1", 404, "no such task: web.1", "NOT_FOUND")
             .on(
                 "GET /tasks",
-                "[{\"ID\":\"t1\",\"ServiceName\":\"web\",\"Slot\":1,\"Status\":{\"State\":\"running\"}}]")
+                "[{\"ID\":\"t1\",\"ServiceName\":\"web\",\"Slot\":1,\"Spec\":{\"ContainerSpec\":{}},\"Status\":{\"State\":\"running\"}}]")
             .on("GET /tasks/t1/logs", line("stdout", 1, "a", false) + "\n" + end());
 
     Run.of(api, "service logs --raw web.1").exits(0).prints("a\n");

@@ -15,7 +15,8 @@ final class ServiceRestartTest {
       """;
   private static final String TASK =
       """
-      {"ID":"t2","ServiceID":"s1","ServiceName":"web","Slot":2,"Status":{"State":"running"}}\
+      {"ID":"t2","ServiceID":"s1","ServiceName":"web","Slot":2,"Spec":{"ContainerSpec":{}},\
+      "Status":{"State":"running"}}\
       """;
 
   @Test

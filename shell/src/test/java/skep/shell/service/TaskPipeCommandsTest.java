@@ -80,8 +80,10 @@ final class TaskPipeCommandsTest {
         .on(
             "GET /services/web",
             """
-            {"ID":"s1","Version":{"Index":5},"PreviousSpec":{"Mode":{"Replicated":{"Replicas":%d}}},
-             "Spec":{"Name":"web","Labels":{%s},"Mode":{"Replicated":{"Replicas":%d}}}}
+            {"ID":"s1","Version":{"Index":5},
+             "PreviousSpec":{"TaskTemplate":{"ContainerSpec":{}},"Mode":{"Replicated":{"Replicas":%d}}},
+             "Spec":{"Name":"web","TaskTemplate":{"ContainerSpec":{}},
+              "Labels":{%s},"Mode":{"Replicated":{"Replicas":%d}}}}
             """
                 .formatted(previous, labels, replicas));
   }

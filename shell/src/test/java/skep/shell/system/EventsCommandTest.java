@@ -10,7 +10,7 @@ class EventsCommandTest {
   private static final String TASK =
       """
       {"revision":7,"time":"2026-01-01T11:00:00Z","kind":"task","id":"t1","action":"update",\
-      "cause":"started","object":{"ID":"t1","ServiceName":"web","Slot":1,"NodeID":"n1",\
+      "cause":"started","object":{"ID":"t1","ServiceName":"web","Spec":{"ContainerSpec":{}},"Slot":1,"NodeID":"n1",\
       "Status":{"State":"running"},"DesiredState":"running"}}\
       """;
 
@@ -23,7 +23,7 @@ class EventsCommandTest {
 
   private static FakeApi events() {
     return new FakeApi()
-        .on("GET /nodes", "[{\"ID\":\"n1\",\"Description\":{\"Hostname\":\"node1\"}}]")
+        .on("GET /nodes", "[{\"ID\":\"n1\",\"Spec\":{},\"Description\":{\"Hostname\":\"node1\"}}]")
         .on("GET /skep/events", TASK + "\n" + NODE);
   }
 

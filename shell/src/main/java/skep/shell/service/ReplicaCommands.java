@@ -1,0 +1,208 @@
+package skep.shell.service;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.common.Exit;
+import skep.common.UserError;
+import skep.model.ComposeLabels;
+import skep.model.Service;
+import skep.project.rollout.AwaitedService;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.ForEachName;
+import skep.shell.kit.NamedContainer;
+import skep.shell.kit.TaskRows.TaskNames;
+
+/// `service scale`, `restart`, `stop` and `start`, which change several services and then wait.
+final class ReplicaCommands {
+  private ReplicaCommands() {}
+
+  static Exit runScale(CommandContext context, Arguments arguments) {
+    var wanted = new LinkedHashMap<String, Long>();
+    for (var specifier : arguments.positionals()) {
+      wanted.putAll(scaleOf(specifier));
+    }
+    var names = List.copyOf(wanted.keySet());
+    return changeEach(
+        context,
+        arguments,
+        wanted.containsValue(0L) ? DependentsFirst.of(context, names) : names,
+        (name, write) -> {
+          long replicas = wanted.getOrDefault(name, 0L);
+          scale(name, write, replicas);
+          context.line(name + " scaled to " + replicas);
+          return anyVersion(write.service());
+        });
+  }
+
+  static Exit runRestart(CommandContext context, Arguments arguments) {
+    return changeEach(
+        context,
+        arguments,
+        arguments.positionals(),
+        ReplicaCommands::serviceOfTask,
+        (name, write) -> {
+          if (StoppedReplicas.isStopped(write.service())) {
+            throw new UserError(
+                Exit.CONFLICT,
+                "service %s is stopped, so it has no task to restart"
+                    .formatted(serviceOfTask(name)),
+                "`skep start %s` starts it".formatted(serviceOfTask(name)));
+          }
+          var awaited = anyVersion(write.service());
+          if (serviceOfTask(name).equals(name)) {
+            awaited = ServiceCommands.restart(write);
+          } else {
+            var task = TaskNames.find(context, name).id();
+            context.api().post(ApiPath.of("skep", "tasks", task, "restart"), "");
+          }
+          context.line(name);
+          UnsentEdits.warn(context, write.service());
+          return awaited;
+        });
+  }
+
+  private static AwaitedService anyVersion(Service service) {
+    return AwaitedService.anyVersion(service.id(), service.name());
+  }
+
+  /// `web` for the task `web.2`. Names of services have no dot.
+  private static String serviceOfTask(String name) {
+    int dot = name.indexOf('.');
+    return dot < 0 ? name : name.substring(0, dot);
+  }
+
+  static Exit runStop(CommandContext context, Arguments arguments) {
+    return changeEach(
+        context,
+        arguments,
+        DependentsFirst.of(context, arguments.positionals()),
+        (name, write) -> {
+          requireReplicas(name, write.service());
+          var spec = StoppedReplicas.stopped(write);
+          write.update(spec);
+          context.line(name);
+          var mode = write.service().spec().mode();
+          if (!mode.isJob() && mode.replicas() > 0) {
+            context.warn("`skep start %s` starts it again".formatted(name));
+          }
+          return anyVersion(write.service());
+        });
+  }
+
+  static Exit runStart(CommandContext context, Arguments arguments) {
+    return changeEach(
+        context,
+        arguments,
+        arguments.positionals(),
+        (name, write) -> {
+          if (StoppedReplicas.isStopped(write.service())) {
+            long replicas = StoppedReplicas.earlier(write.service());
+            scale(name, write, replicas);
+            context.line(name + " scaled to " + replicas);
+          } else if (write.service().labels().containsKey(ComposeLabels.CREATED)) {
+            ServiceCommands.start(context, write.service().id());
+            context.line(name);
+          } else {
+            context.line(name + " is not stopped; nothing was changed");
+          }
+          return anyVersion(write.service());
+        });
+  }
+
+  /// Changes several services, then waits for each unless the user does not want to.
+  ///
+  /// @param change takes the name that was given and the service as it is
+  private static Exit changeEach(
+      CommandContext context,
+      Arguments arguments,
+      List<String> names,
+      BiFunction<String, ServiceWrite, AwaitedService> change) {
+    return changeEach(context, arguments, names, name -> name, change);
+  }
+
+  /// The container of this name, if the command can take it.
+  ///
+  /// @throws ApiException `absent` if there is none
+  private static NamedContainer containerInstead(
+      CommandContext context, String name, UnaryOperator<String> serviceOf, ApiException absent) {
+    if (absent.status() != 404) {
+      throw absent;
+    }
+    return NamedContainer.find(context, name, Optional.empty())
+        .filter(found -> serviceOf.apply(found.name()).equals(found.service().name()))
+        .orElseThrow(() -> absent);
+  }
+
+  /// @param serviceOf the name of the service that is meant by a name
+  private static Exit changeEach(
+      CommandContext context,
+      Arguments arguments,
+      List<String> names,
+      UnaryOperator<String> serviceOf,
+      BiFunction<String, ServiceWrite, AwaitedService> change) {
+    var changed = new LinkedHashMap<String, AwaitedService>();
+    var exit =
+        ForEachName.run(
+            context.console(),
+            names,
+            name -> {
+              var meant = name;
+              ServiceWrite write;
+              try {
+                write = ServiceWrite.read(context, serviceOf.apply(name));
+              } catch (ApiException e) {
+                var container = containerInstead(context, name, serviceOf, e);
+                write = ServiceCommands.find(context, container.service().id());
+                meant = container.isWholeService() ? name : container.name();
+              }
+              changed.put(name, change.apply(meant, write).withName(name));
+            });
+    if (arguments.isOn("--detach")) {
+      return exit;
+    }
+    for (var service : changed.values()) {
+      var waited = ConvergenceWait.run(context, arguments, service);
+      if (waited != Exit.OK) {
+        return waited;
+      }
+    }
+    return exit;
+  }
+
+  static void scale(String name, ServiceWrite write, long replicas) {
+    requireReplicas(name, write.service());
+    var spec = StoppedReplicas.scaled(write.spec(), replicas);
+    write.update(spec);
+  }
+
+  private static void requireReplicas(String name, Service service) {
+    if (!service.spec().mode().isReplicated()) {
+      throw new UserError(
+          Exit.FAILED,
+          name + ": scale can only be used with replicated or replicated-job mode",
+          "");
+    }
+  }
+
+  private static Map<String, Long> scaleOf(String specifier) {
+    int equals = specifier.indexOf('=');
+    if (equals <= 0) {
+      throw UserError.usage(
+          "invalid scale specifier '" + specifier + "'", "write it as SERVICE=REPLICAS");
+    }
+    var name = specifier.substring(0, equals);
+    var count = specifier.substring(equals + 1);
+    try {
+      return Map.of(name, ScalarFlag.count(count).number());
+    } catch (IllegalArgumentException e) {
+      throw UserError.usage(name + ": invalid replicas value " + count + ": " + e.getMessage(), "");
+    }
+  }
+}
