@@ -42,6 +42,7 @@ class CurrentContextTest {
     var daemon = new FakeDaemon(directory.resolve(name));
     var node = ModelJson.write(Views.node(name, "ready"));
     daemon.answer("/nodes", "[" + node + "]");
+    daemon.answer("/info", info(name, "active"));
     daemon.answer("/skep/status", ModelJson.write(Views.status(3)));
     return daemon;
   }

@@ -63,8 +63,9 @@ class DocumentLinksTest {
   void the_manual_names_no_class_test_or_design_page() throws IOException {
     var found = new ArrayList<String>();
     for (var page : manual()) {
+      // An example of the Java client has to import its classes.
       FOR_DEVELOPERS
-          .matcher(Files.readString(page))
+          .matcher(Files.readString(page).replaceAll("(?s)```java\n.*?```", ""))
           .results()
           .forEach(match -> found.add(ROOT.relativize(page) + ": " + match.group()));
     }

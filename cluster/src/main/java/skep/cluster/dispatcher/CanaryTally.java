@@ -8,11 +8,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import skep.core.canary.Canaries;
+import skep.core.canary.CanaryJudge;
 import skep.core.canary.Trials;
 import skep.core.store.ClusterState;
 import skep.ingress.table.CanaryReport;
 import skep.model.Canary;
 import skep.model.CanaryCounts;
+import skep.model.CanaryProgress.CanaryOutcome;
 import skep.model.ClusterObject.Version;
 import skep.model.Feature;
 import skep.model.Node.NodeState;
@@ -24,6 +26,9 @@ import skep.model.VisitorCounts;
 final class CanaryTally {
   /// A leader that was suspended first reads old reports. One that comes this much later is new.
   private static final Duration BACKLOG = Duration.ofSeconds(1);
+
+  /// The longest time for which a leader that has not watched a canary waits for visitors.
+  private static final Duration WATCH_MAX = Duration.ofMinutes(2);
 
   /// @param completeAt every node has reported its requests until then
   record Sum(CanaryReport report, Optional<Instant> completeAt) {}
@@ -42,8 +47,12 @@ final class CanaryTally {
 
   private final TreeMap<String, NodeCounts> byService = new TreeMap<>();
 
+  /// By service, when this leader first learnt that a node counts for its version on trial.
+  private final TreeMap<String, Instant> watchedSince = new TreeMap<>();
+
   void clear() {
     byService.clear();
+    watchedSince.clear();
   }
 
   /// @param reports one for each route
@@ -58,6 +67,7 @@ final class CanaryTally {
     own.forEach(
         (id, ofRoutes) ->
             counts(id, ofRoutes.getFirst().specVersion()).byNode().put(nodeId, ofRoutes));
+    own.keySet().forEach(id -> watchedSince.putIfAbsent(id, now));
     // A node whose proxy is down has nothing to count, and reports that.
     byService.forEach(
         (id, counts) ->
@@ -84,14 +94,28 @@ final class CanaryTally {
     var sums = new ArrayList<Sum>();
     byService.forEach(
         (id, counts) -> {
+          var sum = sum(state, id, counts);
           var completeAt =
               endOf(state, id, counts)
                   .filter(end -> !now.isBefore(end))
-                  .filter(end -> haveAllReported(state, counts, end) || !isRouted.test(id));
-          var report = new CanaryReport(id, counts.specVersion(), sum(state, id, counts));
+                  .filter(
+                      end ->
+                          !isRouted.test(id)
+                              || (haveAllReported(state, counts, end)
+                                  && hasWatched(state, id, sum, now)));
+          var report = new CanaryReport(id, counts.specVersion(), sum);
           sums.add(new Sum(report, completeAt));
         });
     return sums;
+  }
+
+  /// A leader that was away may have sent the nodes their tables only now. Too few visitors are
+  /// then no result yet.
+  private boolean hasWatched(ClusterState state, String id, CanaryCounts sum, Instant now) {
+    var rule = state.object(Canary.KIND, id).orElseThrow().progress().rule();
+    var time = rule.duration().compareTo(WATCH_MAX) < 0 ? rule.duration() : WATCH_MAX;
+    return CanaryJudge.outcome(sum, rule.percent()) != CanaryOutcome.TOO_FEW_REQUESTS
+        || !now.isBefore(watchedSince.computeIfAbsent(id, _ -> now).plus(time));
   }
 
   private static boolean haveAllReported(ClusterState state, NodeCounts counts, Instant end) {
@@ -140,6 +164,7 @@ final class CanaryTally {
 
   private void follow(ClusterState state) {
     byService.entrySet().removeIf(it -> !isOpen(state, it.getKey(), it.getValue().specVersion()));
+    watchedSince.keySet().retainAll(byService.keySet());
     for (var canary : state.all(Canary.KIND).values()) {
       if (Canaries.open(state, canary.id(), canary.specVersion()).isPresent()) {
         var _ = counts(canary.id(), canary.specVersion());

@@ -69,9 +69,19 @@ final class CanaryTallyTest {
   }
 
   @Test
+  void too_few_visitors_are_no_result_if_the_nodes_have_only_just_got_the_canary() {
+    for (int second : List.of(1, 3, 119, 121)) {
+      take("n1", end.plusSeconds(second), report(0));
+      take("n2", end.plusSeconds(second), report(0));
+
+      assertThat(sum(end.plusSeconds(second)).completeAt().isPresent()).isEqualTo(second == 121);
+    }
+  }
+
+  @Test
   void the_counts_are_complete_when_each_node_has_reported_after_the_end() {
     var back = end.plusSeconds(30);
-    take("n1", end.minusSeconds(5), report(1));
+    take("n1", world.now(), report(1));
     take("n2", end.minusSeconds(5), report(1));
     assertThat(sum(back).completeAt()).as("a leader that was away").isEmpty();
 

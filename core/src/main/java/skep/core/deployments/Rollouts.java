@@ -62,7 +62,10 @@ public final class Rollouts {
       return replaced(rollout, "it was removed");
     }
     var service = after.get();
-    if (rollout.wantsTasks() && isStopped(service) && !rollout.phase().isOver()) {
+    boolean hasDoneItsWork =
+        rollout.phase().isOver()
+            && (service.spec().mode().isJob() || RolloutJudge.isOneShot(service));
+    if (rollout.wantsTasks() && isStopped(service) && !hasDoneItsWork) {
       return replaced(rollout, "it was stopped");
     }
     if (service.specVersion().equals(rollout.specVersion())) {

@@ -9,7 +9,6 @@ import skep.core.routing.IngressRouter;
 import skep.core.store.ClusterState;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.RouteOutcomes;
-import skep.ingress.table.RouteOutcomes.Outcome;
 import skep.model.Deployment;
 import skep.model.RolloutLabels;
 import skep.model.RouteSpec.Match;
@@ -33,12 +32,12 @@ public final class RouteRegression {
   private Optional<Instant> doubtedAt = Optional.empty();
 
   /// What the requests show so far.
-  public sealed interface Finding {
-    record Fine() implements Finding {}
+  public sealed interface RouteTrend {
+    record Fine() implements RouteTrend {}
 
-    record InDoubt() implements Finding {}
+    record InDoubt() implements RouteTrend {}
 
-    record Regressed(String why) implements Finding {}
+    record Regressed(String why) implements RouteTrend {}
   }
 
   /// @param outcomes at the start of the deployment
@@ -51,14 +50,14 @@ public final class RouteRegression {
             .toList();
   }
 
-  private static boolean isCalm(List<Outcome> reports) {
-    long requests = reports.stream().mapToLong(Outcome::requests).sum();
+  private static boolean isCalm(List<RouteOutcomes.Outcome> reports) {
+    long requests = reports.stream().mapToLong(RouteOutcomes.Outcome::requests).sum();
     return requests >= REQUESTS_MIN
-        && 4 * reports.stream().mapToLong(Outcome::failed).sum() < requests;
+        && 4 * reports.stream().mapToLong(RouteOutcomes.Outcome::failed).sum() < requests;
   }
 
   /// Call it once the deployment's URLs work, because errors before that may be part of the start.
-  public Finding judge(
+  public RouteTrend judge(
       ClusterState state, Deployment deployment, Map<Match, RouteOutcomes> outcomes, Instant now) {
     var since = doubtedAt.map(time -> time.plus(REPORT_PERIOD)).orElse(start);
     var failure =
@@ -71,11 +70,11 @@ public final class RouteRegression {
     if (doubtedAt.isEmpty()) {
       doubtedAt = failure.map(_ -> now);
     } else if (failure.isPresent()) {
-      return new Finding.Regressed(failure.get());
+      return new RouteTrend.Regressed(failure.get());
     }
     return doubtedAt.filter(time -> time.plus(DOUBT).isAfter(now)).isPresent()
-        ? new Finding.InDoubt()
-        : new Finding.Fine();
+        ? new RouteTrend.InDoubt()
+        : new RouteTrend.Fine();
   }
 
   private static boolean isCompared(ClusterState state, Deployment deployment, HttpRoute route) {

@@ -11,7 +11,7 @@ import skep.core.deployments.Deployments;
 import skep.core.reconcile.World;
 import skep.core.requests.ControlRequest;
 import skep.core.store.StoredObjects;
-import skep.core.urls.RouteRegression.Finding;
+import skep.core.urls.RouteRegression.RouteTrend;
 import skep.ingress.table.RouteOutcomes;
 import skep.ingress.table.RouteOutcomes.Outcome;
 import skep.model.ClusterObject;
@@ -48,13 +48,13 @@ final class RouteRegressionTest {
         before < 0 ? RouteOutcomes.NONE : RouteOutcomes.NONE.with(new Outcome(now, 20, before));
     var regression = new RouteRegression(Map.of(MATCH, outcomes), now);
 
-    Finding found;
+    RouteTrend found;
     int reports = 0;
     do {
       now = now.plusSeconds(reports == 0 ? 10 : 2);
       outcomes = outcomes.with(new Outcome(now, 20, reports++ == 0 ? atStart : later));
       found = regression.judge(state, deployment, Map.of(MATCH, outcomes), now);
-    } while (found instanceof Finding.InDoubt);
+    } while (found instanceof RouteTrend.InDoubt);
 
     assertThat(found.getClass().getSimpleName()).isEqualTo(finding);
     assertThat(reports - 1).isEqualTo(waits);

@@ -268,7 +268,7 @@ public final class DataGuard {
   }
 
   /// The labels that store the decisions before the deployment.
-  public List<VolumeLabels> labelsBefore() {
+  public List<LabelChange> labelsBefore() {
     var labels = new ArrayList<>(name.labels().toList());
     // The services that are about to change may be all that knows their mounts.
     labels.addAll(new MountRecorder(swarm, project).labels(name.origin(), List.of()));
@@ -297,7 +297,7 @@ public final class DataGuard {
   /// The labels that record the mounts.
   ///
   /// @param after the deployment
-  public List<VolumeLabels> labelsAfter(VolumeCensus after) {
+  public List<LabelChange> labelsAfter(VolumeCensus after) {
     var labels = new ArrayList<>(new MountRecorder(after, project).labels(name.origin(), declined));
     // The files have the volume's own name again.
     stored.sources().values().stream()
@@ -308,7 +308,7 @@ public final class DataGuard {
   }
 
   /// The labels that keep what the services mount beyond their removal.
-  public List<VolumeLabels> labelsBeforeRemoval() {
+  public List<LabelChange> labelsBeforeRemoval() {
     return new MountRecorder(swarm, project).beforeRemoval(name);
   }
 }

@@ -9,18 +9,18 @@ import java.util.stream.Stream;
 public record MountRecorder(VolumeCensus swarm, String project) {
 
   /// For a project that is about to be removed. An origin that `up` has recorded stays.
-  public List<VolumeLabels> beforeRemoval(ProjectName name) {
+  public List<LabelChange> beforeRemoval(ProjectName name) {
     return labels(name.origin(), false, List.of());
   }
 
   /// @param declined mounts whose data the user has left behind
-  List<VolumeLabels> labels(String origin, List<DataMount> declined) {
+  List<LabelChange> labels(String origin, List<DataMount> declined) {
     return labels(origin, true, declined);
   }
 
-  private List<VolumeLabels> labels(
+  private List<LabelChange> labels(
       String origin, boolean replacesOrigin, List<DataMount> declined) {
-    var labels = new ArrayList<VolumeLabels>();
+    var labels = new ArrayList<LabelChange>();
     var current =
         swarm.servicesOf(project).stream().flatMap(each -> DataMount.of(each).stream()).toList();
     for (var volume : swarm.volumes()) {

@@ -326,7 +326,7 @@ public final class ProjectName {
   }
 
   /// The labels that make the choice last.
-  Stream<VolumeLabels> labels() {
+  Stream<LabelChange> labels() {
     return claimed.stream()
         .flatMap(
             volume ->

@@ -70,7 +70,7 @@ record VolumeHistory(
   /// The change of the labels that differ; none if none does. An empty value removes one.
   ///
   /// @param pairs a label, its value, and so on
-  static List<VolumeLabels> update(VolumeInfo volume, String... pairs) {
+  static List<LabelChange> update(VolumeInfo volume, String... pairs) {
     SortedMap<String, String> added = new TreeMap<>();
     for (int i = 0; i < pairs.length; i += 2) {
       if (!volume.labels().getOrDefault(pairs[i], "").equals(pairs[i + 1])) {
@@ -82,6 +82,6 @@ record VolumeHistory(
     }
     var removed = added.keySet().stream().filter(key -> "".equals(added.get(key))).toList();
     removed.forEach(key -> added.remove(key));
-    return List.of(new VolumeLabels(volume.name(), new VolumeUpdate(added, removed)));
+    return List.of(new LabelChange(volume.name(), new VolumeUpdate(added, removed)));
   }
 }

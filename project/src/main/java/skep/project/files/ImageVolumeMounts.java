@@ -1,6 +1,5 @@
 package skep.project.files;
 
-
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

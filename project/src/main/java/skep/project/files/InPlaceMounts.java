@@ -67,7 +67,8 @@ record InPlaceMounts(
             .map(
                 name ->
                     name.startsWith(".") || name.startsWith("/")
-                        ? Utf8Paths.text(LocalFiles.asMounted(project.resolve(Utf8Paths.of(name)).normalize()))
+                        ? Utf8Paths.text(
+                            LocalFiles.asMounted(project.resolve(Utf8Paths.of(name)).normalize()))
                         : name);
     return SpecJson.withLabel(spec, label, String.join("\n", paths.toList()));
   }

@@ -143,7 +143,7 @@ public final class ProjectRestore {
   /// What a restore needs of the project's plan.
   ///
   /// @param specs with their images
-  public record RestoreRequest(
+  public record RestoreInputs(
       RestoreOptions options,
       DataGuard guard,
       StackSpecs specs,
@@ -151,7 +151,7 @@ public final class ProjectRestore {
       FileHandling handling,
       SwarmVariables variables) {}
 
-  public static void run(ProjectContext context, RestoreRequest request) {
+  public static void run(ProjectContext context, RestoreInputs request) {
     var deployed = request.deployed();
     context.warn("Looking for the volumes of " + request.specs().stack());
     // Only the names of the volumes matter here. The plan that counts follows the restore.

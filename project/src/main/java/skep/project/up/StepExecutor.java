@@ -23,8 +23,8 @@ import skep.common.Wait;
 import skep.model.ModelJson;
 import skep.model.Service;
 import skep.model.Task;
+import skep.project.data.LabelChange;
 import skep.project.data.VolumeCensus;
-import skep.project.data.VolumeLabels;
 import skep.project.image.SwarmImages;
 import skep.project.restore.ProjectRestore;
 import skep.project.stack.StackWrite;
@@ -98,7 +98,7 @@ public final class StepExecutor {
   }
 
   /// A failure to record must not hide what the command has done.
-  private void label(Supplier<List<VolumeLabels>> labels, boolean isRequired) {
+  private void label(Supplier<List<LabelChange>> labels, boolean isRequired) {
     try {
       for (var each : labels.get()) {
         var path = ApiPath.of("skep", "volumes", each.volume(), "update");

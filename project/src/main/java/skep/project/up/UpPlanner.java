@@ -26,8 +26,8 @@ import skep.project.files.ProjectFiles;
 import skep.project.image.ProjectImages.ImagePlan;
 import skep.project.origin.OriginGuard;
 import skep.project.restore.ProjectRestore;
+import skep.project.restore.ProjectRestore.RestoreInputs;
 import skep.project.restore.ProjectRestore.RestoreOptions;
-import skep.project.restore.ProjectRestore.RestoreRequest;
 import skep.project.stack.AddressFamilies;
 import skep.project.stack.FileFaults;
 import skep.project.stack.StackBasis;
@@ -166,7 +166,7 @@ final class UpPlanner {
     if (restore.isPresent()) {
       steps.add(
           new UpStep.RestoreData(
-              new RestoreRequest(restore.get(), data, pinned, deployed, handling(), variables)));
+              new RestoreInputs(restore.get(), data, pinned, deployed, handling(), variables)));
       steps.add(new UpStep.PlanAgain(new TreeMap<>()));
       return new UpPlan(steps, Optional.empty());
     }

@@ -9,11 +9,11 @@ import skep.model.Service;
 import skep.model.StackOrigin.InPlaceSite;
 import skep.project.data.DataGuard;
 import skep.project.data.DataMount;
-import skep.project.data.VolumeLabels;
+import skep.project.data.LabelChange;
 import skep.project.files.TreeUpload;
 import skep.project.image.ImageBuild;
 import skep.project.origin.OriginGuard;
-import skep.project.restore.ProjectRestore.RestoreRequest;
+import skep.project.restore.ProjectRestore.RestoreInputs;
 import skep.project.stack.StackBasis;
 import skep.project.stack.StackWrite;
 
@@ -23,7 +23,7 @@ public sealed interface UpStep {
   record BuildImages(ImageBuild build) implements UpStep {}
 
   /// Restores the volumes, secrets and variables that the swarm lacks.
-  record RestoreData(RestoreRequest request) implements UpStep {}
+  record RestoreData(RestoreInputs request) implements UpStep {}
 
   /// The steps before this one change the facts, so those after it are only a forecast.
   ///
@@ -40,7 +40,7 @@ public sealed interface UpStep {
   record CheckDeployment(StackWrite write) implements UpStep {}
 
   /// @param isRequired false if a failure is only a warning
-  record LabelVolumes(List<VolumeLabels> labels, boolean isRequired) implements UpStep {}
+  record LabelVolumes(List<LabelChange> labels, boolean isRequired) implements UpStep {}
 
   /// Removes all services of a stack that changes its site, and waits until they have ended.
   record TakeDown(String stack, List<Service> services, Duration timeout) implements UpStep {}

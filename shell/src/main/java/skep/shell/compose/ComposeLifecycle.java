@@ -186,7 +186,10 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
           }
         } else if ((sent.contains(service.name()) || hasExited(service))
             && announce("start", "Starting", service)) {
-          changed.add(restart(service, sent));
+          changed.add(
+              sent.contains(service.name())
+                  ? restart(service, sent)
+                  : ServiceCommands.restartUnlessChanged(progress, service));
         }
       }
       var exit =

@@ -326,6 +326,14 @@ public final class ServiceCommands {
     return restart(find(context, id));
   }
 
+  /// The same, unless somebody has given it new tasks since it was read.
+  public static AwaitedService restartUnlessChanged(CommandContext context, Service read) {
+    var write = find(context, read.id());
+    return write.service().specVersion().equals(read.specVersion())
+        ? restart(write)
+        : AwaitedService.changed(read.id(), read.name());
+  }
+
   /// Takes the replicas of a service away, and does not wait for that.
   public static void stop(CommandContext context, String id) {
     var write = find(context, id);

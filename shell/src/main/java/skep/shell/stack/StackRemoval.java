@@ -2,6 +2,7 @@ package skep.shell.stack;
 
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import skep.client.ApiPath;
 import skep.client.StackDocument.StackChanges;
@@ -75,6 +76,8 @@ public final class StackRemoval {
       List<String> staying,
       Exit exit) {
     var graces = new GracePeriods(context.pacer(), ConvergenceWait.timeout(arguments));
+    // The services of a later deployment have other ids.
+    var removed = new TreeSet<String>();
     var waited =
         ConvergenceWait.asLongAs(context, arguments)
             .extendedWhile(() -> !arguments.has("--timeout") && graces.areRunning())
@@ -84,8 +87,12 @@ public final class StackRemoval {
                 () -> {
                   var ending =
                       stacks.stream().flatMap(stack -> ending(context, stack, staying)).toList();
-                  graces.observe(ending);
-                  return ending.isEmpty();
+                  if (removed.isEmpty()) {
+                    ending.forEach(task -> removed.add(task.serviceId()));
+                  }
+                  var own = ending.stream().filter(it -> removed.contains(it.serviceId())).toList();
+                  graces.observe(own);
+                  return own.isEmpty();
                 },
                 () -> {
                   throw new UserError(

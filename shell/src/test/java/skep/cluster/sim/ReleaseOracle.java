@@ -26,6 +26,7 @@ import skep.core.store.StoreAction;
 import skep.model.Canary;
 import skep.model.CanaryProgress.CanaryOutcome;
 import skep.model.Comparison;
+import skep.model.ComposeLabels;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Maintenance;
@@ -122,6 +123,8 @@ final class ReleaseOracle {
   private void noteCanary(String image, ClusterState before) {
     var old =
         service(before, WEB).stream()
+            // After `stack deploy`, the old tasks have no route.
+            .filter(web -> ComposeLabels.isMarked(web.labels()))
             .flatMap(web -> before.tasksOfService(web.id()).values().stream())
             .filter(task -> task.isLive() && !doomed.contains(image(task)))
             .toList();

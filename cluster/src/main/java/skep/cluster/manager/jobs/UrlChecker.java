@@ -20,7 +20,7 @@ import skep.core.store.ClusterState;
 import skep.core.urls.ProbeReply;
 import skep.core.urls.ProbeRequest;
 import skep.core.urls.RouteRegression;
-import skep.core.urls.RouteRegression.Finding;
+import skep.core.urls.RouteRegression.RouteTrend;
 import skep.core.urls.UrlJudge;
 import skep.core.urls.UrlJudge.Sampled;
 import skep.core.urls.UrlSample;
@@ -198,12 +198,12 @@ public final class UrlChecker implements Store.Listener {
       var regression = regressions.get(deployment.id());
       var finding =
           regression == null || UrlJudge.worst(samples).isPresent()
-              ? new Finding.Fine()
+              ? new RouteTrend.Fine()
               : regression.judge(store.state(), deployment, served.get().outcomes(), loop.now());
       return switch (finding) {
-        case Finding.Fine _ -> UrlJudge.judged(deployment, samples, loop.now());
-        case Finding.InDoubt _ -> Optional.empty();
-        case Finding.Regressed(var why) -> Optional.of(UrlJudge.regressed(deployment, why));
+        case RouteTrend.Fine _ -> UrlJudge.judged(deployment, samples, loop.now());
+        case RouteTrend.InDoubt _ -> Optional.empty();
+        case RouteTrend.Regressed(var why) -> Optional.of(UrlJudge.regressed(deployment, why));
       };
     }
 

@@ -3,4 +3,4 @@ package skep.project.data;
 import skep.client.VolumeChanges.VolumeUpdate;
 
 /// A change of a volume's labels.
-public record VolumeLabels(String volume, VolumeUpdate update) {}
+public record LabelChange(String volume, VolumeUpdate update) {}
