@@ -523,6 +523,7 @@ final class UserInvariants implements SimContainers.Listener {
             && !served.isEmpty()
             && served.stream().allMatch(Quality.GOOD::equals)
             && !up.isDisturbed
+            && !hasSwarmRules
             && isCalmSince(up.startedAt);
     if (isCompared && exit == 0) {
       fail(Check.VISITORS, "%s fails half of its visitors, but exits with 0", up);
