@@ -104,7 +104,8 @@ final class KeptChangesTest {
     assertThat(spec("two_web")).doesNotContain("C=3");
     assertThat(spec("two_api")).contains("\"Replicas\":1");
 
-    skep("stack rollback -d two").exits(0);
+    var revisions = skep("stack revisions two --format {{.Revision}}").out().lines().toList();
+    skep("stack rollback -d two --to " + revisions.get(revisions.size() - 2)).exits(0);
     up("");
     assertThat(spec("two_web")).contains("C=3");
   }

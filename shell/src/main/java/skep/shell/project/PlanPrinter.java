@@ -33,7 +33,7 @@ final class PlanPrinter {
   /// With `SKEP_DEBUG=1`, tells where a refusal comes from.
   void trace(UserError refusal) {
     Stream.of(refusal.getStackTrace())
-        .filter(frame -> isDebug() && frame.getClassName().startsWith("skep.project."))
+        .filter(frame -> isDebug() && frame.getClassName().contains(".project."))
         .forEach(
             frame ->
                 context.warn(

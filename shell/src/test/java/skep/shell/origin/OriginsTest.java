@@ -111,7 +111,7 @@ final class OriginsTest {
 
     var format =
         " --format '{{.Revision}} {{len .Commit}} {{.Author}} {{.Uncommitted}} {{.Rollback}}'";
-    var expected = "1 7 Ann  \n2 13 Eve yes \n3 0   \n4 7 Ann  yes\n";
+    var expected = "1 7 Ann  \n2 13 Eve yes \n3 7 Ann  yes\n";
     in("wiki", "stack revisions wiki" + format).prints(expected);
     in("wiki", "service revisions web" + format).prints(expected);
     assertThat(in("wiki", "stack revisions wiki").out()).contains("rollback to 1: ");
