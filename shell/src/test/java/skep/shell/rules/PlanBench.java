@@ -3,29 +3,38 @@ package skep.shell.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import skep.client.ApiClient;
+import skep.client.ApiException;
 import skep.client.PushedImages.ImageUse;
 import skep.cluster.sim.VirtualSwarm;
+import skep.common.Api;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.shell.ClientApi;
 import skep.shell.Run;
 import skep.shell.image.SampleImages;
+import skep.shell.user.SampleKeys;
 import skep.text.JsonText;
 
 /// A swarm and a directory for tests of what `up` plans. A script stands in for `docker`, and
-/// builds the image that [#image] has described last.
+/// builds the image that [#image] has described last. Meanwhile it runs `tools/while-building`.
 final class PlanBench implements AutoCloseable {
   private static final String DOCKER =
       """
       #!/bin/sh
       case "$1 $2" in
         "image inspect") echo sha256:unknown ;;
-        save*) cat "${0%/*}/built.tar" ;;
+        save*)
+          if [ -f "${0%/*}/while-building" ]; then . "${0%/*}/while-building"; fi
+          cat "${0%/*}/built.tar" ;;
       esac
       """;
 
@@ -36,15 +45,25 @@ final class PlanBench implements AutoCloseable {
   /// The feature level that all nodes seem to have.
   int level = Feature.LEVEL;
 
+  /// Whether commands seem to reach their node over SSH.
+  boolean isRemote;
+
+  /// Whether the leader has the endpoint of stacks, whatever its level.
+  boolean knowsStacks = true;
+
+  private ApiClient client;
+
   /// @param roles of the nodes after the first; commands run on the last one
   PlanBench(Path root, String... roles) throws IOException {
     this.root = root.toRealPath();
     this.swarm = new VirtualSwarm(roles);
+    this.client = swarm.client();
     swarm.shareFiles(roles.length + 1);
     var tools = Files.createDirectories(this.root.resolve("tools"));
     assertThat(Files.writeString(tools.resolve("docker"), DOCKER).toFile().setExecutable(true))
         .isTrue();
     environment.putAll(Map.of("HOME", "/nowhere", "PATH", tools + ":/usr/bin:/bin"));
+    Files.writeString(tools.resolve("key.pub"), SampleKeys.line(1));
     image("first");
     enter("shop");
   }
@@ -58,6 +77,32 @@ final class PlanBench implements AutoCloseable {
     environment.put("PWD", Files.createDirectories(root.resolve(directory)).toString());
   }
 
+  /// Commands run on this node from now on, as its administrator.
+  void useNode(int node) {
+    client = swarm.client(node);
+  }
+
+  /// Commands come from the user who has `tools/key.pub` from now on.
+  void useKey() {
+    client = swarm.userClient(1, 1);
+  }
+
+  /// A file of zeros that takes no space.
+  void sparseFile(String name, long bytes) throws IOException {
+    try (var file =
+        new RandomAccessFile(here().write(name, "").path().resolve(name).toFile(), "rw")) {
+      file.setLength(bytes);
+    }
+  }
+
+  /// Changes a file as the service's container would.
+  void writeAs(String service, Path file) throws IOException {
+    var path = swarm.container(service).file(file.toString());
+    // The volume of a single file has it under its name.
+    Files.writeString(
+        Files.isDirectory(path) ? path.resolve(file.getFileName()) : path, "by the service\n");
+  }
+
   ComposeDirectory here() {
     return new ComposeDirectory(Path.of(environment.getOrDefault("PWD", "")));
   }
@@ -66,10 +111,53 @@ final class PlanBench implements AutoCloseable {
     int seen = level;
     var api =
         new ClientApi(
-            swarm.client(),
-            _ -> {},
+            client,
+            request -> {
+              if (!knowsStacks && request.contains(" /skep/stacks/")) {
+                throw new ApiException(404, "page not found", "", "");
+              }
+            },
             read -> read.replaceAll("(?<=\"SkepLevel)(\\W+)" + Feature.LEVEL, "$1" + seen));
-    return swarm.skep(environment, api, line, typed);
+    return swarm.skep(environment, isRemote ? remote(api) : api, line, typed);
+  }
+
+  private static Api remote(Api api) {
+    return (Api)
+        Proxy.newProxyInstance(
+            Api.class.getClassLoader(),
+            new Class<?>[] {Api.class},
+            (_, method, arguments) -> {
+              try {
+                return method.getName().equals("isLocal") ? false : method.invoke(api, arguments);
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            });
+  }
+
+  /// The text with the directory that `$ROOT` stands for, also in the names of volumes.
+  String expanded(String text) {
+    return text.replace("--$ROOT", rootInNames()).replace("$ROOT", root.toString());
+  }
+
+  /// A line of output without what differs between runs and machines.
+  String normalized(String line) {
+    return line.replace(root.toString(), "$ROOT")
+        .replace(rootInNames(), "--$ROOT")
+        .replaceAll("(?<=\\S) {2,}", "  ")
+        .replaceAll("^ {12,}", "  ")
+        .replaceAll("-run-\\p{XDigit}{4}", "-run-ID")
+        .replaceAll("listens on port \\d+", "listens on port PORT")
+        .replaceAll("(snapshot|of swarm) \\w{8}\\b", "$1 ID")
+        .replaceAll("\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d \\(.*? ago\\)", "TIME")
+        // A plan shortens long values, and the length of the root differs.
+        .replaceAll("(volume /\\S+: .*?source|runs in place from) .*", "$1 …")
+        .replaceAll("\\S+(?=:\\$ROOT\\S* \\(outside git)", "MACHINE")
+        .stripTrailing();
+  }
+
+  private String rootInNames() {
+    return root.toString().replace("/", "--");
   }
 
   /// What commands and services can tell of the swarm, apart from images without a name.
@@ -92,7 +180,8 @@ final class PlanBench implements AutoCloseable {
     for (var use : ModelJson.readList(ImageUse.class, swarm.client().get("/skep/images").body())) {
       use.image().tags().forEach(tag -> state.append(tag).append(use.image().id()).append('\n'));
     }
-    return state
+    // Nodes take and release addresses in networks while tasks start and end.
+    return state.toString().replaceAll(",\"AuxiliaryAddresses\":\\{.*?}", "")
         + swarm.client().get("/skep/stack-origins").body()
         + swarm.client().get("/skep/stacks/shop/variables").body();
   }

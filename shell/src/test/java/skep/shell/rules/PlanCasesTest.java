@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import skep.architecture.PlannerCode;
 import skep.base.Directories;
+import skep.cluster.data.copier.InProcessCopier;
 import skep.project.up.UpStep;
+import skep.shell.Run;
 import skep.text.GoDuration;
 
 /// The planner of `up`, by the cases in `plans/`. A case is a text file with these sections, in the
@@ -34,7 +37,8 @@ import skep.text.GoDuration;
 /// | `--- plan COMMAND [< ANSWER…]` | what it prints with `SKEP_DEBUG=1`, and its exit code |
 ///
 /// `$ROOT` is the parent of the working directory `shop`. A dry run of each plan, and a plan that
-/// is refused, must change nothing. `-Dskep.rewrite=true` writes the bodies of plans, and
+/// is refused, must change nothing. A last line tells of a dry run with other steps or another exit
+/// code than the real one. `-Dskep.rewrite=true` writes the bodies of plans, and
 /// `-Dskep.case=REGEX` chooses cases.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class PlanCasesTest {
@@ -43,10 +47,19 @@ final class PlanCasesTest {
   private static final String STEP = "debug: step ";
   private static final String FRAME = "debug: at ";
 
+  /// Which of these lines a command prints depends on timing.
+  private static final String PROGRESS =
+      "\\S+ +\\d+/\\d+ (running|updated)|waiting for running jobs .*|stopping the services|copying the rest to .*|installing the data on .*";
+
   /// The steps and the lines of code that the cases have reached.
   private static final Set<String> REACHED = ConcurrentHashMap.newKeySet();
 
   @TempDir Path directory;
+
+  @BeforeAll
+  static void requirePrograms() {
+    InProcessCopier.requirePrograms();
+  }
 
   static List<String> cases() throws IOException {
     return Directories.list(CASES).stream()
@@ -66,7 +79,7 @@ final class PlanCasesTest {
     try (var bench =
         new PlanBench(directory, nodes.find() ? nodes.group(1).split(" ") : new String[0])) {
       for (var section : text.split("(?m)^(?=--- )", -1)) {
-        var parts = section.replace("$ROOT", bench.root.toString()).split("\n", 2);
+        var parts = bench.expanded(section).split("\n", 2);
         var words = parts[0].split(" ", 3);
         var kind = words[0].equals("---") ? words[1] : "";
         if (kind.equals("file") && words[2].equals("compose.yaml")) {
@@ -94,13 +107,24 @@ final class PlanCasesTest {
   private static void direct(PlanBench bench, String line) throws IOException {
     var words = line.split(" ", 3);
     switch (words[0]) {
+      case "!backup" -> bench.swarm.backUp(words[1]);
       case "!cd" -> bench.enter(words[1]);
       case "!env" -> bench.environment.put(words[1], words[2]);
       case "!image" -> bench.image(words[1]);
+      case "!key" -> bench.useKey();
       case "!kill" -> bench.swarm.killHost(Integer.parseInt(words[1]));
       case "!level" -> bench.level = Integer.parseInt(words[1]);
+      case "!link" ->
+          Files.createSymbolicLink(bench.here().path().resolve(words[1]), Path.of(words[2]));
+      case "!no-stacks" -> bench.knowsStacks = false;
+      case "!node" -> bench.useNode(Integer.parseInt(words[1]));
       case "!pass" -> bench.swarm.pass(GoDuration.parse(words[1]));
+      case "!remote" -> bench.isRemote = Boolean.parseBoolean(words[1]);
       case "!rm" -> Directories.deleteTree(bench.here().path().resolve(words[1]));
+      case "!share" -> bench.swarm.shareFiles(Integer.parseInt(words[1]));
+      case "!sparse" -> bench.sparseFile(words[1], Long.parseLong(words[2]));
+      case "!unset" -> bench.environment.remove(words[1]);
+      case "!write" -> bench.writeAs(words[1], Path.of(words[2]));
       default -> bench.skep(line).exits(0);
     }
   }
@@ -110,8 +134,8 @@ final class PlanCasesTest {
     var answers = parts.length == 1 ? new String[0] : parts[1].split(" ");
     var before = bench.visibleState();
     bench.environment.put("SKEP_DEBUG", "1");
-    bench.skep(parts[0].replaceFirst("^(compose )?\\w+", "$0 --dry-run"));
-    assertThat(bench.visibleState()).as("after a dry run").isEqualTo(before);
+    var dry = bench.skep(parts[0].replaceFirst("^(compose )?\\w+", "$0 --dry-run"));
+    assertUnchanged(before, bench, "a dry run of " + command);
 
     var run = bench.skep(parts[0], answers);
 
@@ -120,24 +144,36 @@ final class PlanCasesTest {
     lines.stream()
         .filter(line -> line.startsWith(STEP) || line.startsWith(FRAME))
         .forEach(REACHED::add);
-    if (lines.stream().anyMatch(line -> line.contains("nothing was changed"))) {
-      assertThat(bench.visibleState()).as("after a refusal").isEqualTo(before);
+    if (run.err().contains("nothing was changed") || (run.exit() != 0 && steps(run).isEmpty())) {
+      assertUnchanged(before, bench, "the refusal of " + command);
     }
     return lines.stream()
-            .filter(line -> !line.startsWith(FRAME))
-            .map(line -> line.replace(STEP, "step ").replace(bench.root.toString(), "$ROOT"))
-            .map(line -> line.replace(bench.root.toString().replace("/", "--"), "--$ROOT"))
-            .map(
-                line ->
-                    line.replaceAll("(?<=\\S) {2,}", "  ")
-                            .replaceAll("^ {3,}", "  ")
-                            .replaceAll("\\S+(?=:\\$ROOT)", "MACHINE")
-                            .stripTrailing()
-                        + "\n")
+            .filter(line -> !line.startsWith(FRAME) && !line.matches(PROGRESS))
+            .map(line -> bench.normalized(line.replace(STEP, "step ")) + "\n")
             .collect(Collectors.joining())
-        + "exit "
-        + run.exit()
-        + "\n";
+        + "exit %d\n".formatted(run.exit())
+        + (dry.exit() == run.exit() && steps(dry).equals(steps(run))
+            ? ""
+            : "dry run: exit %d, steps %s\n".formatted(dry.exit(), steps(dry)));
+  }
+
+  /// Shows only the lines that differ, because the whole state is too long to read.
+  private static void assertUnchanged(String before, PlanBench bench, String cause) {
+    var old = before.lines().toList();
+    var now = bench.visibleState().lines().toList();
+    assertThat(now.stream().filter(line -> !old.contains(line)).toList())
+        .as("after " + cause)
+        .isEqualTo(old.stream().filter(line -> !now.contains(line)).toList());
+  }
+
+  /// Each kind once, because a real run lists steps again when it plans again.
+  private static List<String> steps(Run run) {
+    return run.err()
+        .lines()
+        .filter(line -> line.startsWith(STEP))
+        .map(line -> line.substring(STEP.length()))
+        .distinct()
+        .toList();
   }
 
   @Test
