@@ -148,7 +148,9 @@ final class AdjustedServices {
       throw new UserError(
           Exit.FAILED,
           "cannot scale %s: it is global, a job, or not deployed by this command".formatted(key),
-          "for a deployed service, use `skep scale %s=%d`".formatted(name, replicas));
+          spec != null && SpecJson.read(spec).mode().replicated().isEmpty()
+              ? "leave --scale out for it; nothing was changed"
+              : "for a deployed service, use `skep scale %s=%d`".formatted(name, replicas));
     }
     services.put(name, SpecJson.withReplicas(spec, replicas));
   }

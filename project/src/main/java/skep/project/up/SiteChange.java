@@ -75,7 +75,7 @@ record SiteChange(String stack, Optional<InPlaceSite> before, Optional<InPlaceSi
             Exit.CONFLICT,
             "no service of this run writes %s, so its data would stay behind"
                 .formatted(Utf8Paths.text(directory)),
-            "include its service with --profile, or leave it behind with `skep volume rm %s`; nothing was changed"
+            "include its service with --profile, or leave it behind: remove that service, and run `skep volume rm %s`; nothing was changed"
                 .formatted(volume.name()));
       }
     }

@@ -1,5 +1,6 @@
 package skep.project.up;
 
+import java.util.regex.Matcher;
 import java.util.List;
 import java.util.Optional;
 import skep.common.Exit;
@@ -27,7 +28,11 @@ final class SiteChoice {
   private final boolean isDry;
   private final SiteWish wish;
 
-  SiteChoice(PlanContext context, ThisNode here, UpOptions options) {
+  /// The value of `-p`; empty: none.
+  private final String givenName;
+
+  SiteChoice(PlanContext context, ThisNode here, UpOptions options, String givenName) {
+    this.givenName = givenName;
     this.context = context;
     this.here = here;
     this.isDry = options.isDry();
@@ -191,7 +196,9 @@ final class SiteChoice {
     }
   }
 
-  private static UserError refusal(String cause, String fix) {
-    return new UserError(Exit.CONFLICT, cause, fix + "; nothing was changed");
+  /// Without the name, the commands of the fix would mean another stack.
+  private UserError refusal(String cause, String fix) {
+    var named = givenName.isEmpty() ? fix : fix.replaceAll("`skep (up|down|compose)\\b", "$0 -p " + Matcher.quoteReplacement(givenName));
+    return new UserError(Exit.CONFLICT, cause, named + "; nothing was changed");
   }
 }

@@ -1,5 +1,6 @@
 package skep.shell.project;
 
+import java.util.Optional;
 import java.util.stream.Stream;
 import skep.common.UserError;
 import skep.model.ComposeLabels;
@@ -17,9 +18,6 @@ import skep.shell.stack.StackDeploy;
 final class PlanPrinter {
   private final CommandContext context;
   private final boolean isDry;
-
-  /// Whether the last plan has shown what follows its removal of services.
-  private boolean isForetold;
 
   PlanPrinter(CommandContext context, boolean isDry) {
     this.context = context;
@@ -44,26 +42,44 @@ final class PlanPrinter {
     if (isDebug()) {
       plan.steps().forEach(step -> context.warn("debug: step " + step.getClass().getSimpleName()));
     }
-    if (isDry) {
-      plan.steps().stream().flatMap(this::before).forEach(context::line);
+    var leaving = Optional.<UpStep.TakeDown>empty();
+    for (var step : plan.steps()) {
+      if (step instanceof UpStep.BuildImages(var build) && isDry) {
+        build.describe(context).forEach(context::line);
+      } else if (step instanceof UpStep.TakeDown down) {
+        leaving = Optional.of(down);
+      }
     }
-    if (!isForetold) {
+    if (leaving.isPresent()) {
+      print(leaving.get(), plan.stack().orElseThrow());
+    } else {
       plan.stack().ifPresent(this::print);
     }
-    isForetold = plan.steps().stream().anyMatch(UpStep.TakeDown.class::isInstance);
     if (isDry) {
       plan.steps().stream().flatMap(PlanPrinter::after).forEach(context::line);
       plan.stack().ifPresent(stack -> StackDeploy.warn(context, stack.changes().changes()));
     }
   }
 
-  private Stream<String> before(UpStep step) {
-    return switch (step) {
-      case UpStep.BuildImages(var build) -> build.describe(context).stream();
-      case UpStep.TakeDown(var stack, _, _) ->
-          Stream.of("would remove the services of %s first".formatted(stack));
-      default -> Stream.empty();
-    };
+  /// The leader's forecast would call these services updated. The next plan has the details.
+  private void print(UpStep.TakeDown down, PlannedStack plan) {
+    if (isDry) {
+      printFiles(plan);
+    }
+    var table = new TextTable((isDry ? "WOULD" : "PLAN") + "  KIND  NAME  DETAIL");
+    for (var service : down.services()) {
+      boolean returns = plan.specs().services().containsKey(service.name());
+      table.row(returns ? "replace" : "remove", "service", service.name(), returns ? "removed first, and then created again" : "");
+    }
+    context.console().out().print(table.toString());
+  }
+
+  private void printFiles(PlannedStack plan) {
+    if (!plan.files().rows().isEmpty()) {
+      var table = new TextTable("FILES  BECOME  DETAIL");
+      plan.files().rows().forEach(table::row);
+      context.console().out().print(table.toString());
+    }
   }
 
   private static Stream<String> after(UpStep step) {
@@ -82,11 +98,7 @@ final class PlanPrinter {
 
   private void print(PlannedStack plan) {
     plan.kept().show(context);
-    if (!plan.files().rows().isEmpty()) {
-      var table = new TextTable("FILES  BECOME  DETAIL");
-      plan.files().rows().forEach(table::row);
-      context.console().out().print(table.toString());
-    }
+    printFiles(plan);
     var changes = plan.changes().changes();
     if (plan.changes().onlyAddsLabels()) {
       context.line(

@@ -1,5 +1,6 @@
 package skep.shell.rules;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -132,6 +133,8 @@ final class PlanCasesTest {
   private static String plan(PlanBench bench, String command) {
     var parts = command.split(" < ", 2);
     var answers = parts.length == 1 ? new String[0] : parts[1].split(" ");
+    // The swarm has to be done with the commands before this one.
+    bench.swarm.pass(Duration.ofSeconds(10));
     var before = bench.visibleState();
     bench.environment.put("SKEP_DEBUG", "1");
     var dry = bench.skep(parts[0].replaceFirst("^(compose )?\\w+", "$0 --dry-run"));
