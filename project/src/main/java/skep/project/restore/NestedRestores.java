@@ -62,7 +62,7 @@ record NestedRestores(List<RestoreStep> steps, List<NodeDirectory> directories) 
                     .map(this::depth)
                     .distinct()
                     .map(it -> part(step, it)))
-        .sorted(Comparator.comparing(step -> depth(step.names().firstKey())))
+        .sorted(Comparator.comparingLong(step -> depth(step.names().firstKey())))
         .toList();
   }
 

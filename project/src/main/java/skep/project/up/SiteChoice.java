@@ -1,8 +1,8 @@
 package skep.project.up;
 
-import java.util.regex.Matcher;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import skep.common.Exit;
 import skep.common.PlanContext;
 import skep.common.Question;
@@ -198,7 +198,11 @@ final class SiteChoice {
 
   /// Without the name, the commands of the fix would mean another stack.
   private UserError refusal(String cause, String fix) {
-    var named = givenName.isEmpty() ? fix : fix.replaceAll("`skep (up|down|compose)\\b", "$0 -p " + Matcher.quoteReplacement(givenName));
+    var named =
+        givenName.isEmpty()
+            ? fix
+            : fix.replaceAll(
+                "`skep (up|down|compose)\\b", "$0 -p " + Matcher.quoteReplacement(givenName));
     return new UserError(Exit.CONFLICT, cause, named + "; nothing was changed");
   }
 }

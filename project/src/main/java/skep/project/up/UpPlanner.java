@@ -85,7 +85,8 @@ final class UpPlanner {
             context, variables, app.withSpecs(SpecBackups.withoutNeedless(app.specs(), deployed)))
         .beforeUp(options.images().builds() && source.isEmpty());
     this.guard = target.guardOf(app);
-    this.site = new SiteChoice(context, facts.here(), options, target.given().name()).decide(app, deployed);
+    this.site =
+        new SiteChoice(context, facts.here(), options, target.given().name()).decide(app, deployed);
     site.requireWhole(leftOut());
     this.origin =
         guard

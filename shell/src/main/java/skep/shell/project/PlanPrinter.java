@@ -69,7 +69,11 @@ final class PlanPrinter {
     var table = new TextTable((isDry ? "WOULD" : "PLAN") + "  KIND  NAME  DETAIL");
     for (var service : down.services()) {
       boolean returns = plan.specs().services().containsKey(service.name());
-      table.row(returns ? "replace" : "remove", "service", service.name(), returns ? "removed first, and then created again" : "");
+      table.row(
+          returns ? "replace" : "remove",
+          "service",
+          service.name(),
+          returns ? "removed first, and then created again" : "");
     }
     context.console().out().print(table.toString());
   }

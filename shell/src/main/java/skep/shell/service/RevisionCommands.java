@@ -205,7 +205,7 @@ public record RevisionCommands(String noun) {
 
   /// Says what a plain rollback has returned.
   ///
-  /// @param before the service as it was
+  /// @param service as it was before
   static void reportPrevious(CommandContext context, Service service) {
     service.previousSpec().stream()
         .map(previous -> SpecDifference.of(service.spec(), previous, id -> id))

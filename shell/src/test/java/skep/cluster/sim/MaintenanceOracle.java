@@ -18,15 +18,13 @@ final class MaintenanceOracle {
   private static final Duration DELIVERY = Duration.ofSeconds(5);
 
   private final SimScheduler world;
-  private final SimCluster cluster;
   private final UserInvariants invariants;
   private final UserScript script;
   private final List<UserCommand> commands = new ArrayList<>();
 
   MaintenanceOracle(
-      SimScheduler world, SimCluster cluster, UserInvariants invariants, UserScript script) {
+      SimScheduler world, UserInvariants invariants, UserScript script) {
     this.world = world;
-    this.cluster = cluster;
     this.invariants = invariants;
     this.script = script;
   }

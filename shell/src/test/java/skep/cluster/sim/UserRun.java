@@ -94,7 +94,7 @@ final class UserRun {
     containers = new SimContainers(world, project, script);
     daemons = new SimDaemons(world, cluster, containers);
     invariants = new UserInvariants(world, cluster, project, containers, script, checks);
-    maintenance = new MaintenanceOracle(world, cluster, invariants, script);
+    maintenance = new MaintenanceOracle(world, invariants, script);
     containers.runIn(cluster, invariants);
   }
 
