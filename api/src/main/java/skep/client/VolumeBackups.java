@@ -35,6 +35,11 @@ public final class VolumeBackups {
   /// The node deletes the restored copy with the name {@link #COPY}, and sends an empty text.
   public static final String DISCARD = "backup.discard";
 
+  /// The client sends a {@link RestoreSpec} as text, whose source is a single file. The node writes
+  /// that file unless it has data or is mounted, and sends an empty text. Needs
+  /// [skep.model.Feature#FILE_BACKUPS].
+  public static final String RESTORE_FILE = "backup.restore-file";
+
   public static final String COPY = "copy";
 
   /// Parameter of the transfers that read a repository: {@link RepositoryTicket#id}.

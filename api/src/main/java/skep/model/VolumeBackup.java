@@ -48,6 +48,9 @@ public record VolumeBackup(
   /// The id of the record for the swarm's own state. No volume can have this name.
   public static final String OF_SWARM = "_swarm";
 
+  /// Begins the id of the record for a single file of a project that runs in place.
+  public static final String FILE_PREFIX = "in-place-file--";
+
   @Json.Creator
   public VolumeBackup {
     id = Fields.need(id, "ID");
@@ -117,6 +120,9 @@ public record VolumeBackup(
   public Feature feature() {
     if (id.equals(OF_SWARM)) {
       return Feature.STATE_BACKUPS;
+    }
+    if (id.startsWith(FILE_PREFIX)) {
+      return Feature.FILE_BACKUPS;
     }
     boolean isChecked =
         retention.isPresent()

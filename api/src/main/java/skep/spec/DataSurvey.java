@@ -31,6 +31,7 @@ import skep.spec.ProjectData.DataUse;
 /// Makes one [ProjectData].
 final class DataSurvey {
   private static final String SLOT = "{{.Task.Slot}}";
+  private static final int NAME_CHARS_MAX = 255;
   private static final Pattern ONE_NODE = Pattern.compile("node\\.(id|hostname) *==.*");
 
   private final Optional<ProjectBackup> settings;
@@ -173,23 +174,31 @@ final class DataSurvey {
     var kind = kind(name, all);
     var holder = Optional.<String>empty();
     var coverage = exemption(name, all).orElse(DataCoverage.UNREACHABLE);
-    if (coverage.isGap() && kind.obstacle().isEmpty()) {
-      coverage = scheduled.contains(name) ? DataCoverage.SCHEDULED : DataCoverage.UNSCHEDULED;
-    } else if (coverage.isGap() && all.getFirst().isBind()) {
+    var key = kind == DataKind.FILE ? ProjectVolume.nameOfHostFile(name) : name;
+    if (coverage.isGap() && all.getFirst().isBind()) {
       holder = holder(name, all);
       coverage = holder.isPresent() ? DataCoverage.INSIDE : coverage;
+    }
+    if (coverage.isGap() && kind.obstacle().isEmpty()) {
+      boolean isScheduled =
+          scheduled.contains(key) || (kind == DataKind.FILE && hasProjectSchedule());
+      coverage = isScheduled ? DataCoverage.SCHEDULED : DataCoverage.UNSCHEDULED;
     }
     var shown = shown(name, all.getFirst());
     var aliases = all.stream().flatMap(it -> ProjectBackup.namesOf(it.mount()).stream());
     return new DataItem(
         name,
         shown,
-        Stream.concat(Stream.of(name, shown), aliases).distinct().toList(),
+        Stream.concat(Stream.of(name, key, shown), aliases).distinct().toList(),
         kind,
         all.stream().map(it -> it.service().name()).distinct().toList(),
-        volume(name),
+        volume(key),
         coverage,
         holder);
+  }
+
+  private boolean hasProjectSchedule() {
+    return settings.filter(it -> it.options().values().containsKey("schedule")).isPresent();
   }
 
   private static String shown(String name, ServiceMount found) {
@@ -200,7 +209,14 @@ final class DataSurvey {
   private DataKind kind(String name, List<ServiceMount> all) {
     var first = all.getFirst();
     if (first.isBind()) {
-      return all.stream().allMatch(DataSurvey::isFile) ? DataKind.FILE : DataKind.BIND_MOUNT;
+      // Viewers do not see that a project runs in place, but they see the file's backups.
+      var file = ProjectVolume.nameOfHostFile(name);
+      boolean isFile =
+          all.stream().allMatch(DataSurvey::isFile)
+              || volume(file)
+                  .filter(it -> it.services().contains(first.service().name()))
+                  .isPresent();
+      return isFile && file.length() <= NAME_CHARS_MAX ? DataKind.FILE : DataKind.BIND_MOUNT;
     }
     if (hasStorage(name, all, Storage.SHARED, VolumeType.SHARED)) {
       return DataKind.SHARED;

@@ -19,14 +19,18 @@ import skep.model.VolumeInfo;
 public record ProjectData(
     Optional<ProjectBackup> settings, List<DataItem> items, List<DataUse> uses) {
 
+  /// Why the swarm does not list a file that needs backups.
+  public static final String FILES_NEED_UPGRADE =
+      "a backup of a single file needs a newer skep on its node and on all managers";
+
   /// What holds the data, as far as the specs and the swarm's volumes tell.
   public enum DataKind {
     /// A volume on one node's disk.
     VOLUME(""),
     /// A host directory for which a volume stands.
     HOST_DIRECTORY(""),
-    /// A bind mount in place that is no directory.
-    FILE("a single file"),
+    /// A bind mount in place that is no directory. It is backed up by itself.
+    FILE(""),
     /// Any other bind mount for which no volume stands.
     BIND_MOUNT("a plain bind mount"),
     PER_NODE("data that each node has for itself"),
@@ -70,7 +74,8 @@ public record ProjectData(
   /// @param shown for people: a path as the Compose file would have it, or else `name`
   /// @param aliases the names by which users can exclude or choose it
   /// @param services the names of those that mount it
-  /// @param volume empty for a path, and for a volume that the swarm does not know
+  /// @param volume empty for a path, and for a volume that the swarm does not know. A file has one
+  ///   if the swarm can back it up
   /// @param holder as shown; only with [DataCoverage#INSIDE]
   public record DataItem(
       String name,
@@ -80,7 +85,16 @@ public record ProjectData(
       List<String> services,
       Optional<VolumeInfo> volume,
       DataCoverage coverage,
-      Optional<String> holder) {}
+      Optional<String> holder) {
+    /// Whether it needs backups of its own, and is of a kind that can have them.
+    public boolean needsBackup() {
+      return coverage == DataCoverage.SCHEDULED || coverage == DataCoverage.UNSCHEDULED;
+    }
+
+    public boolean isFileToBackUp() {
+      return kind == DataKind.FILE && needsBackup();
+    }
+  }
 
   /// @param slot 0 if all tasks of the service mount the volume
   /// @param constraints of the service

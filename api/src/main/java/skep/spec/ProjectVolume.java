@@ -7,6 +7,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import skep.model.VolumeBackup;
 
 /// The volume that stands for a writable path. Its name encodes the path, so the data is found
 /// again after `down`, from any checkout: `shop__dir--var--data`, `shop__file--nginx.conf`,
@@ -74,6 +75,23 @@ public record ProjectVolume(String path, boolean isFile) {
       }
     }
     return Optional.empty();
+  }
+
+  /// The name under which backups know a single file of a project that runs in place, such as
+  /// `in-place-file--srv--wiki--app.db`. No volume stands for that file.
+  ///
+  /// @param path absolute
+  public static String nameOfHostFile(String path) {
+    return VolumeBackup.FILE_PREFIX
+        + new ProjectVolume(path, false).name("").replaceFirst("^" + HOST + SEPARATOR, "");
+  }
+
+  /// The inverse of [#nameOfHostFile].
+  public static Optional<String> hostFile(String name) {
+    return name.startsWith(VolumeBackup.FILE_PREFIX)
+        ? parse("", HOST + SEPARATOR + name.substring(VolumeBackup.FILE_PREFIX.length()))
+            .map(ProjectVolume::path)
+        : Optional.empty();
   }
 
   /// Whether the volume with this name holds one file.

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import skep.model.BackupInfo;
 import skep.model.BackupResult;
+import skep.model.VolumeBackup;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
@@ -94,6 +95,9 @@ public final class VolumeText {
 
   /// Where the data is: `on n1`, `on shared storage`.
   public static String location(VolumeInfo volume) {
+    if (volume.name().startsWith(VolumeBackup.FILE_PREFIX)) {
+      return "a single file in place";
+    }
     var nodes = nodes(volume.copies());
     return switch (volume.type()) {
       case SHARED -> "on shared storage";

@@ -10,7 +10,6 @@ import skep.spec.ProjectBackup;
 import skep.spec.ProjectData;
 import skep.spec.ProjectData.DataCoverage;
 import skep.spec.ProjectData.DataItem;
-import skep.spec.ProjectData.DataKind;
 import skep.view.ProjectStatus.StatusEntry;
 import skep.view.ProjectStatus.StatusState;
 import skep.view.ProjectStatus.StatusTopic;
@@ -28,18 +27,25 @@ record PathProtection(StackHealth project, ProjectData data) {
       case INSIDE ->
           Optional.of(entry(item, NOTE, "", "in the backups of " + item.holder().orElseThrow()));
       case EXCLUDED -> Optional.of(entry(item, NOTE, "", place(item), EXCLUDED));
-      case SCHEDULED, UNSCHEDULED, SCRATCH, READ_ONLY, SYSTEM -> Optional.empty();
+      case SCHEDULED, UNSCHEDULED ->
+          item.isFileToBackUp()
+              ? Optional.of(
+                  entry(
+                      item,
+                      GAP,
+                      "skep bootstrap apply",
+                      "no backup",
+                      place(item),
+                      ProjectData.FILES_NEED_UPGRADE))
+              : Optional.empty();
+      case SCRATCH, READ_ONLY, SYSTEM -> Optional.empty();
     };
   }
 
   /// The cause, and the edit of the Compose file that closes the gap.
   static String fix(DataItem item) {
-    return "skep cannot back up %s: %s, or back it up another way and list it under %s.%s"
-        .formatted(
-            item.kind().obstacle().orElseThrow(),
-            item.kind() == DataKind.FILE ? "mount a directory" : "use a volume on one node",
-            ProjectBackup.KEY,
-            ProjectBackup.EXCLUDE);
+    return "skep cannot back up %s: use a volume on one node, or back it up another way and list it under %s.%s"
+        .formatted(item.kind().obstacle().orElseThrow(), ProjectBackup.KEY, ProjectBackup.EXCLUDE);
   }
 
   /// `--setup` comes first, because it refuses a file that has the key.
@@ -49,7 +55,7 @@ record PathProtection(StackHealth project, ProjectData data) {
         : "skep up";
   }
 
-  private String place(DataItem item) {
+  String place(DataItem item) {
     var nodes =
         project.services().stream()
             .filter(row -> item.services().contains(row.name()))

@@ -37,7 +37,7 @@ final class VolumePoller {
 
   /// Empty if the daemon refuses, or is of a version without volumes.
   Optional<SwarmData> poll() {
-    var all = client.begin("/skep/volumes");
+    var all = client.begin("/skep/volumes?files=1");
     var warnings = client.begin("/skep/data-warnings");
     var images = client.begin(PushedImages.PATH);
     try {

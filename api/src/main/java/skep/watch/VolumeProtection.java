@@ -81,12 +81,12 @@ final class VolumeProtection {
     StandbyText.runningMove(volume)
         .ifPresent(move -> check.found(NOTE, StandbyText.move(move, now), ""));
 
+    boolean isFile = item.kind() == DataKind.FILE;
+    var place = isFile ? paths.place(item) : VolumeText.location(volume);
     var text =
-        Stream.concat(
-                Stream.of(String.join(", ", check.ages), VolumeText.location(volume)),
-                check.causes.stream())
+        Stream.concat(Stream.of(String.join(", ", check.ages), place), check.causes.stream())
             .filter(part -> !part.isEmpty())
-            .collect(Collectors.joining("; ", volume.name() + ": ", ""));
+            .collect(Collectors.joining("; ", (isFile ? item.shown() : volume.name()) + ": ", ""));
     return new StatusEntry(StatusTopic.DATA, volume.name(), check.state, text, check.next);
   }
 
@@ -210,7 +210,7 @@ final class VolumeProtection {
     } else if (isNeeded) {
       if (nodes < 2) {
         found(NOTE, "no second node for a standby", "");
-      } else if (volume.type() != VolumeType.LOCAL || item.kind() == DataKind.HOST_DIRECTORY) {
+      } else if (volume.type() != VolumeType.LOCAL || item.kind() != DataKind.VOLUME) {
         found(NOTE, "it cannot have a standby", "");
       } else if (volume.copies().stream().noneMatch(CopyInfo::exists)) {
         found(NOTE, "", "");

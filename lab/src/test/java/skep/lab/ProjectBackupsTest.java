@@ -110,6 +110,46 @@ final class ProjectBackupsTest {
     assertThat(sh("skep swarm backup --resume-retention").stdout()).contains("is not stopped");
   }
 
+  /// Without the freeze, the copy would be given up, because the file changes during it.
+  @Test
+  @Order(6)
+  void a_single_file_in_place_is_backed_up_while_it_is_written_and_comes_back() {
+    swarm.sh(1, "rm -rf /srv/backed-up/wiki; mkdir -p /srv/backed-up/{shop,wiki}").ok();
+    var wiki = "cd ../wiki; ";
+    sh(wiki
+            + """
+        head -c 30M /dev/urandom >app.db; chown 1234:4321 app.db; chmod 640 app.db
+        cat >compose.yaml <<'END'
+        services:
+          app:
+            image: %s
+            volumes: ["./app.db:/app.db"]
+            deploy: {update_config: {monitor: 1ms}}
+        x-skep-backup:
+          repo: /srv/lab-repo
+          password-secret: pw
+          schedule: "0 0 29 2 *"
+          verify-command: test -s /app.db
+        END
+        skep up -q --in-place"""
+                .formatted(swarm.skep().image("nginx")))
+        .ok();
+    swarm.in(1, "wiki_app", "while :; do echo row >>/app.db; done >/dev/null 2>&1 &").ok();
+
+    sh(wiki + "skep backup --verify").ok();
+    var size = "stat -c %s app.db";
+    sh(wiki + "a=$(%1$s); sleep 0.3; test $(%1$s) -gt $a".formatted(size)).ok();
+    sh(wiki + "skep down && mv app.db lost.db && skep up -q --restore").ok();
+
+    assertThat(sh(wiki + "stat -c '%F %u:%g %a' app.db").ok())
+        .isEqualTo("regular file 1234:4321 640");
+    sh(wiki + "cmp -n $(%s) app.db lost.db".formatted(size)).ok();
+    assertThat(swarm.in(1, "wiki_app", "tail -n 1 /app.db").ok()).isEqualTo("row");
+    sh(wiki
+            + "skep volume restore --output out.db in-place-file--srv--backed-up--wiki--app.db && cmp out.db app.db")
+        .ok();
+  }
+
   private void loseVolumes() {
     sh("skep down && skep volume rm --yes $(skep volume ls -q)").ok();
   }

@@ -7,6 +7,7 @@ import static skep.cluster.manager.DataWorld.spec;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,11 +27,19 @@ import skep.model.BackupRetention;
 import skep.model.BackupRetention.BackedUpVolume;
 import skep.model.BackupVerification.RestoredMount;
 import skep.model.ClusterObject;
+import skep.model.ClusterObject.Version;
+import skep.model.ComposeLabels;
+import skep.model.ContainerSpec.Mount;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeState;
+import skep.model.Service;
 import skep.model.ServiceSpec;
+import skep.model.StackOrigin;
+import skep.model.StackOrigin.FileSelection;
+import skep.model.StackOrigin.InPlaceSite;
+import skep.model.StackOrigin.OriginLocation;
 import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.Secret;
 import skep.model.VolumeBackup;
@@ -47,6 +56,8 @@ import skep.watch.SwarmReports;
 class BackupPlansTest {
   private static final Map<String, String> HOURLY =
       Map.of("repo", "/backups", "password-secret", "pw", "schedule", "@hourly");
+
+  private static final String FILE = "in-place-file--srv--app.db";
 
   private final DataWorld swarm = new DataWorld();
   private final World world = swarm.world;
@@ -500,6 +511,72 @@ class BackupPlansTest {
 
     assertThatThrownBy(() -> ask("data", new BackupChange.StartVerification(new TreeMap<>())))
         .hasMessageContaining("n2 needs a newer version");
+  }
+
+  /// Deploys a project in place that writes `/srv/app.db` and the volumes.
+  private void inPlace(String stack, String node, String... volumes) {
+    var site = new InPlaceSite(node, node, "/srv");
+    var spec = inProject(on(node, spec(stack + "_app", 1, volumes)), "none");
+    var labels = new TreeMap<>(spec.labels());
+    labels.put(ClusterObject.STACK_LABEL, stack);
+    labels.put(ComposeLabels.IN_PLACE, site.directory());
+    labels.put(ProjectBackup.LABEL_PREFIX + ProjectBackup.VERIFY_COMMAND, "true");
+    var container = spec.taskTemplate().containerSpec();
+    var mounts = new ArrayList<>(container.mounts());
+    mounts.add(
+        ModelJson.read(
+            Mount.class, "{\"Type\":\"bind\",\"Source\":\"/srv/app.db\",\"Target\":\"/app.db\"}"));
+    var task = spec.taskTemplate().withContainerSpec(container.withMounts(mounts));
+    world.put(
+        Service.created(
+            stack, world.now(), spec.withLabels(labels).withTaskTemplate(task), Version.NONE),
+        new StackOrigin(
+            stack,
+            Version.NONE,
+            Instant.EPOCH,
+            new OriginLocation("h/app", "", "", ""),
+            new FileSelection(List.of(), List.of(), List.of()),
+            Optional.empty(),
+            Optional.of(site),
+            Optional.empty()));
+  }
+
+  @Test
+  void a_file_gets_its_plan_once_its_node_and_the_managers_know_files() {
+    inPlace("wiki", "n2");
+    swarm.level(Feature.FILE_BACKUPS.level() - 1, "n2");
+    assertThat(scheduled()).isEmpty();
+
+    swarm.level(Feature.LEVEL, "n2");
+    swarm.level(Feature.FILE_BACKUPS.level() - 1, "n1");
+    var status =
+        ModelJson.read(
+            ManagerStatus.class, "{\"Addr\": \"n1:2377\", \"Reachability\": \"reachable\"}");
+    swarm.change("n1", node -> node.withManagerStatus(Optional.of(status)));
+    assertThat(world.state().managersWithout(Feature.FILE_BACKUPS)).isNotEmpty();
+    assertThat(scheduled()).isEmpty();
+
+    swarm.level(Feature.LEVEL, "n1");
+    assertThat(scheduled()).containsExactly(FILE + " @hourly");
+  }
+
+  @Test
+  void the_command_of_a_service_with_other_data_does_not_verify_its_file() {
+    inPlace("wiki", "n2", "uploads");
+    tick();
+
+    var plan = world.state().object(VolumeBackup.KIND, FILE).orElseThrow().plan().orElseThrow();
+    assertThat(plan.verify()).isEmpty();
+  }
+
+  @Test
+  void files_with_one_path_on_two_nodes_are_not_taken_for_one() {
+    inPlace("wiki", "n2");
+    inPlace("blog", "n3");
+    tick();
+
+    assertThatThrownBy(() -> ask(FILE, new BackupChange.StartRun(new TreeMap<>())))
+        .hasMessageContaining("several nodes");
   }
 
   private static ServiceSpec inStack(ServiceSpec spec) {

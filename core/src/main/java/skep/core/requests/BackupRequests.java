@@ -10,6 +10,7 @@ import skep.core.store.Draft;
 import skep.core.volumes.BackupLabels;
 import skep.core.volumes.BackupRuns;
 import skep.core.volumes.BackupSources.BackupObstacle;
+import skep.core.volumes.InPlaceFiles;
 import skep.core.volumes.RetentionGuard;
 import skep.core.volumes.VerifyRuns;
 import skep.core.volumes.VolumeFacts;
@@ -78,6 +79,7 @@ public final class BackupRequests {
     var stored = draft.state().object(VolumeBackup.KIND, volume);
     if (stored.isEmpty()
         && !facts.names().contains(volume)
+        && !InPlaceFiles.all(draft.state()).containsKey(volume)
         && !volume.equals(VolumeBackup.OF_SWARM)) {
       throw new ControlException(
           Kind.NOT_FOUND, "volume %s not found".formatted(volume), "see `skep volume ls`");

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import skep.core.volumes.InPlaceFiles.FileWriter;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Service;
@@ -16,6 +17,7 @@ import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
 import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupSource;
+import skep.spec.ProjectVolume;
 
 /// Finds the node, the volumes and the task of a backup. It never chooses a copy that is not known
 /// to be the current data.
@@ -36,6 +38,9 @@ public record BackupSources(VolumeFacts facts) {
     if (name.equals(VolumeBackup.OF_SWARM)) {
       return manager();
     }
+    if (name.startsWith(VolumeBackup.FILE_PREFIX)) {
+      return file(name, isDump);
+    }
     var users =
         facts.usersIncludingStopped(name).stream()
             .filter(user -> service.isEmpty() || user.name().equals(service))
@@ -55,6 +60,29 @@ public record BackupSources(VolumeFacts facts) {
     }
     var taskId = isDump ? task(name, node, users).id() : "";
     return new BackupSource(node.id(), node.name(), volumes, markers, taskId);
+  }
+
+  private BackupSource file(String name, boolean isDump) throws BackupObstacle {
+    var path = ProjectVolume.hostFile(name).orElse(name);
+    var nodes =
+        InPlaceFiles.writers(facts.state(), name).stream()
+            .map(FileWriter::nodeId)
+            .distinct()
+            .toList();
+    if (nodes.isEmpty()) {
+      throw new BackupObstacle(
+          "no project backs up the file %s now; see `skep status`".formatted(path));
+    }
+    if (nodes.size() > 1) {
+      throw new BackupObstacle(
+          "projects on several nodes write a file %s; rename or exclude all but one"
+              .formatted(path));
+    }
+    if (isDump) {
+      throw new BackupObstacle("%s is a single file, which takes no --command".formatted(path));
+    }
+    var node = able(nodes.getFirst(), facts.nodeName(nodes.getFirst()));
+    return new BackupSource(node.id(), node.name(), List.of(name), new TreeMap<>(), "");
   }
 
   /// The same one while it is ready, because a directory repository is on its disk.

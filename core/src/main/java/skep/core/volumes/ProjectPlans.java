@@ -9,6 +9,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import skep.core.volumes.InPlaceFiles.FileWriter;
 import skep.model.BackupPlan.BackupRepository;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
@@ -48,7 +50,33 @@ public record ProjectPlans(VolumeFacts facts) {
             .forEach(other -> covered.add(other.volume()));
       }
     }
+    InPlaceFiles.all(facts.state())
+        .forEach(
+            (name, writers) -> {
+              if (!hasOwnSchedule(name)) {
+                writers.stream()
+                    .sorted(
+                        Comparator.comparing(
+                            writer -> !(writer.isOnlyData() && hasCommand(writer.service()))))
+                    .flatMap(writer -> optionsOf(writer).stream())
+                    .findFirst()
+                    .ifPresent(options -> plans.put(name, options));
+              }
+            });
     return plans;
+  }
+
+  /// A file's snapshot holds nothing else, so a command that may check other data cannot run on it.
+  private static Optional<BackupOptions> optionsOf(FileWriter writer) {
+    var labels = new TreeMap<>(writer.service().labels());
+    if (!writer.isOnlyData()) {
+      labels.remove(ProjectBackup.LABEL_PREFIX + ProjectBackup.VERIFY_COMMAND);
+    }
+    return ProjectBackup.of(labels).map(ProjectBackup::options);
+  }
+
+  private boolean hasOwnSchedule(String name) {
+    return has(name, plan -> plan.schedule().isPresent() && !plan.isFromLabels());
   }
 
   /// Services with a command to verify with come first, or it would never run. Then volumes that
@@ -59,10 +87,10 @@ public record ProjectPlans(VolumeFacts facts) {
         .flatMap(service -> facts.mounts(service).stream())
         .filter(user -> user.use().isWritable() && facts.storage(user) == Storage.LOCAL)
         .filter(user -> !user.volume().contains("{{") && !isExcluded(user))
-        .filter(user -> !has(user, plan -> plan.schedule().isPresent() && !plan.isFromLabels()))
+        .filter(user -> !hasOwnSchedule(user.volume()))
         .sorted(
             Comparator.comparing((VolumeUser user) -> !hasCommand(user.service()))
-                .thenComparing(user -> !has(user, VolumeBackup::isFromLabels))
+                .thenComparing(user -> !has(user.volume(), VolumeBackup::isFromLabels))
                 .thenComparing(VolumeUser::volume)
                 .thenComparing(user -> user.service().name()))
         .toList();
@@ -72,8 +100,8 @@ public record ProjectPlans(VolumeFacts facts) {
     return service.labels().containsKey(ProjectBackup.LABEL_PREFIX + ProjectBackup.VERIFY_COMMAND);
   }
 
-  private boolean has(VolumeUser user, Predicate<VolumeBackup> plan) {
-    return facts.state().object(VolumeBackup.KIND, user.volume()).filter(plan).isPresent();
+  private boolean has(String volume, Predicate<VolumeBackup> plan) {
+    return facts.state().object(VolumeBackup.KIND, volume).filter(plan).isPresent();
   }
 
   private static Optional<ProjectBackup> settings(Service service) {
@@ -97,7 +125,11 @@ public record ProjectPlans(VolumeFacts facts) {
   public Optional<ProjectSecrets> secrets(BackupRun run) {
     var repository = run.plan().repository();
     return run.source().volumes().stream()
-        .flatMap(volume -> facts.usersIncludingStopped(volume).stream())
+        .flatMap(
+            volume ->
+                Stream.concat(
+                    facts.usersIncludingStopped(volume).stream(),
+                    InPlaceFiles.writers(facts.state(), volume).stream().map(FileWriter::service)))
         .filter(service -> isOwn(service, repository))
         .map(Service::stack)
         .findFirst()

@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import skep.core.cron.CronSchedule;
 import skep.core.volumes.BackupSources.BackupObstacle;
+import skep.core.volumes.InPlaceFiles.FileWriter;
 import skep.model.BackupPlan;
 import skep.model.BackupResult;
 import skep.model.BackupVerification;
@@ -23,6 +25,7 @@ import skep.model.Task.TaskState;
 import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupRun;
 import skep.spec.DataMounts;
+import skep.spec.ProjectVolume;
 
 /// Decides when verifications begin and what their results change. A verification is a run like a
 /// backup and takes turns with those, so retention never removes the snapshot that it reads.
@@ -45,7 +48,7 @@ public record VerifyRuns(BackupRuns runs) {
     var job =
         verify.command().isEmpty()
             ? new VerifyJob(verify, "", "", List.of(), List.of())
-            : job(verify, task(volume, source.nodeId(), plan.service()));
+            : job(verify, volume, task(volume, source.nodeId(), plan.service()));
     var once = plan.withSchedule(Optional.empty()).withKeep(new TreeMap<>());
     return new BackupRun(
         runs.ids().get(), once, isPlanned, source, runs.now(), "", Optional.of(job));
@@ -53,8 +56,7 @@ public record VerifyRuns(BackupRuns runs) {
 
   private Task task(String volume, String nodeId, String service) throws BackupObstacle {
     var all =
-        runs.facts()
-            .tasksOn(nodeId, volume)
+        tasksOn(nodeId, volume)
             .filter(task -> service.isEmpty() || task.serviceName().equals(service))
             .sorted(Comparator.comparing(Task::createdAt))
             .toList();
@@ -71,7 +73,20 @@ public record VerifyRuns(BackupRuns runs) {
     return tasks.getLast();
   }
 
-  private VerifyJob job(VerifyPlan verify, Task task) {
+  /// Of a file, only the services that write nothing else count, if there are any.
+  private Stream<Task> tasksOn(String nodeId, String volume) {
+    var state = runs.facts().state();
+    var writers = InPlaceFiles.writers(state, volume);
+    if (writers.isEmpty()) {
+      return runs.facts().tasksOn(nodeId, volume);
+    }
+    return writers.stream()
+        .filter(writer -> writer.isOnlyData() || writers.stream().noneMatch(FileWriter::isOnlyData))
+        .flatMap(writer -> state.tasksOfService(writer.service().id()).values().stream())
+        .filter(task -> task.nodeId().equals(Optional.of(nodeId)));
+  }
+
+  private VerifyJob job(VerifyPlan verify, String volume, Task task) {
     var container = task.spec().containerSpec();
     var service = runs.facts().state().service(task.serviceId());
     var mounts = new ArrayList<RestoredMount>();
@@ -86,6 +101,8 @@ public record VerifyRuns(BackupRuns runs) {
         mounts.add(
             new RestoredMount(
                 DataMounts.use(mount, task, service).name(), subpath, mount.target()));
+      } else if (ProjectVolume.hostFile(volume).equals(Optional.of(mount.source()))) {
+        mounts.add(new RestoredMount(volume, "", mount.target()));
       } else if (ProjectMount.shippedTree(mount).isPresent()) {
         kept.add(mount.target());
       }

@@ -1,19 +1,23 @@
 package skep.project.restore;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import skep.client.ApiPath;
 import skep.common.ProjectContext;
 import skep.compose.StackSpecs;
+import skep.model.Constraint;
 import skep.model.Feature;
 import skep.model.Node;
+import skep.model.ServiceSpec;
 import skep.project.stack.SpecJson;
 import skep.project.volume.VolumeClient;
 import skep.spec.ProjectBackup;
 import skep.spec.ProjectData;
 import skep.spec.ProjectData.DataCoverage;
+import skep.spec.ProjectData.DataItem;
 
 /// Warns when a project's backups will not be what its files suggest.
 public final class BackupWarnings {
@@ -28,7 +32,7 @@ public final class BackupWarnings {
       return;
     }
     var volumes = new VolumeClient(context);
-    var data = ProjectData.of(services, volumes.all());
+    var data = ProjectData.of(services, volumes.allWithFiles());
     if (!hasSettings && data.with(DataCoverage.SCHEDULED).isEmpty()) {
       return;
     }
@@ -40,6 +44,10 @@ public final class BackupWarnings {
               .formatted(String.join(", ", uncovered), advice(data.settings())));
     }
     data.settings().ifPresent(settings -> lines.addAll(obstacles(context, specs, settings)));
+    if (data.items().stream().anyMatch(DataItem::isFileToBackUp)
+        && isTooOldForFiles(context, services)) {
+      lines.add(ProjectData.FILES_NEED_UPGRADE + "; `skep bootstrap apply` upgrades them");
+    }
     var idle = isWhole ? ProjectData.idleExclusions(services) : List.<String>of();
     if (!idle.isEmpty()) {
       lines.add(
@@ -47,6 +55,14 @@ public final class BackupWarnings {
               .formatted(ProjectBackup.KEY, String.join(", ", idle)));
     }
     volumes.warn(lines);
+  }
+
+  private static boolean isTooOldForFiles(
+      ProjectContext context, Collection<ServiceSpec> services) {
+    var constraints = services.iterator().next().taskTemplate().placement().constraints();
+    return context.list(Node.class, ApiPath.of("nodes")).stream()
+        .filter(node -> node.isManagerOrToBe() || Constraint.allMet(constraints, node))
+        .anyMatch(node -> node.description().level() < Feature.FILE_BACKUPS.level());
   }
 
   private static String advice(Optional<ProjectBackup> settings) {

@@ -35,6 +35,7 @@ import skep.model.ProjectMount;
 import skep.model.ProjectSecrets;
 import skep.model.Service;
 import skep.model.StoredFile.FileSpec;
+import skep.model.Task;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
@@ -60,7 +61,9 @@ import skep.project.volume.VolumeClient;
 import skep.spec.BackupOptions;
 import skep.spec.ProjectBackup;
 import skep.spec.ProjectData;
+import skep.spec.ProjectData.DataKind;
 import skep.spec.ProjectData.DataUse;
+import skep.spec.ProjectVolume;
 import skep.text.ByteSize;
 import skep.text.Value;
 import skep.tree.Utf8Paths;
@@ -86,6 +89,9 @@ public final class ProjectRestore {
 
   /// Why volumes can be neither restored nor used, by name.
   private final SortedMap<String, String> obstacles = new TreeMap<>();
+
+  /// The paths in place that a single file's snapshot may fill.
+  private final List<VacantFile> vacant = new ArrayList<>();
 
   /// @param specs with their final mounts
   private ProjectRestore(ProjectContext context, RestoreOptions options, StackSpecs specs) {
@@ -163,8 +169,11 @@ public final class ProjectRestore {
             deployed,
             request.handling(),
             request.options().isDry());
-    new ProjectRestore(context, request.options(), files.specs())
-        .restore(files.newHomes(), request.variables(), !deployed.isEmpty());
+    var restore = new ProjectRestore(context, request.options(), files.specs());
+    restore.vacant.addAll(
+        VacantFile.all(
+            SpecJson.read(request.specs()), SpecJson.read(files.specs()).values(), restore.data));
+    restore.restore(files.newHomes(), request.variables(), !deployed.isEmpty());
   }
 
   /// An interrupted run may have left a restore that the leader is still installing.
@@ -190,14 +199,18 @@ public final class ProjectRestore {
       List<VolumeCreation> directories, SwarmVariables variables, boolean isDeployed) {
     var stack = specs.stack();
     var wanted = wantedVolumes();
+    var tasks =
+        vacant.isEmpty() ? List.<Task>of() : context.list(Task.class, Stacks.tasksOf(stack));
+    vacant.removeIf(file -> !isWanted(file, wanted, tasks));
     var secrets = StoredNames.SECRETS.missing(context, specs);
     var configs = StoredNames.CONFIGS.missing(context, specs);
     boolean lacksFiles = !secrets.isEmpty() || !configs.isEmpty();
     boolean takesVariables = !isDeployed && data.settings().isPresent();
     var snapshots =
-        wanted.isEmpty() && !lacksFiles && !takesVariables
+        wanted.isEmpty() && vacant.isEmpty() && !lacksFiles && !takesVariables
             ? List.<FoundSnapshot>of()
             : snapshots(wanted);
+    var uses = withFiles(wanted, snapshots, tasks);
     var history = history(snapshots);
     var homes = homes();
     directories.forEach(directory -> homes.putIfAbsent(directory.name(), directory.node()));
@@ -206,8 +219,7 @@ public final class ProjectRestore {
         new RestorePoint(
             options.at(), context.ui(), each -> BackupClient.holdOn(context, each), this::describe);
     var plan =
-        point.plan(
-            snapshots, usable -> RestorePlan.of(data.uses(), wanted, homes, usable, aliases));
+        point.plan(snapshots, usable -> RestorePlan.of(uses, wanted, homes, usable, aliases));
     requireNoObstacle(plan);
     plan.steps().forEach(this::requireGuardedPaths);
     Predicate<String> lacksVariable = name -> takesVariables && !variables.isStored(stack, name);
@@ -225,6 +237,62 @@ public final class ProjectRestore {
       context.line("nothing to restore");
     }
     plan.steps().forEach(this::restore);
+  }
+
+  /// An empty file that a task mounts may be empty by design.
+  private boolean isWanted(VacantFile file, Set<String> wanted, List<Task> tasks) {
+    if (!file.isEmptyFile()) {
+      return file.directory().map(wanted::contains).orElse(true);
+    }
+    if (options.skipped().contains(file.name())) {
+      return false;
+    }
+    var users = file.users(tasks);
+    if (!users.isEmpty()) {
+      context.line("%s stays empty: %s".formatted(file.path(), stopFirst(users)));
+    }
+    return users.isEmpty();
+  }
+
+  private static String stopFirst(List<String> services) {
+    return "a task mounts it; to restore it, run `skep stop %s` first"
+        .formatted(String.join(" ", services));
+  }
+
+  /// The project's uses with those of the single files to restore. A path whose newest snapshot is
+  /// that of a file takes the place of its directory in `wanted`.
+  private List<DataUse> withFiles(
+      Set<String> wanted, List<FoundSnapshot> snapshots, List<Task> tasks) {
+    var until = options.at().orElse(Instant.MAX);
+    var usable = snapshots.stream().filter(it -> !it.snapshot().takenAt().isAfter(until)).toList();
+    var uses = new ArrayList<>(data.uses());
+    for (var file : vacant) {
+      int rank = file.namesIn(usable).indexOf(file.name());
+      if (rank == 0) {
+        file.directory().ifPresent(wanted::remove);
+        if (!options.skipped().contains(file.name())) {
+          wanted.add(file.name());
+          uses.add(file.use());
+          if (!file.users(tasks).isEmpty()) {
+            obstacles.put(
+                file.name(),
+                stopFirst(file.users(tasks))
+                    + ", but save the task's file before with `skep cp`: it may be newer");
+          }
+        }
+      } else if (rank > 0) {
+        context.warn(
+            "note: %s was a single file in older snapshots; --restore-at reaches those"
+                .formatted(file.path()));
+      } else if (file.isEmptyFile()) {
+        if (file.namesIn(snapshots).isEmpty()) {
+          context.warn("warning: %s stays empty: it has no snapshot".formatted(file.path()));
+        } else {
+          obstacles.put(file.name(), "it has no snapshot");
+        }
+      }
+    }
+    return uses;
   }
 
   /// The values that the swarm lacks, by their names for people.
@@ -270,7 +338,14 @@ public final class ProjectRestore {
                     .map(ByteSize::format)
                     .orElse("size unknown"),
                 describe(snapshot)));
-    if (!isDry) {
+    if (isDry) {
+      return;
+    }
+    var file = ProjectVolume.hostFile(step.names().firstKey());
+    if (file.isPresent()) {
+      repository.restoreFile(snapshot, step.spec(), step.node());
+      context.line("restored %s on %s".formatted(file.get(), step.node().name()));
+    } else {
       repository.restore(snapshot, step.spec(), step.node());
     }
   }
@@ -280,7 +355,7 @@ public final class ProjectRestore {
     var byName = new TreeMap<String, DataUse>();
     data.uses().forEach(use -> byName.putIfAbsent(use.volume(), use));
     for (var name : options.skipped()) {
-      if (!byName.containsKey(name)) {
+      if (!byName.containsKey(name) && !isFile(name)) {
         throw UserError.usage(
             "--restore-skip: the project has no volume " + SafeText.line(name),
             "its volumes: " + String.join(", ", byName.keySet()));
@@ -309,6 +384,15 @@ public final class ProjectRestore {
       }
     }
     return new TreeSet<>(byName.keySet());
+  }
+
+  private boolean isFile(String name) {
+    return vacant.stream().anyMatch(file -> file.name().equals(name))
+        || data.items().stream()
+            .anyMatch(
+                item ->
+                    item.kind() == DataKind.FILE
+                        && ProjectVolume.nameOfHostFile(item.name()).equals(name));
   }
 
   /// In place, a volume outlasts the deletion of its directory. One that a service mounts may be
@@ -340,6 +424,7 @@ public final class ProjectRestore {
   private List<FoundSnapshot> snapshots(Set<String> wanted) {
     var names = new TreeSet<>(data.uses().stream().map(DataUse::volume).toList());
     names.add(ProjectBackup.secretsName(specs.stack()));
+    vacant.forEach(file -> names.add(file.name()));
     return snapshots(wanted, names::contains);
   }
 

@@ -20,6 +20,7 @@ import skep.model.Node.Availability;
 import skep.project.data.VolumeAliases;
 import skep.spec.DataMounts;
 import skep.spec.ProjectData.DataUse;
+import skep.spec.ProjectVolume;
 
 /// Decides which snapshot restores each volume of a project, and on which node. Pure.
 ///
@@ -107,6 +108,11 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
                       obstacles.put(
                           it.name(),
                           "it is a host directory; upgrade skep on " + node.get().name()));
+            }
+            if (ProjectVolume.hostFile(own.firstKey()).isPresent()
+                && node.get().description().level() < Feature.FILE_BACKUPS.level()) {
+              obstacles.put(
+                  own.firstKey(), "it is a single file; upgrade skep on " + node.get().name());
             }
             steps.add(new RestoreStep(source, own, bound, List.of(), node.get()));
           });

@@ -56,6 +56,16 @@ public record RepositoryClient(ProjectContext context, SortedMap<String, String>
     install(context, node, spec.sources(), copy);
   }
 
+  /// Lets the node write a single file that has no data.
+  public void restoreFile(BackupSnapshot snapshot, RestoreSpec spec, Node node) {
+    try (var stream = client().open(VolumeBackups.RESTORE_FILE, node, options)) {
+      stream.writeText(ModelJson.write(spec));
+      stream.readText();
+    } catch (IOException e) {
+      throw failed(snapshot, e);
+    }
+  }
+
   /// A dump that fits into memory.
   public byte[] dump(BackupSnapshot snapshot, Node node) {
     try (var stream = client().open(VolumeBackups.DUMP, node, options)) {

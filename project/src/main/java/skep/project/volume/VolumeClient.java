@@ -27,6 +27,11 @@ public record VolumeClient(ProjectContext context) {
     return ApiPath.of("skep", "volumes");
   }
 
+  /// Also lists the single files that can be backed up.
+  public static ApiPath pathWithFiles() {
+    return path().with("files", "1");
+  }
+
   /// @throws UserError for a name that would address the list instead
   public static ApiPath path(String name) {
     if (name.isEmpty() || name.contains("/") || name.startsWith(".")) {
@@ -69,6 +74,10 @@ public record VolumeClient(ProjectContext context) {
 
   public List<VolumeInfo> all() {
     return listIfFound(VolumeInfo.class, path());
+  }
+
+  public List<VolumeInfo> allWithFiles() {
+    return listIfFound(VolumeInfo.class, pathWithFiles());
   }
 
   /// @param service name or id

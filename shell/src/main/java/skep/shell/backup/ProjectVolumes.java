@@ -22,7 +22,7 @@ import skep.spec.ProjectData.DataKind;
 record ProjectVolumes(String stack, ProjectData data) {
   /// @throws UserError if there is nothing to back up
   static ProjectVolumes read(ProjectContext context, String stack) {
-    context.api().prefetch(Stacks.servicesOf(stack), VolumeClient.path());
+    context.api().prefetch(Stacks.servicesOf(stack), VolumeClient.pathWithFiles());
     var services = context.list(Service.class, Stacks.servicesOf(stack));
     if (services.isEmpty()) {
       throw new UserError(
@@ -31,7 +31,8 @@ record ProjectVolumes(String stack, ProjectData data) {
           "`skep up` deploys it; `skep up --restore` also brings back its data from backups");
     }
     var specs = services.stream().map(Service::spec).toList();
-    var project = new ProjectVolumes(stack, ProjectData.of(specs, new VolumeClient(context).all()));
+    var project =
+        new ProjectVolumes(stack, ProjectData.of(specs, new VolumeClient(context).allWithFiles()));
     if (project.volumes().isEmpty()) {
       project.printOmissions(context);
       throw new UserError(
@@ -66,6 +67,13 @@ record ProjectVolumes(String stack, ProjectData data) {
         context.warn(
             "warning: no backup covers %s: skep cannot back up %s; see `skep status %s`"
                 .formatted(shown(item), item.kind().obstacle().orElseThrow(), stack));
+      }
+    }
+    for (var item : data.items()) {
+      if (item.isFileToBackUp() && !isTried(item)) {
+        context.warn(
+            "warning: no backup covers %s: %s"
+                .formatted(shown(item), ProjectData.FILES_NEED_UPGRADE));
       }
     }
     var excluded = data.with(DataCoverage.EXCLUDED).stream().map(this::shown).toList();

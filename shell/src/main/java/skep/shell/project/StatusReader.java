@@ -29,6 +29,7 @@ import skep.model.User;
 import skep.model.User.UserRole;
 import skep.model.VolumeInfo;
 import skep.project.stack.Stacks;
+import skep.project.volume.VolumeClient;
 import skep.shell.kit.CommandContext;
 import skep.view.ProjectStatus;
 import skep.view.ProjectStatus.StatusTopic;
@@ -52,7 +53,7 @@ final class StatusReader {
   private static final ApiPath ROUTES = ApiPath.of("skep", "routes");
   private static final ApiPath NETWORKS = ApiPath.of("skep", "networks");
   private static final ApiPath NETWORK_PROBLEMS = ApiPath.of("skep", "networks", "problems");
-  private static final ApiPath VOLUMES = ApiPath.of("skep", "volumes");
+  private static final ApiPath VOLUMES = VolumeClient.pathWithFiles();
   private static final ApiPath WARNINGS = ApiPath.of("skep", "data-warnings");
   private static final ApiPath IMAGES = ApiPath.of("skep", "images");
   private static final ApiPath USER = ApiPath.of("skep", "whoami");

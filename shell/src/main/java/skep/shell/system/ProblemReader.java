@@ -16,6 +16,7 @@ import skep.client.SwarmStatus;
 import skep.model.Certificate;
 import skep.model.Node;
 import skep.model.VolumeInfo;
+import skep.project.volume.VolumeClient;
 import skep.shell.kit.CommandContext;
 import skep.view.Problem;
 import skep.view.ServiceHealth;
@@ -32,20 +33,20 @@ public record ProblemReader(CommandContext context, BiConsumer<DoctorCheck, Stri
 
   /// Requests what it reads in one round trip.
   public static void prefetch(CommandContext context) {
-    Stream.of("volumes", "ingress", "routes", "data-warnings", "images")
+    context.api().prefetch(VolumeClient.pathWithFiles());
+    Stream.of("ingress", "routes", "data-warnings", "images")
         .forEach(part -> context.api().prefetch(ApiPath.of("skep", part)));
     context.api().prefetch(ApiPath.of("skep", "networks", "problems"), ApiPath.of("certificates"));
   }
 
   public List<Problem> read(
       List<ServiceHealth> services, List<Node> nodes, Optional<SwarmStatus> status) {
-    return read(
-        services, nodes, status, list(DoctorCheck.VOLUMES, VolumeInfo.class, "skep", "volumes"));
+    return read(services, nodes, status, volumes());
   }
 
   /// The problems of one service. They give no advice about the volumes of others.
   public List<Problem> of(ServiceHealth service, List<Node> nodes) {
-    var volumes = list(DoctorCheck.VOLUMES, VolumeInfo.class, "skep", "volumes");
+    var volumes = volumes();
     var own = new TreeSet<String>();
     for (var volume : volumes) {
       if (volume.services().contains(service.name())) {
@@ -83,9 +84,17 @@ public record ProblemReader(CommandContext context, BiConsumer<DoctorCheck, Stri
         context.pacer().now());
   }
 
+  private List<VolumeInfo> volumes() {
+    return list(DoctorCheck.VOLUMES, VolumeInfo.class, VolumeClient.pathWithFiles());
+  }
+
   <T> List<T> list(DoctorCheck part, Class<T> type, String... path) {
+    return list(part, type, ApiPath.of(path));
+  }
+
+  private <T> List<T> list(DoctorCheck part, Class<T> type, ApiPath path) {
     try {
-      return context.list(type, ApiPath.of(path));
+      return context.list(type, path);
     } catch (ApiException e) {
       if (e.status() != NOT_FOUND) {
         refused.accept(part, ApiException.reason(e));

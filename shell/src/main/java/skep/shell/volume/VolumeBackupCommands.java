@@ -35,6 +35,7 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
 import skep.shell.kit.OutputFlags;
 import skep.spec.BackupOptions;
+import skep.spec.ProjectVolume;
 import skep.view.BackupText;
 import skep.view.SafeText;
 import skep.view.ScheduleText;
@@ -226,6 +227,10 @@ public final class VolumeBackupCommands {
   private static Exit toFile(
       BackupClient client, BackupDownload download, SortedMap<String, String> options) {
     var context = client.context();
+    if (ProjectVolume.hostFile(client.volume()).isPresent()) {
+      throw new UserError(
+          Exit.CONFLICT, "a single file is backed up only to a repository", "run `skep backup`");
+    }
     var command = BackupFlags.read(options, BackupOptions::command);
     var maxPause = BackupFlags.read(options, BackupOptions::maxPause);
     client.stored();

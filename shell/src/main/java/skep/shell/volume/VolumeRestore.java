@@ -39,6 +39,7 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
 import skep.spec.BackupOptions;
 import skep.spec.DataMounts;
+import skep.spec.ProjectVolume;
 import skep.text.ByteSize;
 import skep.view.BackupText;
 import skep.view.ScheduleText;
@@ -95,6 +96,14 @@ final class VolumeRestore {
   }
 
   Exit run() {
+    var file = ProjectVolume.hostFile(source()).or(() -> ProjectVolume.hostFile(volume));
+    if (file.isPresent() && !arguments.has("--output")) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "%s is a single file: write it out with --output FILE, or run `skep down`, move it away and run `skep up --restore`"
+              .formatted(file.get()),
+          "");
+    }
     if (arguments.positionals().size() > 1) {
       var others = new ArrayList<>(BackupOptions.REPOSITORY_NAMES);
       others.addAll(List.of("output", "snapshot"));
@@ -192,7 +201,10 @@ final class VolumeRestore {
     var node = reader(client, arguments, options);
     var snapshot = snapshot(node, options);
     var id = BackupSnapshot.shortId(snapshot.id());
-    if (!snapshot.isDump()) {
+    var files = new TreeMap<String, String>();
+    if (ProjectVolume.hostFile(source()).isPresent()) {
+      files.put(source(), source());
+    } else if (!snapshot.isDump()) {
       throw new UserError(
           Exit.CONFLICT,
           "snapshot %s holds files, and --output is for dumps".formatted(id),
@@ -201,12 +213,12 @@ final class VolumeRestore {
     }
     var origin = describe(snapshot, node, options);
     try (var stream = client.open(VolumeBackups.DUMP, node, options)) {
-      stream.writeText(ModelJson.write(new RestoreSpec(snapshot.id(), new TreeMap<>())));
+      stream.writeText(ModelJson.write(new RestoreSpec(snapshot.id(), files)));
       download.write(stream::in, false);
     } catch (IOException e) {
       throw BackupClient.failed("cannot read snapshot " + id, e, "");
     }
-    context.warn("wrote the dump of " + origin);
+    context.warn("wrote the %s of %s".formatted(files.isEmpty() ? "dump" : "file", origin));
     return Exit.OK;
   }
 

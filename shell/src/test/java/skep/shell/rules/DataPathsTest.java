@@ -78,7 +78,8 @@ final class DataPathsTest {
   }
 
   @Test
-  void a_file_that_no_backup_covers_is_a_gap_until_it_is_excluded() throws IOException {
+  void a_file_is_backed_up_by_itself_unless_a_directory_holds_it_or_it_is_excluded()
+      throws IOException {
     var services =
         """
         services:
@@ -94,11 +95,11 @@ final class DataPathsTest {
     var backup = in(wiki, "backup --verify").exits(0);
 
     assertThat(status(wiki))
-        .containsPattern("data:gap:./app.db: no backup; on node1; .*single file.*:skep up\n")
+        .containsPattern(":./app.db: backup .*, verified .*; on node1;")
         .contains("data:note:./uploads/index: in the backups of ./uploads")
         .doesNotContain("app.sock");
-    assertThat(backup.err()).contains("no backup covers ./app.db").doesNotContain("index");
-    assertThat(up.err()).contains("no backup schedule covers ./app.db;");
+    assertThat(backup.err()).contains("--app.db").doesNotContain("index", "no backup covers");
+    assertThat(up.err()).doesNotContain("no backup schedule covers");
 
     wiki.compose(services + settings("./app.db"));
     assertThat(in(wiki, "up").exits(0).err()).doesNotContain("backup");
@@ -115,7 +116,7 @@ final class DataPathsTest {
     in(tiny, "up --in-place").exits(0);
     var app = swarm.container("tiny_app");
     assertThat(status(tiny)).contains("data:gap:./app.db: no backup");
-    assertThat(in(tiny, "backup").exits(4).err()).contains("./app.db");
+    assertThat(in(tiny, "backup").exits(4).err()).contains("skep backup --setup");
 
     tiny.compose(services + "x-skep-backup: {exclude: [./app.db]}");
     assertThat(in(tiny, "up").exits(0).err()).doesNotContain("backup");

@@ -93,7 +93,7 @@ public final class BackupEndpoints {
   }
 
   private static ApiResponse source(ClusterReads reads, Call call) {
-    var name = new VolumeView(reads.state()).find(call.id()).name();
+    var name = new VolumeView(reads.state()).findWithFiles(call.id()).name();
     var service = call.request().query("service").orElse("");
     try {
       var sources = new BackupSources(new VolumeFacts(reads.state()));

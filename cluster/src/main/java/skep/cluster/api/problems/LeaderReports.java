@@ -50,7 +50,7 @@ public final class LeaderReports {
         new RouteView(state, facts).routes(now),
         networks,
         new SwarmData(
-            new VolumeView(state).all(),
+            new VolumeView(state).allWithFiles(),
             DataWarnings.ofSwarm(state, now),
             PushedImageEndpoints.uses(state)),
         reported);

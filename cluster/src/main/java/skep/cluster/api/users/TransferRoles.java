@@ -71,6 +71,7 @@ public final class TransferRoles {
         VolumeBackups.IMPORT,
         VolumeBackups.LIST,
         VolumeBackups.RESTORE,
+        VolumeBackups.RESTORE_FILE,
         VolumeBackups.DUMP,
         VolumeBackups.DISCARD);
   }

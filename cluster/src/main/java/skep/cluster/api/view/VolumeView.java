@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import skep.core.requests.ControlException;
 import skep.core.store.ClusterState;
 import skep.core.volumes.CopyFacts;
+import skep.core.volumes.InPlaceFiles;
 import skep.core.volumes.VolumeFacts;
 import skep.core.volumes.VolumeGroup;
 import skep.model.Node;
@@ -49,6 +51,39 @@ public final class VolumeView {
 
   public List<VolumeInfo> all() {
     return facts.names().stream().sorted(NaturalOrder.ORDER).map(this::info).toList();
+  }
+
+  /// With the single files that can be backed up, for those who show or make backups.
+  public List<VolumeInfo> allWithFiles() {
+    return Stream.concat(all().stream(), files()).toList();
+  }
+
+  private Stream<VolumeInfo> files() {
+    return InPlaceFiles.all(state).entrySet().stream()
+        .map(
+            file ->
+                new VolumeInfo(
+                    file.getKey(),
+                    "",
+                    new TreeMap<>(),
+                    new TreeMap<>(),
+                    VolumeType.LOCAL,
+                    VolumeState.OK,
+                    "",
+                    file.getValue().stream()
+                        .map(writer -> writer.service().name())
+                        .sorted()
+                        .toList(),
+                    List.of(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    List.of(),
+                    backups.of(file.getKey())));
+  }
+
+  /// Like [#find], but also a single file.
+  public VolumeInfo findWithFiles(String name) {
+    return files().filter(file -> file.name().equals(name)).findFirst().orElseGet(() -> find(name));
   }
 
   /// Without volumes whose names depend on the node or the task.

@@ -46,7 +46,8 @@ public final class VolumeEndpoints {
         Route.read("/skep/volumes", VolumeEndpoints::list),
         Route.read(
             "/skep/volumes/{id}",
-            (reads, call) -> ApiResponse.json(200, new VolumeView(reads.state()).find(call.id()))),
+            (reads, call) ->
+                ApiResponse.json(200, new VolumeView(reads.state()).findWithFiles(call.id()))),
         Route.read("/skep/volume-homes", (reads, call) -> reads.list(Volume.KIND, call)),
         Route.of(
             "GET",
@@ -89,21 +90,21 @@ public final class VolumeEndpoints {
         filters
             .of("dangling")
             .map(values -> values.stream().map(VolumeEndpoints::isDangling).toList());
+    var view = new VolumeView(state);
+    var all = call.flag("files") ? view.allWithFiles() : view.all();
     return ApiResponse.json(
         200,
-        new VolumeView(state)
-            .all().stream()
-                .filter(
-                    volume ->
-                        filters.prefixed("name", volume.name())
-                            && filters.prefixed("id", volume.name()))
-                .filter(volume -> filters.equal("driver", volume.driver()))
-                .filter(volume -> filters.labels("label", volume.labels()))
-                .filter(
-                    volume -> matches(dangling, wanted -> wanted == volume.services().isEmpty()))
-                .filter(volume -> matches(nodes, id -> volume.copyOn(id).isPresent()))
-                .filter(volume -> matches(services, volume.services()::contains))
-                .toList());
+        all.stream()
+            .filter(
+                volume ->
+                    filters.prefixed("name", volume.name())
+                        && filters.prefixed("id", volume.name()))
+            .filter(volume -> filters.equal("driver", volume.driver()))
+            .filter(volume -> filters.labels("label", volume.labels()))
+            .filter(volume -> matches(dangling, wanted -> wanted == volume.services().isEmpty()))
+            .filter(volume -> matches(nodes, id -> volume.copyOn(id).isPresent()))
+            .filter(volume -> matches(services, volume.services()::contains))
+            .toList());
   }
 
   /// In slot order; empty if the service leaves no data without a home.

@@ -28,6 +28,7 @@ import skep.cluster.data.copier.VolumeCopier.IncomingCopy;
 import skep.cluster.data.copier.WholeCopy;
 import skep.cluster.engine.TaskStreams;
 import skep.model.ModelJson;
+import skep.spec.ProjectVolume;
 
 /// Serves the kinds of transfers in {@link VolumeBackups}. A restore ends with a verified copy in
 /// the node's store; the leader makes it the data.
@@ -163,8 +164,23 @@ record BackupTransfers(
     var spec = ModelJson.read(RestoreSpec.class, stream.readText());
     var restic = restic(access);
     var out = new BufferedOutputStream(stream.out(), BUFFER_BYTES);
-    restic.dump(snapshot(restic, spec, true).id(), out);
+    var file =
+        spec.sources().keySet().stream()
+            .filter(it -> ProjectVolume.hostFile(it).isPresent())
+            .findFirst();
+    restic.dump(snapshot(restic, spec, file.isEmpty()).id(), file.orElse(Restic.DUMP_FILE), out);
     out.flush();
+  }
+
+  void restoreFile(RepositoryAccess access, TransferStream stream) throws IOException {
+    var spec = checked(stream.readText());
+    var name = spec.sources().firstKey();
+    var path =
+        ProjectVolume.hostFile(name)
+            .orElseThrow(() -> new IOException(name + " is not a single file"));
+    var restic = restic(access);
+    new HostFileRestore(copier, name, path).run(restic, snapshot(restic, spec, false).id());
+    stream.writeText("");
   }
 
   private Restic restic(RepositoryAccess access) {

@@ -84,6 +84,9 @@ public final class NodeBackups implements AutoCloseable {
     transfers.accept(
         VolumeBackups.RESTORE, watched((grant, stream) -> served.restore(redeem(grant), stream)));
     transfers.accept(
+        VolumeBackups.RESTORE_FILE,
+        watched((grant, stream) -> served.restoreFile(redeem(grant), stream)));
+    transfers.accept(
         VolumeBackups.DUMP, watched((grant, stream) -> served.dump(redeem(grant), stream)));
     transfers.accept(
         VolumeBackups.DISCARD,

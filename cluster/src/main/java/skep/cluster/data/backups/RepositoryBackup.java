@@ -32,6 +32,7 @@ import skep.model.BackupRetention;
 import skep.model.BackupRetention.BackedUpVolume;
 import skep.model.Volume.Marker;
 import skep.model.VolumeBackup;
+import skep.spec.ProjectVolume;
 
 /// Makes backups to restic repositories.
 record RepositoryBackup(
@@ -110,6 +111,13 @@ record RepositoryBackup(
   private Uploaded files(BackupOrder order, Restic restic, Consumer<String> steps)
       throws IOException {
     steps.accept("copying the data");
+    var file = ProjectVolume.hostFile(order.volume());
+    if (file.isPresent()) {
+      try (var copy = copier.create(TemporaryCopies.BACKUP + UUID.randomUUID(), 0)) {
+        var copied = copy.addHostFile(file.get(), order.volume(), order.run().plan().maxPause());
+        return upload(order, restic, copy, copied.instant(), _ -> copied.bytes(), steps);
+      }
+    }
     return copies.withFrozen(
         TemporaryCopies.BACKUP,
         order.run().source(),

@@ -319,7 +319,11 @@ final class Restic {
   }
 
   void dump(String snapshot, OutputStream out) throws IOException {
-    var words = List.of("dump", "--no-lock", "--quiet", snapshot, "/" + DUMP_FILE);
+    dump(snapshot, DUMP_FILE, out);
+  }
+
+  void dump(String snapshot, String file, OutputStream out) throws IOException {
+    var words = List.of("dump", "--no-lock", "--quiet", snapshot, "/" + file);
     require("read the dump from", run(copier::run, out, words));
   }
 

@@ -35,6 +35,9 @@ final class CopierCalls {
     CREATE,
     /// Takes a {@link RunCall} and stdin; responds with stdout in {@link Chunks}, and the exit.
     RUN,
+    /// Takes a {@link FileCall}. Responds when it may freeze, gets the cgroups, and responds with
+    /// the file's size.
+    COPY_FILE,
     /// Takes an {@link InstallCall}; see {@link CopyInstaller#serve}.
     INSTALL
   }
@@ -125,6 +128,10 @@ final class CopierCalls {
       directory = Fields.option(directory);
     }
   }
+
+  /// @param directory lease of the directory that gets the copy, as `name`
+  @Json
+  record FileCall(String path, String directory, String name, Duration maxPause) {}
 
   @Json
   record InstallCall(String name, String id, String nodeId) {}

@@ -25,6 +25,7 @@ import skep.cluster.data.copier.ChildProcess.Guard;
 import skep.cluster.data.copier.CopierCalls.CommitCall;
 import skep.cluster.data.copier.CopierCalls.CopierOperation;
 import skep.cluster.data.copier.CopierCalls.CreateCall;
+import skep.cluster.data.copier.CopierCalls.FileCall;
 import skep.cluster.data.copier.CopierCalls.InstallCall;
 import skep.cluster.data.copier.CopierCalls.ReceiveCall;
 import skep.cluster.data.copier.CopierCalls.RunCall;
@@ -116,6 +117,7 @@ public final class CopierServer {
       case HOLD -> hold(store, argument, daemon);
       case CREATE -> create(store, ModelJson.read(CreateCall.class, argument), daemon);
       case RUN -> run(store, ModelJson.read(RunCall.class, argument), daemon);
+      case COPY_FILE -> copyFile(ModelJson.read(FileCall.class, argument), daemon);
       case INSTALL ->
           new CopyInstaller(store, ModelJson.read(InstallCall.class, argument), daemon, clock)
               .serve();
@@ -263,6 +265,26 @@ public final class CopierServer {
 
   private static boolean isReal(Path path) throws IOException {
     return path.toRealPath().equals(path);
+  }
+
+  private void copyFile(FileCall call, TransferStream daemon) throws IOException {
+    var leased = directories.get(call.directory());
+    if (leased == null) {
+      throw new IOException("the copy is no longer held");
+    }
+    var target = leased.directory().resolve(WholeCopy.requireName(call.name()));
+    var guard = leased.guard().and(daemon::requireConnected);
+    var copy =
+        new FileCopy(Path.of(call.path()), target, freezer.directory(), call.maxPause(), guard);
+    disk.requireRoom(leased.directory(), copy.size());
+    freezer.lock().lock();
+    try {
+      daemon.writeText("");
+      copy.run(ModelJson.readList(String.class, daemon.readText()).stream().map(Path::of).toList());
+    } finally {
+      freezer.lock().unlock();
+    }
+    daemon.writeText(String.valueOf(Files.size(target)));
   }
 
   private void run(CopyStore store, RunCall call, TransferStream daemon) throws IOException {

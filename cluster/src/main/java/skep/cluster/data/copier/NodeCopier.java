@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -22,6 +24,7 @@ import skep.client.TransferStream;
 import skep.cluster.data.copier.CopierCalls.CommitCall;
 import skep.cluster.data.copier.CopierCalls.CopierOperation;
 import skep.cluster.data.copier.CopierCalls.CreateCall;
+import skep.cluster.data.copier.CopierCalls.FileCall;
 import skep.cluster.data.copier.CopierCalls.InstallCall;
 import skep.cluster.data.copier.CopierCalls.LocalVolume;
 import skep.cluster.data.copier.CopierCalls.ReceiveCall;
@@ -169,19 +172,13 @@ public final class NodeCopier implements VolumeCopier {
         case PROGRESS -> progress.accept(event.number());
         case FREEZING -> {
           frozen = writers(places);
-          var cgroups = new ArrayList<String>();
-          for (var writer : frozen) {
-            cgroups.add(engine(() -> data.freezer(writer)).toString());
-          }
+          var cgroups = cgroups(frozen);
           start = Instant.now();
           noteFreeze(frozen, start, round.maxPause());
           RoundMessages.write(copier, cgroups);
         }
         case PASSED -> {
-          noteFreeze(frozen, start, Duration.between(start, Instant.now()));
-          if (!frozen.containsAll(writers(places))) {
-            throw new IOException("the copy was given up: a container started during it");
-          }
+          endFreeze(frozen, start, places);
           var _ = CopyChecks.sourceMarkers(round, volumes);
           copier.writeText("");
         }
@@ -190,6 +187,18 @@ public final class NodeCopier implements VolumeCopier {
           return ModelJson.read(CopyRound.Result.class, event.text());
         }
       }
+    }
+  }
+
+  private List<String> cgroups(List<RunningUser> containers) throws IOException {
+    return engine(() -> containers.stream().map(each -> data.freezer(each).toString()).toList());
+  }
+
+  private void endFreeze(List<RunningUser> frozen, Instant start, List<VolumePlace> places)
+      throws IOException {
+    noteFreeze(frozen, start, Duration.between(start, Instant.now()));
+    if (!frozen.containsAll(writers(places))) {
+      throw new IOException("the copy was given up: a container started during it");
     }
   }
 
@@ -346,6 +355,21 @@ public final class NodeCopier implements VolumeCopier {
   }
 
   @Override
+  public void requireUnmounted(String path) throws IOException {
+    var users = engine(() -> data.users(placeOfFile(path)));
+    if (!users.isEmpty()) {
+      throw new IOException(
+          "container %s is running with %s; stop it first"
+              .formatted(users.getFirst().name(), path));
+    }
+  }
+
+  /// An Engine finds the users of a bound place by its path.
+  private static List<VolumePlace> placeOfFile(String path) {
+    return List.of(new VolumePlace(path, Path.of(path), Path.of(path), true, new TreeMap<>()));
+  }
+
+  @Override
   public HeldCopy hold(String name) throws IOException {
     var stream = call(CopierOperation.HOLD, name);
     try {
@@ -415,7 +439,7 @@ public final class NodeCopier implements VolumeCopier {
 
   private class LeasedDirectory implements CopyDirectory {
     final TransferStream stream;
-    private final String lease;
+    final String lease;
 
     LeasedDirectory(TransferStream stream, String lease) {
       this.stream = stream;
@@ -453,6 +477,23 @@ public final class NodeCopier implements VolumeCopier {
   private final class Incoming extends LeasedDirectory implements IncomingCopy {
     Incoming(TransferStream stream, String lease) {
       super(stream, lease);
+    }
+
+    @Override
+    public CopiedFile addHostFile(String path, String name, Duration maxPause) throws IOException {
+      var places = placeOfFile(path);
+      try (var copier =
+          call(CopierOperation.COPY_FILE, new FileCall(path, lease, name, maxPause))) {
+        copier.readText();
+        var frozen = writers(places);
+        var cgroups = cgroups(frozen);
+        var start = Instant.now();
+        noteFreeze(frozen, start, maxPause.plus(FileCopy.LOCK_WAIT));
+        RoundMessages.write(copier, cgroups);
+        long bytes = Long.parseLong(copier.readText());
+        endFreeze(frozen, start, places);
+        return new CopiedFile(start, bytes);
+      }
     }
 
     @Override

@@ -3,6 +3,7 @@ package skep.cluster.data.copier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -74,6 +75,11 @@ public interface VolumeCopier extends AutoCloseable {
     throw new IOException("this node's engine has no host directories");
   }
 
+  /// Fails if a running container mounts this path of the host.
+  default void requireUnmounted(String path) throws IOException {
+    throw new IOException("this node's engine has no host files");
+  }
+
   /// Deletes what programs were filling when the host or the copier crashed.
   default void removeLeftovers() throws IOException {}
 
@@ -102,6 +108,12 @@ public interface VolumeCopier extends AutoCloseable {
   }
 
   interface IncomingCopy extends CopyDirectory {
+    /// Adds a file of the host as `name`, with its owner and mode. The containers that write it are
+    /// frozen meanwhile.
+    default CopiedFile addHostFile(String path, String name, Duration maxPause) throws IOException {
+      throw new IOException("this node's engine has no host files");
+    }
+
     /// Syncs the directory and makes it the whole copy of its name.
     ///
     /// @param directories for each volume, its directory as a relative path, such as `pgdata` or
@@ -109,6 +121,9 @@ public interface VolumeCopier extends AutoCloseable {
     /// @param instant of the data
     WholeCopy commit(SortedMap<String, String> directories, Instant instant) throws IOException;
   }
+
+  /// @param instant the copy has everything that was written before
+  record CopiedFile(Instant instant, long bytes) {}
 
   /// A round was given up because of {@link CopyRound#maxPause}. Nothing is frozen any more.
   final class PauseExceededException extends IOException {

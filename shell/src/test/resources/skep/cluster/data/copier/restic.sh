@@ -47,6 +47,6 @@ case $command in
     ;;
   snapshots) echo "[$(touch "$repo/snapshots" && paste -sd, "$repo/snapshots")]" ;;
   restore) cp -a "$repo/$id/." . ;;
-  dump) cat "$repo/$id/dump" ;;
+  dump) cat "$repo/$id$word" ;;
   *) fail "the stand-in has no command $command" ;;
 esac

@@ -1,0 +1,210 @@
+package skep.shell.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import skep.cluster.data.copier.InProcessCopier;
+import skep.cluster.sim.VirtualSwarm;
+import skep.shell.Run;
+import skep.spec.ProjectVolume;
+
+/// Backups and restores of a writable single file of a project that runs in place.
+final class FileBackupsTest {
+  private static final String APP = "services: {app: {<<: *base, volumes: ['./app.db:/app.db']}}\n";
+
+  @AutoClose private static VirtualSwarm swarm;
+
+  @TempDir Path directory;
+
+  private ComposeDirectory project;
+  private Path file;
+
+  @BeforeAll
+  static void start() throws IOException {
+    InProcessCopier.requirePrograms();
+    swarm = new VirtualSwarm();
+    swarm.shareFiles(1);
+  }
+
+  private void deploy(String name, String compose) throws IOException {
+    project =
+        ComposeDirectory.create(directory.toRealPath(), name)
+            .write("key", "secret")
+            .write("app.db", "rows")
+            .compose(compose);
+    file = project.path().resolve("app.db");
+    skep("up --in-place").exits(0);
+  }
+
+  private void backedUp(String name) throws IOException {
+    deploy(name, APP + settings("0 0 29 2 *"));
+    skep("backup").exits(0);
+  }
+
+  private String settings(String schedule) {
+    return """
+      secrets: {key: {file: ./key}}
+      x-skep-backup: {repo: %s, password-secret: key, schedule: "%s"}
+      """
+        .formatted(directory.resolve("repository"), schedule);
+  }
+
+  private Map<String, String> environment() {
+    return Map.of("HOME", "/nowhere", "PWD", project.path().toString());
+  }
+
+  private Run skep(String line) {
+    return swarm.skep(environment(), line);
+  }
+
+  private String name() {
+    return ProjectVolume.nameOfHostFile(file.toString());
+  }
+
+  @Test
+  void setup_covers_a_project_whose_only_data_is_a_file_and_replaces_no_task() throws IOException {
+    deploy("only", APP);
+    var app = swarm.container("only_app");
+    assertThat(skep("status").out()).contains("./app.db: no backup", "skep backup --setup --write");
+
+    skep("backup --setup --write --repo %s --password-file %s"
+            .formatted(directory.resolve("repository"), project.path().resolve("key")))
+        .exits(0);
+    assertThat(skep("up").exits(0).err()).doesNotContain("warning");
+    skep("backup --verify ./app.db").exits(0);
+
+    assertThat(swarm.container("only_app")).isSameAs(app);
+    assertThat(skep("status").out()).contains("./app.db: backup ", "verified ");
+    assertThat(skep("volume ls").exits(0).out()).doesNotContain(name());
+    skep("volume inspect --pretty " + name()).exits(0);
+    skep("compose down --volumes --yes").exits(0);
+    assertThat(file).hasContent("rows");
+  }
+
+  @Test
+  void the_schedule_backs_up_the_file_and_reports_its_loss() throws IOException {
+    deploy("timed", APP + settings("* * * * *"));
+    swarm.pass(Duration.ofSeconds(61));
+    swarm.await(
+        () -> "a snapshot", () -> skep("volume snapshots " + name()).out().contains("plan"));
+
+    Files.delete(file);
+    swarm.pass(Duration.ofSeconds(61));
+
+    swarm.await(() -> "a problem", () -> skep("status").out().contains("app.db is missing"));
+    skep("down").exits(0);
+  }
+
+  @Test
+  void a_new_swarm_restores_a_missing_file_as_a_file_with_its_mode() throws IOException {
+    deploy("lost", APP + settings("0 0 29 2 *"));
+    var mode = PosixFilePermissions.fromString("rw-r-----");
+    Files.setPosixFilePermissions(file, mode);
+    skep("backup").exits(0);
+    skep("stop lost_app").exits(0);
+    Files.delete(file);
+    assertThat(skep("up --restore --dry-run").exits(0).out()).contains("would restore");
+    assertThat(file).doesNotExist();
+
+    try (var next = new VirtualSwarm()) {
+      next.shareFiles(1);
+      next.skep(environment(), "up --in-place --restore").exits(0);
+      assertThat(next.skep(environment(), "volume ls").out()).doesNotContain("app.db");
+    }
+
+    assertThat(file).hasContent("rows");
+    assertThat(Files.getPosixFilePermissions(file)).isEqualTo(mode);
+  }
+
+  @Test
+  void an_empty_file_and_the_empty_directory_that_docker_leaves_are_replaced() throws IOException {
+    backedUp("empty");
+    skep("down").exits(0);
+    project.write("app.db", "");
+    skep("up --restore").exits(0);
+    assertThat(file).hasContent("rows");
+
+    skep("down").exits(0);
+    Files.delete(file);
+    Files.createDirectory(file);
+    skep("up --restore").exits(0);
+    assertThat(file).hasContent("rows");
+  }
+
+  @Test
+  void a_file_with_data_or_with_a_running_task_is_never_written() throws IOException {
+    backedUp("used");
+    var app = swarm.container("used_app");
+    project.write("app.db", "");
+    skep("up --restore").exits(0);
+    assertThat(file).isEmptyFile();
+
+    Files.delete(file);
+    assertThat(skep("up --restore").exits(4).err()).contains("`skep stop used_app`");
+    assertThat(file).doesNotExist();
+    assertThat(swarm.container("used_app")).isSameAs(app);
+
+    skep("stop used_app").exits(0);
+    skep("up --restore").exits(0);
+    assertThat(file).hasContent("rows");
+
+    skep("down").exits(0);
+    project.write("app.db", "newer");
+    skep("up --restore").exits(0);
+    assertThat(file).hasContent("newer");
+  }
+
+  @Test
+  void a_skipped_file_stays_empty() throws IOException {
+    backedUp("skip");
+    skep("down").exits(0);
+    project.write("app.db", "");
+
+    skep("up --restore --restore-skip " + name()).exits(0);
+
+    assertThat(file).isEmptyFile();
+  }
+
+  @Test
+  void a_path_that_has_become_a_directory_is_restored_as_one() throws IOException {
+    backedUp("grown");
+    skep("down").exits(0);
+    Files.delete(file);
+    project.write("app.db/part", "1");
+
+    skep("up").exits(0);
+    skep("backup").exits(0);
+    skep("down").exits(0);
+    Files.delete(file.resolve("part"));
+
+    var up = skep("up --restore").exits(0);
+
+    assertThat(up.err()).as(up.out()).contains("was a single file");
+
+    assertThat(file.resolve("part")).hasContent("1");
+  }
+
+  @Test
+  void volume_restore_only_writes_the_file_out() throws IOException {
+    backedUp("out");
+    project.write("app.db", "newer");
+    var copy = directory.resolve("copy.db");
+
+    assertThat(skep("volume restore " + name()).exits(4).err())
+        .contains("--output", "skep up --restore");
+    skep("volume restore --output %s %s".formatted(copy, name())).exits(0);
+
+    assertThat(copy).hasContent("rows");
+    assertThat(file).hasContent("newer");
+    skep("volume backup %s %s".formatted(name(), directory.resolve("a.tar"))).exits(4);
+  }
+}
