@@ -28,11 +28,13 @@ public final class BackupWarnings {
   public static void print(ProjectContext context, StackSpecs specs, boolean isWhole) {
     var services = SpecJson.read(specs).values();
     boolean hasSettings = ProjectData.hasSettings(services);
-    if (!hasSettings && ProjectData.of(services, List.of()).uses().isEmpty()) {
+    var mounted = ProjectData.of(services, List.of());
+    if (!hasSettings && mounted.uses().isEmpty()) {
       return;
     }
     var volumes = new VolumeClient(context);
-    var data = ProjectData.of(services, volumes.allWithFiles());
+    boolean hasFiles = mounted.items().stream().anyMatch(DataItem::isFileToBackUp);
+    var data = ProjectData.of(services, hasFiles ? volumes.allWithFiles() : volumes.all());
     if (!hasSettings && data.with(DataCoverage.SCHEDULED).isEmpty()) {
       return;
     }
@@ -44,8 +46,7 @@ public final class BackupWarnings {
               .formatted(String.join(", ", uncovered), advice(data.settings())));
     }
     data.settings().ifPresent(settings -> lines.addAll(obstacles(context, specs, settings)));
-    if (data.items().stream().anyMatch(DataItem::isFileToBackUp)
-        && isTooOldForFiles(context, services)) {
+    if (hasFiles && isTooOldForFiles(context, services)) {
       lines.add(ProjectData.FILES_NEED_UPGRADE + "; `skep bootstrap apply` upgrades them");
     }
     var idle = isWhole ? ProjectData.idleExclusions(services) : List.<String>of();
