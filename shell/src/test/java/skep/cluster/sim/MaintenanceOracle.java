@@ -22,8 +22,7 @@ final class MaintenanceOracle {
   private final UserScript script;
   private final List<UserCommand> commands = new ArrayList<>();
 
-  MaintenanceOracle(
-      SimScheduler world, UserInvariants invariants, UserScript script) {
+  MaintenanceOracle(SimScheduler world, UserInvariants invariants, UserScript script) {
     this.world = world;
     this.invariants = invariants;
     this.script = script;

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.Directories;
@@ -20,6 +21,7 @@ import skep.shell.Run;
 import skep.text.JsonText;
 
 /// Status, backups and restores know the data of a project that runs in place by its paths.
+@Tag("lab")
 final class DataPathsTest {
   private static final String NESTED =
       """

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.cluster.data.copier.InProcessCopier;
@@ -18,6 +19,7 @@ import skep.shell.Run;
 import skep.spec.ProjectVolume;
 
 /// Backups and restores of a writable single file of a project that runs in place.
+@Tag("lab")
 final class FileBackupsTest {
   private static final String APP = "services: {app: {<<: *base, volumes: ['./app.db:/app.db']}}\n";
 

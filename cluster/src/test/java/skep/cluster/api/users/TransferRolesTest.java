@@ -138,7 +138,8 @@ class TransferRolesTest {
         """
         ,"VolumeOptions":{"Labels":
          {"skep.files.path":"data","skep.files.version":"1","skep.files.tree":"%s"}}
-        """.formatted(TREE);
+        """
+            .formatted(TREE);
     deploy(mounting("agent", true, files));
 
     assertThat(compare("new").param("refusal")).contains("only an administrator may enter it");
