@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import skep.core.canary.Canaries;
 import skep.core.canary.CanaryJudge;
 import skep.core.canary.Trials;
+import skep.core.routing.IngressRouter;
 import skep.core.store.ClusterState;
 import skep.ingress.table.CanaryReport;
 import skep.model.Canary;
@@ -26,6 +27,9 @@ import skep.model.VisitorCounts;
 final class CanaryTally {
   /// A leader that was suspended first reads old reports. One that comes this much later is new.
   private static final Duration BACKLOG = Duration.ofSeconds(1);
+
+  /// Without a report for this long, the leader has been away.
+  private static final Duration GAP = Duration.ofSeconds(5);
 
   /// The longest time for which a leader that has not watched a canary waits for visitors.
   private static final Duration WATCH_MAX = Duration.ofMinutes(2);
@@ -47,12 +51,14 @@ final class CanaryTally {
 
   private final TreeMap<String, NodeCounts> byService = new TreeMap<>();
 
-  /// By service, when this leader first learnt that a node counts for its version on trial.
-  private final TreeMap<String, Instant> watchedSince = new TreeMap<>();
+  /// The beginning of the time in which reports have come without a gap.
+  private Instant watchedSince = Instant.EPOCH;
+
+  private Instant lastReport = Instant.EPOCH;
 
   void clear() {
     byService.clear();
-    watchedSince.clear();
+    lastReport = Instant.EPOCH;
   }
 
   /// @param reports one for each route
@@ -67,7 +73,10 @@ final class CanaryTally {
     own.forEach(
         (id, ofRoutes) ->
             counts(id, ofRoutes.getFirst().specVersion()).byNode().put(nodeId, ofRoutes));
-    own.keySet().forEach(id -> watchedSince.putIfAbsent(id, now));
+    if (Duration.between(lastReport, now).abs().compareTo(GAP) > 0) {
+      watchedSince = now;
+    }
+    lastReport = now;
     // A node whose proxy is down has nothing to count, and reports that.
     byService.forEach(
         (id, counts) ->
@@ -109,13 +118,19 @@ final class CanaryTally {
     return sums;
   }
 
+  /// Whether a route leads to the service's canary. The published table may be behind the state.
+  static boolean isRouted(ClusterState state, String serviceId) {
+    return IngressRouter.httpRoutes(state).stream()
+        .anyMatch(route -> route.serviceId().equals(serviceId) && route.canary().isPresent());
+  }
+
   /// A leader that was away may have sent the nodes their tables only now. Too few visitors are
   /// then no result yet.
   private boolean hasWatched(ClusterState state, String id, CanaryCounts sum, Instant now) {
     var rule = state.object(Canary.KIND, id).orElseThrow().progress().rule();
     var time = rule.duration().compareTo(WATCH_MAX) < 0 ? rule.duration() : WATCH_MAX;
     return CanaryJudge.outcome(sum, rule.percent()) != CanaryOutcome.TOO_FEW_REQUESTS
-        || !now.isBefore(watchedSince.computeIfAbsent(id, _ -> now).plus(time));
+        || !now.isBefore(watchedSince.plus(time));
   }
 
   private static boolean haveAllReported(ClusterState state, NodeCounts counts, Instant end) {
@@ -164,7 +179,6 @@ final class CanaryTally {
 
   private void follow(ClusterState state) {
     byService.entrySet().removeIf(it -> !isOpen(state, it.getKey(), it.getValue().specVersion()));
-    watchedSince.keySet().retainAll(byService.keySet());
     for (var canary : state.all(Canary.KIND).values()) {
       if (Canaries.open(state, canary.id(), canary.specVersion()).isPresent()) {
         var _ = counts(canary.id(), canary.specVersion());

@@ -476,7 +476,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     if (leader.isReady()) {
       downSilentNodes();
       canaries
-          .sums(store.state(), tables.ingress::hasCanary, loop.now())
+          .sums(store.state(), id -> CanaryTally.isRouted(store.state(), id), loop.now())
           .forEach(sum -> leader.canarySeen(sum.report(), sum.completeAt()));
     }
     check = loop.schedule(CHECK_EVERY, this::checkLiveness);

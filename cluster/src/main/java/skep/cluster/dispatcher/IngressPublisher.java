@@ -115,12 +115,6 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
     }
   }
 
-  /// Whether a route of the table leads to this service's canary.
-  boolean hasCanary(String serviceId) {
-    return feed.table().httpRoutes().stream()
-        .anyMatch(route -> route.serviceId().equals(serviceId) && route.canary().isPresent());
-  }
-
   /// The current reports of all nodes.
   IngressFacts facts() {
     var facts = new TreeMap<String, IngressFacts.NodeFacts>();

@@ -31,7 +31,9 @@ final class CanaryTallyTest {
   }
 
   private CanaryReport report(long requests, FailedVisitor... failed) {
-    var counts = new CanaryCounts(requests, 0, 0, 0, Optional.of(VisitorCounts.NONE));
+    var counts =
+        new CanaryCounts(
+            requests, 0, 9 * requests, 0, Optional.of(new VisitorCounts(requests, 0, 0, 0)));
     return new CanaryReport(web.id(), web.specVersion(), counts, List.of(failed));
   }
 
@@ -65,12 +67,13 @@ final class CanaryTallyTest {
     take("n2", world.now(), report(9, client), earlier);
 
     assertThat(sum(world.now()).report().counts().visitors())
-        .contains(new VisitorCounts(5, 2, 2, 40));
+        .contains(new VisitorCounts(32, 2, 2, 40));
   }
 
   @Test
   void too_few_visitors_are_no_result_if_the_nodes_have_only_just_got_the_canary() {
-    for (int second : List.of(1, 3, 119, 121)) {
+    take("n1", world.now(), report(0));
+    for (int second = 1; second <= 121; second += 2) {
       take("n1", end.plusSeconds(second), report(0));
       take("n2", end.plusSeconds(second), report(0));
 

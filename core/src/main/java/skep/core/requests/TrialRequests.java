@@ -25,8 +25,9 @@ import skep.model.Trial;
 /// Keeps a version on trial through the requests that change its service. Every new template of a
 /// service passes [#changed], so no command releases a version by forgetting its trial.
 record TrialRequests(Draft draft, Instant now) {
+  /// Without visitors, a second trial would release a version that has failed them.
   private static final String FAILED_BEFORE =
-      "only `skep up` tries this version again, which has failed before: ";
+      "this version has failed its visitors before, so only `skep up` tries it again";
 
   /// The previous spec for a service that gets `given`; empty if that is its current spec. No
   /// rollback may lead to a version that has not replaced the one before it.
@@ -82,7 +83,7 @@ record TrialRequests(Draft draft, Instant now) {
             .map(
                 known ->
                     known.hasFailed() && image(old).equals(image(next))
-                        ? failedAgain(known)
+                        ? known.withReason(FAILED_BEFORE)
                         : Comparison.begun(
                             known.takesBack(),
                             known.followsVisitors(),
@@ -101,13 +102,6 @@ record TrialRequests(Draft draft, Instant now) {
 
   private static String image(Service service) {
     return service.spec().taskTemplate().containerSpec().image();
-  }
-
-  /// Without visitors, a second trial would release a version that has failed them.
-  private static Comparison failedAgain(Comparison known) {
-    return known.reason().startsWith(FAILED_BEFORE)
-        ? known
-        : known.withReason(FAILED_BEFORE + known.reason());
   }
 
   /// Gives the versions that a deployment has put on trial their comparisons.

@@ -320,7 +320,14 @@ final class UserInvariants implements SimContainers.Listener {
     var own = waiting.deployed.get(name);
     boolean isBack =
         service(after, name).filter(it -> replicas(it) > 0 && code(it).equals(own)).isPresent();
-    if (own != null && waiting.changed.contains(name) && !isBack && notRun(waiting).isPresent()) {
+    boolean hasDoneItsWork =
+        service(after, name).filter(it -> code(it).equals(own)).isPresent()
+            && containers.of(name).anyMatch(it -> it.code.equals(own) && it.hasCompleted);
+    if (own != null
+        && waiting.changed.contains(name)
+        && !isBack
+        && !hasDoneItsWork
+        && notRun(waiting).isPresent()) {
       script.saw(Situation.REPLACED_WHILE_WAITING);
       waiting.replacement = Optional.of(writer + " replaced, stopped or removed " + name);
     }

@@ -28,9 +28,9 @@ import skep.cluster.sim.UserScript.Situation;
 /// each seed reaches. `more_seeds` runs `-Dskep.seeds=N` seeds from `-Dskep.first=N` on, as many as
 /// fit into `-Dskep.minutes=N`, or those of `-Dskep.list=N,N`.
 class UserSimulationTest {
-  /// The first five have found faults, and the others reach rare situations. When a change makes
-  /// them miss a [Situation], further seeds follow; then put the one that reaches it here.
-  private static final List<Long> SEEDS = List.of(21L, 8L, 9L, 15L, 20L, 101L, 111L);
+  /// Together they reach every situation. When a change makes them miss a [Situation], further
+  /// seeds follow; then put the one that reaches it here.
+  private static final List<Long> SEEDS = List.of(164L, 36L, 875L, 202L, 253L, 2L);
 
   private static final int FURTHER_SEEDS_MAX = 40;
 
