@@ -37,6 +37,7 @@ class DocumentedCommandsTest {
           "cd",
           "chmod",
           "cp",
+          "mv",
           "curl",
           "docker",
           "export",
