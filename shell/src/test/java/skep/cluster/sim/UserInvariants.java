@@ -62,6 +62,9 @@ final class UserInvariants implements SimContainers.Listener {
   /// Ids of the tasks that may stop without a successor.
   private final Set<String> expendable = new TreeSet<>();
 
+  /// Ids of the tasks whose successor was made while their service had one replica.
+  private final Set<String> replacedAsOnlyReplica = new TreeSet<>();
+
   final Set<String> removed = new TreeSet<>();
   final ReleaseOracle releases;
 
@@ -250,6 +253,12 @@ final class UserInvariants implements SimContainers.Listener {
       if (now == 0) {
         interruptible.addAll(tasks);
       }
+    }
+    var existing =
+        before.tasksOfService(id).values().stream().filter(it -> !it.state().isTerminal());
+    var ids = existing.map(Task::id).toList();
+    if (before.service(id).filter(old -> replicas(old) == 1).isPresent() && ids.size() > 1) {
+      replacedAsOnlyReplica.addAll(ids);
     }
   }
 
@@ -607,7 +616,9 @@ final class UserInvariants implements SimContainers.Listener {
 
   private void checkSuccessor(Container old) {
     long replicas = service(cluster.committed(), old.service).map(it -> replicas(it)).orElse(0L);
-    boolean startsFirst = project.startsFirst(old.service, replicas);
+    boolean startsFirst =
+        project.startsFirst(
+            old.service, replacedAsOnlyReplica.contains(old.task.id()) ? 1 : replicas);
     boolean hasSuccessor =
         containers
             .of(old.service)
