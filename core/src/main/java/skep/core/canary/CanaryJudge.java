@@ -19,6 +19,7 @@ public final class CanaryJudge {
   private static final double PROOF = 500;
 
   private static final double DOUBT = 5;
+  private static final double DOUBT_END = 0.2;
   private static final int FAILURES_MIN = 3;
 
   private CanaryJudge() {}
@@ -30,6 +31,11 @@ public final class CanaryJudge {
   /// Whether more requests may well show that the new version fails.
   public static boolean isDoubtful(VisitorCounts visitors) {
     return visitors.failed() >= FAILURES_MIN && evidence(visitors) >= DOUBT;
+  }
+
+  /// Whether a doubt goes on. The evidence of a few seconds swings widely.
+  static boolean staysDoubtful(VisitorCounts visitors) {
+    return visitors.failed() >= FAILURES_MIN && evidence(visitors) >= DOUBT_END;
   }
 
   /// With the mean share in place of each visitor's own, this is a lower bound, because the

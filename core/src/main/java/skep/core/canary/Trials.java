@@ -95,7 +95,12 @@ public final class Trials {
     var known = trial.get().comparison().orElseThrow();
     int percent = (int) (100 * counts.requests() / counts.total());
     var outcome = CanaryJudge.outcome(counts, percent);
-    boolean isDoubted = known.takesBack() && CanaryJudge.isDoubtful(counts.visitors(percent));
+    var visitors = counts.visitors(percent);
+    boolean isDoubted =
+        known.takesBack()
+            && (known.doubtedUntil().isPresent()
+                ? CanaryJudge.staysDoubtful(visitors)
+                : CanaryJudge.isDoubtful(visitors));
     var until = known.doubtedUntil().orElse(now.plus(DOUBT_TIME));
     var next =
         outcome == CanaryOutcome.FAILED
