@@ -1,22 +1,21 @@
 package skep.cluster.data.copier;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.nio.file.StandardOpenOption.WRITE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.cluster.data.copier.ChildProcess.Guard;
 
 /// The copy of a single file, with a plain file in place of a cgroup.
@@ -30,29 +29,62 @@ class FileCopyTest {
         source, directory.resolve("copy"), directory, Duration.ofMinutes(1), Guard.NONE);
   }
 
+  /// A cgroup that counts as frozen at once.
+  private Path cgroup() throws IOException {
+    var cgroup = Files.createDirectory(directory.resolve("app"));
+    Files.writeString(cgroup.resolve("freezer.state"), "THAWED\n");
+    return cgroup;
+  }
+
+  /// Returns once the statements have run. The program ends when its input is closed.
+  private static Process sqlite(Path file, String statements) throws IOException {
+    var sqlite = new ProcessBuilder("sqlite3", file.toString()).start();
+    sqlite.outputWriter().append(statements).append("SELECT 'done';\n").flush();
+    assertThat(sqlite.inputReader().lines().anyMatch("done"::equals)).isTrue();
+    return sqlite;
+  }
+
+  @Tag("lab")
   @Test
   void the_copy_waits_for_the_end_of_a_commit() throws Exception {
-    assumeTrue(Files.exists(Path.of("/proc/locks")), "no /proc/locks");
-    var cgroup = Files.createDirectory(directory.resolve("app"));
-    var state = Files.writeString(cgroup.resolve("freezer.state"), "THAWED\n");
-    var source = Files.writeString(directory.resolve("app.db"), "torn");
-    var copy = copyOf(source);
+    var cgroup = cgroup();
+    var copy = copyOf(directory.resolve("app.db"));
     var running =
         new FutureTask<>(
             () -> {
               copy.run(List.of(cgroup));
-              return copy;
+              return copy.target();
             });
 
-    try (var writer = FileChannel.open(source, WRITE);
-        var _ = writer.lock()) {
+    var sqlite = sqlite(copy.source(), "CREATE TABLE t(a); BEGIN; INSERT INTO t VALUES ('row');");
+    try (var input = sqlite.outputWriter()) {
       Thread.ofVirtual().start(running);
       Thread.sleep(300);
-      writer.write(ByteBuffer.wrap("whole".getBytes(UTF_8)));
+      input.write("COMMIT;\n");
     }
 
-    assertThat(running.get().target()).hasContent("whole");
-    assertThat(state).hasContent("THAWED");
+    assertThat(running.get()).content(ISO_8859_1).contains("row");
+    assertThat(cgroup.resolve("freezer.state")).hasContent("THAWED");
+  }
+
+  @Tag("lab")
+  @ParameterizedTest
+  @CsvSource({"'PRAGMA journal_mode=WAL;', WAL", "'PRAGMA locking_mode=EXCLUSIVE;', journal"})
+  void a_sqlite_file_is_copied_only_when_it_is_whole(String mode, String missing) throws Exception {
+    var cgroup = cgroup();
+    var copy = copyOf(directory.resolve("app.db"));
+    var sqlite = sqlite(copy.source(), mode + "CREATE TABLE t(a);");
+    try (var _ = sqlite.outputWriter()) {
+      assertThatThrownBy(() -> copy.run(List.of(cgroup)))
+          .hasMessageContaining("whose " + missing + " is in its container");
+      assertThat(copy.target()).doesNotExist();
+      assertThat(cgroup.resolve("freezer.state")).hasContent("THAWED");
+    }
+    assertThat(sqlite.waitFor()).isZero();
+
+    copy.run(List.of(cgroup));
+
+    assertThat(copy.target()).hasSameBinaryContentAs(copy.source());
   }
 
   @Test
