@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jgroups.Event;
 import org.jgroups.JChannel;
@@ -61,11 +62,11 @@ class RaftGroupTest {
   void a_killed_leader_is_replaced_and_comes_back_from_disk_despite_silent_connections()
       throws IOException {
     startAll(FOUNDERS);
-    leader().write("a=1");
+    write("a=1");
     var killed = leader();
 
     taken(killed.id).kill();
-    leader().write("a=2");
+    write("a=2");
     var silent = new ArrayList<Socket>();
     for (var address : peers().values()) {
       for (int i = 0; i < 50; i++) {
@@ -77,7 +78,7 @@ class RaftGroupTest {
     for (var socket : silent) {
       socket.close();
     }
-    assertThat(leader().read("a")).contains("2");
+    assertThat(read("a")).contains("2");
     assertThat(leader().group.status().voters()).containsExactly("n1", "n2", "n3");
     until(() -> leader().group.status().reachable().size() == 3);
   }
@@ -87,7 +88,7 @@ class RaftGroupTest {
     startAll(FOUNDERS);
     var large = "a=" + "x".repeat(500_000);
 
-    IntStream.range(0, 52).forEach(_ -> leader().write(large));
+    IntStream.range(0, 52).forEach(_ -> write(large));
 
     until(() -> managers.values().stream().allMatch(each -> each.hasTakenSnapshot));
   }
@@ -159,7 +160,7 @@ class RaftGroupTest {
   @Test
   void members_come_and_go_and_a_full_restart_keeps_everything() throws IOException {
     startAll(FOUNDERS);
-    leader().write("a=1");
+    write("a=1");
     for (var id : List.of("n4", "n5")) {
       start(id);
       await(leader().group.addLearner(id));
@@ -167,7 +168,7 @@ class RaftGroupTest {
     }
     await(leader().group.remove("n2"));
     taken("n2").close();
-    leader().write("b=2");
+    write("b=2");
     assertThat(leader().group.status().voters()).containsExactly("n1", "n3", "n4", "n5");
 
     var ids = List.copyOf(managers.keySet());
@@ -175,8 +176,8 @@ class RaftGroupTest {
     managers.clear();
     startAll(ids);
 
-    assertThat(leader().read("a")).contains("1");
-    assertThat(leader().read("b")).contains("2");
+    assertThat(read("a")).contains("1");
+    assertThat(read("b")).contains("2");
     assertThat(leader().group.status().voters()).containsExactly("n1", "n3", "n4", "n5");
   }
 
@@ -254,7 +255,7 @@ class RaftGroupTest {
   @Test
   void a_peer_with_another_ca_sees_nobody() throws IOException {
     startAll(FOUNDERS);
-    leader().write("secret=1");
+    write("secret=1");
 
     try (var foreign =
         JGroupsTransport.open(
@@ -266,7 +267,7 @@ class RaftGroupTest {
                 Optional.of(
                     TestManager.security(new TestCa("swarm").contextFor("n9"), Epoch.FIRST))))) {
       long rounds = leader().group.status().commitIndex();
-      leader().write("secret=2");
+      write("secret=2");
       until(() -> leader().group.status().commitIndex() > rounds);
 
       assertThat(foreign.reachable()).containsExactly("n9");
@@ -284,7 +285,7 @@ class RaftGroupTest {
   void the_last_of_three_founds_a_new_cluster_that_ignores_and_notifies_the_earlier_managers()
       throws IOException {
     startAll(FOUNDERS);
-    leader().write("a=1");
+    write("a=1");
     until(() -> managers.values().stream().allMatch(m -> "1".equals(m.state.get("a"))));
     List.copyOf(managers.values()).forEach(TestManager::close);
     managers.clear();
@@ -326,13 +327,13 @@ class RaftGroupTest {
 
     startAll(List.of("n1"));
 
-    assertThat(leader().read("b")).contains("2");
-    leader().write("c=3");
+    assertThat(read("b")).contains("2");
+    write("c=3");
     assertThat(leader().group.status().voters()).containsExactly("n1");
     taken("n1").close();
     startAll(List.of("n1"));
-    assertThat(leader().read("a")).contains("1");
-    assertThat(leader().read("c")).contains("3");
+    assertThat(read("a")).contains("1");
+    assertThat(read("c")).contains("3");
     start("n4", new Epoch(3, "y"));
     await(leader().group.addLearner("n4"));
     await(leader().group.promote("n4"));
@@ -368,6 +369,31 @@ class RaftGroupTest {
     var peers = new TreeMap<String, InetSocketAddress>();
     managers.values().forEach(m -> peers.put(m.id, m.transport.address()));
     return peers;
+  }
+
+  private void write(String command) {
+    throughTheLeader(leader -> leader.write(command));
+  }
+
+  private Optional<String> read(String key) {
+    return throughTheLeader(leader -> leader.read(key));
+  }
+
+  /// A busy machine can replace a leader at any time, so this repeats the call as a client would.
+  private <T> T throughTheLeader(Function<TestManager, T> call) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return call.apply(leader());
+      } catch (IllegalStateException e) {
+        var cause = Optional.ofNullable(e.getCause()).map(Throwable::getCause).orElse(e);
+        boolean hasLeaderChanged =
+            cause instanceof RaftGroupException.OutcomeUnknown
+                || cause instanceof RaftGroupException.NotLeader;
+        if (!hasLeaderChanged || attempt == 5) {
+          throw e;
+        }
+      }
+    }
   }
 
   /// Waits for a leader that a majority follows: its first entry is committed.

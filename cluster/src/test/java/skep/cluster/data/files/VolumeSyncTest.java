@@ -194,7 +194,7 @@ final class VolumeSyncTest {
     assertThatThrownBy(() -> volume.fill(1, trees.of("a=1 b=2"), crowded))
         .hasMessageContaining("except for its reserve");
     assertThat(volume.isFilled()).isFalse();
-    assertThat(Directories.list(data.getParent())).containsExactly(data);
+    assertThat(Directories.list(data.resolve("..").normalize())).containsExactly(data);
 
     freeBytes = 50_000_000;
     volume.fill(1, trees.of("a=1 b=2"), writer);
