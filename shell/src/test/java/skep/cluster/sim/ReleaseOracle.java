@@ -280,7 +280,9 @@ final class ReleaseOracle {
       if (!SimProject.dependencies(dependent).contains(name) || !isLeaving(after, dependent)) {
         continue;
       }
-      script.saw(Situation.STOPPED_IN_ORDER);
+      if (isLeaving(before, name) && containers.of(dependent).anyMatch(this::hasJustStopped)) {
+        script.saw(Situation.STOPPED_IN_ORDER);
+      }
       containers
           .of(dependent)
           .filter(it -> it.isRunning() && it.wasHealthy && !it.isStopping())
@@ -292,6 +294,11 @@ final class ReleaseOracle {
                       .isPresent())
           .forEach(it -> invariants.fail(Check.STOP_ORDER, "%s is stopped before %s", name, it));
     }
+  }
+
+  private boolean hasJustStopped(Container container) {
+    return container.wasHealthy
+        && container.signalledAt.filter(world.now().minusSeconds(5)::isBefore).isPresent();
   }
 
   private static boolean isLeaving(ClusterState state, String name) {
