@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import skep.model.ClusterObject.Access;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
+import skep.model.ManualState.ManualPhase;
 import skep.model.Network.IpamOptions;
 import skep.model.Network.NetworkDriver;
 import skep.model.Network.NetworkSpec;
@@ -36,6 +37,7 @@ import skep.model.ServiceSpec.EndpointSpec;
 ///   field), see [SharedNetwork]
 /// @param stopTimeout given by the request that stops it, in place of its spec's grace period
 ///   (skep's field), see [#stopGrace]
+/// @param order that its node has yet to carry out (skep's field)
 @Json
 @RecordBuilder
 public record Task(
@@ -59,7 +61,8 @@ public record Task(
     @Json.Property("ServiceLabels") SortedMap<String, String> serviceLabels,
     @Json.Property("GenericResources") List<GenericResource> genericResources,
     @Json.Property("SkepNetworkOf") Optional<String> networkOf,
-    @Json.Property("SkepStopTimeout") Optional<Duration> stopTimeout)
+    @Json.Property("SkepStopTimeout") Optional<Duration> stopTimeout,
+    @Json.Property("SkepOrder") Optional<ContainerOrder> order)
     implements ClusterObject, TaskBuilder.With {
   public static final ObjectKind<Task> KIND =
       new ObjectKind<>("Task", "TASK", Task.class, Access.READ)
@@ -93,9 +96,10 @@ public record Task(
     genericResources = Fields.list(genericResources);
     networkOf = Fields.option(networkOf);
     stopTimeout = Fields.option(stopTimeout);
+    order = Fields.option(order);
   }
 
-  /// A task without a stop timeout.
+  /// A task without a stop timeout and an order.
   public Task(
       String id,
       Version version,
@@ -138,6 +142,7 @@ public record Task(
         serviceLabels,
         genericResources,
         networkOf,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -346,6 +351,35 @@ public record Task(
         && status.containerStatus().filter(container -> container.pid() > 0).isPresent();
   }
 
+  /// Whether its container was stopped on purpose, while the task lives on. Only tasks that run in
+  /// place do that.
+  public boolean isStopped() {
+    return status.isIn(ManualPhase.STOPPED);
+  }
+
+  /// Whether it [#isStopped], and nobody has asked for its start.
+  public boolean staysStopped() {
+    return isStopped() && !isToStart();
+  }
+
+  /// Whether its node has yet to carry out an order to start or restart its container.
+  public boolean isToStart() {
+    return order.filter(ContainerOrder::starts).isPresent();
+  }
+
+  public boolean isPaused() {
+    return status.isIn(ManualPhase.PAUSED);
+  }
+
+  /// The state that describes its container now. Unlike [#state] it goes back: to READY while the
+  /// task [#isStopped], and to STARTING until the container is healthy again.
+  public TaskState containerState() {
+    if (isStopped()) {
+      return TaskState.READY;
+    }
+    return status.isIn(ManualPhase.STARTING) ? TaskState.STARTING : state();
+  }
+
   /// The time between the stop signal and SIGKILL.
   public Duration stopGrace() {
     return stopTimeout.orElse(spec.containerSpec().stopGrace());
@@ -380,6 +414,9 @@ public record Task(
   @Override
   public Feature feature() {
     var feature = spec.feature().and(PortConfig.feature(endpoint.ports()));
+    if (order.isPresent() || !status.manual().equals(ManualState.NONE)) {
+      feature = feature.and(Feature.STOPPED_CONTAINERS);
+    }
     return stopTimeout.isPresent() ? feature.and(Feature.STOP_TIMEOUTS) : feature;
   }
 
@@ -449,6 +486,15 @@ public record Task(
       return containerStatus.flatMap(ContainerStatus::oomKills);
     }
 
+    public ManualState manual() {
+      return containerStatus.flatMap(ContainerStatus::manual).orElse(ManualState.NONE);
+    }
+
+    /// Whether the task has not ended, and its container is in this phase.
+    public boolean isIn(ManualPhase phase) {
+      return manual().phase() == phase && !state.isTerminal();
+    }
+
     /// See [Task#unhealthy].
     public Optional<String> unhealthy() {
       return state == TaskState.RUNNING
@@ -499,6 +545,7 @@ public record Task(
   /// @param name in the engine, unless that is the task's name with its id (skep's field). It only
   ///   informs, like the next
   /// @param takenName the name that it should have, and that another container has (skep's field)
+  /// @param manual absent until somebody stops, starts or pauses the container (skep's field)
   @Json
   public record ContainerStatus(
       @Json.Property("ContainerID") String containerId,
@@ -509,7 +556,8 @@ public record Task(
       @Json.Property("SkepOomKills") Optional<OomKills> oomKills,
       @Json.Property("SkepUnhealthy") Optional<String> unhealthy,
       @Json.Property("SkepName") Optional<String> name,
-      @Json.Property("SkepTakenName") Optional<String> takenName) {
+      @Json.Property("SkepTakenName") Optional<String> takenName,
+      @Json.Property("SkepManual") Optional<ManualState> manual) {
 
     @Json.Creator
     public ContainerStatus {
@@ -520,6 +568,36 @@ public record Task(
       unhealthy = Fields.option(unhealthy);
       name = Fields.option(name);
       takenName = Fields.option(takenName);
+      manual = Fields.option(manual);
+    }
+
+    /// Without a manual state.
+    public ContainerStatus(
+        String containerId,
+        int pid,
+        int exitCode,
+        Optional<TaskImage> image,
+        Optional<TaskProbe> probe,
+        Optional<OomKills> oomKills,
+        Optional<String> unhealthy,
+        Optional<String> name,
+        Optional<String> takenName) {
+      this(
+          containerId,
+          pid,
+          exitCode,
+          image,
+          probe,
+          oomKills,
+          unhealthy,
+          name,
+          takenName,
+          Optional.empty());
+    }
+
+    public ContainerStatus withManual(Optional<ManualState> given) {
+      return new ContainerStatus(
+          containerId, pid, exitCode, image, probe, oomKills, unhealthy, name, takenName, given);
     }
 
     /// Under its task's name, and not unhealthy.
@@ -544,17 +622,17 @@ public record Task(
 
     public ContainerStatus withPid(int given) {
       return new ContainerStatus(
-          containerId, given, exitCode, image, probe, oomKills, unhealthy, name, takenName);
+          containerId, given, exitCode, image, probe, oomKills, unhealthy, name, takenName, manual);
     }
 
     public ContainerStatus withNames(Optional<String> own, Optional<String> taken) {
       return new ContainerStatus(
-          containerId, pid, exitCode, image, probe, oomKills, unhealthy, own, taken);
+          containerId, pid, exitCode, image, probe, oomKills, unhealthy, own, taken, manual);
     }
 
     public ContainerStatus withUnhealthy(Optional<String> check) {
       return new ContainerStatus(
-          containerId, pid, exitCode, image, probe, oomKills, check, name, takenName);
+          containerId, pid, exitCode, image, probe, oomKills, check, name, takenName, manual);
     }
 
     /// Without kills.
@@ -574,12 +652,12 @@ public record Task(
 
     public ContainerStatus withProbe(Optional<TaskProbe> probe) {
       return new ContainerStatus(
-          containerId, pid, exitCode, image, probe, oomKills, unhealthy, name, takenName);
+          containerId, pid, exitCode, image, probe, oomKills, unhealthy, name, takenName, manual);
     }
 
     public ContainerStatus withOomKills(Optional<OomKills> kills) {
       return new ContainerStatus(
-          containerId, pid, exitCode, image, probe, kills, unhealthy, name, takenName);
+          containerId, pid, exitCode, image, probe, kills, unhealthy, name, takenName, manual);
     }
 
     /// Without its image.

@@ -137,7 +137,7 @@ public final class ShownFields {
       TASK.plus(
           """
           Spec{ %s } ServiceName Endpoint SpecVersion StartAfter Attempt SkepNetworkOf
-          SkepStopTimeout
+          SkepStopTimeout SkepOrder
           Status{ Err SkepCause }
           """
               .formatted(OWN_TASK_SPEC));
