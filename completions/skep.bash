@@ -238,7 +238,7 @@ _skep() {
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --to '
     ;;
   'compose install')
-    flags='--system --help'
+    flags='--docker-group --system --help'
     ;;
   'compose logs')
     flags='--all-resources --ansi --compatibility --dry-run --env-file --file --follow -f --grep --index --no-ansi --no-color --no-log-prefix --parallel --pretty --profile --progress --project-directory --project-name -p --since --tail -n --timestamps -t --until --verbose --help'

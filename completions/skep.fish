@@ -567,6 +567,7 @@ complete -c skep -n '__skep_typed compose fetch' -l project-directory -x -d 'Whe
 complete -c skep -n '__skep_typed compose fetch' -s p -l project-name -x -d 'Name of the stack (default: name: or the directory)'
 complete -c skep -n '__skep_typed compose fetch' -l to -x -d 'Write below this directory, and not into the project'
 complete -c skep -n '__skep_typed compose fetch' -l verbose -d 'No effect'
+complete -c skep -n '__skep_typed compose install' -l docker-group -d 'Let the group docker control the whole swarm (as root)'
 complete -c skep -n '__skep_typed compose install' -l system -d 'For all users of this host'
 complete -c skep -n '__skep_typed compose logs' -l all-resources -d 'For config: also what no service uses'
 complete -c skep -n '__skep_typed compose logs' -l ansi -x -d 'Redraw progress on a terminal (auto, never, always)'

@@ -27,6 +27,11 @@ public final class UnreachableException extends RuntimeException {
     return outcomeUnknown;
   }
 
+  /// Whether this user may not open the daemon's socket.
+  public boolean isDenied() {
+    return getCause() instanceof SocketDenied;
+  }
+
   /// Whether a daemon is there, and has not answered in time.
   public boolean isSlow() {
     return isSlow;

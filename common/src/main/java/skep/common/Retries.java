@@ -96,6 +96,11 @@ public final class Retries {
         || isUnanswered(failure);
   }
 
+  /// The same, or whether the daemon of a member is starting or stopping.
+  public static boolean isTemporary(RuntimeException failure) {
+    return isOutage(failure) || kind(failure).equals("NOT_IN_SWARM");
+  }
+
   private static boolean isWithoutLeader(RuntimeException failure) {
     return failure instanceof ApiException refusal
         && (Exit.of(refusal) == Exit.NO_LEADER || Exit.of(refusal) == Exit.UNREACHABLE);
@@ -153,10 +158,7 @@ public final class Retries {
       return Optional.of(timeout);
     }
     if (isInDoubt || hasReachedLeader.getAsBoolean()) {
-      // A daemon that has just restarted is not in its swarm yet.
-      return isOutage(failure) || kind(failure).equals("NOT_IN_SWARM")
-          ? Optional.of(timeout)
-          : Optional.empty();
+      return isTemporary(failure) ? Optional.of(timeout) : Optional.empty();
     }
     return isWithoutLeader(failure) ? Optional.of(BRIEF) : Optional.empty();
   }

@@ -23,6 +23,7 @@ import skep.cluster.api.server.SwarmApi;
 import skep.cluster.api.users.UserEndpoints.LoginAccount;
 import skep.cluster.ca.SwarmTls;
 import skep.cluster.node.process.AccessAccount;
+import skep.cluster.node.state.DockerGroup;
 import skep.cluster.node.state.NodeSettings;
 import skep.cluster.node.state.StateDirectory;
 import skep.core.requests.ControlException;
@@ -75,6 +76,7 @@ public final class Daemon implements AutoCloseable {
       server =
           new UnixApiServer(
               settings.socket(),
+              new DockerGroup(settings.state(), settings.socket()).admitted(),
               new NodeApi(api, settings.dialer(), requestThreads, settings.commands()));
     } catch (IOException | RuntimeException e) {
       node.close();

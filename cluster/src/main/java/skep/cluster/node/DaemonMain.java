@@ -7,7 +7,6 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,13 +15,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import skep.base.Directories;
-import skep.base.Subprocess;
 import skep.cluster.agent.Ingress;
 import skep.cluster.api.CommandHandler;
 import skep.cluster.engine.Engine;
 import skep.cluster.engine.docker.DockerEngine;
 import skep.cluster.loop.ThreadLoop;
 import skep.cluster.node.process.CopierProcess;
+import skep.cluster.node.process.HostShutdown;
 import skep.cluster.node.process.IngressRuntime;
 import skep.cluster.node.process.ProxyProcess;
 import skep.cluster.node.process.ProxySupervisor;
@@ -122,13 +121,7 @@ public final class DaemonMain {
                       started
                           .completeOnTimeout(Optional.empty(), START_SECONDS, TimeUnit.SECONDS)
                           .join()
-                          .ifPresent(
-                              daemon -> {
-                                daemon
-                                    .announceStop(isHostStopping())
-                                    .ifPresent(DaemonMain::warnUnannounced);
-                                close(daemon);
-                              });
+                          .ifPresent(DaemonMain::stop);
                       stopped.complete("");
                     }));
     Optional<Daemon> daemon = Optional.empty();
@@ -187,21 +180,25 @@ public final class DaemonMain {
     System.setProperty("org.eclipse.jetty.util.referencesPerCacheLine", "16");
   }
 
-  /// Whether systemd shuts this host down: then its tasks are needed elsewhere at once.
-  private static boolean isHostStopping() {
-    return Files.isDirectory(Path.of("/run/systemd/system"))
-        && Subprocess.of("systemctl", "is-system-running")
-            .timeout(Duration.ofSeconds(5))
-            .run()
-            .stdout()
-            .strip()
-            .equals("stopping");
+  /// When the host shuts down, the daemon serves until the users of Docker have stopped. Its tasks
+  /// are then needed elsewhere at once.
+  private static void stop(Daemon daemon) {
+    boolean isHostStopping = HostShutdown.isUnderWay();
+    if (isHostStopping) {
+      var left = HostShutdown.awaitUsersOfDocker();
+      if (!left.isEmpty()) {
+        warnAtExit("stopping before these users of Docker have: " + String.join(", ", left));
+      }
+    }
+    daemon
+        .announceStop(isHostStopping)
+        .ifPresent(why -> warnAtExit("this restart is not announced, so tasks may move: " + why));
+    close(daemon);
   }
 
-  private static void warnUnannounced(String why) {
+  private static void warnAtExit(String text) {
     DaemonLog.toStandardError(); // The JDK's own shutdown hook has removed the log handlers.
-    System.getLogger(DaemonMain.class.getName())
-        .log(Level.WARNING, () -> "this restart is not announced, so tasks may move: " + why);
+    System.getLogger(DaemonMain.class.getName()).log(Level.WARNING, () -> text);
   }
 
   private static void close(Daemon daemon) {

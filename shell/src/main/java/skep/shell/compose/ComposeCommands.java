@@ -143,8 +143,9 @@ public final class ComposeCommands {
     ComposeArguments.checkGlobals(arguments);
     var timed = ComposeArguments.stopTimeout(arguments).map(timeout -> timeout.appliedTo(context));
     try {
-      DockerPlugin.requireNode(context, command);
-      var exit = command.handler().run(timed.orElse(context), arguments);
+      var own = DockerPlugin.retrying(timed.orElse(context), arguments);
+      DockerPlugin.requireNode(own, command);
+      var exit = command.handler().run(own, arguments);
       return PLAIN_FAILURES.contains(exit) ? Exit.FAILED : exit;
     } catch (UserError e) {
       throw PLAIN_FAILURES.contains(e.exit())

@@ -5,6 +5,7 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.project.origin.OriginList;
 import skep.project.origin.ThisNode;
+import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.CommandContext;
 import skep.shell.project.UpFlags;
@@ -21,9 +22,20 @@ final class DockerPlugin {
     return context.environment().containsKey(VARIABLE);
   }
 
+  /// Each command outlasts a restart of the daemon, as only those that deploy do otherwise.
+  static CommandContext retrying(CommandContext context, Arguments arguments) {
+    return isActive(context) ? context.retrying(arguments) : context;
+  }
+
+  /// Returns once this node can carry out the command.
+  ///
   /// @throws UserError if the command would work on another host than the script's other commands
   static void requireNode(CommandContext context, Command command) {
-    if (!isActive(context) || List.of("config", "version").contains(command.path().getLast())) {
+    if (!isActive(context)) {
+      return;
+    }
+    PluginSignal.watch(context.environment());
+    if (List.of("config", "version").contains(command.path().getLast())) {
       return;
     }
     var engine = context.environment().getOrDefault(VARIABLE, "");
@@ -41,6 +53,7 @@ final class DockerPlugin {
               + context.api().place(),
           "run it on a node without that variable, or use `skep compose`");
     }
+    new PluginWait(context).await(command.projectUse().writes());
   }
 
   /// A rootless Engine and Docker Desktop have local sockets too, but run no tasks.

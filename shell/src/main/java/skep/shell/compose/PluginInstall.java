@@ -11,8 +11,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import skep.base.AtomicFile;
+import skep.cluster.node.DaemonMain;
+import skep.cluster.node.state.DockerGroup;
+import skep.cluster.node.state.NodeSettings;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
@@ -28,6 +32,8 @@ import skep.text.ShellWords;
 final class PluginInstall {
   private static final String FILE = "docker-compose";
   private static final Option SYSTEM = Option.flag("--system", "", "For all users of this host");
+  private static final Option GROUP =
+      Option.flag("--docker-group", "", "Let the group docker control the whole swarm (as root)");
 
   /// In the order in which Docker's client searches them, after the user's.
   private static final List<Path> SYSTEM_DIRECTORIES =
@@ -83,8 +89,8 @@ final class PluginInstall {
   static List<Command> commands(String version) {
     return List.of(
         Command.of("compose install", "Make `docker compose` run skep on this node")
-            .flags(SYSTEM)
-            .examples("skep compose install", "skep compose install --system")
+            .flags(GROUP, SYSTEM)
+            .examples("skep compose install", "skep compose install --system --docker-group")
             .runs((context, arguments) -> install(context, arguments, version)),
         Command.of("compose uninstall", "Take `skep compose install` back")
             .flags(SYSTEM)
@@ -138,14 +144,18 @@ final class PluginInstall {
     }
   }
 
-  /// By its path, because cron and sudo have another `PATH`.
-  private static String program(Map<String, String> environment) {
+  private static Optional<Path> onPath(Map<String, String> environment, String name) {
     return Stream.of(environment.getOrDefault("PATH", "").split(":"))
         .filter(directory -> directory.startsWith("/"))
-        .map(directory -> Path.of(directory, "skep"))
+        .map(directory -> Path.of(directory, name))
         .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
+        .findFirst();
+  }
+
+  /// By its path, because cron and sudo have another `PATH`.
+  private static String program(Map<String, String> environment) {
+    return onPath(environment, "skep")
         .map(Path::toString)
-        .findFirst()
         .orElseThrow(
             () ->
                 new UserError(
@@ -158,6 +168,9 @@ final class PluginInstall {
     var file = file(context, arguments);
     requireOwnOrAbsent(file, "to use skep in its place, move it away first");
     var program = ShellWords.quoted(program(context.environment()));
+    if (arguments.isOn(GROUP.name())) {
+      requireRootAndGroup();
+    }
     try {
       createDirectories(file.resolveSibling("."), arguments.isOn(SYSTEM.name()));
       AtomicFile.at(file).permissions("rwxr-xr-x").write(HEAD + script(version, program));
@@ -175,7 +188,79 @@ final class PluginInstall {
                 : "note: it hides %s, which still works by that path".formatted(other));
       }
     }
+    warnOfProgram(context, file);
+    if (arguments.isOn(GROUP.name())) {
+      admitGroup(context);
+    }
     return Exit.OK;
+  }
+
+  private static void warnOfProgram(CommandContext context, Path plugin) {
+    onPath(context.environment(), FILE)
+        .filter(other -> !leadsToOwn(other))
+        .ifPresent(
+            other ->
+                context.warn(
+                    "warning: scripts that prefer the program %s bypass skep; remove it, or replace it: `ln -sf %s %s`"
+                        .formatted(
+                            other,
+                            ShellWords.quoted(plugin.toString()),
+                            ShellWords.quoted(other.toString()))));
+  }
+
+  private static boolean leadsToOwn(Path program) {
+    try {
+      return isOwn(program.toRealPath());
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private static void requireRootAndGroup() {
+    if (!"root".equals(System.getProperty("user.name"))) {
+      throw new UserError(
+          Exit.FAILED,
+          "only root can admit the group docker",
+          "run `sudo skep compose install --system --docker-group`; nothing was changed");
+    }
+    if (DockerGroup.find().isEmpty()) {
+      throw new UserError(
+          Exit.FAILED,
+          "this host has no group docker",
+          "create it with `groupadd docker`, or leave the flag out; nothing was changed");
+    }
+  }
+
+  /// Of this host's daemon, wherever a context or `SKEP_HOST` leads other commands.
+  private static DockerGroup group(CommandContext context) {
+    var environment = context.environment();
+    boolean isOwnSocket = environment.getOrDefault("SKEP_HOST", "").startsWith("unix://");
+    return new DockerGroup(
+        DaemonMain.state(environment), NodeSettings.socketOf(isOwnSocket ? environment : Map.of()));
+  }
+
+  private static void admitGroup(CommandContext context) {
+    var group = group(context);
+    try {
+      group.admit();
+    } catch (IOException e) {
+      throw unwritable(group.socket(), e);
+    }
+    context.line(
+        "admitted the group docker to %s: its members control the whole swarm, not only this host"
+            .formatted(group.socket()));
+  }
+
+  /// Only root can see that the group was admitted.
+  private static void revokeGroup(CommandContext context) {
+    var group = group(context);
+    try {
+      if (group.revoke()) {
+        context.line("the group docker can no longer open " + group.socket());
+      }
+    } catch (IOException e) {
+      throw unwritable(group.socket(), e);
+    }
   }
 
   /// Root's umask must not hide the system's plugin from other users.
@@ -196,6 +281,7 @@ final class PluginInstall {
 
   private static Exit uninstall(CommandContext context, Arguments arguments) {
     var file = file(context, arguments);
+    revokeGroup(context);
     requireOwnOrAbsent(file, "");
     try {
       context.line(Files.deleteIfExists(file) ? "removed " + file : "there is no " + file);

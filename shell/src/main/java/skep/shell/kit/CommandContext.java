@@ -30,7 +30,7 @@ public record CommandContext(
 
   /// The same command with requests that are repeated within its timeout. Compose's `--timeout` is
   /// for stopping containers, so its commands take `--wait-timeout`.
-  CommandContext retrying(Arguments arguments) {
+  public CommandContext retrying(Arguments arguments) {
     if (api instanceof RetryingApi) {
       return this;
     }
@@ -84,6 +84,11 @@ public record CommandContext(
     ///
     /// @throws UserError when it cannot be started
     void ensureRunning();
+
+    /// Whether the host starts the daemon at boot, so that an absent one may be on its way.
+    default boolean isService() {
+      return false;
+    }
 
     /// The same without the host's service manager, for `--no-service`.
     default DaemonStarter withoutService() {

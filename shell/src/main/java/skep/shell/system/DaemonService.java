@@ -48,6 +48,11 @@ public final class DaemonService implements DaemonStarter {
   }
 
   @Override
+  public boolean isService() {
+    return unit.isEnabled();
+  }
+
+  @Override
   public DaemonStarter withoutService() {
     return detached;
   }

@@ -156,7 +156,7 @@ public final class DetachedDaemon implements DaemonStarter {
       api.get(ApiPath.of("_ping"));
       return true;
     } catch (UnreachableException e) {
-      if (String.valueOf(e.getMessage()).contains("permission denied")) {
+      if (e.isDenied()) {
         throw e; // one runs, and is not for this user
       }
       return e.isSlow(); // a second daemon would not help

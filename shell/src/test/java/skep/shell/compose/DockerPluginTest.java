@@ -34,7 +34,7 @@ final class DockerPluginTest {
     Files.writeString(program, "#!/bin/sh\nprintf '%s|' \"$SKEP_PLUGIN_ENGINE\" \"$@\"\nexit 7\n");
     Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
     var path = program.getParent() + ":" + System.getenv("PATH");
-    environment = Map.of("HOME", home.toString(), "PATH", path);
+    environment = Map.of("HOME", home.toString(), "PATH", path, "SKEP_STATE", home + "/state");
     plugin = home.resolve(".docker/cli-plugins/docker-compose");
   }
 
@@ -86,6 +86,18 @@ final class DockerPluginTest {
     assertThat(skep("compose install").exits(1).err()).contains("is not skep's");
     skep("compose uninstall").exits(1);
     assertThat(plugin).hasContent("real");
+  }
+
+  @Test
+  void a_program_that_scripts_prefer_is_named_until_it_is_a_link_to_the_plugin()
+      throws IOException {
+    var program = Files.copy(home.resolve("my bin/skep"), home.resolve("my bin/docker-compose"));
+    assertThat(skep("compose install").exits(0).err())
+        .contains("bypass skep", "ln -sf %s '%s'".formatted(plugin, program));
+
+    Files.delete(program);
+    Files.createSymbolicLink(program, plugin);
+    assertThat(skep("compose install").exits(0).err()).doesNotContain("bypass");
   }
 
   @ParameterizedTest

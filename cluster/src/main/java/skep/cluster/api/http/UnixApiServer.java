@@ -6,6 +6,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,14 +39,21 @@ public final class UnixApiServer implements AutoCloseable {
   private final Responder responder = new Responder(true);
   private final EngineTunnel tunnel;
 
+  /// With the group of this process.
+  public UnixApiServer(Path socket, NodeApi api) throws IOException {
+    this(socket, Optional.empty(), api);
+  }
+
   /// Listens at once, and on a second socket that containers may have: it answers the requests of
   /// {@link NodeApi#read} only. A third is for the relay of users. Replaces sockets without a
   /// listener.
   ///
   /// @param socket accessible by its owner, and by its group if root may set that
+  /// @param group of `socket`; empty: that of this process
   /// @throws IOException with the reason: another daemon listens there, the directory does not
   ///   exist, ...
-  public UnixApiServer(Path socket, NodeApi api) throws IOException {
+  public UnixApiServer(Path socket, Optional<GroupPrincipal> group, NodeApi api)
+      throws IOException {
     this.socket = socket;
     this.socketForReading = forReading(socket);
     this.socketForUsers = forUsers(socket);
@@ -72,6 +80,9 @@ public final class UnixApiServer implements AutoCloseable {
       publish(socketForReading, permissions());
       // The account may not exist yet, so the peer of each connection is checked instead.
       publish(socketForUsers, "rw-rw-rw-");
+      if (group.isPresent()) {
+        Files.setAttribute(operators.getUnixDomainPath(), "posix:group", group.get());
+      }
       publish(socket, permissions());
     } catch (IOException | RuntimeException e) {
       close();

@@ -253,7 +253,7 @@ public record StateDirectory(Path path) {
     return path.resolve("raft");
   }
 
-  private void make() throws IOException {
+  void make() throws IOException {
     Files.createDirectories(path);
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
   }
