@@ -102,6 +102,7 @@ public record Feature(String name, int level) {
   public static final Feature DEPLOYMENT_REQUESTS = new Feature("a deployment's request", 45);
   public static final Feature ADDRESS_FAMILIES = new Feature("a port on one address family", 45);
   public static final Feature HOST_IDS = new Feature("the id of a node's host", 45);
+  public static final Feature HOST_IMAGES = new Feature("an image of the host", 45);
   public static final Feature HELD_IMAGES = new Feature("a pushed image without a name", 45);
   public static final Feature TRIALS = new Feature("the trial of a version", 45);
   public static final Feature CLOSED_VOLUMES = new Feature("comparing a closed volume", 45);

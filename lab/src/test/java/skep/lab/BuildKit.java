@@ -11,20 +11,23 @@ import java.util.stream.Stream;
 final class BuildKit {
   private BuildKit() {}
 
-  /// Gives the plugin to the operator who has this home. It comes from the path, or from where
-  /// `.ci/run` puts it.
-  static void installFor(Path home) throws IOException {
+  /// It comes from the path, or from where `.ci/run` puts it.
+  static Path plugin() {
     var cache =
         System.getenv().getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache");
     var path = System.getenv("PATH") + ":" + cache + "/skep/tools/docker-buildx/bin";
-    var plugins =
-        Stream.of(path.split(":", -1))
-            .filter(directory -> Files.isExecutable(Path.of(directory, "docker-buildx")))
-            .findFirst()
-            .orElseThrow(() -> new AssertionError("needs docker-buildx: see lab/README.md"));
+    return Stream.of(path.split(":", -1))
+        .map(directory -> Path.of(directory, "docker-buildx"))
+        .filter(Files::isExecutable)
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("needs docker-buildx: see lab/README.md"));
+  }
+
+  /// Gives the plugin to the operator who has this home.
+  static void installFor(Path home) throws IOException {
     Files.writeString(
         Files.createDirectories(home.resolve(".docker")).resolve("config.json"),
-        "{\"cliPluginsExtraDirs\": [\"%s\"]}".formatted(plugins));
+        "{\"cliPluginsExtraDirs\": [\"%s\"]}".formatted(plugin().getParent()));
   }
 
   /// Call this before an image is built again. The containerd store can collect the snapshots of a

@@ -1,5 +1,6 @@
 package skep.cluster.agent;
 
+import skep.core.images.HostPins;
 import skep.model.ComposeLabels;
 import skep.model.PushedImage;
 import skep.text.ImageName;
@@ -19,6 +20,11 @@ final class DroppedDigest {
         ImageName.digest(image).isPresent()
             && ImageName.tag(image).isPresent()
             && PushedImage.idIn(image).isEmpty();
+    if (isPinnedTag && ComposeLabels.isInPlace(task.serviceLabels())) {
+      return HostPins.isOne(image)
+          ? error
+          : error + "; this host no longer has the image, and `skep up` pulls it with your login";
+    }
     return isPinnedTag && (error.contains("manifest unknown") || error.contains("not found"))
         ? error + "; for the tag's current image, run `skep compose pull` and `skep up`"
         : error;

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import skep.core.images.HostPins;
 import skep.model.PushedImage;
 import skep.text.Sha256;
 
@@ -68,6 +69,7 @@ public interface EngineImages {
     public String of(String reference) {
       return PushedImage.idIn(reference)
           .map(id -> "skep.local/%s:%s-%s".formatted(lastPart(reference), id, suffix()))
+          .or(() -> HostPins.idIn(reference))
           .orElse(reference);
     }
 

@@ -3,6 +3,7 @@ package skep.core.requests;
 import java.util.List;
 import java.util.Optional;
 import skep.client.ProjectChange;
+import skep.core.images.HostPins;
 import skep.core.requests.ControlException.Kind;
 import skep.core.requests.ControlRequest.DeployStack;
 import skep.core.revisions.Revisions;
@@ -12,6 +13,7 @@ import skep.model.ComposeLabels;
 import skep.model.Service;
 import skep.model.StackOrigin;
 import skep.model.StackOrigin.InPlaceSite;
+import skep.text.ImageName;
 
 /// Keeps a stack that runs in place on its node and in its directory. Anywhere else, its services
 /// would start on other data.
@@ -57,6 +59,15 @@ final class InPlaceRules {
   private static void check(ClusterState state, Service service) {
     var site = site(state, service.stack());
     var label = service.labels().get(ComposeLabels.IN_PLACE);
+    var image = service.spec().taskTemplate().containerSpec().image();
+    if (label == null && HostPins.isOne(image)) {
+      throw new ControlException(
+          Kind.PRECONDITION,
+          "service %s does not run in place, and its image is that of one host"
+              .formatted(service.name()),
+          "on that host, run `skep image push %s`, and deploy that name; nothing was changed"
+              .formatted(ImageName.withoutDigest(image)));
+    }
     if (site.isEmpty()) {
       // The jobs of `run` have the label of their service, and are in no stack.
       if (label != null && !service.stack().isEmpty()) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import skep.core.images.HostPins;
 import skep.core.store.Draft;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
@@ -39,6 +40,7 @@ record KeptImageRules(Draft draft, Instant now) {
     var images = without(service.stack(), List.of(service.name()));
     if (ComposeLabels.isMarked(labels)
         && ImageName.digest(image).isPresent()
+        && !HostPins.isOne(image)
         && PushedImage.idIn(image).isEmpty()) {
       var kept =
           new KeptImage(

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import skep.core.canary.Trials;
+import skep.core.images.HostPins;
 import skep.core.orchestrator.Capacity;
 import skep.core.orchestrator.EarlierRuns;
 import skep.core.requests.ControlException.Kind;
@@ -197,6 +198,7 @@ final class ServiceRequests {
     var image = known.taskTemplate().containerSpec().image();
     var template = spec.taskTemplate();
     return ImageName.isPinned(image, template.containerSpec().image())
+            && (!HostPins.isOne(image) || ComposeLabels.isInPlace(spec.labels()))
         ? spec.withTaskTemplate(
             template
                 .withContainerSpec(template.containerSpec().withImage(image))

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.core.images.HostPins;
 import skep.core.images.RegistryLogins;
 import skep.core.store.ClusterState;
 import skep.model.ContainerOption;
@@ -72,6 +73,7 @@ public final class CopyImages {
     return facts.tasks(facts.homes(volumes)).stream()
         .filter(task -> task.isLive() && task.state() == TaskState.RUNNING)
         .map(task -> RegistryLogins.forNode(state, task).spec().containerSpec())
+        .filter(container -> !HostPins.isOne(container.image()))
         .map(container -> forPull(container, isRepeated))
         .distinct()
         .toList();

@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.client.ProjectChange;
 import skep.core.access.AccessRules;
 import skep.core.deployments.VisitorTerms;
+import skep.core.images.HostPins;
 import skep.core.requests.ControlRequest.CreateService;
 import skep.core.requests.ControlRequest.DeployStack;
 import skep.core.requests.ControlRequest.DeployTerms;
@@ -91,6 +93,16 @@ class InPlaceRulesTest extends DeployerFixture {
 
   private void conflicts(ControlRequest request, String text) {
     assertThatThrownBy(() -> ask(ADMIN, request)).hasMessageContaining(text);
+  }
+
+  @Test
+  void only_a_service_that_runs_in_place_gets_an_image_by_its_id() {
+    var image = HostPins.of("web:1", "sha256:" + "a".repeat(64));
+    UnaryOperator<ServiceSpec> pinned =
+        it -> it.withTaskTemplate(it.taskTemplate().withImage(image));
+
+    conflicts(deploy(pinned.apply(spec("shop_web"))), "its image is that of one host");
+    ask(ADMIN, up(Optional.of(SITE), false, pinned.apply(at(SITE, "shop_web"))));
   }
 
   @Test

@@ -172,7 +172,7 @@ record ImagePulls(NodeReader reader, SwarmFacts facts) {
           "cannot pull the image of %s: %s"
               .formatted(
                   service.name(), Failures.message(Optional.ofNullable(e.getCause()).orElse(e))),
-          "check the image's name and the registry login; nothing was changed");
+          "check the image's name; a private one needs `skep registry login`; nothing was changed");
     } catch (InterruptedException e) {
       throw UserError.interrupted("interrupted", "nothing was changed");
     }

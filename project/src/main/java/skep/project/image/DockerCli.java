@@ -1,10 +1,13 @@
 package skep.project.image;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +59,36 @@ public final class DockerCli implements AutoCloseable {
     }
     var result = await(isShown ? docker.inheritStreams() : docker.mergeStderr());
     return new DockerResult(result.isOk(), result.stdout().strip());
+  }
+
+  /// Prints each line of its output at once, and returns the last. Several may run at a time.
+  DockerResult follow(List<String> arguments, Map<String, String> variables, String prefix)
+      throws IOException {
+    var process =
+        docker(arguments).environment(variables).stdin(Subprocess.NO_INPUT).mergeStderr().start();
+    try (var lines = process.inputReader(UTF_8)) {
+      var last = "";
+      for (var line = lines.readLine(); line != null; line = lines.readLine()) {
+        last = line.isBlank() ? last : line;
+        synchronized (this) {
+          context.ui().line(prefix + line);
+          context.ui().flush();
+        }
+      }
+      return new DockerResult(process.waitFor() == 0, last);
+    } catch (InterruptedException e) {
+      throw UserError.interrupted("interrupted", "no service was changed");
+    } finally {
+      Subprocess.kill(process, Duration.ofSeconds(1));
+    }
+  }
+
+  String imageId(String name) throws IOException {
+    var result = await(docker(List.of("image", "inspect", "--format", "{{.Id}}", "--", name)));
+    if (!result.isOk()) {
+      throw new IOException(result.stderr().strip());
+    }
+    return result.stdout().strip();
   }
 
   /// Returns the file that `docker save` wrote.

@@ -80,7 +80,7 @@ public final class EarlierImages {
     }
   }
 
-  private static List<KeptImage> read(ProjectContext context, String stack) {
+  static List<KeptImage> read(ProjectContext context, String stack) {
     try {
       return context.list(KeptImage.class, path(stack));
     } catch (ApiException e) {

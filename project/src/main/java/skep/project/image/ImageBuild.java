@@ -18,6 +18,7 @@ import skep.common.UserDirectories;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeBuild;
+import skep.model.Node;
 import skep.model.PushedImage;
 import skep.project.image.ImagePusher.LocalVariant;
 import skep.project.image.ImagePusher.Naming;
@@ -55,7 +56,8 @@ public record ImageBuild(
                 build ->
                     "would build %s for %s, and update its services if it has changed"
                         .formatted(
-                            build.getKey(), String.join(", ", platforms(build.getValue(), swarm))))
+                            build.getKey(),
+                            String.join(", ", platforms(build.getValue(), swarm.usable()))))
             .toList();
   }
 
@@ -84,8 +86,8 @@ public record ImageBuild(
     return pusher.push(name, variants, movesName ? Naming.BUILT : Naming.LATER).reference();
   }
 
-  private static List<String> platforms(ComposeBuild build, SwarmImages swarm) {
-    var ofNodes = BuildPlatforms.ofNodes(swarm.usable());
+  static List<String> platforms(ComposeBuild build, List<Node> nodes) {
+    var ofNodes = BuildPlatforms.ofNodes(nodes);
     var chosen = BuildPlatforms.chosen(ofNodes, build.platforms());
     if (chosen.isEmpty()) {
       throw new UserError(
@@ -106,7 +108,7 @@ public record ImageBuild(
       var pusher = new ImagePusher(context, docker);
       var builder =
           new ImageBuilder(
-              context, docker, localNames, graph, context.ui().isTerminal() && !isQuiet);
+              context, docker, localNames, graph, context.ui().isTerminal() && !isQuiet, false);
       var built = new LinkedHashMap<String, List<LocalVariant>>();
       var order = new ArrayList<ComposeBuild>();
       for (var build : graph.byDependsOn()) {
@@ -119,7 +121,7 @@ public record ImageBuild(
           order.add(build);
         }
       }
-      order.forEach(build -> platforms(build, pusher.swarm()));
+      order.forEach(build -> platforms(build, pusher.swarm().usable()));
       // The classic store holds one platform under a name. This machine's comes last, and stays.
       var ofNodes =
           BuildPlatforms.ofNodes(pusher.swarm().usable()).stream()

@@ -25,6 +25,7 @@ final class ImageBuilder {
   private final LocalNames names;
   private final BuildGraph graph;
   private final boolean isShown;
+  private final boolean isForHost;
 
   /// A builder outside the Engine keeps the result to itself without `--load`; the legacy builder
   /// refuses the flag.
@@ -36,15 +37,22 @@ final class ImageBuilder {
   /// The platform for which each build was last made.
   private final Map<ComposeBuild, String> built = new HashMap<>();
 
-  /// @param isShown whether the builder gets the terminal
+  /// @param isShown whether the builder's output is shown as it comes
+  /// @param isForHost whether containers are created from the very image that is built
   ImageBuilder(
-      ProjectContext context, DockerCli docker, LocalNames names, BuildGraph graph, boolean isShown)
+      ProjectContext context,
+      DockerCli docker,
+      LocalNames names,
+      BuildGraph graph,
+      boolean isShown,
+      boolean isForHost)
       throws IOException {
     this.context = context;
     this.docker = docker;
     this.names = names;
     this.graph = graph;
     this.isShown = isShown;
+    this.isForHost = isForHost;
     this.hasLoadFlag = docker.run("build", "--help").output().contains("--load");
     this.outsideBuilder = hasLoadFlag ? outsideBuilder(docker) : Optional.empty();
   }
@@ -82,6 +90,7 @@ final class ImageBuilder {
 
   private void run(ComposeBuild build, String platform, BuildInputs inputs) throws IOException {
     context.line("building %s for %s".formatted(build.image(), platform));
+    context.ui().flush();
     boolean isOutside = inputs.hasBuilt() && outsideBuilder.isPresent();
     var contexts = new TreeMap<>(build.additionalContexts());
     var named = new TreeMap<>(inputs.contexts());
@@ -123,14 +132,23 @@ final class ImageBuilder {
     var variables = new TreeMap<>(line.variables());
     // Without the variable, `docker build` ignores what `docker buildx use` has selected.
     outsideBuilder.ifPresent(name -> variables.put("BUILDX_BUILDER", name));
+    if (isForHost) {
+      // In the containerd store, an attestation gives each build of the same image another id.
+      variables.put("BUILDX_NO_DEFAULT_ATTESTATIONS", "1");
+    }
     require(arguments, variables, "building %s for %s".formatted(build.image(), platform));
   }
 
   private void require(List<String> arguments, Map<String, String> variables, String what)
       throws IOException {
-    var result = docker.run(arguments, variables, isShown);
+    var result =
+        isShown && !context.ui().isTerminal()
+            ? docker.follow(arguments, variables, "")
+            : docker.run(arguments, variables, isShown);
     if (!result.isOk()) {
-      result.output().lines().forEach(context::warn);
+      if (!isShown) {
+        result.output().lines().forEach(context::warn);
+      }
       throw new UserError(
           Exit.FAILED, what + " failed", "see the builder's output above; nothing was changed");
     }

@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.common.ProjectContext;
 import skep.compose.StackSpecs;
+import skep.core.images.HostPins;
 import skep.model.Service;
 import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
@@ -58,6 +59,7 @@ public record ImagePins(ProjectContext context, boolean sendsLogins, String unre
   private List<String> currentImages(String stack) {
     return context.list(Service.class, Stacks.servicesOf(stack)).stream()
         .map(service -> service.spec().taskTemplate().containerSpec().image())
+        .filter(image -> !HostPins.isOne(image))
         .toList();
   }
 

@@ -14,6 +14,7 @@ import skep.common.ProjectContext;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.compose.StackSpecs;
+import skep.core.images.HostPins;
 import skep.model.ComposeLabels;
 import skep.model.Node;
 import skep.model.PushedImage;
@@ -58,6 +59,13 @@ public final class ImagesFrom {
           var spec = services.getOrDefault(name, Value.noFields());
           var own = SpecJson.image(spec);
           var reference = image.reference();
+          if (HostPins.isOne(reference)) {
+            throw new UserError(
+                Exit.FAILED,
+                "%s runs in place, and only its host has its image"
+                    .formatted(image.health().name()),
+                "release from a movable project, or give the image to a registry; nothing was changed");
+          }
           var built =
               pushed.stream()
                   .filter(

@@ -7,6 +7,7 @@ import skep.client.ApiPath;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.common.UserError;
+import skep.core.images.HostPins;
 import skep.model.ClusterObject;
 import skep.model.ComposeOrder;
 import skep.model.Service;
@@ -56,6 +57,8 @@ public final class Stacks {
   /// Whether the service has this image, with or without a digest.
   public static boolean runs(Service service, String image) {
     var current = service.spec().taskTemplate().containerSpec().image();
-    return current.equals(image) || ImageName.isPinned(current, image);
+    // The host's own image does not stand for a registry's.
+    return current.equals(image)
+        || (ImageName.isPinned(current, image) && !HostPins.isOne(current));
   }
 }

@@ -17,6 +17,8 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.TaskSpec.RestartCondition;
 import skep.project.data.DataGuard;
+import skep.project.image.ImageWish;
+import skep.project.image.ImageWish.When;
 import skep.project.stack.SpecJson;
 import skep.project.stack.SpecJson.MountJson;
 import skep.project.stack.Stacks;
@@ -103,9 +105,31 @@ final class AdjustedServices {
     return images.reuses() && !inFiles(service).get("pull_policy").text().equals("build");
   }
 
+  /// As in Compose, `--pull` overrules the policy of every service.
+  ImageWish wish(String service) {
+    var own = inFiles(service);
+    var policy = own.get("pull_policy").text();
+    var pull =
+        switch (images.pull()) {
+          case ALWAYS -> When.ALWAYS;
+          case MISSING -> When.MISSING;
+          case NEVER -> When.NEVER;
+          case BY_POLICY ->
+              switch (policy) {
+                case "always" -> When.ALWAYS;
+                case "never", "build" -> When.NEVER;
+                default -> When.MISSING;
+              };
+        };
+    var build = reusesImage(service) ? When.MISSING : When.ALWAYS;
+    return new ImageWish(
+        own.get("image").isTrue() ? pull : When.NEVER,
+        images.builds() && data.app().builds().containsKey(service) ? build : When.NEVER);
+  }
+
   /// With both `image:` and `build:`, Compose builds only what it cannot pull.
   private boolean isPulled(String service) {
-    if (!reusesImage(service) || images.pull() == PullMode.NEVER) {
+    if (!reusesImage(service) || images.pull() == PullMode.NEVER || reader.expectsHost(stack)) {
       return false;
     }
     var own = inFiles(service);

@@ -30,7 +30,12 @@ public final class ProjectUp {
     this.options = options;
     this.planning = new PlanningContext(target.context());
     this.facts = UpFacts.of(planning, target, options);
-    this.executor = new StepExecutor(target.context(), target::write, facts.images().built()::add);
+    this.executor =
+        new StepExecutor(
+            target.context(),
+            target::write,
+            facts.images().built()::add,
+            facts.images()::addFetched);
   }
 
   /// @param show gets each plan before its steps are performed

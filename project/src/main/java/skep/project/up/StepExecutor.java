@@ -37,23 +37,27 @@ public final class StepExecutor {
   private final ProjectContext context;
   private final Function<StackWrite, StackChanges> writer;
   private final Consumer<Map<String, String>> images;
+  private final Consumer<Map<String, Optional<String>>> hostImages;
   private final SortedSet<String> removed = new TreeSet<>();
   private final SortedMap<String, String> restarted = new TreeMap<>();
   private Optional<StackChanges> changes = Optional.empty();
 
   public StepExecutor(ProjectContext context) {
-    this(context, write -> write.send(context), _ -> {});
+    this(context, write -> write.send(context), _ -> {}, _ -> {});
   }
 
   /// @param writer sends a deployment
   /// @param images receives the references of pushed images, by name
+  /// @param hostImages receives the ids of the images that were pulled or built on this host
   StepExecutor(
       ProjectContext context,
       Function<StackWrite, StackChanges> writer,
-      Consumer<Map<String, String>> images) {
+      Consumer<Map<String, String>> images,
+      Consumer<Map<String, Optional<String>>> hostImages) {
     this.context = context;
     this.writer = writer;
     this.images = images;
+    this.hostImages = hostImages;
   }
 
   /// Stops at a [UpStep.PlanAgain].
@@ -68,6 +72,7 @@ public final class StepExecutor {
   private void perform(UpStep step) {
     switch (step) {
       case UpStep.BuildImages(var build) -> images.accept(build.run(context, false));
+      case UpStep.FetchImages(var work, var quiet) -> hostImages.accept(work.run(context, quiet));
       case UpStep.RestoreData(var request) -> ProjectRestore.run(context, request);
       case UpStep.PlanAgain _ -> throw new IllegalStateException("that is up to the caller");
       case UpStep.SendFiles(var upload) -> upload.send(context);

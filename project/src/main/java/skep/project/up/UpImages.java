@@ -7,6 +7,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -14,15 +16,20 @@ import skep.common.ProjectContext;
 import skep.compose.ComposeApp;
 import skep.compose.StackSpecs;
 import skep.model.Service;
+import skep.project.image.HostEngine;
+import skep.project.image.HostImages;
+import skep.project.image.HostWork;
 import skep.project.image.ImagePins;
 import skep.project.image.ImagePins.Resolve;
 import skep.project.image.ImageResolver;
+import skep.project.image.ImageWish;
 import skep.project.image.ImagesFrom;
 import skep.project.image.PendingPulls;
 import skep.project.image.ProjectImages;
 import skep.project.image.ProjectImages.ImagePlan;
 import skep.project.image.RegistryImages;
 import skep.project.image.RunningDigests;
+import skep.project.origin.OriginList;
 import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
 import skep.project.up.UpOptions.ImageOptions;
@@ -42,6 +49,9 @@ final class UpImages {
 
   /// By the name of a service.
   private final Map<String, String> kept = new TreeMap<>();
+
+  /// Set when it is first needed.
+  private Optional<HostImages> host = Optional.empty();
 
   UpImages(ProjectContext context, UpOptions options) {
     this.context = context;
@@ -92,18 +102,61 @@ final class UpImages {
           ImagesFrom.pinned(pins, images.source().get(), app, deployed, asks, taken::add),
           Optional.empty());
     }
-    var oneOff =
-        options.overrides().oneOff().map(run -> StackSpecs.serviceName(app.name(), run.key()));
-    UnaryOperator<StackSpecs> others =
-        specs ->
-            RunningDigests.applied(
-                context,
-                PendingPulls.applied(resolved(specs), deployed),
-                deployed,
-                name -> oneOff.filter(name::equals).isPresent());
+    var others = bySwarm(app, deployed);
     return images.builds()
         ? built.plan(app, reuses, others)
         : built.withoutBuilding(app, deployed, others);
+  }
+
+  private UnaryOperator<StackSpecs> bySwarm(ComposeApp app, List<Service> deployed) {
+    var oneOff =
+        options.overrides().oneOff().map(run -> StackSpecs.serviceName(app.name(), run.key()));
+    return specs ->
+        RunningDigests.applied(
+            context,
+            PendingPulls.applied(resolved(specs), deployed),
+            deployed,
+            name -> oneOff.filter(name::equals).isPresent());
+  }
+
+  /// Whether a project that runs in place gets the images of this host.
+  boolean canUseHost() {
+    if (host.isEmpty() && images.source().isEmpty()) {
+      host =
+          HostEngine.find(context).map(it -> new HostImages(it, images.pull() == PullMode.NEVER));
+    }
+    return host.isPresent();
+  }
+
+  /// Whether the stack will get them, as far as that is known before any question.
+  boolean expectsHost(String stack) {
+    boolean isInPlace =
+        switch (options.site()) {
+          case IN_PLACE, AS_COMPOSE, THIS_DIRECTORY -> true;
+          case NOT_IN_PLACE, MOVABLE -> false;
+          case UNSTATED -> OriginList.site(context, stack).isPresent();
+        };
+    return isInPlace && canUseHost();
+  }
+
+  /// The specs with the images that the host has. Only if it [#canUseHost].
+  ///
+  /// @param steps gets the step that supplies the others
+  StackSpecs planOnHost(
+      ComposeApp app,
+      List<Service> deployed,
+      Function<String, ImageWish> wishes,
+      Consumer<UpStep> steps) {
+    var plan = host.orElseThrow().plan(app, deployed, wishes, bySwarm(app, deployed));
+    if (!plan.work().isEmpty()) {
+      var quiet = new HostWork.Quiet(images.isPullQuiet(), images.isQuiet());
+      steps.accept(new UpStep.FetchImages(plan.work(), quiet));
+    }
+    return images.sendsLogins() ? pins.pinned(plan.specs(), Resolve.NEVER) : plan.specs();
+  }
+
+  void addFetched(Map<String, Optional<String>> ids) {
+    host.orElseThrow().add(ids);
   }
 
   /// Whether the name means a pushed image.

@@ -48,13 +48,15 @@ public record UpOptions(
   /// @param source the stack whose images are released, in place of builds and registries
   /// @param sendsLogins whether the specs get the user's registry logins
   /// @param isQuiet whether the builder's output is shown only if it fails
+  /// @param isPullQuiet the same for pulls in place
   public record ImageOptions(
       boolean builds,
       boolean reuses,
       PullMode pull,
       Optional<String> source,
       boolean sendsLogins,
-      boolean isQuiet) {}
+      boolean isQuiet,
+      boolean isPullQuiet) {}
 
   /// What the user says about running in place.
   public enum SiteWish {

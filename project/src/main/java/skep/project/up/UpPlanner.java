@@ -56,7 +56,8 @@ final class UpPlanner {
   private final OlderNodes older;
   private final List<String> spared;
 
-  private final ImagePlan imagePlan;
+  /// Empty if the images are the host's; each plan reads those again.
+  private final Optional<ImagePlan> imagePlan;
 
   UpPlanner(UpFacts facts, UpOptions options) throws ComposeException {
     var target = facts.target();
@@ -98,7 +99,10 @@ final class UpPlanner {
     this.spared = checkOrphans();
     UpClashes.check(context, options, target.given(), data, app, adjusted::withholds);
     older.requireSharedNetworks(app.specs());
-    this.imagePlan = images.plan(app, deployed, adjusted::reusesImage);
+    this.imagePlan =
+        site.after().isPresent() && images.canUseHost()
+            ? Optional.empty()
+            : Optional.of(images.plan(app, deployed, adjusted::reusesImage));
   }
 
   /// The deployed services that this run neither deploys nor removes.
@@ -153,8 +157,12 @@ final class UpPlanner {
   /// @throws OutdatedPlan if the stack has changed since it was read
   UpPlan plan(Optional<RestoreOptions> restore) {
     var steps = new ArrayList<UpStep>();
+    var specs =
+        imagePlan.isPresent()
+            ? imagePlan.get().specs()
+            : images.planOnHost(app, deployed, adjusted::wish, steps::add);
     imagePlan
-        .build()
+        .flatMap(ImagePlan::build)
         .filter(build -> !images.built().hasPushed(build))
         .map(UpStep.BuildImages::new)
         .ifPresent(steps::add);
@@ -163,7 +171,7 @@ final class UpPlanner {
     }
     var pinned =
         UpPlacement.withEarlierReservations(
-            UpPlacement.withLackedDevices(context, images.completed(imagePlan.specs())), deployed);
+            UpPlacement.withLackedDevices(context, images.completed(specs)), deployed);
     if (restore.isPresent()) {
       steps.add(
           new UpStep.RestoreData(

@@ -11,6 +11,7 @@ import skep.project.data.DataGuard;
 import skep.project.data.DataMount;
 import skep.project.data.LabelChange;
 import skep.project.files.TreeUpload;
+import skep.project.image.HostWork;
 import skep.project.image.ImageBuild;
 import skep.project.origin.OriginGuard;
 import skep.project.restore.ProjectRestore.RestoreInputs;
@@ -21,6 +22,9 @@ import skep.project.stack.StackWrite;
 public sealed interface UpStep {
   /// Builds images and sends them to nodes, without moving their names.
   record BuildImages(ImageBuild build) implements UpStep {}
+
+  /// Pulls and builds the images of a project that runs in place, which moves the host's tags.
+  record FetchImages(HostWork work, HostWork.Quiet quiet) implements UpStep {}
 
   /// Restores the volumes, secrets and variables that the swarm lacks.
   record RestoreData(RestoreInputs request) implements UpStep {}

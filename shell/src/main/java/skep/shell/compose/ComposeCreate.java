@@ -37,7 +37,7 @@ final class ComposeCreate {
                 List.of(
                     flag("--build", "", "Build all images, and not only the missing ones"),
                     flag("--no-recreate", "", "Leave deployed services as they are"),
-                    flag("--quiet-pull", "", "No progress of pulls (the default)"),
+                    flag("--quiet-pull", "", "Show no progress of pulls"),
                     many("--scale", "Replicas of a service, until the next up: SERVICE=NUMBER")),
                 List.of(
                     "--canary",

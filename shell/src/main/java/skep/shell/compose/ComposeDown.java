@@ -255,13 +255,16 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
         .isPresent();
   }
 
-  /// Pulled images are left to the nodes, which remove unused ones by themselves.
+  /// Nodes remove the images that they have pulled by themselves. In place, the images are the
+  /// user's.
   private List<String> images() {
     var kind =
         purges() && !stack.arguments().has("--rmi") ? "local" : stack.arguments().text("--rmi");
     var services = stack.files().complete().get("services");
+    boolean takesPulled = kind.equals("all") && ComposeImages.host(stack).isPresent();
     return keys().stream()
-        .filter(key -> !kind.isEmpty() && services.get(key).get("build").isPresent())
+        .filter(key -> !kind.isEmpty() && services.get(key).isPresent())
+        .filter(key -> takesPulled || services.get(key).get("build").isPresent())
         .filter(key -> kind.equals("all") || !services.get(key).get("image").isTrue())
         .map(stack.files()::image)
         .distinct()

@@ -9,18 +9,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import skep.client.ImageRequests.ResolvedImage;
 import skep.common.Exit;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeBuild;
 import skep.compose.ComposeFaults.ComposeException;
+import skep.model.Service;
 import skep.project.env.DeployRights;
 import skep.project.env.SwarmVariables;
 import skep.project.image.EarlierImages;
+import skep.project.image.HostEngine;
+import skep.project.image.HostWork;
 import skep.project.image.ImageBuild;
 import skep.project.image.ImageResolver;
 import skep.project.image.PendingPulls;
 import skep.project.image.ProjectImages;
+import skep.project.origin.OriginList;
 import skep.project.stack.FileFaults;
 import skep.project.stack.Stacks;
 import skep.shell.flags.Environment;
@@ -38,7 +43,7 @@ final class ComposeImages {
   private ComposeImages() {}
 
   static Command pull() {
-    return Command.of("compose pull", "Look up the newest images, which the next up deploys")
+    return Command.of("compose pull", "Pull or look up the newest images, for the next up")
         .takes(SERVICES)
         .flags(
             flag("--ignore-buildable", "", "Leave out images that can be built"),
@@ -53,7 +58,7 @@ final class ComposeImages {
   }
 
   static Command build() {
-    return Command.of("compose build", "Build images and send them to the nodes, for the next up")
+    return Command.of("compose build", "Build images for the next up")
         .takes(SERVICES)
         .flags(
             many("--build-arg", "Set build-time variables"),
@@ -84,7 +89,8 @@ final class ComposeImages {
     var files = stack.checkedFiles();
     var named = arguments.positionals();
     var responses = new TreeMap<String, Optional<ResolvedImage>>();
-    boolean hasFailed = false;
+    var host = host(stack);
+    var keys = new ArrayList<String>();
     for (var entry : files.chosen().get("services").fields().entrySet()) {
       var key = entry.getKey();
       if (!named.isEmpty() && !named.contains(key) && !arguments.isOn("--include-deps")) {
@@ -92,17 +98,32 @@ final class ComposeImages {
       }
       var image = ImageName.complete(files.image(key));
       var own = policy.isEmpty() ? entry.getValue().get("pull_policy").text() : policy;
-      var deployed = stack.service(key).filter(service -> Stacks.runs(service, image));
       boolean isBuilt = entry.getValue().get("build").isPresent();
       if ((isBuilt
               && (arguments.isOn("--ignore-buildable") || !entry.getValue().get("image").isTrue()))
           || List.of("never", "build").contains(own)
           || (List.of("missing", "if_not_present").contains(own)
-              && (deployed.isPresent()
-                  || EarlierImages.has(context, stack.name(), stack.serviceName(key), image)))) {
+              && (host.isPresent()
+                  ? host.get().has(image) && !image.endsWith(":latest")
+                  : stack.service(key).filter(service -> Stacks.runs(service, image)).isPresent()
+                      || EarlierImages.has(
+                          context, stack.name(), stack.serviceName(key), image)))) {
         progress.line(key + ": skipped");
-        continue;
+      } else {
+        keys.add(key);
       }
+    }
+    boolean hasFailed = false;
+    for (var key : host.isPresent() ? pullOnHost(progress, stack, keys) : keys) {
+      var image = ImageName.complete(files.image(key));
+      var deployed =
+          stack
+              .service(key)
+              .filter(
+                  service ->
+                      ImageName.withoutDigest(imageOf(service)).equals(image)
+                          || imageOf(service).equals(image));
+      boolean isBuilt = files.chosen().get("services").get(key).get("build").isPresent();
       if (ProjectImages.isPushed(context, image)) {
         context.warn(
             "warning: %s stays the image that was built or pushed; `skep up --no-build --pull always %s` takes the registry's"
@@ -139,6 +160,44 @@ final class ComposeImages {
     return hasFailed && !arguments.isOn("--ignore-pull-failures") ? Exit.FAILED : Exit.OK;
   }
 
+  /// Empty unless the project runs in place on this node, or `docker compose up` would run it so.
+  static Optional<HostEngine> host(ComposeStack stack) {
+    var context = stack.context();
+    if (DockerPlugin.isActive(context)) {
+      return HostEngine.find(context);
+    }
+    return OriginList.site(context, stack.name())
+        .flatMap(
+            site -> HostEngine.find(context).filter(it -> it.node().id().equals(site.nodeId())));
+  }
+
+  /// @return the keys whose pull has failed; the swarm may have a login for their images
+  private static List<String> pullOnHost(
+      CommandContext progress, ComposeStack stack, List<String> keys) {
+    var images = new TreeMap<String, String>();
+    keys.forEach(key -> images.put(key, ImageName.complete(stack.files().image(key))));
+    if (ComposeArguments.isDry(stack.arguments())) {
+      images.forEach((key, image) -> progress.line("%s: would pull %s".formatted(key, image)));
+      return List.of();
+    }
+    var failures = HostWork.pull(progress, new TreeSet<>(images.values()), false);
+    var failed = keys.stream().filter(key -> failures.containsKey(images.get(key))).toList();
+    // The host's tag replaces what an earlier lookup has noted.
+    keys.stream()
+        .filter(key -> !failed.contains(key))
+        .flatMap(key -> stack.service(key).stream())
+        .forEach(service -> PendingPulls.store(progress, service, imageOf(service)));
+    failures.forEach(
+        (image, why) ->
+            progress.warn(
+                "warning: cannot pull %s, so the swarm looks it up: %s".formatted(image, why)));
+    return failed;
+  }
+
+  private static String imageOf(Service service) {
+    return service.spec().taskTemplate().containerSpec().image();
+  }
+
   private static Exit runBuild(CommandContext context, Arguments arguments) {
     var stack = ComposeStack.open(context, arguments, arguments.positionals());
     ComposeApp app;
@@ -158,7 +217,12 @@ final class ComposeImages {
     var builds = new TreeMap<>(app.builds());
     builds.replaceAll((_, build) -> withFlags(build, arguments, stack.files().variables()));
     var build = ImageBuild.ofAll(app.withBuilds(builds));
-    if (ComposeArguments.isDry(arguments)) {
+    var onHost = host(stack).map(engine -> HostWork.ofAllBuilds(build.app(), engine.node()));
+    if (onHost.isPresent() && ComposeArguments.isDry(arguments)) {
+      onHost.get().describe().forEach(progress::line);
+    } else if (onHost.isPresent()) {
+      var _ = onHost.get().run(progress, new HostWork.Quiet(false, arguments.isOn("--quiet")));
+    } else if (ComposeArguments.isDry(arguments)) {
       build.describe(progress).forEach(progress::line);
     } else {
       var _ = build.run(progress, true);

@@ -55,7 +55,7 @@ final class ComposeRun {
             value("--pull", "string", "Ask registries for newer images (always, missing, never)"),
             flag("--quiet", "-q", "Print no progress"),
             flag("--quiet-build", "", "Show the builder's output only if it fails"),
-            flag("--quiet-pull", "", "No progress of pulls (the default)"),
+            flag("--quiet-pull", "", "Show no progress of pulls"),
             flag("--remove-orphans", "", "Remove services that are no longer in the files"),
             flag("--rm", "", "Remove the container afterwards (the default, except with -d)"),
             many("--send", "Also send the files at this path that git does not track"),

@@ -81,7 +81,7 @@ final class ComposeUp {
                     flag(
                         "--no-recreate", "", "Leave deployed services as they are, but start them"),
                     flag("--quiet-build", "", "Show the builder's output only if it fails"),
-                    flag("--quiet-pull", "", "No progress of pulls (the default)"),
+                    flag("--quiet-pull", "", "Show no progress of pulls"),
                     many("--scale", "Replicas of a service, until the next up: SERVICE=NUMBER"),
                     ComposeArguments.STOP_TIMEOUT,
                     flag("--timestamps", "", "Show timestamps"),

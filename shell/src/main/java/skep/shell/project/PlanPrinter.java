@@ -46,6 +46,8 @@ final class PlanPrinter {
     for (var step : plan.steps()) {
       if (step instanceof UpStep.BuildImages(var build) && isDry) {
         build.describe(context).forEach(context::line);
+      } else if (step instanceof UpStep.FetchImages(var work, _) && isDry) {
+        work.describe().forEach(context::line);
       } else if (step instanceof UpStep.TakeDown down) {
         leaving = Optional.of(down);
       }

@@ -150,7 +150,7 @@ public record UpFlags(
     var pull =
         switch (arguments.text("--pull")) {
           case "", "policy" -> PullMode.BY_POLICY;
-          case "missing" -> PullMode.MISSING;
+          case "missing", "if_not_present" -> PullMode.MISSING;
           case "always" -> PullMode.ALWAYS;
           case "never" -> PullMode.NEVER;
           default ->
@@ -170,7 +170,8 @@ public record UpFlags(
         pull,
         source,
         arguments.isOn(StackDeploy.REGISTRY_AUTH.name()),
-        isQuiet);
+        isQuiet,
+        arguments.isOn("--quiet") || arguments.isOn("--quiet-pull"));
   }
 
   private Optional<RestoreOptions> restore(boolean isDry) {

@@ -53,6 +53,7 @@ import skep.model.Task;
 import skep.model.TaskProbe;
 import skep.model.TaskSpec.LogDriver;
 import skep.template.TaskTemplate;
+import skep.text.ImageName;
 
 /// A Docker Engine, reached over its socket. Each call blocks a virtual thread of its own.
 public final class DockerEngine implements Engine, AutoCloseable {
@@ -277,7 +278,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
     if (supply.isPresent()) {
       return supply.get().provide(image, progress);
     }
-    return asyncRun(() -> images.pull(task.spec().containerSpec(), task.attempt() > 0, progress));
+    return asyncRun(() -> images.pull(task, progress));
   }
 
   @Override
@@ -310,8 +311,9 @@ public final class DockerEngine implements Engine, AutoCloseable {
         mounted.spec().withLogDriver(task.spec().canonical().logDriver().or(() -> logRotation));
     var request = new ContainerRequest(mounted.withSpec(logged), clusterId, node, hasSelinux);
     var image = task.spec().containerSpec().image();
-    var command = request.fill(client.createContainerCmd(store.localTags().of(image)));
-    if (PushedImage.idIn(image).isEmpty()) {
+    var name = images.hostName(task).orElseGet(() -> store.localTags().of(image));
+    var command = request.fill(client.createContainerCmd(name));
+    if (ImageName.digest(image).isEmpty()) {
       images.label(command);
     }
     DockerNetworks.fill(command, task.spec(), given, isPublished);

@@ -30,10 +30,13 @@ import skep.base.Failures;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.EngineImages.ImageSupply;
 import skep.cluster.engine.RegistryLimits;
+import skep.core.images.HostPins;
+import skep.model.ComposeLabels;
 import skep.model.ContainerOption;
 import skep.model.ContainerSpec;
 import skep.model.ContainerSpec.PullOptions;
 import skep.model.Fields;
+import skep.model.Task;
 import skep.model.TaskImage;
 import skep.text.ImageName;
 
@@ -75,8 +78,6 @@ final class DockerImages {
     this.threads = threads;
   }
 
-  /// See {@link skep.cluster.engine.Engine#pull}.
-  ///
   /// @param isRestart whether the task replaces one that has failed, so that its service is waiting
   void pull(ContainerSpec container, boolean isRestart, Consumer<String> progress) {
     pullOnce(container, isRestart, progress);
@@ -112,12 +113,46 @@ final class DockerImages {
     error.ifPresentOrElse(why -> pullErrors.put(image, why), () -> pullErrors.remove(image));
   }
 
+  /// The Engine's name for the pinned image of a task that runs in place: the tag while that names
+  /// the image, as under Compose, and otherwise the id. Empty for other tasks, and for an image
+  /// that a registry can supply.
+  ///
+  /// @throws EngineException if only the host had the image, and it is gone
+  Optional<String> hostName(Task task) {
+    var image = task.spec().containerSpec().image();
+    var digest = ImageName.digest(image);
+    var own = HostPins.idIn(image);
+    if (digest.isEmpty()
+        || ImageName.tag(image).isEmpty()
+        || (own.isEmpty() && !ComposeLabels.isInPlace(task.serviceLabels()))) {
+      return Optional.empty();
+    }
+    var tag = ImageName.withoutDigest(image);
+    // Once the tag has moved, the containerd store knows a digest only as an id.
+    var id =
+        inspect(own.orElse(image)).or(() -> inspect(digest.get())).map(InspectImageResponse::getId);
+    if (id.isEmpty() && own.isPresent()) {
+      throw EngineException.refused(
+          "the image that was deployed as %s has been removed from this host; `skep up` builds it again, or takes the one that has this name now"
+              .formatted(tag));
+    }
+    return id.isPresent() && id.equals(inspect(tag).map(InspectImageResponse::getId))
+        ? Optional.of(tag)
+        : id;
+  }
+
+  /// See {@link skep.cluster.engine.Engine#pull}.
+  void pull(Task task, Consumer<String> progress) {
+    var container = task.spec().containerSpec();
+    if (hostName(task).isEmpty()
+        || supply.get().filter(node -> node.discardIfDamaged(container.image())).isPresent()) {
+      pull(container, task.attempt() > 0, progress);
+    }
+  }
+
   /// Records in the labels of a new container which image its tag means now.
   void label(CreateContainerCmd command) {
     var image = String.valueOf(command.getImage());
-    if (image.contains("@")) {
-      return;
-    }
     var labels = new TreeMap<>(Fields.or(command.getLabels(), Map.of()));
     inspect(image)
         .ifPresent(
