@@ -85,7 +85,7 @@ _skep() {
     choices='add ca import inspect ls rm'
     ;;
   compose)
-    choices='build config cp create down exec fetch install logs ls ps pull replace restart rm run start stop uninstall up version'
+    choices='attach build commit config cp create down events exec export fetch images install logs ls port ps pull push replace restart rm run scale start stats stop top uninstall up version volumes wait'
     ;;
   config)
     choices='create inspect ls rm update'
@@ -208,13 +208,21 @@ _skep() {
   'certificate rm')
     flags='--help'
     ;;
+  'compose attach')
+    flags='--all-resources --ansi --compatibility --confirm --detach-keys --dry-run --env-file --file -f --index --no-ansi --no-stdin --parallel --profile --progress --project-directory --project-name -p --sig-proxy --verbose --help'
+    takes=' --ansi --confirm --detach-keys --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p '
+    ;;
   'compose build')
     flags='--all-resources --ansi --build-arg --builder --compatibility --compress --confirm --dry-run --env-file --file -f --force-rm --no-ansi --no-cache --no-rm --parallel --profile --progress --project-directory --project-name -p --pull --quiet -q --ssh --verbose --with-dependencies --help'
     takes=' --ansi --build-arg --builder --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --ssh --memory -m --provenance --sbom '
     ;;
+  'compose commit')
+    flags='--all-resources --ansi --author -a --change -c --compatibility --confirm --dry-run --env-file --file -f --index --message -m --no-ansi --parallel --pause -p --profile --progress --project-directory --project-name --verbose --help'
+    takes=' --ansi --author -a --change -c --confirm --env-file --file -f --index --message -m --parallel --profile --progress --project-directory --project-name '
+    ;;
   'compose config')
-    flags='--all-resources --ansi --compatibility --dry-run --env-file --environment --file -f --format --images --networks --no-ansi --output -o --parallel --profile --profiles --progress --project-directory --project-name -p --quiet -q --services --verbose --volumes --help'
-    takes=' --ansi --env-file --file -f --format --output -o --parallel --profile --progress --project-directory --project-name -p --hash '
+    flags='--all-resources --ansi --compatibility --dry-run --env-file --environment --file -f --format --hash --images --networks --no-ansi --no-interpolate --output -o --parallel --profile --profiles --progress --project-directory --project-name -p --quiet -q --services --verbose --volumes --help'
+    takes=' --ansi --env-file --file -f --format --hash --output -o --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose cp')
     flags='--all --all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --follow-link -L --index --no-ansi --parallel --profile --progress --project-directory --project-name -p --verbose --help'
@@ -228,14 +236,26 @@ _skep() {
     flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --purge --remove-orphans --rmi --timeout -t --verbose --volumes -v --yes -y --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --rmi --timeout -t '
     ;;
+  'compose events')
+    flags='--all-resources --ansi --compatibility --dry-run --env-file --file -f --json --no-ansi --parallel --profile --progress --project-directory --project-name -p --since --until --verbose --help'
+    takes=' --ansi --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --since --until '
+    ;;
   'compose exec')
     flags='--all-resources --ansi --compatibility --confirm --detach -d --dry-run --env -e --env-file --file -f --index --interactive -i --no-TTY --no-ansi --no-tty -T --parallel --profile --progress --project-directory --project-name -p --tty -t --user -u --verbose --workdir -w --help'
     takes=' --ansi --confirm --env -e --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p --user -u --workdir -w '
     stops='1'
     ;;
+  'compose export')
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --index --no-ansi --output -o --parallel --profile --progress --project-directory --project-name -p --verbose --help'
+    takes=' --ansi --confirm --env-file --file -f --index --output -o --parallel --profile --progress --project-directory --project-name -p '
+    ;;
   'compose fetch')
     flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --to --verbose --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --to '
+    ;;
+  'compose images')
+    flags='--all-resources --ansi --compatibility --dry-run --env-file --file -f --format --no-ansi --parallel --profile --progress --project-directory --project-name -p --quiet -q --verbose --help'
+    takes=' --ansi --env-file --file -f --format --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose install')
     flags='--docker-group --system --help'
@@ -248,6 +268,10 @@ _skep() {
     flags='--all -a --all-resources --ansi --compatibility --dry-run --env-file --file -f --filter --format --no-ansi --parallel --profile --progress --project-directory --project-name -p --quiet -q --verbose --help'
     takes=' --ansi --env-file --file -f --filter --format --parallel --profile --progress --project-directory --project-name -p '
     ;;
+  'compose port')
+    flags='--all-resources --ansi --compatibility --dry-run --env-file --file -f --index --no-ansi --parallel --profile --progress --project-directory --project-name -p --protocol --verbose --help'
+    takes=' --ansi --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p --protocol '
+    ;;
   'compose ps')
     flags='--all -a --all-resources --ansi --compatibility --dry-run --env-file --file -f --filter --format --no-ansi --no-trunc --orphans --parallel --profile --progress --project-directory --project-name -p --quiet -q --services --status --verbose --help'
     takes=' --ansi --env-file --file -f --filter --format --parallel --profile --progress --project-directory --project-name -p --status '
@@ -255,6 +279,10 @@ _skep() {
   'compose pull')
     flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --ignore-buildable --ignore-pull-failures --include-deps --no-ansi --no-parallel --parallel --policy --profile --progress --project-directory --project-name -p --quiet -q --verbose --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --policy --profile --progress --project-directory --project-name -p '
+    ;;
+  'compose push')
+    flags='--all-resources --ansi --compatibility --dry-run --env-file --file -f --ignore-push-failures --include-deps --no-ansi --parallel --profile --progress --project-directory --project-name -p --quiet -q --verbose --help'
+    takes=' --ansi --env-file --file -f --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose replace')
     flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --verbose --yes --help'
@@ -273,24 +301,44 @@ _skep() {
     takes=' --ansi --cap-add --cap-drop --confirm --entrypoint --env -e --env-file --env-from-file --file -f --label -l --name --parallel --profile --progress --project-directory --project-name --publish -p --pull --send --user -u --volume -v --workdir -w '
     stops='1'
     ;;
+  'compose scale')
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --no-deps --parallel --profile --progress --project-directory --project-name -p --verbose --help'
+    takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p '
+    ;;
   'compose start')
     flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --verbose --wait --wait-timeout --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --wait-timeout '
+    ;;
+  'compose stats')
+    flags='--all -a --all-resources --ansi --compatibility --dry-run --env-file --file -f --format --no-ansi --no-stream --no-trunc --parallel --profile --progress --project-directory --project-name -p --verbose --help'
+    takes=' --ansi --env-file --file -f --format --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose stop')
     flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --timeout -t --verbose --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --timeout -t '
     ;;
+  'compose top')
+    flags='--all-resources --ansi --compatibility --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --verbose --help'
+    takes=' --ansi --env-file --file -f --parallel --profile --progress --project-directory --project-name -p '
+    ;;
   'compose uninstall')
     flags='--system --help'
     ;;
   'compose up')
-    flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --canary --canary-share --compatibility --confirm --detach -d --dry-run --env-file --exit-code-from --file -f --force-recreate --images-from --in-place --interrupt --keep-data --menu --movable --no-ansi --no-attach --no-backups --no-build --no-color --no-deps --no-in-place --no-log-prefix --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --reset --restore --restore-at --restore-from --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --use-directory --verbose --wait --wait-timeout --with-registry-auth --yes -y --help'
+    flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --canary --canary-share --compatibility --confirm --detach -d --dry-run --env-file --exit-code-from --file -f --force-recreate --images-from --in-place --interrupt --keep-data --menu --movable --no-ansi --no-attach --no-backups --no-build --no-color --no-deps --no-in-place --no-log-prefix --no-recreate --no-start --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --renew-anon-volumes -V --reset --restore --restore-at --restore-from --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --use-directory --verbose --wait --wait-timeout --with-registry-auth --yes -y --help'
     takes=' --ansi --attach --canary --canary-share --confirm --env-file --exit-code-from --file -f --images-from --no-attach --parallel --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-skip --scale --send --timeout -t --wait-timeout '
     ;;
   'compose version')
     flags='--all-resources --ansi --compatibility --dry-run --env-file --file --format -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --short --verbose --help'
     takes=' --ansi --env-file --file --format -f --parallel --profile --progress --project-directory --project-name -p '
+    ;;
+  'compose volumes')
+    flags='--all-resources --ansi --compatibility --dry-run --env-file --file -f --format --no-ansi --parallel --profile --progress --project-directory --project-name -p --quiet -q --verbose --help'
+    takes=' --ansi --env-file --file -f --format --parallel --profile --progress --project-directory --project-name -p '
+    ;;
+  'compose wait')
+    flags='--all-resources --ansi --compatibility --confirm --down-project --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --verbose --help'
+    takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'config create')
     flags='--label -l --template-driver --help'

@@ -1,5 +1,6 @@
 package skep.compose;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -48,6 +49,30 @@ public record ComposeConfig(
   /// As much as can be read; without files, a project without services.
   public static ComposeConfig readLeniently(ProjectOptions options) {
     return of(ComposeProject.open(options, Dialect.COMPOSE, _ -> false));
+  }
+
+  /// Like [#read], but variables and `env_file` stay as they are written.
+  ///
+  /// @throws ComposeException with everything that is wrong in values without variables
+  public static ComposeConfig readUninterpolated(ProjectOptions options) throws ComposeException {
+    var project = ComposeProject.open(options, Dialect.COMPOSE, path -> !path.isEmpty());
+    project.faults().check();
+    var faults = new ComposeFaults();
+    faults.keepsVariables = true;
+    var home = options.source().environment().getOrDefault("HOME", "~");
+    var location = project.location();
+    var all =
+        new ComposeLoader(new SourceFiles(options.source(), faults), location, home, faults).load();
+    faults.check();
+    var chosen = new LinkedHashMap<>(all.toValue().get("services").fields());
+    chosen.keySet().removeAll(project.omitted());
+    return new ComposeConfig(
+        location.name(),
+        location.directory(),
+        all.toValue().with("services", new Value.Fields(chosen)),
+        all.toValue(),
+        location.variables().values(),
+        faults.warnings());
   }
 
   private static ComposeConfig of(ComposeProject project) {

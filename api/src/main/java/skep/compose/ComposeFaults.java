@@ -30,6 +30,9 @@ public final class ComposeFaults {
 
   private static final Pattern QUOTED = Pattern.compile("(?s)['\"].*['\"]");
 
+  /// Whether variables stay as they are written, so that values with one cannot be checked.
+  boolean keepsVariables;
+
   /// One fault or warning.
   ///
   /// @param path of the key, such as `services.web.ports.0`; empty where it is the file's

@@ -69,7 +69,7 @@ final class ComposeKeys {
           key(
               "restart_policy",
               struct(
-                  key("condition", choice("none", "on-failure", "any")),
+                  key("condition", choice("none", "on-failure", "any", "unless-stopped")),
                   key("delay", DURATION),
                   key("max_attempts", WHOLE),
                   key("window", DURATION))),

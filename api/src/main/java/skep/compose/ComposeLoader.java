@@ -55,6 +55,9 @@ final class ComposeLoader {
   Mapping load() {
     var variables = location.variables();
     var file = merged(location.files(), location.directory(), variables);
+    if (faults.keepsVariables) {
+      return file;
+    }
     logNamedVariables(file);
     return eachService(file, (name, service) -> environments.complete(name, service, variables));
   }
@@ -144,7 +147,7 @@ final class ComposeLoader {
 
   private ComposeNode filled(Mapping file, Variables variables) {
     files.log.scan(file.without("name"), "");
-    return variables.fill(file, "", faults);
+    return faults.keepsVariables ? file : variables.fill(file, "", faults);
   }
 
   /// `service` over the one that it extends.
@@ -217,7 +220,10 @@ final class ComposeLoader {
       var included =
           eachService(
               merged(paths, directory, variables),
-              (name, service) -> environments.included(name, service, variables));
+              (name, service) ->
+                  faults.keepsVariables
+                      ? service
+                      : environments.included(name, service, variables));
       whole = joined(whole, included, include.place());
     }
     return whole;

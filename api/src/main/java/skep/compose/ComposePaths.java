@@ -65,7 +65,7 @@ record ComposePaths(String directory, String project, String home, Dialect diale
             items.stream()
                 .map(
                     item ->
-                        item instanceof Scalar(var path, var at)
+                        item instanceof Scalar(var path, var at) && !key.equals("volumes")
                             ? ComposeNode.text(resolved.apply(path.text()), at)
                             : key.equals("volumes")
                                 ? bind(item, resolved)

@@ -138,7 +138,9 @@ final class ServiceDeployRules {
   Value restart() {
     var policy = deploy.get("restart_policy");
     if (policy.isPresent()) {
-      var known = new Document().with("Condition", policy.get().text("condition"));
+      var condition = policy.get().text("condition");
+      var known =
+          new Document().with("Condition", condition.equals("unless-stopped") ? "any" : condition);
       return known
           .present("Delay", reader.nanos(policy.get(), "delay"))
           .present("MaxAttempts", texts(policy.get(), "max_attempts"))

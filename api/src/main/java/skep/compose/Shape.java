@@ -248,7 +248,7 @@ record Shape(
 
   /// `node` in its long form, without faulty parts; empty when nothing is left.
   Optional<ComposeNode> check(ComposeNode node, String path, ComposeFaults faults) {
-    if (isFree()) {
+    if (isFree() || (faults.keepsVariables && scalar.isPresent() && hasVariable(node))) {
       return Optional.of(node);
     }
     if (node.isNull()) {
@@ -279,6 +279,10 @@ record Shape(
       }
       return Optional.empty();
     }
+  }
+
+  private static boolean hasVariable(ComposeNode node) {
+    return node instanceof Scalar single && single.value().text().contains("$");
   }
 
   private String expected() {
@@ -408,7 +412,10 @@ record Shape(
       return all;
     }
     var byIdentity = new LinkedHashMap<String, ComposeNode>();
-    all.forEach(item -> byIdentity.put(identity.get().apply(item), item));
+    all.forEach(
+        item ->
+            byIdentity.put(
+                hasVariable(item) ? item.toValue().text() : identity.get().apply(item), item));
     return List.copyOf(byIdentity.values());
   }
 

@@ -53,6 +53,10 @@ public final class ComposeLabels {
   /// Of a network: it is attachable, but only on the nodes that have its tasks.
   public static final String ATTACHABLE = MARK + ".attachable";
 
+  /// The version of Docker Compose that skep follows. Install scripts compare it with their
+  /// minimum, and some accept only the major version 2.
+  public static final String COMPOSE_VERSION = "2.40.0";
+
   private ComposeLabels() {}
 
   /// Whether a task that turns unhealthy is never replaced for that.

@@ -17,6 +17,7 @@ import skep.cluster.session.AgentMessage.Trust;
 import skep.cluster.session.SessionLink;
 import skep.cluster.session.SessionLink.SessionHandler;
 import skep.core.images.RegistryLogins;
+import skep.core.orchestrator.ContainerLabels;
 import skep.core.orchestrator.ContainerNames;
 import skep.core.orchestrator.HealthOrder;
 import skep.core.orchestrator.StopOrder;
@@ -42,6 +43,7 @@ import skep.model.RetiredCopy;
 import skep.model.RootKey;
 import skep.model.Service;
 import skep.model.SlotHostnames;
+import skep.model.StackOrigin;
 import skep.model.Standby;
 import skep.model.StatusTexts;
 import skep.model.Task;
@@ -384,7 +386,9 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
         RegistryLogins.forNode(state, NodeOrders.withVolumeSettings(state, tables.shown(task)))
             .withServiceLabels(state.socketAccess().labelsFor(service.get().spec()));
     var ordered = HealthOrder.applied(state, service.get(), StopOrder.marked(state, complete));
-    var named = ContainerNames.applied(state, service.get(), ordered);
+    var origin = state.object(StackOrigin.KIND, service.get().stack());
+    var named =
+        ContainerNames.applied(state, service.get(), ContainerLabels.applied(ordered, origin));
     return handovers.shown(state, service.get(), SourceAddresses.forNode(service.get(), named));
   }
 

@@ -140,7 +140,7 @@ public record UpOptions(
   }
 
   /// Whether the run is about this service, and not only about one that depends on it.
-  boolean isNamed(String stack, String service) {
+  public boolean isNamed(String stack, String service) {
     return named.isEmpty()
         || named.stream().anyMatch(key -> StackSpecs.serviceName(stack, key).equals(service));
   }

@@ -163,7 +163,7 @@ final class AttachedUp {
         .sorted(Comparator.comparing(task -> task.status().timestamp()));
   }
 
-  private static int code(Task task) {
+  static int code(Task task) {
     int code = task.status().containerStatus().map(ContainerStatus::exitCode).orElse(0);
     return code == 0 && task.state() != TaskState.COMPLETE ? 1 : code;
   }

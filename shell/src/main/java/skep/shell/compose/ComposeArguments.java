@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import skep.shell.kit.Arguments;
+import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Console;
@@ -73,24 +74,41 @@ final class ComposeArguments {
     return new Arguments(arguments.command(), values, positionals);
   }
 
+  /// Whether the builder and Docker's client are to show no progress, which is never JSON.
+  static boolean isQuiet(Arguments arguments) {
+    return arguments.isOn("--quiet")
+        || List.of("quiet", "json").contains(arguments.text("--progress"));
+  }
+
+  /// With `--progress json`, warnings are JSON too, unless a container writes to the same stream.
+  static CommandContext withMessages(CommandContext context, Command command) {
+    var console = context.console();
+    var messages = ComposeProgress.messages();
+    if (messages.isEmpty() || List.of("exec", "run").contains(command.path().getLast())) {
+      return context;
+    }
+    return context.with(
+        new Console(
+            console.out(),
+            messages.get(),
+            console.isTerminal(),
+            console.environment(),
+            console.keyboard()));
+  }
+
   /// Compose prints progress on stderr, so that stdout has only what containers print.
   static CommandContext progress(CommandContext context, Arguments arguments) {
     var console = context.console();
     var kind = arguments.text("--progress");
-    boolean isQuiet = kind.equals("quiet") || arguments.isOn("--quiet");
-    boolean isPlain =
-        isQuiet
-            || kind.equals("plain")
-            || kind.equals("json")
-            || arguments.isOn("--no-ansi")
-            || arguments.text("--ansi").equals("never");
+    var ansi = arguments.isOn("--no-ansi") ? "never" : arguments.text("--ansi");
+    boolean isSilent = kind.equals("quiet") || arguments.isOn("--quiet");
+    boolean isPlain = isQuiet(arguments) || kind.equals("plain") || ansi.equals("never");
+    var err = ComposeProgress.messages().orElse(console.err());
     return context.with(
         new Console(
-            isQuiet
-                ? new PrintStream(OutputStream.nullOutputStream(), false, UTF_8)
-                : console.err(),
-            console.err(),
-            console.isTerminal() && !isPlain,
+            isSilent ? new PrintStream(OutputStream.nullOutputStream(), false, UTF_8) : err,
+            err,
+            (console.isTerminal() || kind.equals("tty") || ansi.equals("always")) && !isPlain,
             console.environment(),
             console.keyboard()));
   }

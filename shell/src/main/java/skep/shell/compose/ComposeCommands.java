@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.model.ComposeLabels;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
@@ -28,8 +29,7 @@ import skep.text.Value;
 public final class ComposeCommands {
   public static final String NOUN = "compose";
 
-  /// What install scripts compare with their minimum. Some accept only the major version 2.
-  private static final String VERSION = "2.40.0";
+  private static final String VERSION = ComposeLabels.COMPOSE_VERSION;
 
   /// Compose has exit code 1 for all of these.
   private static final Set<Exit> PLAIN_FAILURES =
@@ -39,15 +39,14 @@ public final class ComposeCommands {
       List.of(
           flag("--all-resources", "", "For config: also what no service uses"),
           value("--ansi", "string", "Redraw progress on a terminal (auto, never, always)"),
-          flag("--compatibility", "", "No effect: deploy: always applies"),
+          flag("--compatibility", "", "deploy: always applies, and names keep their hyphens"),
           flag("--dry-run", "", "Show what would be done, and change nothing"),
           ComposeFlags.ENV_FILE,
           ProjectFlags.FILE,
           flag("--no-ansi", "", "The same as --ansi never"),
           value("--parallel", "int", "No effect: images are built one at a time"),
           ComposeFlags.PROFILE,
-          value(
-              "--progress", "string", "Kind of progress (auto, tty, plain, quiet; json is plain)"),
+          value("--progress", "string", "Kind of progress (auto, tty, plain, quiet, json)"),
           ProjectFlags.DIRECTORY,
           ProjectFlags.NAME,
           flag("--verbose", "", "No effect"));
@@ -56,30 +55,16 @@ public final class ComposeCommands {
 
   public static NounGrammar grammar() {
     var noFreeze = "tasks cannot be frozen; use `skep compose stop` and `start`";
-    var noSnapshot =
-        "build an image with `skep compose build`, or copy files with `skep compose cp`";
     return new NounGrammar(
         GLOBALS,
         Map.of("build", "--parallel", "pull", "--parallel"),
         Map.ofEntries(
-            entry("attach", "use `skep compose logs -f`, or `skep compose exec SERVICE sh`"),
             entry("bridge", "`skep compose config` prints the project"),
-            entry("commit", noSnapshot),
             entry("convert", "use `skep compose config`"),
-            entry("events", "use `skep events -f`"),
-            entry("export", noSnapshot),
-            entry("images", "use `skep compose config --images`, or `skep compose ps`"),
             entry("kill", "use `skep compose stop`, or `skep compose exec SERVICE kill -HUP 1`"),
             entry("pause", noFreeze),
-            entry("port", "`skep compose ps` shows the ports; `skep forward` reaches the others"),
             entry("publish", "deploy the project with `skep compose up -d`"),
-            entry("push", "`skep compose build` sends images to the nodes, without a registry"),
-            entry("scale", "use `skep scale SERVICE=3`, or `skep compose up -d --scale SERVICE=3`"),
-            entry("stats", "use `skep stats` or `skep dash`"),
-            entry("top", "use `skep compose exec SERVICE ps`"),
             entry("unpause", noFreeze),
-            entry("volumes", "use `skep volume ls`"),
-            entry("wait", "use `skep service wait`, or `skep compose up --exit-code-from SERVICE`"),
             entry("watch", "run `skep compose up -d --build` after a change")));
   }
 
@@ -101,6 +86,7 @@ public final class ComposeCommands {
             ComposeLifecycle.restartCommand(),
             ComposeRemove.command(),
             ComposeRun.command(),
+            ComposeUp.scaleCommand(),
             ComposeLifecycle.startCommand(),
             ComposeLifecycle.stopCommand(),
             ComposeUp.command(),
@@ -111,7 +97,9 @@ public final class ComposeCommands {
                 .examples("skep compose version --short")
                 .runs(ComposeCommands::version));
     return Stream.concat(
-            commands.stream().map(ComposeCommands::complete),
+            Stream.of(commands, ComposeQueries.commands(), EngineCommands.commands())
+                .flatMap(List::stream)
+                .map(ComposeCommands::complete),
             PluginInstall.commands(VERSION).stream())
         .sorted(Comparator.comparing(Command::fullName))
         .toList();
@@ -143,9 +131,16 @@ public final class ComposeCommands {
     ComposeArguments.checkGlobals(arguments);
     var timed = ComposeArguments.stopTimeout(arguments).map(timeout -> timeout.appliedTo(context));
     try {
-      var own = DockerPlugin.retrying(timed.orElse(context), arguments);
-      DockerPlugin.requireNode(own, command);
-      var exit = command.handler().run(own, arguments);
+      var exit =
+          ComposeProgress.run(
+              context,
+              arguments,
+              () -> {
+                var shown = ComposeArguments.withMessages(timed.orElse(context), command);
+                var own = DockerPlugin.retrying(shown, arguments);
+                DockerPlugin.requireNode(own, command);
+                return command.handler().run(own, arguments);
+              });
       return PLAIN_FAILURES.contains(exit) ? Exit.FAILED : exit;
     } catch (UserError e) {
       throw PLAIN_FAILURES.contains(e.exit())
@@ -159,6 +154,13 @@ public final class ComposeCommands {
       failure.show(context.console(), false);
       return Exit.FAILED;
     }
+  }
+
+  /// Runs another command in place of the called one, with the same flags.
+  static Exit call(
+      Command other, CommandContext context, Arguments arguments, List<String> positionals) {
+    var values = arguments.values();
+    return other.handler().run(context, new Arguments(complete(other), values, positionals));
   }
 
   private static Exit version(CommandContext context, Arguments arguments) {

@@ -9,15 +9,14 @@ import java.util.Optional;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.Wait;
+import skep.core.deployments.Rollouts;
 import skep.model.Service;
 import skep.model.SharedNetwork;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.project.up.UpOptions.ServiceOverrides;
-import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
 import skep.shell.project.NameWarnings;
 
 /// `skep compose create`: a deployment whose tasks get their containers, and do not start.
@@ -48,12 +47,22 @@ final class ComposeCreate {
                     "--timeout")))
         .examples("skep compose create")
         .deploysProject()
-        .runs(ComposeCreate::run);
+        .runs(
+            (context, arguments) ->
+                run(ComposeDeploy.open(context, arguments, arguments.positionals())));
   }
 
-  private static Exit run(CommandContext context, Arguments arguments) {
-    var deploy = ComposeDeploy.open(context, arguments, arguments.positionals());
+  static Exit run(ComposeDeploy deploy) {
+    var arguments = deploy.stack().arguments();
     deploy.run().flags().exclude("--no-recreate", "--force-recreate");
+    for (var service : deploy.stack().selected()) {
+      if (arguments.isOn("--force-recreate") && !Rollouts.isStopped(service)) {
+        throw new UserError(
+            Exit.FAILED,
+            "--force-recreate cannot replace %s without starting it".formatted(service.name()),
+            "run `skep compose stop` first; nothing was changed");
+      }
+    }
     var overrides =
         new ServiceOverrides(
             ComposeUp.scale(deploy.stack()),
@@ -61,8 +70,7 @@ final class ComposeCreate {
             Optional.empty(),
             Optional.empty(),
             true);
-    var result =
-        deploy.run().deploy(deploy.target(), deploy.options(arguments.positionals(), overrides));
+    var result = deploy.deploy(deploy.options(arguments.positionals(), overrides));
     if (result.isEmpty()) {
       return Exit.OK;
     }

@@ -1,13 +1,15 @@
 package skep.shell.compose;
 
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
+import skep.common.UserError;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.core.deployments.VisitorTerms;
 import skep.project.stack.FileFaults;
 import skep.project.up.UpOptions;
 import skep.project.up.UpOptions.ServiceOverrides;
 import skep.project.up.UpOptions.SiteWish;
+import skep.project.up.UpResult;
 import skep.project.up.UpTarget;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
@@ -20,10 +22,17 @@ import skep.shell.project.UpRun;
 ///
 /// @param stack as it is before the deployment
 record ComposeDeploy(ComposeStack stack, UpTarget target, UpRun run) {
-  private static final String ORPHANS = "--remove-orphans";
 
   /// @param keys of the services that the command names
   static ComposeDeploy open(CommandContext context, Arguments arguments, List<String> keys) {
+    if (arguments.isOn("--all-resources")) {
+      throw UserError.usage(
+          "--all-resources works only for config: a swarm gets what its services use",
+          "create the others with `skep network create` or `skep volume create`");
+    }
+    if (arguments.isOn("--compatibility")) {
+      context.warn("warning: --compatibility does not put underscores into the containers' names");
+    }
     var progress = ComposeArguments.progress(context, arguments);
     UpTarget target;
     try {
@@ -38,26 +47,31 @@ record ComposeDeploy(ComposeStack stack, UpTarget target, UpRun run) {
             arguments,
             context.pacer(),
             ComposeArguments.waitTimeout(arguments),
-            arguments.isOn("--quiet") || arguments.isOn("--quiet-build"));
+            ComposeArguments.isQuiet(arguments) || arguments.isOn("--quiet-build"));
     return new ComposeDeploy(
         ComposeStack.of(context, arguments, CommandProject.of(target), target.context()),
         target,
         new UpRun(progress, flags));
   }
 
+  /// @return empty for a dry run
+  Optional<UpResult> deploy(UpOptions options) {
+    return run.deploy(
+        target,
+        options,
+        plan -> ComposeProgress.announce(() -> ComposeEvent.of(stack, plan, options)));
+  }
+
   /// @param named keys of the services to deploy with their dependencies; none: all
   UpOptions options(List<String> named, ServiceOverrides overrides) {
     var arguments = stack.arguments();
     run.flags().exclude("--build", "--no-build");
-    var wish = stack.files().variables().getOrDefault("COMPOSE_REMOVE_ORPHANS", "");
-    boolean prunes =
-        arguments.has(ORPHANS)
-            ? arguments.isOn(ORPHANS)
-            : List.of("1", "true", "y").contains(wish.toLowerCase(Locale.ROOT));
     boolean serves = overrides.oneOff().isEmpty() && !overrides.onlyCreates();
     var visitors = serves ? VisitorTerms.VERDICT_ONLY : VisitorTerms.NONE;
     var options =
-        run.flags().options(named, prunes, !arguments.isOn("--build"), overrides, visitors);
+        run.flags()
+            .options(
+                named, stack.removesOrphans(), !arguments.isOn("--build"), overrides, visitors);
     return DockerPlugin.isActive(stack.context())
         ? options.withDefault(SiteWish.AS_COMPOSE)
         : options;

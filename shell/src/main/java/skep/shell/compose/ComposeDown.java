@@ -24,6 +24,7 @@ import skep.project.origin.OriginList;
 import skep.project.stack.FileFaults;
 import skep.project.up.SiteMove;
 import skep.project.volume.VolumeClient;
+import skep.shell.compose.ComposeEvent.EventAction;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
@@ -31,6 +32,7 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
 import skep.shell.project.DownCommand;
 import skep.shell.project.OneOffs;
+import skep.shell.stack.StackRemoval;
 import skep.shell.volume.VolumeDeletion;
 import skep.view.VolumeText;
 
@@ -85,9 +87,27 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
     }
     var leaving =
         arguments.positionals().isEmpty()
-            ? stack.deployed()
+            ? whole(stack)
             : ComposeStack.closure(stack.selected(), stack::dependents);
     return new ComposeDown(stack, leaving).run();
+  }
+
+  /// As Docker's plugin it leaves what Compose leaves: the services of inactive profiles, and
+  /// without `--remove-orphans` those that are not in the files.
+  private static List<Service> whole(ComposeStack stack) {
+    var arguments = stack.arguments();
+    var known = stack.files().complete().get("services");
+    if (!DockerPlugin.isActive(stack.context()) || arguments.isOn(ProjectRemains.PURGE.name())) {
+      return stack.deployed();
+    }
+    return stack.selected().stream()
+        .filter(
+            service ->
+                stack.removesOrphans()
+                    || stack.isByName()
+                    || !known.isTrue()
+                    || known.get(stack.keyOf(service.name())).isPresent())
+        .toList();
   }
 
   private boolean purges() {
@@ -131,6 +151,12 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
             .filter(each -> !leaving.contains(each))
             .map(Service::name)
             .toList();
+    if (isWhole() && !staying.isEmpty()) {
+      progress.warn(
+          "warning: not removed without --remove-orphans or their --profile: "
+              + String.join(", ", staying));
+    }
+    announce(stack, staying, volumes.stream().map(VolumeInfo::name).toList());
     var exit =
         !isWhole() && leaving.isEmpty()
             ? Exit.OK
@@ -161,6 +187,18 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
       }
     }
     return Exit.OK;
+  }
+
+  /// @param staying names of the services that are not removed
+  static void announce(ComposeStack stack, List<String> staying, List<String> volumes) {
+    ComposeProgress.announce(
+        () -> {
+          var plan = StackRemoval.send(stack.context(), stack.name(), staying, true);
+          var events = new ArrayList<>(ComposeEvent.of(stack, plan.changes()));
+          volumes.forEach(
+              name -> events.add(new ComposeEvent("Volume " + name, EventAction.REMOVE)));
+          return events;
+        });
   }
 
   /// What Compose would delete: the volumes that the files declare, and the anonymous ones. The

@@ -5,6 +5,7 @@ import static skep.shell.kit.Command.Option.flag;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -24,6 +25,7 @@ import skep.model.Task;
 import skep.project.rollout.AwaitedService;
 import skep.project.rollout.RolloutWatch;
 import skep.project.up.EditedFiles;
+import skep.shell.compose.ComposeEvent.EventAction;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
@@ -102,9 +104,11 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
   }
 
   /// @return whether it is to be done, and not only said
-  private boolean announce(String verb, String doing, Service service) {
+  private boolean announce(EventAction action, Service service) {
     boolean isDry = ComposeArguments.isDry(stack.arguments());
-    progress.line((isDry ? "would " + verb : doing) + " " + service.name());
+    ComposeProgress.announce(() -> ComposeEvent.of(stack, service, action));
+    var verb = action.name().toLowerCase(Locale.ROOT);
+    progress.line((isDry ? "would " + verb : action.begun) + " " + service.name());
     return !isDry;
   }
 
@@ -177,15 +181,15 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
       var changed = new ArrayList<AwaitedService>();
       for (var service : group) {
         if (isStopped(service)) {
-          if (ServiceCommands.wasStopped(service) && announce("start", "Starting", service)) {
+          if (ServiceCommands.wasStopped(service) && announce(EventAction.START, service)) {
             ServiceCommands.start(progress, service.id());
           }
         } else if (ComposeLabels.isCreated(service.labels())) {
-          if (announce("start", "Starting", service)) {
+          if (announce(EventAction.START, service)) {
             ServiceCommands.start(progress, service.id());
           }
         } else if ((sent.contains(service.name()) || hasExited(service))
-            && announce("start", "Starting", service)) {
+            && announce(EventAction.START, service)) {
           changed.add(
               sent.contains(service.name())
                   ? restart(service, sent)
@@ -247,7 +251,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
               "error: %s is global and cannot be stopped; `skep compose down %s` removes it"
                   .formatted(service.name(), stack.keyOf(service.name())));
           exit = Exit.FAILED;
-        } else if (!isStopped(service) && announce("stop", "Stopping", service)) {
+        } else if (!isStopped(service) && announce(EventAction.STOP, service)) {
           ServiceCommands.stop(progress, service.id());
           stopping.add(service);
         }
@@ -305,10 +309,10 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
     var changed = new ArrayList<AwaitedService>();
     for (var service : named) {
       if (isStopped(service)) {
-        if (ServiceCommands.wasStopped(service) && announce("start", "Starting", service)) {
+        if (ServiceCommands.wasStopped(service) && announce(EventAction.START, service)) {
           ServiceCommands.start(progress, service.id());
         }
-      } else if (announce("restart", "Restarting", service) && !followers.contains(service)) {
+      } else if (announce(EventAction.RESTART, service) && !followers.contains(service)) {
         changed.add(restart(service, sent));
       }
     }

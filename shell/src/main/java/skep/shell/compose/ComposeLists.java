@@ -11,10 +11,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import skep.client.ApiPath;
+import skep.client.NetworkRequests.NetworkResource;
 import skep.common.Exit;
+import skep.core.orchestrator.ContainerLabels;
 import skep.model.ClusterObject;
 import skep.model.Service;
 import skep.model.Task;
+import skep.project.origin.OriginList;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -103,17 +106,37 @@ final class ComposeLists {
       rows.stream().map(ContainerRow::key).distinct().forEach(context::line);
     } else {
       var now = context.pacer().now();
-      OutputFlags.list(
-          context,
-          arguments,
-          ContainerRow.listing(rows, stack.name(), now, !arguments.isOn("--no-trunc")));
+      var listing = ContainerRow.listing(rows, stack.name(), now, !arguments.isOn("--no-trunc"));
+      // The default table has no use for these requests.
+      if (arguments.has("--format")) {
+        var origin = OriginList.of(context, stack.name());
+        var networks = context.list(NetworkResource.class, ApiPath.of("networks"));
+        listing =
+            listing
+                .field("Labels", row -> Value.of(row.labels(origin)))
+                .field("Networks", row -> Value.of(row.networks(networks)));
+      }
+      OutputFlags.list(context, arguments, listing);
     }
     return Exit.OK;
   }
 
-  private static List<ContainerRow> rows(ComposeStack stack, boolean isAll) {
+  /// The container of the named service that `--index` means, or else the first.
+  ///
+  /// @param isAll whether one that does not run will do
+  static ContainerRow one(ComposeStack stack, boolean isAll) {
+    var index = stack.arguments().count(ComposeArguments.INDEX.name()).filter(given -> given > 0);
+    return rows(stack, isAll).stream()
+        .filter(row -> isAll ? row.containerId().isPresent() : row.hasProcesses())
+        .filter(row -> index.map(wanted -> wanted == row.number()).orElse(true))
+        .findFirst()
+        .orElseThrow(
+            () -> ComposeExec.notRunning(stack, stack.given().services().getFirst(), index));
+  }
+
+  static List<ContainerRow> rows(ComposeStack stack, boolean isAll) {
     var arguments = stack.arguments();
-    var keys = arguments.positionals();
+    var keys = stack.given().services();
     var services = new ArrayList<>(stack.deployed());
     if (isAll) {
       services.addAll(OneOffs.of(stack.context(), stack.name()));
@@ -155,6 +178,10 @@ final class ComposeLists {
                         .merge(row.state(), 1, Integer::sum));
       }
     }
+    var files = new TreeMap<String, String>();
+    for (var origin : OriginList.read(context).orElse(List.of())) {
+      files.put(origin.id(), ContainerLabels.configFiles(origin));
+    }
     if (isJson && !arguments.isOn("--quiet")) {
       var all =
           Value.list(
@@ -163,13 +190,14 @@ final class ComposeLists {
                   Value.noFields()
                       .with("Name", project.getKey())
                       .with("Status", status(project.getValue()))
-                      .with("ConfigFiles", ""));
+                      .with("ConfigFiles", files.getOrDefault(project.getKey(), "")));
       context.console().data(JsonText.write(all) + "\n");
     } else {
       var listing =
           Listing.of(projects.entrySet())
               .column("Name", project -> project.getKey())
-              .column("Status", project -> status(project.getValue()));
+              .column("Status", project -> status(project.getValue()))
+              .column("ConfigFiles", project -> files.getOrDefault(project.getKey(), ""));
       OutputFlags.list(
           context, arguments, StackMaintenance.read(context).shownIn(listing, Map.Entry::getKey));
     }

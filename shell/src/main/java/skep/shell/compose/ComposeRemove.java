@@ -58,6 +58,7 @@ final class ComposeRemove {
     stack.deployed().forEach(service -> staying.add(service.name()));
     OneOffs.of(context, stack.name()).forEach(job -> staying.add(job.name()));
     staying.removeAll(names);
+    ComposeDown.announce(stack, staying, volumes);
     var confirmed = ComposeArguments.with(arguments, "--yes", "true");
     var exit = DownCommand.remove(progress, confirmed, stack.project(), staying);
     if (exit == Exit.OK) {

@@ -86,7 +86,7 @@ final class ComposeRun {
             false,
             Optional.of(new OneOffRun(key, oneOff.mounts())),
             Optional.empty());
-    var result = deploy.run().deploy(deploy.target(), deploy.options(List.of(key), overrides));
+    var result = deploy.deploy(deploy.options(List.of(key), overrides));
     if (result.isEmpty()) {
       context.warn(
           "would run the command in a new container of " + deploy.stack().serviceName(key));

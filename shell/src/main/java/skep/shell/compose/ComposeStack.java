@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -161,10 +162,21 @@ record ComposeStack(
     return deployed.stream().filter(service -> !inactive.contains(service.name())).toList();
   }
 
+  /// Whether only `-p` selects the project.
+  boolean isByName() {
+    return !given().name().isEmpty() && given().source().composeFiles().isEmpty();
+  }
+
+  boolean removesOrphans() {
+    var wish = files.variables().getOrDefault("COMPOSE_REMOVE_ORPHANS", "");
+    return arguments.has("--remove-orphans")
+        ? arguments.isOn("--remove-orphans")
+        : List.of("1", "true", "y").contains(wish.toLowerCase(Locale.ROOT));
+  }
+
   /// Names of the services that [#selected] leaves out for their profiles.
   List<String> inactive() {
-    boolean isByName = !given().name().isEmpty() && given().source().composeFiles().isEmpty();
-    if (isByName || !given().services().isEmpty()) {
+    if (isByName() || !given().services().isEmpty()) {
       return List.of();
     }
     var keys = new TreeSet<>(files.complete().get("services").fields().keySet());

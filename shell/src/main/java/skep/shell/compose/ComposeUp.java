@@ -1,5 +1,6 @@
 package skep.shell.compose;
 
+import static java.util.stream.Collectors.joining;
 import static skep.shell.kit.Command.Option.flag;
 import static skep.shell.kit.Command.Option.many;
 import static skep.shell.kit.Command.Option.value;
@@ -11,7 +12,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.model.VolumeInfo;
 import skep.project.up.UpOptions.ServiceOverrides;
+import skep.project.volume.VolumeClient;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
@@ -22,11 +25,13 @@ import skep.shell.stack.WaitGoal;
 
 /// `skep compose up`.
 final class ComposeUp {
+  private static final String RENEW = "--renew-anon-volumes";
 
   /// Flags that exclude each other: the first of each list, and any of the rest.
   private static final List<List<String>> CONFLICTS =
       List.of(
-          List.of("--no-recreate", "--force-recreate", "--always-recreate-deps"),
+          List.of("--no-recreate", "--force-recreate", "--always-recreate-deps", RENEW),
+          List.of("--no-start", "--wait", "--canary", "--exit-code-from"),
           List.of("--attach", "--attach-dependencies"),
           List.of("--abort-on-container-failure", "--abort-on-container-exit"),
           List.of(
@@ -80,6 +85,8 @@ final class ComposeUp {
                     ComposeLogs.NO_PREFIX,
                     flag(
                         "--no-recreate", "", "Leave deployed services as they are, but start them"),
+                    flag("--no-start", "", "Create the containers, and start none"),
+                    flag(RENEW, "-V", "As --force-recreate; refused if an anonymous volume exists"),
                     flag("--quiet-build", "", "Show the builder's output only if it fails"),
                     flag("--quiet-pull", "", "Show no progress of pulls"),
                     many("--scale", "Replicas of a service, until the next up: SERVICE=NUMBER"),
@@ -88,14 +95,25 @@ final class ComposeUp {
                     flag("--wait", "", "Exit when the services run and are healthy"),
                     ComposeArguments.WAIT_TIMEOUT),
                 List.of("--no-wait", "--quiet")))
-        .refuses("--no-start!", "use `skep compose create`")
-        .refuses(
-            "--renew-anon-volumes! -V!",
-            "up never deletes data; run `skep compose down SERVICE`, then `skep volume rm` for its volume")
         .refuses("--watch! -w!", "run `skep compose up -d --build` after a change")
         .examples("skep compose up -d", "skep compose up -d --wait --scale worker=3")
         .deploysProject()
         .runs(ComposeUp::run);
+  }
+
+  static Command scaleCommand() {
+    return Command.of("compose scale", "Deploy services with these numbers of replicas")
+        .takes(Positionals.some("SERVICE=REPLICAS [SERVICE=REPLICAS...]"))
+        .flags(flag("--no-deps", "", "Do not start the dependencies"))
+        .examples("skep compose scale worker=3")
+        .deploysProject()
+        .runs(
+            (context, arguments) -> {
+              var scales = arguments.positionals();
+              var flags = ComposeArguments.with(arguments, "--detach", "true");
+              var keys = scales.stream().map(scale -> scale.split("=", 2)[0]).toList();
+              return ComposeCommands.call(command(), context, flags.with("--scale", scales), keys);
+            });
   }
 
   private static boolean isGiven(Arguments arguments, String flag) {
@@ -120,7 +138,30 @@ final class ComposeUp {
       throw UserError.usage(
           "--always-recreate-deps needs --force-recreate", "add it, or name only the dependencies");
     }
-    return run(ComposeDeploy.open(context, arguments, arguments.positionals()));
+    boolean renews = arguments.isOn(RENEW);
+    var flags = renews ? ComposeArguments.with(arguments, "--force-recreate", "true") : arguments;
+    var deploy = ComposeDeploy.open(context, flags, arguments.positionals());
+    if (renews) {
+      requireNoAnonymousVolumes(deploy.stack());
+    }
+    return arguments.isOn("--no-start") ? ComposeCreate.run(deploy) : run(deploy);
+  }
+
+  /// Compose leaves the old volumes on the host. Here a new one would need the name of the old.
+  private static void requireNoAnonymousVolumes(ComposeStack stack) {
+    var volumes =
+        new VolumeClient(stack.context())
+            .all().stream()
+                .filter(new ComposeDown(stack, List.of())::isAnonymous)
+                .map(VolumeInfo::name)
+                .collect(joining(" "));
+    if (!volumes.isEmpty()) {
+      throw new UserError(
+          Exit.FAILED,
+          "up never deletes data, and -V would replace " + volumes,
+          "run `skep compose rm --stop` for their services, then `skep volume rm %s`; nothing was changed"
+              .formatted(volumes));
+    }
   }
 
   private static Exit run(ComposeDeploy deploy) {
@@ -152,7 +193,7 @@ final class ComposeUp {
       }
       deploy.target().readAgain();
     }
-    var result = deploy.run().deploy(deploy.target(), options);
+    var result = deploy.deploy(options);
     if (result.isEmpty()) {
       return Exit.OK;
     }
@@ -160,9 +201,11 @@ final class ComposeUp {
     if (exit == Exit.OK && arguments.isOn("--wait")) {
       return deploy.run().awaitCertificates(result.get());
     }
-    return exit == Exit.OK && attachment.isPresent()
-        ? attachment.get().follow(result.get().plan().prepared())
-        : exit;
+    if (exit != Exit.OK || attachment.isEmpty()) {
+      return exit;
+    }
+    ComposeProgress.done();
+    return attachment.get().follow(result.get().plan().prepared());
   }
 
   static SortedMap<String, Long> scale(ComposeStack stack) {
@@ -170,7 +213,7 @@ final class ComposeUp {
     for (var scale : stack.arguments().texts("--scale")) {
       var parts = scale.split("=", 2);
       if (parts.length < 2 || !parts[1].matches("\\d{1,9}")) {
-        throw UserError.usage("invalid --scale \"%s\"".formatted(scale), "write SERVICE=NUMBER");
+        throw UserError.usage("invalid scale \"%s\"".formatted(scale), "write SERVICE=NUMBER");
       }
       stack.require(parts[0]);
       replicas.put(parts[0], Long.parseLong(parts[1]));

@@ -5,6 +5,7 @@ import static skep.shell.kit.Command.Option.value;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.base.Failures;
+import skep.base.Hashes;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
@@ -35,7 +37,13 @@ import skep.text.Value;
 import skep.text.YamlText;
 
 /// `skep compose config`: the merged project, or lists from it. Works without a swarm.
-record ConfigPrinter(ComposeConfig config, Arguments arguments) {
+record ConfigPrinter(ComposeConfig config, Arguments arguments, boolean isPlugin) {
+  private static final String VERBATIM = "--no-interpolate";
+
+  /// As in Compose, these keys of a service are no reason for a new container.
+  private static final List<String> UNHASHED =
+      List.of("build", "depends_on", "profiles", "pull_policy", "scale");
+
   private static final List<String> KINDS = List.of("networks", "volumes", "secrets", "configs");
 
   static Command command() {
@@ -44,20 +52,21 @@ record ConfigPrinter(ComposeConfig config, Arguments arguments) {
         .flags(
             flag("--environment", "", "Print the variables that the files may use"),
             value("--format", "string", "Format output: yaml or json"),
+            value("--hash", "string", "Print a hash of these services' settings: a,b or *"),
             flag("--images", "", "Print the names of the images"),
             flag("--networks", "", "Print the names of the networks"),
+            flag(VERBATIM, "", "Leave variables and env_file as they are written"),
             value("--output", "-o", "string", "Write to this file"),
             flag("--profiles", "", "Print the names of the profiles"),
             flag("--quiet", "-q", "Only check"),
             flag("--services", "", "Print the names of the services"),
             flag("--volumes", "", "Print the names of the volumes"))
-        .refuses("--hash", "the swarm compares whole specs; `skep up --dry-run` shows what differs")
         .refuses(
             "--lock-image-digests! --resolve-image-digests!",
             "`up` pins each image itself; `skep compose ps --no-trunc` shows the digests")
         .refuses("--models!", "skep runs no models")
         .refuses(
-            "--no-consistency! --no-env-resolution! --no-interpolate! --no-normalize! --no-path-resolution! --variables!",
+            "--no-consistency! --no-env-resolution! --no-normalize! --no-path-resolution! --variables!",
             "skep fills in, checks and merges the files in one step; --environment prints the variables")
         .examples("skep compose config", "skep compose config --services")
         .readsProject()
@@ -68,12 +77,16 @@ record ConfigPrinter(ComposeConfig config, Arguments arguments) {
     ComposeConfig config;
     try {
       var options = CommandProject.withoutSwarm(context, arguments).options();
-      config = ComposeConfig.read(options.withStored(project -> stored(context, options, project)));
+      config =
+          arguments.isOn(VERBATIM)
+              ? ComposeConfig.readUninterpolated(options)
+              : ComposeConfig.read(
+                  options.withStored(project -> stored(context, options, project)));
     } catch (ComposeException e) {
       throw FileFaults.refused(context, e);
     }
     FileFaults.warn(context, config.warnings());
-    var text = new ConfigPrinter(config, arguments).text();
+    var text = new ConfigPrinter(config, arguments, DockerPlugin.isActive(context)).text();
     var file = arguments.text("--output");
     if (arguments.isOn("--quiet")) {
       return Exit.OK;
@@ -111,6 +124,14 @@ record ConfigPrinter(ComposeConfig config, Arguments arguments) {
         return lines(model.get(kind).fields().keySet());
       }
     }
+    if (arguments.has("--hash")) {
+      var named = arguments.text("--hash");
+      var keys =
+          named.equals("*")
+              ? model.get("services").fields().keySet()
+              : List.of(named.split(",", -1));
+      return lines(keys.stream().map(key -> key + " " + hash(key)).toList());
+    }
     if (arguments.isOn("--images")) {
       return lines(model.get("services").fields().keySet().stream().map(config::image).toList());
     }
@@ -130,6 +151,75 @@ record ConfigPrinter(ComposeConfig config, Arguments arguments) {
     return isJson ? JsonText.writeIndented(model) + "\n" : YamlText.write(model);
   }
 
+  private String hash(String key) {
+    var service = config.complete().get("services").get(key);
+    if (!service.isPresent()) {
+      throw new UserError(
+          Exit.FAILED, "no such service: " + key, "see `skep compose config --services`");
+    }
+    var fields = new LinkedHashMap<>(service.fields());
+    var deploy = new LinkedHashMap<>(service.get("deploy").fields());
+    deploy.remove("replicas");
+    fields.put("deploy", new Value.Fields(deploy));
+    fields.keySet().removeAll(UNHASHED);
+    return Hashes.sha256Hex(JsonText.write(sorted(new Value.Fields(fields))));
+  }
+
+  private static Value sorted(Value value) {
+    if (value instanceof Value.Fields(var fields)) {
+      var byName = new TreeMap<String, Value>();
+      fields.forEach((name, field) -> byName.put(name, sorted(field)));
+      return new Value.Fields(byName);
+    }
+    return value instanceof Value.Items(var items)
+        ? Value.list(items, ConfigPrinter::sorted)
+        : value;
+  }
+
+  /// A service in the shapes that scripts for Docker Compose read with `jq`.
+  private Value asCompose(Value service) {
+    var order = new LinkedHashMap<>(service.get("depends_on").fields());
+    service.get("depends_on").items().forEach(key -> order.put(key.text(), Value.nothing()));
+    order.replaceAll(
+        (_, need) -> {
+          var fields = new LinkedHashMap<>(need.fields());
+          fields.putIfAbsent("condition", Value.of("service_started"));
+          fields.putIfAbsent("required", Value.of(true));
+          return new Value.Fields(fields);
+        });
+    var ports =
+        Value.list(
+            service.get("ports").items(),
+            port -> port.withFilled("published", Value.of(port.get("published").text())));
+    var shaped =
+        service
+            .withFilled("depends_on", new Value.Fields(order))
+            .withFilled("ports", ports)
+            .withFilled("volumes", Value.list(service.get("volumes").items(), this::absolute));
+    var args = new LinkedHashMap<>(service.at("build.args").fields());
+    if (args.isEmpty() || arguments.isOn(VERBATIM)) {
+      return shaped;
+    }
+    args.keySet()
+        .removeIf(
+            name ->
+                !service.at("build.args").get(name).isPresent()
+                    && !config.variables().containsKey(name));
+    args.replaceAll(
+        (name, given) ->
+            given.isPresent()
+                ? given
+                : Value.of(config.variables().getOrDefault(name, "").replace("$", "$$")));
+    return shaped.with("build.args", new Value.Fields(args));
+  }
+
+  private Value absolute(Value mount) {
+    var source = mount.get("source").text();
+    return mount.get("type").text().equals("bind") && source.startsWith(".")
+        ? mount.with("source", Path.of(config.directory(), source).normalize().toString())
+        : mount;
+  }
+
   private static String lines(Collection<String> words) {
     return Listing.lines(words.stream().sorted().toList());
   }
@@ -139,9 +229,14 @@ record ConfigPrinter(ComposeConfig config, Arguments arguments) {
     var fields = new LinkedHashMap<String, Value>();
     fields.put("name", Value.of(config.name()));
     config.chosen().fields().forEach(fields::putIfAbsent);
+    if (isPlugin) {
+      var services = new LinkedHashMap<>(config.chosen().get("services").fields());
+      services.replaceAll((_, service) -> asCompose(service));
+      fields.put("services", new Value.Fields(services));
+    }
     for (var kind : KINDS) {
       var keys = used(kind);
-      if (arguments.isOn("--all-resources")) {
+      if (arguments.isOn("--all-resources") || arguments.isOn(VERBATIM)) {
         keys.addAll(config.chosen().get(kind).fields().keySet());
       }
       var objects = new LinkedHashMap<String, Value>();

@@ -7,14 +7,19 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import skep.client.NetworkRequests.NetworkResource;
+import skep.core.orchestrator.ContainerLabels;
 import skep.model.ContainerSpec;
 import skep.model.PortConfig;
 import skep.model.Service;
+import skep.model.StackOrigin;
 import skep.model.Task;
 import skep.model.Task.ContainerStatus;
+import skep.model.Task.PortStatus;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
 import skep.shell.format.HumanTime;
@@ -94,7 +99,7 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
     return isChecked ? "healthy" : "";
   }
 
-  private ContainerSpec container() {
+  ContainerSpec container() {
     return task.map(Task::spec).orElse(service.spec().taskTemplate()).containerSpec();
   }
 
@@ -105,7 +110,7 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
         .orElse(0);
   }
 
-  private String name() {
+  String name() {
     if (task.isEmpty()) {
       return service.name();
     }
@@ -160,8 +165,71 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
                 : text);
   }
 
-  private List<PortConfig> ports() {
-    return state().equals("running") ? service.ports() : List.of();
+  boolean hasProcesses() {
+    return List.of("running", "paused").contains(state()) && containerId().isPresent();
+  }
+
+  int number() {
+    return Math.max(1, task.map(Task::number).orElse(1));
+  }
+
+  /// The labels that a new container of the task would get from its spec and from Compose's rules.
+  String labels(Optional<StackOrigin> origin) {
+    return text(
+        task.map(own -> ContainerLabels.applied(own.withServiceLabels(service.labels()), origin))
+            .map(ContainerLabels::of)
+            .orElse(container().labels()));
+  }
+
+  static String text(Map<String, String> labels) {
+    return labels.entrySet().stream()
+        .map(label -> label.getKey() + "=" + label.getValue())
+        .collect(joining(","));
+  }
+
+  private String mounts() {
+    return container().mounts().stream()
+        .map(mount -> mount.source().replace("{{.Task.Slot}}", String.valueOf(number())))
+        .filter(source -> !source.isEmpty())
+        .collect(joining(","));
+  }
+
+  /// @param all the swarm's networks
+  String networks(List<NetworkResource> all) {
+    var ids =
+        task.stream().flatMap(own -> own.networks().stream()).map(it -> it.network().id()).toList();
+    return all.stream()
+        .filter(it -> ids.contains(it.id()))
+        .map(NetworkResource::name)
+        .collect(joining(","));
+  }
+
+  /// Only the task knows a port in host mode that its node has chosen.
+  List<PortConfig> ports() {
+    if (!state().equals("running")) {
+      return List.of();
+    }
+    var chosen =
+        task.flatMap(own -> own.status().portStatus()).map(PortStatus::ports).orElse(List.of());
+    return service.ports().stream()
+        .map(
+            port ->
+                chosen.stream()
+                    .filter(
+                        own ->
+                            port.publishedPort() == 0
+                                && own.isHostMode()
+                                && own.target().equals(port.target()))
+                    .findFirst()
+                    .orElse(port))
+        .toList();
+  }
+
+  /// `0.0.0.0:8080` or `[::1]:8080`.
+  static String address(PortConfig port) {
+    return (port.hostIps().isEmpty() ? host(port) : port.hosts().getFirst())
+        + ":"
+        + port.publishedPort();
   }
 
   private static String host(PortConfig port) {
@@ -195,13 +263,7 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
             "Ports",
             row ->
                 row.ports().stream()
-                    .map(
-                        port ->
-                            "%s:%d->%s"
-                                .formatted(
-                                    port.hostIps().isEmpty() ? host(port) : port.hosts().getFirst(),
-                                    port.publishedPort(),
-                                    port.target()))
+                    .map(port -> address(port) + "->" + port.target())
                     .collect(joining(", ")))
         .wide("ID", row -> row.containerId().map(id -> cuts ? shortId(id) : id).orElse(""))
         .wide("Task", row -> row.task().map(Task::id).orElse(""))
@@ -210,6 +272,7 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
         .wide("State", ContainerRow::state)
         .wide("Health", ContainerRow::health)
         .wide("CreatedAt", row -> row.createdAt().toString())
+        .field("Mounts", row -> Value.of(row.mounts()))
         .field("ExitCode", row -> Value.of(row.exitCode()))
         .field(
             "Publishers",

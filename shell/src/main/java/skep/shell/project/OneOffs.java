@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.TreeMap;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.model.ComposeLabels;
+import skep.core.orchestrator.ContainerLabels;
 import skep.model.Service;
 import skep.shell.kit.CommandContext;
 import skep.shell.service.LeftJobs;
@@ -12,10 +12,10 @@ import skep.shell.service.LeftJobs;
 /// The jobs of `skep compose run`. They are in no stack, which would give it a revision for each,
 /// so labels tell their project.
 public final class OneOffs {
-  public static final String STACK = ComposeLabels.MARK + ".run.stack";
+  public static final String STACK = ContainerLabels.RUN_STACK;
 
   /// The name in the swarm of the service that the job is like.
-  public static final String SERVICE = ComposeLabels.MARK + ".run.service";
+  public static final String SERVICE = ContainerLabels.RUN_SERVICE;
 
   private OneOffs() {}
 

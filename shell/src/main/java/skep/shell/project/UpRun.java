@@ -3,12 +3,14 @@ package skep.shell.project;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import skep.client.RouteInfo;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.project.stack.Stacks;
 import skep.project.up.ProjectUp;
 import skep.project.up.UpOptions;
+import skep.project.up.UpPlan;
 import skep.project.up.UpResult;
 import skep.project.up.UpTarget;
 import skep.shell.ingress.ClientAddressWarnings;
@@ -24,11 +26,16 @@ public record UpRun(CommandContext context, UpFlags flags) {
 
   /// @return empty for a dry run
   public Optional<UpResult> deploy(UpTarget target, UpOptions options) {
+    return deploy(target, options, _ -> {});
+  }
+
+  /// @param observer gets each plan before its steps are performed
+  public Optional<UpResult> deploy(UpTarget target, UpOptions options, Consumer<UpPlan> observer) {
     var shared = context.through(target.context());
     var printer = new PlanPrinter(shared, options.isDry());
     Optional<UpResult> result;
     try {
-      result = new ProjectUp(target, options).run(printer::print);
+      result = new ProjectUp(target, options).run(observer.andThen(printer::print));
     } catch (UserError e) {
       printer.trace(e);
       throw e;

@@ -7,6 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +41,17 @@ final class ComposeGrammarTest {
           config --environment --format --hash --images --lock-image-digests --models --networks --no-consistency --no-env-resolution --no-interpolate --no-normalize --no-path-resolution -o --output --profiles -q --quiet --resolve-image-digests --services --variables --volumes
           cp --all -a --archive -L --follow-link --index
           ls -a --all --filter --format -q --quiet
+          images --format -q --quiet
+          port --index --protocol
+          stats -a --all --format --no-stream --no-trunc
+          volumes --format -q --quiet
+          wait --down-project
+          scale --no-deps
+          events --json --since --until
+          attach --detach-keys --index --no-stdin --sig-proxy
+          export --index -o --output
+          commit -a --author -c --change --index -m --message -p --pause
+          push --ignore-push-failures --include-deps -q --quiet
           version -f --format --short
           build --compress --force-rm --no-rm --parallel --no-ansi --verbose
           pull --parallel --no-parallel
@@ -69,9 +83,31 @@ final class ComposeGrammarTest {
     assertThat(VERBS.split(" ", -1))
         .allMatch(
             verb -> absent.containsKey(verb) != table.find(List.of("compose", verb)).isPresent());
-    assertThat(Run.of(new FakeApi(), "compose -f a.yaml top").exits(2).err())
+    assertThat(Run.of(new FakeApi(), "compose -f a.yaml watch").exits(2).err())
         .hasLineCount(1)
-        .contains("skep compose exec SERVICE ps");
+        .contains("skep compose up -d --build");
+  }
+
+  /// Rows with words outside code are for refusals that depend on more than the line.
+  @Test
+  void the_manual_has_one_table_of_what_is_refused() throws IOException {
+    var table = Commands.table();
+    var refused = new TreeSet<>(table.grammar("compose").absent().keySet());
+    for (var command : table.commands()) {
+      command.lacking().reasons().keySet().stream()
+          .filter(flag -> command.path().getFirst().equals("compose") && flag.startsWith("--"))
+          .forEach(flag -> refused.add(command.path().getLast() + " " + flag));
+    }
+    var manual = Files.readString(Path.of("../docs/reference/compose.md"));
+
+    assertThat(
+            manual
+                .substring(manual.indexOf("### What is refused"))
+                .lines()
+                .filter(row -> row.matches("\\| `[^`]+`(, `[^`]+`)* \\|.*"))
+                .flatMap(row -> Stream.of(row.split("\\|", -1)[1].split(",", -1)))
+                .map(cell -> cell.replace("`", "").strip()))
+        .containsExactlyInAnyOrderElementsOf(refused);
   }
 
   @ParameterizedTest
@@ -100,7 +136,8 @@ final class ComposeGrammarTest {
       delimiter = '|',
       textBlock =
           """
-          up -dV | up never deletes data
+          up -V --no-recreate | exclude each other
+          --all-resources up | works only for config
           up -d --exit-code-from a | exclude each other
           --progress xml up | valid: auto, tty, plain, quiet, json
           --nosuch up | unknown flag: --nosuch
@@ -156,5 +193,42 @@ final class ComposeGrammarTest {
     assertThat(JsonText.read(json.out()).at("volumes.data.name").text()).isEqualTo("other_data");
     assertThat(Run.in(environment, new FakeApi(), "compose -f a.yaml config nosuch").exits(1).err())
         .contains("web, db");
+  }
+
+  @Test
+  void config_serves_programs(@TempDir Path directory) throws IOException {
+    Files.writeString(
+        directory.resolve("compose.yaml"),
+        """
+        services:
+          web:
+            build: {context: ., args: [UNSET, P]}
+            ports: ["80:80", "${P:?}:81", "${P}2:82"]
+            volumes: ["./conf:/conf", "${D:-./d}:/d"]
+            environment: ["A=${P}", P, "B=$$x"]
+            mem_limit: ${M:-1g}
+            depends_on: [db]
+          db: {image: pg, deploy: {restart_policy: {condition: unless-stopped}}}
+        """);
+    BiFunction<String, String, String> config =
+        (port, flags) ->
+            Run.in(
+                    Map.of("PWD", directory.toString(), DockerPlugin.VARIABLE, "", "P", port),
+                    new FakeApi(),
+                    "compose config " + flags)
+                .exits(0)
+                .out();
+
+    var web = JsonText.read(config.apply("81", "--format json")).at("services.web");
+    assertThat(JsonText.write(web))
+        .contains("\"published\":\"80\"", "\"args\":{\"P\":\"81\"}", directory + "/conf")
+        .contains("{\"db\":{\"condition\":\"service_started\",\"required\":true}}");
+    assertThat(config.apply("", "--no-interpolate --format json"))
+        .contains("\"${P:?}:81\"", "\"${P}2:82\"", "\"${D:-./d}:/d\"", "\"${M:-1g}\"")
+        .contains("\"A\": \"${P}\"", "\"P\": null", "\"$$x\"");
+    assertThat(config.apply("81", "--hash '*'"))
+        .matches("db \\w{64}\nweb \\w{64}\n")
+        .contains(config.apply("83", "--hash db"))
+        .doesNotContain(config.apply("83", "--hash web"));
   }
 }

@@ -41,8 +41,15 @@ final class GuardedCommandsTest {
   private static final List<String> ONLY_READ =
       List.of(
           "compose config",
+          "compose events",
+          "compose images",
           "compose logs",
+          "compose port",
           "compose ps",
+          "compose push",
+          "compose stats",
+          "compose top",
+          "compose volumes",
           "env ls",
           "forward",
           "releases",
@@ -53,20 +60,25 @@ final class GuardedCommandsTest {
   private static final String CALLS =
       """
       backup data
+      compose attach web
       compose build
+      compose commit web
       compose cp web:/a b
       compose create
       compose down
       compose exec web true
+      compose export web
       compose fetch
       compose pull
       compose replace data
       compose restart
       compose rm -f
       compose run web true
+      compose scale web=2
       compose start
       compose stop
       compose up -d --no-recreate
+      compose wait web
       config update conf compose.yaml
       cp compose.yaml web:/a
       down

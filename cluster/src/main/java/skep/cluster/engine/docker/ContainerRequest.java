@@ -30,10 +30,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.client.TaskTransfers;
+import skep.core.orchestrator.ContainerLabels;
 import skep.core.volumes.TypedMount;
 import skep.core.volumes.TypedMount.HostBind;
 import skep.core.volumes.TypedMount.ImageMount;
@@ -42,8 +42,6 @@ import skep.core.volumes.TypedMount.TmpfsMount;
 import skep.core.volumes.TypedMount.TreeBind;
 import skep.core.volumes.TypedMount.UnknownMount;
 import skep.core.volumes.TypedMount.VolumeMount;
-import skep.model.ClusterObject;
-import skep.model.ComposeLabels;
 import skep.model.ContainerOption;
 import skep.model.ContainerSpec;
 import skep.model.ContainerSpec.DnsConfig;
@@ -85,7 +83,7 @@ record ContainerRequest(Task task, String clusterId, NodeDescription node, boole
     var templates = new TaskTemplate(task, node);
     command
         .withName(name())
-        .withLabels(labels(spec))
+        .withLabels(labels())
         .withEnv(
             Stream.concat(
                     spec.env().stream().map(templates),
@@ -126,15 +124,8 @@ record ContainerRequest(Task task, String clusterId, NodeDescription node, boole
     return command;
   }
 
-  private TreeMap<String, String> labels(ContainerSpec spec) {
-    var labels = new TreeMap<>(spec.labels());
-    var project = task.serviceLabels().get(ClusterObject.STACK_LABEL);
-    if (project != null && ComposeLabels.isMarked(task.serviceLabels())) {
-      labels.putIfAbsent(Labels.COMPOSE_PROJECT, project);
-      labels.putIfAbsent(
-          Labels.COMPOSE_SERVICE,
-          task.serviceName().replaceFirst("^" + Pattern.quote(project + "_"), ""));
-    }
+  private TreeMap<String, String> labels() {
+    var labels = new TreeMap<>(ContainerLabels.of(task));
     labels.put(Labels.NODE_ID, task.nodeId().orElse(""));
     labels.put(Labels.SERVICE_ID, task.serviceId());
     labels.put(Labels.SERVICE_NAME, task.serviceName());

@@ -13,12 +13,6 @@ final class Labels {
   static final String TASK_ID = "com.docker.swarm.task.id";
   static final String TASK_NAME = "com.docker.swarm.task.name";
 
-  /// Traefik and others tell by these two which containers are replicas of one service. Docker
-  /// Compose itself ignores containers without its `config-hash`.
-  static final String COMPOSE_PROJECT = "com.docker.compose.project";
-
-  static final String COMPOSE_SERVICE = "com.docker.compose.service";
-
   /// Id of the overlay network that a bridge network belongs to.
   static final String NETWORK_ID = BridgeNetwork.LABEL;
 

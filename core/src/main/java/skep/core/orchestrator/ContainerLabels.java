@@ -1,0 +1,96 @@
+package skep.core.orchestrator;
+
+import static java.util.stream.Collectors.joining;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import skep.model.ClusterObject;
+import skep.model.ComposeLabels;
+import skep.model.StackOrigin;
+import skep.model.Task;
+
+/// The labels that Docker Compose gives containers. No spec has them, so they make no task
+/// outdated. `config-hash` is never among them: Docker Compose ignores containers without it, and
+/// skep tells Compose's containers by it.
+public final class ContainerLabels {
+  public static final String PREFIX = "com.docker.compose.";
+  public static final String PROJECT = PREFIX + "project";
+  public static final String SERVICE = PREFIX + "service";
+  public static final String ONE_OFF = PREFIX + "oneoff";
+
+  /// Of a job of `compose run`: its stack, and the name of the service that it is like.
+  public static final String RUN_STACK = ComposeLabels.MARK + ".run.stack";
+
+  public static final String RUN_SERVICE = ComposeLabels.MARK + ".run.service";
+
+  private static final String FILES = PROJECT + ".config_files";
+  private static final String ENV_FILES = PROJECT + ".environment_file";
+
+  private ContainerLabels() {}
+
+  /// `task`, which has the labels of its service, with what only its stack's origin tells.
+  public static Task applied(Task task, Optional<StackOrigin> origin) {
+    if (origin.isEmpty() || !ComposeLabels.isInPlace(task.serviceLabels())) {
+      return task;
+    }
+    var labels = new TreeMap<>(task.serviceLabels());
+    labels.put(FILES, configFiles(origin.get()));
+    labels.put(ENV_FILES, absolute(origin.get(), origin.get().selection().envFiles()));
+    return task.withServiceLabels(labels);
+  }
+
+  /// Separated by commas. Empty unless the stack runs in place, because no node has the files.
+  public static String configFiles(StackOrigin origin) {
+    return absolute(origin, origin.selection().files());
+  }
+
+  private static String absolute(StackOrigin origin, List<String> paths) {
+    return origin.inPlace().stream()
+        .flatMap(site -> paths.stream().map(path -> resolve(site.directory(), path)))
+        .collect(joining(","));
+  }
+
+  private static String resolve(String directory, String path) {
+    var parts = new ArrayDeque<String>();
+    for (var part : (directory + "/" + path).split("/", -1)) {
+      if (part.equals("..")) {
+        parts.pollLast();
+      } else if (!part.isEmpty()) {
+        parts.addLast(part);
+      }
+    }
+    return path.equals("-") ? path : "/" + String.join("/", parts);
+  }
+
+  /// The labels of the task's spec, and Compose's if the task is of a project.
+  ///
+  /// @param task as its node gets it
+  public static SortedMap<String, String> of(Task task) {
+    var service = task.serviceLabels();
+    boolean isOneOff = service.containsKey(RUN_STACK);
+    var project = service.get(isOneOff ? RUN_STACK : ClusterObject.STACK_LABEL);
+    var labels = new TreeMap<String, String>();
+    if (project != null && ComposeLabels.isMarked(service)) {
+      var name = isOneOff ? service.getOrDefault(RUN_SERVICE, "") : task.serviceName();
+      labels.put(PROJECT, project);
+      labels.put(SERVICE, name.replaceFirst("^" + Pattern.quote(project + "_"), ""));
+      labels.put(ONE_OFF, isOneOff ? "True" : "False");
+      labels.put(PREFIX + "version", ComposeLabels.COMPOSE_VERSION);
+      if (!isOneOff) {
+        labels.put(PREFIX + "container-number", String.valueOf(Math.max(1, task.number())));
+      }
+      if (ComposeLabels.isInPlace(service)) {
+        labels.put(PROJECT + ".working_dir", service.getOrDefault(ComposeLabels.IN_PLACE, ""));
+        labels.put(FILES, service.getOrDefault(FILES, ""));
+        labels.put(ENV_FILES, service.getOrDefault(ENV_FILES, ""));
+      }
+      labels.values().removeIf(String::isEmpty);
+    }
+    labels.putAll(task.spec().containerSpec().labels());
+    return labels;
+  }
+}
