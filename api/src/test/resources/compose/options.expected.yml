@@ -139,6 +139,27 @@ services:
           CredentialSpec: null
           NoNewPrivileges: false
           SELinuxContext: null
+        SkepHooks:
+          PostStart:
+            - Command:
+                - chown
+                - "1"
+                - /data
+              Dir: /
+              Env:
+                - "A=b"
+              Privileged: true
+              User: root
+          PreStop:
+            - Command:
+                - chown
+                - "1"
+                - /data
+              Dir: /
+              Env:
+                - "A=b"
+              Privileged: true
+              User: root
         SkepOptions:
           DeviceRequests:
             - Capabilities:

@@ -46,6 +46,9 @@ services:
   trainer:
     image: nginx
     gpus: all
+    post_start: &hooks
+      - {command: chown 1 /data, user: root, privileged: true, working_dir: /, environment: [A=b]}
+    pre_stop: *hooks
   renderer:
     image: nginx
     gpus: [{driver: nvidia, count: 2, options: {a: b}}, {capabilities: [gpu, video], device_ids: ["1"]}]

@@ -49,6 +49,15 @@ final class ComposeKeys {
           key("start_period", DURATION),
           key("start_interval", DURATION));
 
+  private static final Shape HOOKS =
+      list(
+          struct(
+              key("command", COMMAND),
+              key("user", TEXT),
+              key("privileged", FLAG),
+              key("working_dir", TEXT),
+              key("environment", ENVIRONMENT)));
+
   private static final Shape UPDATE =
       struct(
           key("parallelism", WHOLE),
@@ -267,10 +276,8 @@ final class ComposeKeys {
                   .refused(
                       "the service would start without these steps; make each a service, and await"
                           + " it with depends_on and condition: service_completed_successfully"),
-              key("post_start", ANY)
-                  .ignored("the commands are not run; put them into the entrypoint"),
-              key("pre_stop", ANY)
-                  .ignored("the commands are not run; have the entrypoint handle stop_signal"),
+              key("post_start", HOOKS),
+              key("pre_stop", HOOKS),
               key("credential_spec", ANY).refused("it is for Windows; leave it out"),
               key("models", ANY).refused("run the model as a service"),
               key("provider", ANY).refused("run the service from an image"),
@@ -367,7 +374,8 @@ final class ComposeKeys {
           key("configs", map(stored(key("content", TEXT)))),
           key(ProjectBackup.KEY, backup()),
           key(PageFiles.KEY, pages()),
-          key("models", ANY).refused("run the model as a service"));
+          // A service that uses one is refused.
+          key("models", ANY).needless());
 
   private static Shape pages() {
     return struct(

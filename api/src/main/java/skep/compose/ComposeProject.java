@@ -120,6 +120,7 @@ public final class ComposeProject {
                 !tree.fields("services").containsKey(each.getKey())
                     && !isActive(each.getValue().texts("profiles"), profiles()));
     this.neighbours = complete.with("services", new Mapping(near, complete.place()));
+    ComposeKeys.file(location.variables().dialect()).refuse(neighbours, "", faults);
     References.check(tree, faults);
     VolumeLabels.check(tree, faults);
   }

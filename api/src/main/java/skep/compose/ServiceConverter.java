@@ -164,7 +164,7 @@ final class ServiceConverter {
             .with("Command", texts(service, "entrypoint"))
             .with("Args", texts(service, "command"))
             .with("Hostname", service.text("hostname"))
-            .with("Env", environment())
+            .with("Env", environment(service))
             .with("Dir", service.text("working_dir"))
             .with("User", service.text("user"))
             .with("Groups", texts(service, "group_add"))
@@ -198,6 +198,12 @@ final class ServiceConverter {
         .with("CapabilityAdd", Value.ofTexts(added))
         .with("CapabilityDrop", Value.ofTexts(dropped))
         .with("SkepOptions", options())
+        .with(
+            "SkepHooks",
+            new Document()
+                .with("PostStart", hooks("post_start"))
+                .with("PreStop", hooks("pre_stop"))
+                .value())
         .value();
   }
 
@@ -323,9 +329,25 @@ final class ServiceConverter {
         .toList();
   }
 
-  private Value environment() {
+  private Value hooks(String key) {
+    if (service.items(key).stream().anyMatch(hook -> hook.texts("command").isEmpty())) {
+      reader.fault(key, "each hook needs a command:");
+    }
+    return Value.list(
+        service.items(key),
+        hook ->
+            new Document()
+                .with("Command", texts(hook, "command"))
+                .with("User", hook.text("user"))
+                .with("Privileged", texts(hook, "privileged"))
+                .with("Dir", hook.text("working_dir"))
+                .with("Env", environment(hook))
+                .value());
+  }
+
+  private static Value environment(ComposeNode owner) {
     var lines = new TreeSet<String>();
-    service
+    owner
         .fields("environment")
         .forEach(
             (key, value) -> lines.add(value.isNull() ? key : key + "=" + value.toValue().text()));

@@ -337,18 +337,39 @@ record Shape(
                 faults.fault(field.place(), at, "unknown key" + meant(name));
               }
               Optional.ofNullable(keys.get(name))
-                  .ifPresent(key -> use(key, checked.getOrDefault(name, field), at, faults));
+                  .ifPresent(key -> warn(key, checked.getOrDefault(name, field), at, faults));
             });
     return new Mapping(checked, mapping.replaced(), mapping.place());
   }
 
-  private static void use(KnownKey key, ComposeNode field, String path, ComposeFaults faults) {
-    // What is off or empty asks for nothing.
-    boolean asks = field.toValue().isTrue() && !field.toValue().text().equals("false");
-    if (asks && key.use() == Use.REFUSED) {
-      faults.fault(field.place(), path, key.note());
-    } else if (asks && key.use() == Use.IGNORED) {
+  private static void warn(KnownKey key, ComposeNode field, String path, ComposeFaults faults) {
+    if (key.use() == Use.IGNORED && asks(field)) {
       faults.warn(field.place(), path, "has no effect: " + key.note());
+    }
+  }
+
+  /// What is off or empty asks for nothing.
+  private static boolean asks(ComposeNode field) {
+    return field.toValue().isTrue() && !field.toValue().text().equals("false");
+  }
+
+  /// Reports the refused keys in a checked value. This comes after the choice of profiles, because
+  /// a service that is left out needs none of its keys.
+  void refuse(ComposeNode node, String path, ComposeFaults faults) {
+    if (node instanceof Mapping mapping) {
+      for (var field : mapping.fields().entrySet()) {
+        var at = path.isEmpty() ? field.getKey() : path + "." + field.getKey();
+        var key = keys.get(field.getKey());
+        if (key != null && key.use() == Use.REFUSED && asks(field.getValue())) {
+          faults.fault(field.getValue().place(), at, key.note());
+        }
+        of(field.getKey()).ifPresent(shape -> shape.refuse(field.getValue(), at, faults));
+      }
+    } else if (items.isPresent()) {
+      int index = 0;
+      for (var item : node.items()) {
+        items.get().refuse(item, path + "." + index++, faults);
+      }
     }
   }
 

@@ -115,6 +115,7 @@ public final class SpecDifference {
     // A value of the environment may be a password.
     boolean isHidden =
         name.startsWith("Env")
+            || name.startsWith("SkepHooks")
             || name.startsWith("PullOptions")
             || (hidesTexts
                 && (hasText(before) || hasText(after))

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.avaje.jsonb.Json;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -23,6 +24,7 @@ import skep.text.Value;
 /// @param privileges seccomp, AppArmor, SELinux and `NoNewPrivileges`
 /// @param options settings of containers that Docker's services lack (skep's field), see {@link
 ///   ContainerOption}
+/// @param hooks skep's field; empty without any
 @Json
 @RecordBuilder
 public record ContainerSpec(
@@ -54,7 +56,8 @@ public record ContainerSpec(
     @Json.Property("Secrets") List<SecretReference> secrets,
     @Json.Property("Configs") List<ConfigReference> configs,
     @Json.Property("PullOptions") Optional<PullOptions> pullOptions,
-    @Json.Property("SkepOptions") Value options)
+    @Json.Property("SkepOptions") Value options,
+    @Json.Property("SkepHooks") Optional<ContainerHooks> hooks)
     implements ContainerSpecBuilder.With {
 
   public ContainerSpec {
@@ -83,12 +86,79 @@ public record ContainerSpec(
     configs = Fields.list(configs);
     pullOptions = Fields.option(pullOptions);
     options = Fields.part(options);
+    hooks = Fields.option(hooks).filter(given -> given.all().findAny().isPresent());
+  }
+
+  /// A spec without hooks.
+  public ContainerSpec(
+      String image,
+      SortedMap<String, String> labels,
+      List<String> command,
+      List<String> args,
+      String hostname,
+      List<String> env,
+      String dir,
+      String user,
+      List<String> groups,
+      Value privileges,
+      boolean tty,
+      boolean openStdin,
+      boolean readOnly,
+      List<Mount> mounts,
+      String stopSignal,
+      Optional<Duration> stopGracePeriod,
+      Optional<HealthConfig> healthcheck,
+      List<String> hosts,
+      Optional<DnsConfig> dnsConfig,
+      Optional<Boolean> init,
+      SortedMap<String, String> sysctls,
+      List<String> capabilityAdd,
+      List<String> capabilityDrop,
+      List<Ulimit> ulimits,
+      long oomScoreAdj,
+      List<SecretReference> secrets,
+      List<ConfigReference> configs,
+      Optional<PullOptions> pullOptions,
+      Value options) {
+    this(
+        image,
+        labels,
+        command,
+        args,
+        hostname,
+        env,
+        dir,
+        user,
+        groups,
+        privileges,
+        tty,
+        openStdin,
+        readOnly,
+        mounts,
+        stopSignal,
+        stopGracePeriod,
+        healthcheck,
+        hosts,
+        dnsConfig,
+        init,
+        sysctls,
+        capabilityAdd,
+        capabilityDrop,
+        ulimits,
+        oomScoreAdj,
+        secrets,
+        configs,
+        pullOptions,
+        options,
+        Optional.empty());
   }
 
   /// Settings that the first versions of skep would drop, or could not read.
   static final Feature FEATURE = Feature.CONTAINER_OPTIONS;
 
   public static final Duration DEFAULT_STOP_GRACE = Duration.ofSeconds(10);
+
+  private static final Duration PRE_STOP_MIN = Duration.ofMinutes(1);
 
   /// A spec with an image and defaults for everything else.
   public static ContainerSpec ofImage(String image) {
@@ -104,6 +174,9 @@ public record ContainerSpec(
 
   /// What managers and nodes must know for this container.
   Feature feature() {
+    if (hooks.isPresent()) {
+      return Feature.HOOKS;
+    }
     if (mounts.stream().anyMatch(mount -> ProjectMount.requiredPath(mount).isPresent())) {
       return Feature.GUARDED_BINDS;
     }
@@ -139,6 +212,13 @@ public record ContainerSpec(
   /// Time between the stop signal and SIGKILL.
   public Duration stopGrace() {
     return stopGracePeriod.orElse(DEFAULT_STOP_GRACE);
+  }
+
+  /// The time for all `pre_stop` hooks, which comes before the grace period; zero without any.
+  public Duration preStopLimit() {
+    return hooks.filter(given -> !given.preStop().isEmpty()).isPresent()
+        ? Collections.max(List.of(stopGrace(), PRE_STOP_MIN))
+        : Duration.ZERO;
   }
 
   /// A volume, bind mount or tmpfs of a container.

@@ -107,6 +107,7 @@ public record Feature(String name, int level) {
   public static final Feature TRIALS = new Feature("the trial of a version", 45);
   public static final Feature CLOSED_VOLUMES = new Feature("comparing a closed volume", 45);
   public static final Feature STOPPED_CONTAINERS = new Feature("a stopped container", 45);
+  public static final Feature HOOKS = new Feature("`post_start` or `pre_stop`", 45);
   public static final Feature FILE_BACKUPS = new Feature("a backup of a single file", 45);
 
   /// The feature level of this version. The first format change after a release raises it by one.

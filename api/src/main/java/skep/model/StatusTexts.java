@@ -136,7 +136,9 @@ public final class StatusTexts {
 
   private static CauseKind failure(String err) {
     var exit = EXIT.matcher(err);
-    if (!exit.find()) {
+    if (err.startsWith("post_start hook ")) {
+      return CauseKind.HOOK_FAILED;
+    } else if (!exit.find()) {
       return err.startsWith("container was stopped from outside")
           ? CauseKind.INTERRUPTED
           : ofEngine(err);

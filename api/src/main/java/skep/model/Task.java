@@ -385,6 +385,11 @@ public record Task(
     return stopTimeout.orElse(spec.containerSpec().stopGrace());
   }
 
+  /// How long its node may take to stop it: the `pre_stop` hooks, then the grace period.
+  public Duration stopLimit() {
+    return spec.containerSpec().preStopLimit().plus(stopGrace());
+  }
+
   /// Whether the task should run and has not ended.
   public boolean isLive() {
     return desiredState.compareTo(TaskState.RUNNING) <= 0 && !state().isTerminal();

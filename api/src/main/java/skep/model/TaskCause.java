@@ -74,6 +74,8 @@ public record TaskCause(
     NOT_HEALTHY_YET,
     /// Was not healthy within the start timeout in the subjects. It has failed, or still runs.
     START_TIMEOUT,
+    /// Was stopped because a `post_start` hook failed.
+    HOOK_FAILED,
     /// Any other error.
     OTHER;
 

@@ -62,6 +62,9 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       Privileges  security
       SELinuxContext  SELinux
       SkepOptions  -
+      SkepHooks  hooks
+      SkepHooks.PostStart  post_start
+      SkepHooks.PreStop  pre_stop
       Resources  -
       Limits.MemoryBytes  memory limit  MEMORY
       Limits.NanoCPUs  CPU limit  CPUS

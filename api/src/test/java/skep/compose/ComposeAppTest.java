@@ -26,6 +26,7 @@ import skep.model.RolloutLabels;
 import skep.model.Task;
 import skep.spec.ProjectBackup;
 import skep.template.TaskTemplate;
+import skep.text.JsonText;
 import skep.text.Value;
 
 /// What `skep up` makes of a project, where `stack deploy` differs, and the limits of both.
@@ -62,6 +63,45 @@ class ComposeAppTest {
 
   private static Value at(StackSpecs specs, String service, String path) {
     return specs.toValue().get("services").get("myshop_" + service).at(path);
+  }
+
+  @Test
+  void hooks_become_fields_and_need_a_command() throws ComposeException {
+    var file =
+        """
+        services:
+          web:
+            image: nginx
+            post_start:
+              - {command: chown -R 1 "/my data", user: root, privileged: true}
+            pre_stop:
+              - {command: [flush], working_dir: /srv, environment: {A: b}}
+        """;
+
+    assertThat(JsonText.write(at(up(file).specs(), "web", CONTAINER + "SkepHooks")))
+        .isEqualTo(
+            """
+            {"PostStart":[{"Command":["chown","-R","1","/my data"],"User":"root","Privileged":true}],\
+            "PreStop":[{"Command":["flush"],"Dir":"/srv","Env":["A=b"]}]}""");
+    assertThatThrownBy(() -> up(file.replace("command: [flush], ", "")))
+        .hasMessageContaining("services.web.pre_stop: each hook needs a command:");
+  }
+
+  @Test
+  void keys_of_an_inactive_profile_refuse_nothing() throws ComposeException {
+    var file =
+        """
+        models: {llm: {model: ai/small}}
+        services:
+          web: {image: nginx}
+          chat: {image: chat, models: [llm], profiles: [ai]}
+          cloud: {provider: {type: cloud}, profiles: [ai]}
+        """;
+
+    assertThat(up(file).specs().services()).containsOnlyKeys("myshop_web");
+    assertThatThrownBy(() -> up(file, "chat")).hasMessageContaining("services.chat.models: run");
+    assertThatThrownBy(() -> up(file + "  copy: {extends: cloud, profiles: !reset []}"))
+        .hasMessageContaining("services.copy.provider: run");
   }
 
   @Test

@@ -44,6 +44,7 @@ class TaskCauseTest {
           UNHEALTHY           |     | FAILED    | m | task: non-zero exit (255): dockerexec: unhealthy container: refused
           NOT_HEALTHY_YET     |     | STARTING  | m | not healthy yet: health check exited with 1
           NOT_HEALTHY_YET     |     | STARTING  | m | not ready yet: not listening on 80/tcp
+          HOOK_FAILED         |     | FAILED    | m | post_start hook 1 exited with 3: no such file
           START_TIMEOUT       | 2s  | FAILED    | m | not ready within 2s: not listening on 80/tcp
           START_TIMEOUT       | 1m0s | STARTING | m | not healthy within 1m0s: health check exited with 1
           START_TIMEOUT       | 1.5s | FAILED   | m | not healthy within 1.5s

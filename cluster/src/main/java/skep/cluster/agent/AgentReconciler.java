@@ -320,7 +320,7 @@ public final class AgentReconciler {
     return end(state, message, TaskReason.NONE, seen, now);
   }
 
-  private static TaskStep end(
+  static TaskStep end(
       TaskState state, String message, TaskReason reason, Observation seen, Instant now) {
     var container =
         seen.container()

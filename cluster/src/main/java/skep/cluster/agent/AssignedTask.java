@@ -39,6 +39,7 @@ final class AssignedTask {
   private final String id;
   private final RetryDelays backoff;
   private final LaterHealth health = new LaterHealth();
+  private final HookSteps hooks = new HookSteps();
   private Optional<Task> task = Optional.empty();
   private Observation seen = Observation.of(TaskStatus.of(Instant.EPOCH, TaskState.NEW, ""));
   private Duration grace = ContainerSpec.DEFAULT_STOP_GRACE;
@@ -84,6 +85,10 @@ final class AssignedTask {
 
   LaterHealth health() {
     return health;
+  }
+
+  HookSteps hooks() {
+    return hooks;
   }
 
   void see(Observation seen) {
@@ -206,6 +211,7 @@ final class AssignedTask {
     isOfProject |= ComposeLabels.isMarked(assigned.serviceLabels());
     mounts = TaskMounts.of(assigned, node);
     health.assigned(assigned);
+    hooks.assigned(assigned);
     task = Optional.of(furtherOf(assigned));
     grace = assigned.stopGrace();
     // The leader's note has replaced what the health check said, which must be reported again.

@@ -58,6 +58,7 @@ final class TaskRunner {
   private final MountPreparer files;
   private final LogKeeper logs;
   private final ProbeRunner probes;
+  private final HookRunner hooks;
   private final UnhealthyWatch unhealthy;
   private final RandomGenerator random;
   private final Outcome outcome;
@@ -112,6 +113,7 @@ final class TaskRunner {
     this.logs = logs;
     this.volumes = volumes;
     this.probes = new ProbeRunner(loop, engine, this::probed);
+    this.hooks = new HookRunner(loop, engine, this::changedInEngine);
     this.unhealthy = new UnhealthyWatch(loop, engine, this::advance);
     this.random = random;
     this.outcome = outcome;
@@ -378,12 +380,15 @@ final class TaskRunner {
                       : Optional.empty())
               .withBusyPort(
                   task.isAboutToStart() ? task.busyPort(tasks.values()) : Optional.empty()));
-      var step = task.next(loop.now(), isAssigned, tasks.values());
+      var step =
+          task.hooks()
+              .instead(task.next(loop.now(), isAssigned, tasks.values()), task.seen(), loop.now());
       if (step.report().isPresent()) {
         report(task, task.described(step.report().get()));
       } else {
         step.operation().ifPresent(operation -> begin(task, operation));
         planHealthCheck(task);
+        hooks.check(task);
         probes.check(task);
         unhealthy.check(task);
         forget(task);

@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import skep.core.overlay.plan.BridgeNetwork;
+import skep.model.ContainerHooks.Hook;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.AttachedContainer;
 import skep.model.StoredFile.FileSpec;
@@ -107,6 +108,15 @@ public interface Engine {
   /// Sends the stop signal, and SIGKILL after `grace`. Completes when the container has stopped, or
   /// if it was not running.
   CompletableFuture<Void> stop(String containerId, Duration grace);
+
+  /// Runs the hooks in a running container, one after the other, until one fails. Completes with
+  /// that failure, such as `hook 2 exited with 1: its last line`.
+  ///
+  /// @param limit for all hooks. One that exceeds it fails, and ends only with its container
+  default CompletableFuture<Optional<String>> runHooks(
+      String containerId, List<Hook> hooks, Duration limit) {
+    return CompletableFuture.failedFuture(EngineException.refused("this engine runs no commands"));
+  }
 
   /// Renames a container, running or not. Refused if another container has the name; succeeds if
   /// this one has it.

@@ -151,11 +151,23 @@ public interface TaskStreams {
       boolean hasInput,
       List<String> environment,
       String user,
-      String directory) {
+      String directory,
+      boolean isPrivileged) {
 
     public ExecRequest {
       command = List.copyOf(command);
       environment = List.copyOf(environment);
+    }
+
+    /// A command with the container's own capabilities.
+    public ExecRequest(
+        List<String> command,
+        boolean isTty,
+        boolean hasInput,
+        List<String> environment,
+        String user,
+        String directory) {
+      this(command, isTty, hasInput, environment, user, directory, false);
     }
   }
 

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import skep.base.testing.Await;
 import skep.cluster.engine.Engine.EngineException;
@@ -21,6 +22,7 @@ import skep.cluster.engine.TaskStreams.ExecEvent.Exited;
 import skep.cluster.engine.TaskStreams.ExecEvent.Output;
 import skep.cluster.engine.TaskStreams.ExecRequest;
 import skep.cluster.engine.TaskStreams.LogRequest;
+import skep.model.ContainerHooks.Hook;
 import skep.model.ContainerSpec;
 
 /// The contract of every engine's streams from containers.
@@ -101,6 +103,21 @@ public interface TaskStreamsContract extends EngineContract {
     assertThat(all(get(engine().streams().logs("talks", since(Instant.now().plusSeconds(5))))))
         .isEmpty();
     assertThat(all(get(engine().streams().logs("talks", tail(0))))).isEmpty();
+  }
+
+  @Test
+  default void hooks_run_until_one_fails() throws Exception {
+    run(EngineContract.task("hooked", talking()));
+    var id = get(engine().containerOf("hooked")).orElseThrow().containerId();
+    var hooks =
+        Stream.of(echo("fine"), exiting(3), exiting(4))
+            .map(words -> new Hook(words, "", false, "", List.of()))
+            .toList();
+
+    assertThat(get(engine().runHooks(id, hooks.subList(0, 1), TIMEOUT))).isEmpty();
+    assertThat(get(engine().runHooks(id, hooks, TIMEOUT))).contains("hook 2 exited with 3");
+    assertThat(get(engine().runHooks(id, hooks, Duration.ZERO)))
+        .contains("hook 1 did not end within 0s");
   }
 
   private static LogRequest following() {

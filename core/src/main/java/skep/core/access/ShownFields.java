@@ -119,7 +119,8 @@ public final class ShownFields {
       """
       ContainerSpec{
         Mounts{ VolumeOptions{ Labels } } Secrets{ SkepVersionID } Configs{ SkepVersionID }
-        SkepOptions{ PullPolicy Privileged } }
+        SkepOptions{ PullPolicy Privileged }
+        SkepHooks{ PostStart{ User Privileged Dir Env } PreStop{ User Privileged Dir Env } } }
       """;
   private static final String OWN_SERVICE_SPEC =
       "%s SkepDependsOn SkepSetByCommand TaskTemplate{ %s }".formatted(SERVICE_SPEC, OWN_TASK_SPEC);

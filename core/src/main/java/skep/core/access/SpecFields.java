@@ -48,11 +48,12 @@ final class SpecFields {
                 Type Source Target ReadOnly BindOptions{ CreateMountpoint }
                 VolumeOptions{ NoCopy Labels Subpath DriverConfig{ Name Options } }
                 TmpfsOptions{ SizeBytes Mode Options } }
+              SkepHooks{ PostStart{ %3$s } PreStop{ %3$s } }
               SkepOptions{
                 CpuPeriod CpuQuota CpuShares CpusetCpus CpusetMems BlkioWeight ShmSize Domainname
                 PullPolicy SecurityOpt IpcMode CgroupnsMode } } }
           """
-              .formatted(ROLLOUT, FILE));
+              .formatted(ROLLOUT, FILE, "Command User Dir Env"));
 
   /// The allowed values of a field: of a list its elements, of a map its keys.
   private record Only(String field, Pattern values) {

@@ -23,6 +23,7 @@ import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.TaskCause.CauseKind;
 import skep.model.TaskSpec.RestartCondition;
 import skep.spec.StartTimeout;
 import skep.view.CauseText;
@@ -257,23 +258,30 @@ public final class RolloutJudge {
     return row.error().replaceFirst("^task: ", "");
   }
 
-  /// Fails the rollout if a task exceeds its [StartTimeout]. The successor of a task that had
-  /// failed before the rollout gets its own time.
+  /// Fails the rollout if a task exceeds its [StartTimeout], or its `post_start` fails. The
+  /// successor of a task that had failed before the rollout gets its own time.
   private Optional<ServiceRollout> overdue(ServiceRollout rollout) {
     return health.tasks().stream()
         .filter(
             row ->
                 row.awaitsHealth()
                     || (row.isFailed() && row.task().version().index() > rollout.since().index()))
-        .filter(row -> StartTimeout.isExceeded(service, row.task()) && !willRollBack(row))
+        .filter(row -> StartTimeout.isExceeded(service, row.task()) || hasFailedHook(row))
+        .filter(row -> !willRollBack(row))
         .findFirst()
         .map(
             row ->
                 failed(
                     rollout,
                     row.name() + ": " + (row.isFailed() ? row.error() : CauseText.of(health, row)),
-                    "see `skep service logs %s`; for more time, set the label %s"
-                        .formatted(service.name(), StartTimeout.LABEL)));
+                    hasFailedHook(row)
+                        ? "fix the hook, and deploy again"
+                        : "see `skep service logs %s`; for more time, set the label %s"
+                            .formatted(service.name(), StartTimeout.LABEL)));
+  }
+
+  private static boolean hasFailedHook(TaskHealth row) {
+    return row.task().status().cause().kind() == CauseKind.HOOK_FAILED;
   }
 
   private boolean willRollBack(TaskHealth row) {

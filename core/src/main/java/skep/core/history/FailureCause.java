@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import skep.model.ContainerHooks;
 import skep.model.Limits;
 import skep.model.StatusTexts;
 import skep.model.Task;
@@ -21,12 +22,13 @@ public final class FailureCause {
 
   private static final Pattern CHECK_OUTPUT =
       Pattern.compile(
-          "(?s)(health check (?:failed|exited with \\d+)): .*?((?:%s)?)$"
+          "(?s)(health check (?:failed|exited with \\d+)|post_start hook [^:]+): .*?((?:%s)?)$"
               .formatted(Pattern.quote(StatusTexts.NO_RETRIES_LEFT)));
 
   private FailureCause() {}
 
-  /// `text` without what a health check has printed, for those who may not read the task's log.
+  /// `text` without what a health check or a hook has printed, for those who may not read the
+  /// task's log.
   public static String withoutCheckOutput(String text) {
     return CHECK_OUTPUT.matcher(text).replaceFirst("$1$2");
   }
@@ -34,6 +36,9 @@ public final class FailureCause {
   static String of(Task task) {
     var spec = task.spec().containerSpec();
     var cause = masked(task.reason(), spec.env(), spec.command(), spec.args());
+    for (var hook : spec.hooks().stream().flatMap(ContainerHooks::all).toList()) {
+      cause = masked(cause, hook.env(), hook.command(), List.of());
+    }
     if (task.status().cause().kind() == CauseKind.MAYBE_POWER_CUT && task.attempt() == 0) {
       cause += ", probably from a power cut";
     }

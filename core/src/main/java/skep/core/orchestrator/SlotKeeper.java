@@ -358,7 +358,7 @@ final class SlotKeeper {
               && !mayOutlast(slot, other)
               && !mayStartBeside(slot, task, other);
       if (!other.id().equals(task.id()) && isWaitedFor) {
-        var timeout = STOP_MARGIN.plus(other.stopGrace());
+        var timeout = STOP_MARGIN.plus(other.stopLimit());
         // Tasks created with a clock that was days ahead move the creation times of later ones into
         // the future.
         boolean isMadeLater = task.createdAt().isAfter(inputs.now());

@@ -170,7 +170,7 @@ public final class StopOrder {
 
   /// Empty if it is overdue. The time of a task that waits itself has not begun.
   private Optional<Instant> overdueAt(Task task) {
-    var limit = task.stopGrace().plus(SlotKeeper.STOP_MARGIN);
+    var limit = task.stopLimit().plus(SlotKeeper.STOP_MARGIN);
     return endOf(task.isLive() ? now : task.updatedAt(), limit);
   }
 

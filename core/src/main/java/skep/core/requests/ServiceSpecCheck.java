@@ -15,6 +15,7 @@ import skep.model.ClientAddress;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.Constraint;
+import skep.model.ContainerHooks;
 import skep.model.ContainerOption;
 import skep.model.ContainerSpec;
 import skep.model.ContainerSpec.HealthConfig;
@@ -202,6 +203,11 @@ final class ServiceSpecCheck {
     container.capabilityAdd().forEach(ServiceSpecCheck::capability);
     container.capabilityDrop().forEach(ServiceSpecCheck::capability);
     container.healthcheck().ifPresent(ServiceSpecCheck::health);
+    var hooks = container.hooks().stream().flatMap(ContainerHooks::all).toList();
+    few("hooks", hooks.size());
+    if (hooks.stream().anyMatch(hook -> hook.command().isEmpty())) {
+      throw invalid("ContainerSpec: each hook in SkepHooks needs a Command");
+    }
     ContainerOption.problem(container.options())
         .ifPresent(
             problem -> {

@@ -47,6 +47,8 @@ class ClassificationTest {
           "TaskTemplate.Networks.DriverOpts",
           "TaskTemplate.Resources.Limits.GenericResources",
           "TaskTemplate.Resources.Reservations.GenericResources",
+          CONTAINER + "SkepHooks.PostStart.Privileged",
+          CONTAINER + "SkepHooks.PreStop.Privileged",
           CONTAINER + "Mounts.ImageOptions");
 
   private static final String PRIVILEGED_OPTIONS =

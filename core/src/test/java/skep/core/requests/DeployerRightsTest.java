@@ -48,6 +48,7 @@ class DeployerRightsTest extends DeployerFixture {
         "C.SkepOptions={'PidMode':'host'} -> SkepOptions.PidMode",
         "C.SkepOptions={'IpcMode':'host'} -> SkepOptions.IpcMode host",
         "C.SkepOptions={'CgroupnsMode':'host'} -> CgroupnsMode host",
+        "C.SkepHooks={'PreStop':[{'Command':['x'],'Privileged':true}]} -> PreStop.Privileged",
         "C.SkepOptions={'Runtime':'x'} -> SkepOptions.Runtime",
         "C.SkepOptions={'Devices':[{'PathOnHost':'/dev/sda'}]} -> SkepOptions.Devices",
         "C.SkepOptions={'DeviceRequests':[{}]} -> SkepOptions.DeviceRequests",
@@ -168,6 +169,7 @@ class DeployerRightsTest extends DeployerFixture {
             "shop_web",
             "C.CapabilityAdd=['NET_BIND_SERVICE']",
             "C.Privileges={'NoNewPrivileges':true,'SELinuxContext':{'Disable':false,'User':''}}",
+            "C.SkepHooks={'PostStart':[{'Command':['chown','1','/d'],'User':'root'}]}",
             "C.SkepOptions={'ShmSize':1000000,'SecurityOpt':['no-new-privileges:true']}",
             "C.Secrets=[{'SecretName':'shop_key','File':{'Name':'k'}}]",
             "C.Mounts=[{'Source':'shop_d{{.Task.Slot}}','Target':'/d'},{'Type':'tmpfs','Target':'/t'},"

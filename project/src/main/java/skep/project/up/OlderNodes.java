@@ -9,6 +9,7 @@ import skep.common.PlanContext;
 import skep.common.UserError;
 import skep.compose.StackSpecs;
 import skep.model.CanaryRule;
+import skep.model.ContainerSpec;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.NodeState;
@@ -74,15 +75,23 @@ record OlderNodes(List<Node> nodes) {
 
   /// An earlier leader would run the service without any network, and call that a success.
   void requireSharedNetworks(StackSpecs specs) {
-    var older = managersWithout(Feature.SHARED_NETWORKS);
+    require(
+        Feature.SHARED_NETWORKS, specs, spec -> !SharedNetwork.owner(spec).orElse("").isEmpty());
+  }
+
+  /// An earlier leader would drop them without a word.
+  void requireHooks(StackSpecs specs) {
+    require(Feature.HOOKS, specs, spec -> spec.hooks().isPresent());
+  }
+
+  private void require(Feature feature, StackSpecs specs, Predicate<ContainerSpec> needsIt) {
+    var older = managersWithout(feature);
     if (!older.isEmpty()
-        && specs.services().values().stream()
-            .anyMatch(
-                spec -> !SharedNetwork.owner(SpecJson.container(spec)).orElse("").isEmpty())) {
+        && specs.services().values().stream().map(SpecJson::container).anyMatch(needsIt)) {
       throw new UserError(
           Exit.CONFLICT,
           "%s needs a newer version of skep on %s"
-              .formatted(Feature.SHARED_NETWORKS.name(), String.join(", ", older)),
+              .formatted(feature.name(), String.join(", ", older)),
           "upgrade with `skep bootstrap apply`; nothing was changed");
     }
   }

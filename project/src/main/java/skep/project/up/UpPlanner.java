@@ -99,6 +99,7 @@ final class UpPlanner {
     this.spared = checkOrphans();
     UpClashes.check(context, options, target.given(), data, app, adjusted::withholds);
     older.requireSharedNetworks(app.specs());
+    older.requireHooks(app.specs());
     this.imagePlan =
         site.after().isPresent() && images.canUseHost()
             ? Optional.empty()

@@ -25,7 +25,7 @@ public final class GracePeriods {
   public void observe(Collection<Task> tasks) {
     for (var task : tasks) {
       if (!task.isLive() && !task.state().isTerminal() && seen.add(task.id())) {
-        var end = pacer.now().plus(task.stopGrace()).plus(margin);
+        var end = pacer.now().plus(task.stopLimit()).plus(margin);
         until = end.isAfter(until) ? end : until;
       }
     }

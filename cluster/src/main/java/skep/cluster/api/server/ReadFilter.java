@@ -141,6 +141,11 @@ record ReadFilter(Caller caller, Audience audience) {
               container.get("Env").texts(),
               container.get("Command").texts(),
               container.get("Args").texts());
+      for (var hook : container.at("SkepHooks.PostStart").items()) {
+        text =
+            FailureCause.masked(
+                text, hook.get("Env").texts(), hook.get("Command").texts(), List.of());
+      }
     }
     return document.with(path, text);
   }

@@ -41,10 +41,12 @@ import skep.cluster.engine.EngineImages;
 import skep.cluster.engine.EngineMounts;
 import skep.cluster.engine.EngineRegistries;
 import skep.cluster.engine.EngineVolumes;
+import skep.cluster.engine.HookCommands;
 import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskNetworks;
 import skep.cluster.engine.TaskStreams;
 import skep.core.overlay.plan.BridgeNetwork;
+import skep.model.ContainerHooks.Hook;
 import skep.model.Fields;
 import skep.model.NodeDescription;
 import skep.model.PushedImage;
@@ -402,6 +404,13 @@ public final class DockerEngine implements Engine, AutoCloseable {
               }
             })
         .orTimeout(grace.plus(STOP_SLACK).toSeconds(), TimeUnit.SECONDS);
+  }
+
+  @Override
+  public CompletableFuture<Optional<String>> runHooks(
+      String containerId, List<Hook> hooks, Duration limit) {
+    return async(
+        () -> HookCommands.run(hooks, limit, request -> streams.made(containerId, request)));
   }
 
   @Override

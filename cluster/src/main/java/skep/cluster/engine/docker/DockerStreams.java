@@ -73,12 +73,13 @@ record DockerStreams(
     return async(() -> made(containerOf(taskId), request));
   }
 
-  private ExecProcess made(String containerId, ExecRequest request) {
+  ExecProcess made(String containerId, ExecRequest request) {
     var command =
         client
             .execCreateCmd(containerId)
             .withCmd(request.command().toArray(String[]::new))
             .withTty(request.isTty())
+            .withPrivileged(request.isPrivileged())
             .withAttachStdin(request.hasInput())
             .withAttachStdout(true)
             .withAttachStderr(true);

@@ -35,6 +35,7 @@ import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.Engine.EngineListener;
 import skep.cluster.engine.EngineImages;
 import skep.cluster.engine.EngineVolumes;
+import skep.cluster.engine.HookCommands;
 import skep.cluster.engine.MemoryVolumes;
 import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskContainer.Health;
@@ -51,6 +52,7 @@ import skep.cluster.engine.TaskStreams.LogRequest;
 import skep.cluster.engine.embedded.EmbeddedOverlay.Printed;
 import skep.cluster.overlay.Overlay;
 import skep.core.overlay.plan.BridgeNetwork;
+import skep.model.ContainerHooks.Hook;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.EngineDescription;
 import skep.model.NodeDescription.Platform;
@@ -464,6 +466,16 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
           container.log().end();
           return container.exited(exitCode, now());
         });
+  }
+
+  @Override
+  public CompletableFuture<Optional<String>> runHooks(
+      String containerId, List<Hook> hooks, Duration limit) {
+    return locked(() -> need(containerId).task().id())
+        .thenApplyAsync(
+            taskId ->
+                HookCommands.run(hooks, limit, request -> streams().exec(taskId, request).join()),
+            run -> timing.scheduler().accept(Duration.ZERO, run));
   }
 
   @Override
