@@ -33,8 +33,22 @@ public record ComposeApp(
     SortedSet<String> omitted,
     ComposeMounts mounts,
     VariableUses variables,
-    ProjectInputs inputs) {
+    ProjectInputs inputs,
+    FixedAddresses addresses) {
   private static final int NAME_LENGTH_MAX = 63;
+
+  /// A project without fixed addresses.
+  public ComposeApp(
+      String directory,
+      List<String> files,
+      StackSpecs specs,
+      SortedMap<String, ComposeBuild> builds,
+      SortedSet<String> omitted,
+      ComposeMounts mounts,
+      VariableUses variables,
+      ProjectInputs inputs) {
+    this(directory, files, specs, builds, omitted, mounts, variables, inputs, FixedAddresses.NONE);
+  }
 
   /// A project whose specs name everything that it mounts.
   public ComposeApp(
@@ -59,11 +73,13 @@ public record ComposeApp(
   }
 
   public ComposeApp withSpecs(StackSpecs changed) {
-    return new ComposeApp(directory, files, changed, builds, omitted, mounts, variables, inputs);
+    return new ComposeApp(
+        directory, files, changed, builds, omitted, mounts, variables, inputs, addresses);
   }
 
   public ComposeApp withBuilds(SortedMap<String, ComposeBuild> changed) {
-    return new ComposeApp(directory, files, specs, changed, omitted, mounts, variables, inputs);
+    return new ComposeApp(
+        directory, files, specs, changed, omitted, mounts, variables, inputs, addresses);
   }
 
   /// The name of the volume that keeps the data of one replica at `target`.
@@ -131,7 +147,7 @@ public record ComposeApp(
     project.rewrite(UpRules::withoutBuilds);
     var files = new UpFiles(project);
     project.rewrite(files::withStorable);
-    FixedAddresses.check(project);
+    var addresses = FixedAddresses.of(name, project);
     var mounts =
         new ComposeMounts(
             files.uses(),
@@ -152,7 +168,8 @@ public record ComposeApp(
         omitted,
         mounts,
         variables,
-        inputs);
+        inputs,
+        addresses);
   }
 
   private static SortedMap<String, ComposeBuild> builds(ComposeProject project, UpRules rules) {

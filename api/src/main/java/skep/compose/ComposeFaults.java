@@ -206,6 +206,10 @@ public final class ComposeFaults {
     return faults.isEmpty();
   }
 
+  List<Fault> faults() {
+    return sorted(faults);
+  }
+
   List<Fault> warnings() {
     return sorted(warnings);
   }

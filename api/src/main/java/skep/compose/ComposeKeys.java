@@ -161,8 +161,8 @@ final class ComposeKeys {
       map(struct(
                   key("aliases", TEXTS),
                   key("driver_opts", OPTIONS),
-                  key("ipv4_address", TEXT).ignored("the swarm gives each task its address"),
-                  key("ipv6_address", TEXT).ignored("the swarm gives each task its address"),
+                  key("ipv4_address", TEXT),
+                  key("ipv6_address", TEXT),
                   key("link_local_ips", TEXTS).ignored(SYSTEM),
                   key("mac_address", TEXT).ignored(SYSTEM),
                   key("interface_name", TEXT).ignored(LATER),

@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeFaults.Fault;
 import skep.model.ClusterObject;
@@ -48,6 +49,9 @@ public record StackSpecs(
     var project = ComposeProject.open(options, Dialect.STACK, _ -> false);
     UpDifferences.check(project.tree(), project.faults());
     project.rewrite(new PageFiles(project, stack)::complete);
+    var addresses = FixedAddresses.of(stack, project);
+    Stream.concat(addresses.faults().stream(), addresses.warnings().stream())
+        .forEach(each -> project.faults().warn(each.place(), each.path(), each.message()));
     return of(stack, project);
   }
 
@@ -160,6 +164,9 @@ public record StackSpecs(
     private Value network(String name, String key, ComposeNode network, boolean isProject) {
       var ipam = network.get("ipam");
       var labels = new TreeMap<>(labels(stack, network, "labels").fields());
+      if (isProject) {
+        labels.put(ComposeLabels.NETWORK_KEY, Value.of(key));
+      }
       // Tasks would lose half of a subnet that the file gives.
       if (isProject
           && !network.has("attachable")
@@ -184,18 +191,6 @@ public record StackSpecs(
                             ? "has no effect, so ports are open on all addresses; write the address in each entry of ports"
                             : "has no effect: it is an option of the driver bridge"));
       }
-      var ipv6 = network.get("enable_ipv6");
-      boolean hasIpv6Subnet =
-          ipam.stream()
-              .flatMap(given -> given.items("config").stream())
-              .anyMatch(each -> each.text("subnet").contains(":"));
-      if (network.text("enable_ipv6").equals("true") && !hasIpv6Subnet) {
-        faults.warn(
-            ipv6.orElse(network).place(),
-            "networks." + key + ".enable_ipv6",
-            "has no effect: the network needs an IPv6 subnet under ipam.config");
-        ipv6 = Optional.empty();
-      }
       return new Document()
           .with("Name", name)
           .always(
@@ -210,7 +205,9 @@ public record StackSpecs(
           .always("ConfigFrom", Value.nothing())
           .always("Options", isBridge ? Value.nothing() : driverOptions(key, network))
           .with("EnableIPv4", network.get("enable_ipv4"))
-          .with("EnableIPv6", ipv6)
+          .with(
+              "EnableIPv6",
+              lacksIpv6Subnet(network) ? Optional.empty() : network.get("enable_ipv6"))
           .always("Labels", new Value.Fields(labels))
           .value();
     }
@@ -324,6 +321,14 @@ public record StackSpecs(
         return new byte[0];
       }
     }
+  }
+
+  static boolean lacksIpv6Subnet(ComposeNode network) {
+    return network.text("enable_ipv6").equals("true")
+        && !isExternal(network)
+        && network.get("ipam").stream()
+            .flatMap(given -> given.items("config").stream())
+            .noneMatch(each -> each.text("subnet").contains(":"));
   }
 
   static boolean isExternal(ComposeNode object) {

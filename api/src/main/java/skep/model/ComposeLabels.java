@@ -50,6 +50,13 @@ public final class ComposeLabels {
   /// `compose create` has made the service: its tasks get containers, and are not started.
   public static final String CREATED = MARK + ".created";
 
+  /// Of a network: the fixed addresses in its project's files, separated by commas. They are kept
+  /// free for services that are deployed later.
+  public static final String RESERVED = MARK + ".reserved";
+
+  /// Of a network, and Compose's own: its key in the project's files.
+  public static final String NETWORK_KEY = "com.docker.compose.network";
+
   /// Of a network: it is attachable, but only on the nodes that have its tasks.
   public static final String ATTACHABLE = MARK + ".attachable";
 

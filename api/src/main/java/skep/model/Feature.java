@@ -101,6 +101,8 @@ public record Feature(String name, int level) {
   public static final Feature NODE_RESOURCES = new Feature("a node's exhausted resources", 45);
   public static final Feature DEPLOYMENT_REQUESTS = new Feature("a deployment's request", 45);
   public static final Feature ADDRESS_FAMILIES = new Feature("a port on one address family", 45);
+  public static final Feature FIXED_ADDRESSES = new Feature("a fixed address", 45);
+  public static final Feature LOCAL_NETWORKS = new Feature("a network of a node's Engine", 45);
   public static final Feature HOST_IDS = new Feature("the id of a node's host", 45);
   public static final Feature HOST_IMAGES = new Feature("an image of the host", 45);
   public static final Feature HELD_IMAGES = new Feature("a pushed image without a name", 45);

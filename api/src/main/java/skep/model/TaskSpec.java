@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import skep.model.NodeDescription.Platform;
 
 /// Template of a service's tasks.
@@ -49,15 +50,24 @@ public record TaskSpec(
   public List<String> networkIds() {
     return networks.isEmpty()
         ? List.of()
-        : networks.stream()
-            .filter(network -> !network.isPredefined())
-            .map(NetworkTarget::target)
-            .toList();
+        : networks.stream().filter(NetworkTarget::isOfSwarm).map(NetworkTarget::target).toList();
+  }
+
+  /// Whether the task has a fixed address in any network.
+  public boolean hasFixedAddress() {
+    return networks.stream().anyMatch(network -> !network.fixedAddresses().isEmpty());
+  }
+
+  /// The networks that somebody has created on the node's Engine.
+  public List<NetworkTarget> localNetworks() {
+    return networks.stream().filter(NetworkTarget::isLocal).toList();
   }
 
   /// What managers and nodes must know for this spec.
   public Feature feature() {
     return (networks.isEmpty() ? Feature.NONE : Feature.NETWORKS)
+        .and(hasFixedAddress() ? Feature.FIXED_ADDRESSES : Feature.NONE)
+        .and(localNetworks().isEmpty() ? Feature.NONE : Feature.LOCAL_NETWORKS)
         .and(resources.isNew() ? Feature.CONTAINER_OPTIONS : Feature.NONE)
         .and(
             PushedImage.idIn(containerSpec.image()).isEmpty()
@@ -106,16 +116,31 @@ public record TaskSpec(
   ///
   /// @param target id of a network; or a node's own: `host`, `bridge`, `none`
   /// @param aliases other names of the service in this network
+  /// @param ipv4Address that the only task of a service in place has there; likewise `ipv6Address`
+  /// @param local whether `target` is the name of a network that the node's Engine has
   @Json
   public record NetworkTarget(
       @Json.Property("Target") String target,
       @Json.Property("Aliases") List<String> aliases,
-      @Json.Property("DriverOpts") SortedMap<String, String> driverOpts) {
+      @Json.Property("DriverOpts") SortedMap<String, String> driverOpts,
+      @Json.Property("SkepIPv4Address") Optional<String> ipv4Address,
+      @Json.Property("SkepIPv6Address") Optional<String> ipv6Address,
+      @Json.Property("SkepLocal") Optional<Boolean> local) {
 
     /// Networks that each node has by itself.
     public static final List<String> PREDEFINED = List.of("host", "bridge", "none");
 
+    /// A network of the swarm or a predefined one, without fixed addresses.
+    public NetworkTarget(
+        String target, List<String> aliases, SortedMap<String, String> driverOpts) {
+      this(target, aliases, driverOpts, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    @Json.Creator
     public NetworkTarget {
+      ipv4Address = Fields.option(ipv4Address).map(IpRange::canonical);
+      ipv6Address = Fields.option(ipv6Address).map(IpRange::canonical);
+      local = Fields.option(local).filter(isOn -> isOn);
       target = Fields.text(target);
       aliases = Fields.list(aliases);
       driverOpts = Fields.map(driverOpts);
@@ -123,6 +148,22 @@ public record TaskSpec(
 
     public boolean isPredefined() {
       return PREDEFINED.contains(target);
+    }
+
+    public boolean isLocal() {
+      return local.isPresent();
+    }
+
+    public boolean isOfSwarm() {
+      return !isPredefined() && !isLocal();
+    }
+
+    public List<String> fixedAddresses() {
+      return Stream.concat(ipv4Address.stream(), ipv6Address.stream()).toList();
+    }
+
+    public NetworkTarget withTarget(String other) {
+      return new NetworkTarget(other, aliases, driverOpts, ipv4Address, ipv6Address, local);
     }
   }
 

@@ -24,8 +24,8 @@ public final class DifferenceText {
       Pattern.compile(
           "(?s)(?:EndpointSpec\\.)?(Mount|Port|Secret|Config|Network)s\\.(.+?)(?:\\.((?:Type|Source"
               + "|Target|ReadOnly|(?:Volume|Bind|Tmpfs|Image)Options|File|(?:Secret|Config)(?:ID|Name)"
-              + "|Skep(?:VersionID|Ingress|HostIPs)|Aliases|DriverOpts|Name|Protocol|TargetPort"
-              + "|PublishedPort|PublishMode)(?:\\..*)?))?");
+              + "|Skep(?:VersionID|Ingress|HostIPs|IPv[46]Address|Local)|Aliases|DriverOpts|Name"
+              + "|Protocol|TargetPort|PublishedPort|PublishMode)(?:\\..*)?))?");
 
   /// What leaders say of a secret or config that has a new version.
   private static final String OTHER_DATA = "other data";

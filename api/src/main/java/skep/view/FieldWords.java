@@ -90,6 +90,9 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       Labels.  label
       Options.  option
       DriverOpts.  driver option
+      SkepIPv4Address  ipv4_address
+      SkepIPv6Address  ipv6_address
+      SkepLocal  of the node's engine
       DriverConfig  driver
       VolumeOptions  -
       BindOptions  -
@@ -191,6 +194,7 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       compose.container-name  container name
       compose.created  wait for the first start  OPAQUE
       compose.attachable  attachable
+      compose.reserved  reserved addresses
       compose.no-backup  excluded from backups
       compose.in-place  runs in place from
       compose.pulled  pulled image

@@ -558,10 +558,13 @@ class ComposeAppTest {
           b: {image: x, environment: {A: 172.22.1.254}, develop: {watch: []}}
         """;
 
-    assertThatThrownBy(() -> up(project.formatted("172.22.1.25"), "a"))
+    assertThatThrownBy(up(project.formatted("172.22.1.25"), "a").addresses()::ignored)
         .hasMessageContaining("services.a.dns: 172.22.1.25 is the fixed address of unbound");
-    assertThat(up(project.formatted("172.22.1.25, 192.0.2.1")).specs().warnings().toString())
-        .contains("services.a.dns: 172", "services.a.environment: 172", "b.develop: has no effect")
+    var app = up(project.formatted("172.22.1.25, 192.0.2.1"));
+    assertThat(app.specs().warnings().toString()).contains("b.develop: has no effect");
+    assertThat(app.addresses().ignored().toString())
+        .contains(
+            "services.a.dns: 172", "services.a.environment: 172", "ipv4_address: has no effect")
         .doesNotContain("b.environment", "pw@");
   }
 

@@ -83,7 +83,7 @@ final class ExplicitDefaultsTest {
     var spec = ModelJson.read(ServiceSpec.class, JsonText.write(json));
     // Only `up` knows whether a missing source is created, from `app.mounts()`.
     var task = ModelJson.write(spec.taskTemplate().canonical());
-    var all = new ArrayList<Object>(List.of(app.mounts(), specs.warnings()));
+    var all = new ArrayList<Object>(List.of(app.mounts(), specs.warnings(), app.addresses()));
     app.builds().values().forEach(build -> all.add(List.of(build.noCache(), build.pull())));
     all.add(task.replace(",\"BindOptions\":{\"CreateMountpoint\":true}", ""));
     all.addAll(List.of(spec.labels(), spec.mode(), specs.secrets(), specs.configs()));

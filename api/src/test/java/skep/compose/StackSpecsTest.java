@@ -113,6 +113,8 @@ class StackSpecsTest {
     missing.removeAll(used);
     // Only `up` acts on them, see ComposeAppTest.
     missing.removeIf(key -> key.startsWith(ProjectBackup.KEY) || key.contains(CanaryRule.KEY));
+    // Only `up` acts on them in place, see FixedAddressesTest.
+    missing.removeIf(key -> key.matches(".*ipv[46]_address"));
     // Docker's client ignores it, see PageFilesTest.
     missing.removeIf(key -> key.startsWith(PageFiles.KEY));
     assertThat(missing).isEmpty();

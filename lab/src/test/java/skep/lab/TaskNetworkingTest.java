@@ -17,7 +17,7 @@ final class TaskNetworkingTest {
   private static final Duration CONVERGED = Duration.ofMinutes(3);
 
   /// A DNS server on the address `argv[1]` that answers every A query with `argv[2]`.
-  private static final String DNS_SERVER =
+  static final String DNS_SERVER =
       """
       import socket, sys
       server = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)

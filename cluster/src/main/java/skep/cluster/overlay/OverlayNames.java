@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import skep.core.orchestrator.ContainerNames;
 import skep.core.overlay.table.OverlayTable.OverlayNetwork;
 import skep.core.overlay.table.OverlayTable.OverlayService;
 import skep.core.overlay.table.OverlayTable.OverlayTask;
@@ -202,7 +204,24 @@ public final class OverlayNames {
             container.ips(),
             container.names().isEmpty() ? container.id() : container.names().getFirst());
       }
+      network.services().stream().filter(OverlayService::isCompose).forEach(this::addNumbered);
       return new Index(names, reverse, services);
+    }
+
+    /// Adds `PROJECT-SERVICE-N` where it has no other meaning. Two projects can spell the same
+    /// name, so others find it only in the project's own networks.
+    private void addNumbered(OverlayService service) {
+      var stack = service.stack();
+      var scopes = network.name().startsWith(stack + "_") ? List.of(stack, "") : List.of(stack);
+      byName(
+              service,
+              task -> ContainerNames.numbered(stack, service.name(), task.slot()).orElse(""))
+          .forEach(
+              (name, ips) -> {
+                var found = Addresses.empty();
+                found.add(ips);
+                scopes.forEach(scope -> names.putIfAbsent(new Name(scope, name), found));
+              });
     }
 
     private void add(OverlayService service) {
@@ -210,7 +229,7 @@ public final class OverlayNames {
       var stack = service.stack();
       var tasks = service.backends().stream().flatMap(task -> task.ips().stream()).toList();
       var front = isBalanced && !service.virtualIps().isEmpty() ? service.virtualIps() : tasks;
-      var own = hostnames(service);
+      var own = byName(service, OverlayTask::hostname);
       for (var name : namesOf(service)) {
         // With `hostname: db` in the service db, the virtual address takes over once it works.
         // A Compose service has it from the start, because its clients may resolve only once.
@@ -235,15 +254,17 @@ public final class OverlayNames {
       name(task.ips(), container);
     }
 
-    /// Of tasks with the same hostname, the healthy ones count, or else those that start.
-    private static Map<String, List<String>> hostnames(OverlayService service) {
+    /// Of tasks with the same name, the healthy ones count, or else those that start.
+    private static Map<String, List<String>> byName(
+        OverlayService service, Function<OverlayTask, String> nameOf) {
       var all = new HashMap<String, List<String>>();
       for (var tasks : List.of(service.stopping(), service.starting(), service.tasks())) {
         var better = new HashMap<String, List<String>>();
         for (var task : tasks) {
-          if (!task.hostname().isEmpty()) {
+          var name = nameOf.apply(task);
+          if (!name.isEmpty()) {
             better
-                .computeIfAbsent(task.hostname().toLowerCase(Locale.ROOT), _ -> new ArrayList<>())
+                .computeIfAbsent(name.toLowerCase(Locale.ROOT), _ -> new ArrayList<>())
                 .addAll(task.ips());
           }
         }

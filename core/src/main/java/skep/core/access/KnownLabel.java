@@ -69,6 +69,7 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
           new KnownLabel("skep.compose.created", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.no-backup", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.attachable", HARMLESS, SetBy.SKEP),
+          new KnownLabel("skep.compose.reserved", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.route.", REFERENCE, SetBy.USERS),
           new KnownLabel("skep.network-of", REFERENCE, SetBy.SKEP),
           new KnownLabel("skep.files.tree", REFERENCE, SetBy.SKEP),

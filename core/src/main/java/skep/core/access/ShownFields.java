@@ -37,8 +37,8 @@ public final class ShownFields {
         StopGracePeriod Isolation CapabilityAdd CapabilityDrop Mounts{ Type Source Target ReadOnly }
         Healthcheck{ Interval Timeout StartPeriod StartInterval Retries }
         Secrets{ File SecretID SecretName } Configs{ File ConfigID ConfigName } }
-      Resources RestartPolicy Placement Networks{ Target Aliases } LogDriver{ Name } ForceUpdate
-      Runtime
+      Resources RestartPolicy Placement LogDriver{ Name } ForceUpdate Runtime
+      Networks{ Target Aliases SkepIPv4Address SkepIPv6Address SkepLocal }
       """;
 
   private static final String SERVICE_SPEC =

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import skep.core.orchestrator.UpdateOrder;
 import skep.core.overlay.table.ReachedNetworks;
 import skep.core.store.ClusterState;
@@ -24,6 +25,7 @@ import skep.model.Service;
 import skep.model.Service.VirtualIp;
 import skep.model.Task;
 import skep.model.Task.NetworkAttachment;
+import skep.model.TaskSpec;
 
 /// Allocator of addresses in overlay networks during one pass: none is given twice.
 ///
@@ -72,6 +74,7 @@ public final class NetworkAddresses {
 
     private final long last;
     private final TreeSet<Long> taken = new TreeSet<>();
+    private final TreeSet<Long> fixed = new TreeSet<>();
     private long latest;
 
     Pool(IpamConfig config, boolean isShared) {
@@ -88,6 +91,20 @@ public final class NetworkAddresses {
 
     void take(String address) {
       subnet.offsetIfInside(IpRange.withoutLength(address)).ifPresent(taken::add);
+    }
+
+    void reserve(String address) {
+      take(address);
+      subnet.offsetIfInside(address).ifPresent(fixed::add);
+    }
+
+    /// The one of `addresses` that is in this subnet, with its length.
+    Optional<String> own(List<String> addresses) {
+      return addresses.stream()
+          .map(IpRange::withoutLength)
+          .filter(subnet::contains)
+          .map(address -> address + "/" + subnet.prefixLength())
+          .findFirst();
     }
 
     Optional<String> next() {
@@ -130,7 +147,7 @@ public final class NetworkAddresses {
       for (long from = subnet.size() / 2; from + size <= subnet.size(); from += size) {
         int bits = subnet.isV4() ? 32 : 128;
         var range = subnet.address(from) + "/" + (bits - Long.numberOfTrailingZeros(size));
-        if (!used.contains(range)) {
+        if (!used.contains(range) && fixed.subSet(from, from + size).isEmpty()) {
           return range;
         }
       }
@@ -162,18 +179,27 @@ public final class NetworkAddresses {
             : Optional.empty();
     for (var id : service.spec().taskTemplate().networkIds()) {
       var old = known.stream().filter(ip -> ip.networkId().equals(id)).findFirst();
+      var fixed = isSingle ? fixed(service.spec().taskTemplate(), id) : List.<String>of();
       ips.add(
-          old.isPresent()
+          old.isPresent() && fixed.stream().allMatch(address -> address.contains(":"))
               ? old.get()
-              : new VirtualIp(id, next(id, Optional.empty()).getFirst(), ofTask));
+              : new VirtualIp(id, next(id, fixed).getFirst(), ofTask));
     }
     var reached = ReachedNetworks.of(state, service).ids();
     for (var ip : known) {
-      if (reached.contains(ip.networkId()) && !ips.contains(ip)) {
+      if (reached.contains(ip.networkId())
+          && ips.stream().noneMatch(given -> given.networkId().equals(ip.networkId()))) {
         ips.add(ip);
       }
     }
     return ips;
+  }
+
+  private static List<String> fixed(TaskSpec spec, String networkId) {
+    return spec.networks().stream()
+        .filter(use -> use.target().equals(networkId))
+        .flatMap(use -> use.fixedAddresses().stream())
+        .toList();
   }
 
   /// Whether the service never runs two containers at once. In place it also stays on one node,
@@ -194,11 +220,10 @@ public final class NetworkAddresses {
     var lent = service.filter(NetworkAddresses::isSingle).map(Service::taskAddresses);
     var attachments = new ArrayList<NetworkAttachment>();
     for (var id : task.spec().networkIds()) {
-      var own =
-          lent.orElse(List.of()).stream()
-              .filter(ip -> task.slot() == 1 && ip.networkId().equals(id))
-              .map(VirtualIp::address)
-              .findFirst();
+      var own = new ArrayList<>(fixed(task.spec(), id));
+      lent.orElse(List.of()).stream()
+          .filter(ip -> task.slot() == 1 && ip.networkId().equals(id))
+          .forEach(ip -> own.add(ip.address()));
       attachments.add(NetworkAttachment.of(id, next(id, own)));
     }
     return attachments;
@@ -220,15 +245,15 @@ public final class NetworkAddresses {
 
   /// One address in each subnet of the network.
   ///
-  /// @param first the address in the first subnet, if that is given
-  private List<String> next(String networkId, Optional<String> first) throws NoneFree {
+  /// @param given addresses to use; of several in one subnet, the first
+  private List<String> next(String networkId, List<String> given) throws NoneFree {
     var network = state.object(Network.KIND, networkId);
     if (network.isEmpty()) {
       throw new NoneFree("network " + networkId + " does not exist any more");
     }
     var addresses = new ArrayList<String>();
     for (var pool : pools(networkId)) {
-      var next = addresses.isEmpty() ? first.or(pool::next) : pool.next();
+      var next = pool.own(given).or(pool::next);
       if (next.isEmpty()) {
         throw new NoneFree(
             "network %s has no free address in %s"
@@ -254,6 +279,9 @@ public final class NetworkAddresses {
         .forEach(leg -> found.forEach(pool -> pool.take(leg)));
     var own = users().getOrDefault(networkId, new Users());
     own.addresses.forEach(address -> found.forEach(pool -> pool.take(address)));
+    var reserved = network.labels().getOrDefault(ComposeLabels.RESERVED, "").split(",", -1);
+    own.fixed.addAll(List.of(reserved));
+    own.fixed.forEach(address -> found.forEach(pool -> pool.reserve(address)));
     own.tasks.sort(
         Comparator.comparing(Task::createdAt)
             .thenComparing(Task::version, Comparator.comparingLong(Version::index)));
@@ -268,6 +296,8 @@ public final class NetworkAddresses {
 
     /// Those of services that their tasks have. They say nothing about where the search stands.
     private final Set<String> lent = new TreeSet<>();
+
+    private final List<String> fixed = new ArrayList<>();
 
     private final List<Task> tasks = new ArrayList<>();
   }
@@ -286,6 +316,10 @@ public final class NetworkAddresses {
       for (var ip : service.endpoint().map(Service.Endpoint::virtualIps).orElse(List.of())) {
         usersOf(ip.networkId()).addresses.add(ip.address());
       }
+      // A rollback needs the address of the previous version.
+      Stream.concat(Stream.of(service.spec()), service.previousSpec().stream())
+          .flatMap(spec -> spec.taskTemplate().networks().stream())
+          .forEach(use -> usersOf(use.target()).fixed.addAll(use.fixedAddresses()));
       service.taskAddresses().forEach(ip -> usersOf(ip.networkId()).lent.add(ip.address()));
     }
     for (var removed : state.all(RemovedService.KIND).values()) {

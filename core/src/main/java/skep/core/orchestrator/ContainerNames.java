@@ -88,7 +88,20 @@ public final class ContainerNames {
   }
 
   private static String prefix(Service service) {
-    return service.stack() + "-" + service.name().substring(service.stack().length() + 1) + "-";
+    return prefix(service.stack(), service.name());
+  }
+
+  private static String prefix(String stack, String service) {
+    return stack + "-" + service.substring(stack.length() + 1) + "-";
+  }
+
+  /// `shop-db-2`; empty for a task of a global service, or outside a project.
+  ///
+  /// @param slot its number, or a node's id
+  public static Optional<String> numbered(String stack, String service, String slot) {
+    return !stack.isEmpty() && service.startsWith(stack + "_") && slot.matches("[1-9]\\d{0,8}")
+        ? Optional.of(prefix(stack, service) + slot)
+        : Optional.empty();
   }
 
   /// Whether the name also means a service that one of this stack's deployers has no right to. An

@@ -44,6 +44,9 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
     if (sharesNetwork(state, service, oldSpec)) {
       return stopFirst("it shares a network namespace with another service");
     }
+    if (service.taskSpec().hasFixedAddress() || oldSpec.hasFixedAddress()) {
+      return stopFirst("it has a fixed address");
+    }
     var asked = asked(service);
     if (asked.filter(config -> !config.isStartFirst()).isPresent()) {
       return stopFirst("its file says so");
@@ -66,13 +69,14 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
 
   /// Whether the service's spec alone makes its tasks stop first, whatever they replace.
   public static boolean alwaysStopsFirst(Service service) {
-    return asked(service)
-        .map(config -> !config.isStartFirst())
-        .orElseGet(
-            () ->
-                exclusive(service.taskSpec()).isPresent()
-                    || hasHostPort(service)
-                    || !byClients(service).isStartFirst());
+    return service.taskSpec().hasFixedAddress()
+        || asked(service)
+            .map(config -> !config.isStartFirst())
+            .orElseGet(
+                () ->
+                    exclusive(service.taskSpec()).isPresent()
+                        || hasHostPort(service)
+                        || !byClients(service).isStartFirst());
   }
 
   /// Why `successor`, which has a node, cannot start beside `old`; empty if it can.
@@ -157,13 +161,18 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
 
   private static UpdateOrder byClients(Service service) {
     var spec = service.spec();
+    boolean isOneInPlace =
+        ComposeLabels.isInPlace(spec.labels())
+            && spec.mode().isReplicated()
+            && spec.mode().replicas() <= 1;
+    if (isOneInPlace && spec.labels().containsKey(ComposeLabels.CONTAINER_NAME)) {
+      return stopFirst("it has a container_name");
+    }
     if (RouteLabels.areIn(spec.labels())
         && service.taskEndpoint().ports().size() > spec.endpointSpec().ports().size()) {
       return new UpdateOrder(true, "it has a route");
     }
-    if (ComposeLabels.isInPlace(spec.labels())
-        && spec.mode().isReplicated()
-        && spec.mode().replicas() <= 1) {
+    if (isOneInPlace) {
       return stopFirst("it runs in place");
     }
     if (!spec.endpointSpec().ports().isEmpty()) {

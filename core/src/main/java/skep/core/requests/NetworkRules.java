@@ -288,7 +288,7 @@ record NetworkRules(ClusterState state) {
       if (each.isPredefined()) {
         checkPredefined(each, spec);
       }
-      var target = each.isPredefined() ? each : found(each);
+      var target = each.isOfSwarm() ? found(each) : each;
       if (targets.stream().anyMatch(known -> known.target().equals(target.target()))) {
         throw invalid("service is already attached to network " + each.target());
       }
@@ -320,7 +320,6 @@ record NetworkRules(ClusterState state) {
     if (ingress.filter(known -> known.isCalled(given.target())).isPresent()) {
       throw invalid("Service cannot be explicitly attached to the ingress network \"ingress\"");
     }
-    var network = Lookup.network(state, given.target());
-    return new NetworkTarget(network.id(), given.aliases(), given.driverOpts());
+    return given.withTarget(Lookup.network(state, given.target()).id());
   }
 }

@@ -68,6 +68,7 @@ final class ServiceRequests {
     var id = ids.get();
     var service = Service.created(id, now, given, draft.nextVersion());
     PortRules.check(draft.state(), service);
+    InPlaceNetworkRules.check(draft.state(), service);
     RouteRules.check(draft.state(), service);
     handler.allManagersKnow(service.feature());
     fits(service);
@@ -93,6 +94,7 @@ final class ServiceRequests {
       throw ControlException.rpc(Kind.UNIMPLEMENTED, "service mode change is not allowed");
     }
     PortRules.check(draft.state(), service.withSpec(given));
+    InPlaceNetworkRules.check(draft.state(), service.withSpec(given));
     RouteRules.check(draft.state(), service.withSpec(given));
     handler.allManagersKnow(service.withSpec(given).feature());
     fits(service.withSpec(given));

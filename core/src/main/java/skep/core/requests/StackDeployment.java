@@ -261,7 +261,7 @@ final class StackDeployment {
     var missing = new TreeMap<String, String>();
     for (var service : wanted.services()) {
       for (var network : service.taskTemplate().networks()) {
-        if (!network.isPredefined() && present(Network.KIND, network.target()).isEmpty()) {
+        if (network.isOfSwarm() && present(Network.KIND, network.target()).isEmpty()) {
           missing.put(
               "network " + network.target(),
               "skep network create --driver overlay " + network.target());

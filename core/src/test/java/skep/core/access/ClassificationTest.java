@@ -45,6 +45,9 @@ class ClassificationTest {
   private static final Set<String> PRIVILEGED_FIELDS =
       Set.of(
           "TaskTemplate.Networks.DriverOpts",
+          "TaskTemplate.Networks.SkepIPv4Address",
+          "TaskTemplate.Networks.SkepIPv6Address",
+          "TaskTemplate.Networks.SkepLocal",
           "TaskTemplate.Resources.Limits.GenericResources",
           "TaskTemplate.Resources.Reservations.GenericResources",
           CONTAINER + "SkepHooks.PostStart.Privileged",

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -264,6 +265,30 @@ public final class SpecJson {
 
   public static Value withoutFiles(Value spec, Predicate<FileReference> which) {
     return withFiles(spec, which, _ -> Value.nothing());
+  }
+
+  /// With a fixed address in the network of that name.
+  public static Value withAddress(Value spec, String network, String address, boolean isIpv6) {
+    var field = isIpv6 ? "SkepIPv6Address" : "SkepIPv4Address";
+    return withNetworks(
+        spec, (use, json) -> use.target().equals(network) ? json.with(field, address) : json);
+  }
+
+  /// For a job that runs beside the service.
+  public static Value withoutAddresses(Value spec) {
+    return spec.withFilled(
+        NETWORKS,
+        Value.list(
+            spec.at(NETWORKS).items(),
+            use ->
+                use.with("SkepIPv4Address", Value.nothing())
+                    .with("SkepIPv6Address", Value.nothing())));
+  }
+
+  /// @param names of the networks that the node's Engine has
+  public static Value withLocalNetworks(Value spec, Set<String> names) {
+    return withNetworks(
+        spec, (use, json) -> names.contains(use.target()) ? json.with("SkepLocal", true) : json);
   }
 
   private static Value withNetworks(Value spec, BiFunction<NetworkTarget, Value, Value> edit) {

@@ -14,6 +14,7 @@ import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.SharedNetwork;
+import skep.model.StackOrigin.InPlaceSite;
 import skep.project.image.SwarmImages;
 import skep.project.stack.SpecJson;
 
@@ -100,6 +101,11 @@ record OlderNodes(List<Node> nodes) {
   /// word.
   List<String> withoutInPlace(Node own) {
     return without(Feature.IN_PLACE, node -> node.isManagerOrToBe() || node.id().equals(own.id()));
+  }
+
+  /// The managers that lack a feature, and the project's node if it does.
+  List<String> without(Feature feature, InPlaceSite site) {
+    return without(feature, node -> node.isManagerOrToBe() || node.id().equals(site.nodeId()));
   }
 
   /// Older managers refuse a deployer's unknown labels, and would start a created service.

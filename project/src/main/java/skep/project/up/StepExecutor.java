@@ -78,6 +78,10 @@ public final class StepExecutor {
       case UpStep.SendFiles(var upload) -> upload.send(context);
       case UpStep.CreateHome(var home) ->
           context.api().post(ApiPath.of("skep", "volumes", "create"), ModelJson.write(home));
+      case UpStep.RemoveNetwork(var name) -> {
+        context.api().delete(LocalNetwork.path(name));
+        context.line("removed the unused network %s of Docker Compose".formatted(name));
+      }
       case UpStep.CheckDeployment(var write) -> write.preview(context);
       case UpStep.LabelVolumes(var labels, var isRequired) -> label(() -> labels, isRequired);
       case UpStep.TakeDown down -> {

@@ -55,6 +55,7 @@ final class UpPlanner {
 
   private final OlderNodes older;
   private final List<String> spared;
+  private final InPlaceNetworks networks;
 
   /// Empty if the images are the host's; each plan reads those again.
   private final Optional<ImagePlan> imagePlan;
@@ -100,6 +101,7 @@ final class UpPlanner {
     UpClashes.check(context, options, target.given(), data, app, adjusted::withholds);
     older.requireSharedNetworks(app.specs());
     older.requireHooks(app.specs());
+    this.networks = InPlaceNetworks.read(context, app, site.after(), older);
     this.imagePlan =
         site.after().isPresent() && images.canUseHost()
             ? Optional.empty()
@@ -180,7 +182,7 @@ final class UpPlanner {
       steps.add(new UpStep.PlanAgain(new TreeMap<>()));
       return new UpPlan(steps, Optional.empty());
     }
-    var stack = stack(pinned);
+    var stack = stack(networks.addedTo(pinned));
     var leaving = site.leaving(context);
     if (!leaving.isEmpty()) {
       steps.add(new UpStep.LabelVolumes(data.labelsBeforeRemoval(), false));
@@ -226,6 +228,7 @@ final class UpPlanner {
     if (!removed.isEmpty()) {
       steps.add(new UpStep.CheckDeployment(forecast(stack.specs())));
     }
+    networks.leftovers().stream().map(UpStep.RemoveNetwork::new).forEach(steps::add);
     stack.files().newHomes().stream().map(UpStep.CreateHome::new).forEach(steps::add);
     steps.add(new UpStep.LabelVolumes(data.labelsBefore(), true));
     if (!removed.isEmpty() || !data.takeovers().isEmpty()) {

@@ -37,6 +37,9 @@ public sealed interface UpStep {
   /// Stores trees of files, which no service sees before the deployment.
   record SendFiles(TreeUpload upload) implements UpStep {}
 
+  /// Removes an unused network that Docker Compose has left on this node's Engine.
+  record RemoveNetwork(String name) implements UpStep {}
+
   /// Gives a host directory its home.
   record CreateHome(VolumeCreation home) implements UpStep {}
 

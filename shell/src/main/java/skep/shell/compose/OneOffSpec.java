@@ -24,6 +24,7 @@ import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.project.stack.FileFaults;
+import skep.project.stack.SpecJson;
 import skep.project.volume.VolumeClient;
 import skep.shell.flags.Environment;
 import skep.shell.kit.Arguments;
@@ -152,7 +153,7 @@ final class OneOffSpec {
       job = job.with("EndpointSpec", service.get("EndpointSpec"));
     }
     if (arguments.isOn("--use-aliases")) {
-      job = job.with(NETWORKS, service.at(NETWORKS));
+      job = SpecJson.withoutAddresses(job.with(NETWORKS, service.at(NETWORKS)));
     }
     job = withCapabilities(job, "CapabilityAdd", "--cap-add", "--cap-drop");
     return withCapabilities(job, "CapabilityDrop", "--cap-drop", "--cap-add");

@@ -98,6 +98,8 @@ final class PlanPrinter {
           Stream.of(
               site.map(it -> "%s would run in place, in %s".formatted(stack, it.text()))
                   .orElse(stack + " would be movable"));
+      case UpStep.RemoveNetwork(var name) ->
+          Stream.of("would remove the unused network %s of Docker Compose".formatted(name));
       default -> Stream.empty();
     };
   }

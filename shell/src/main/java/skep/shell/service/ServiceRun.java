@@ -36,6 +36,7 @@ import skep.model.Task.ContainerStatus;
 import skep.model.Task.TaskState;
 import skep.project.image.RegistryAuth;
 import skep.project.stack.AddressFamilies;
+import skep.project.stack.SpecJson;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
@@ -337,7 +338,7 @@ public final class ServiceRun {
                 CONTAINER + ".Healthcheck",
                 Value.noFields().with("Test", Value.ofTexts(List.of("NONE"))))
             .with(CONTAINER + ".Env", Value.ofTexts(variables));
-    return withAttachLabel(spec, Value.of("true"))
+    return withAttachLabel(SpecJson.withoutAddresses(spec), Value.of("true"))
         .with(CONTAINER + ".Args", Value.ofTexts(command))
         .with(CONTAINER + ".TTY", false);
   }

@@ -63,6 +63,18 @@ record HostNetworks(SwarmApi swarm, EngineClient engine) {
     };
   }
 
+  /// Shows or removes a network, unless it is the engine's part of one of the swarm.
+  CompletableFuture<ApiResponse> answerLocal(ApiRequest request, String name) {
+    return engine
+        .send(get("networks", name))
+        .thenApply(response -> ofNode(response, name))
+        .thenCompose(
+            found ->
+                found.status() == 200 && !request.method().equals("GET")
+                    ? engine.send(request)
+                    : CompletableFuture.completedFuture(found));
+  }
+
   private CompletableFuture<ApiResponse> list(ApiRequest request) {
     return engine
         .send(request)

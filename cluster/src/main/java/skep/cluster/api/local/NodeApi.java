@@ -29,7 +29,8 @@ import skep.text.Value;
 /// {@link SwarmApi}, some by both, and all others by the node's Docker Engine. Requests of other
 /// nodes never come here, so they never reach the engine.
 ///
-/// skep's own commands are about the swarm; {@link SwarmApi} alone answers them.
+/// skep's own commands are about the swarm; {@link SwarmApi} alone answers them, unless they ask
+/// for a network with `scope=local`.
 public final class NodeApi {
   private static final String DISTRIBUTION = "distribution";
   private static final List<String> LINE = List.of("skep", "line");
@@ -102,6 +103,14 @@ public final class NodeApi {
     }
     if (segments.equals(LINE) && request.method().equals("POST")) {
       return CompletableFuture.completedFuture(commands.answer(request.body(), reads));
+    }
+    if (isForSwarm
+        && segments.size() == 2
+        && segments.getFirst().equals("networks")
+        && request.query("scope").equals(Optional.of("local"))) {
+      return hasEngine()
+          ? networks.answerLocal(request, segments.getLast())
+          : CompletableFuture.completedFuture(ApiResponse.error(404, "this node has no Engine"));
     }
     if (isForSwarm || segments.isEmpty() || ApiVersion.refusal(request.path()).isPresent()) {
       return swarm.handle(request);

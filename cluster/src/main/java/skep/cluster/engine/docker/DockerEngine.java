@@ -290,9 +290,10 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   @Override
   public CompletableFuture<TaskContainer> create(
-      Task task, TaskNetworks given, SortedMap<String, FileSpec> fileData) {
+      Task task, TaskNetworks ofSwarm, SortedMap<String, FileSpec> fileData) {
     return async(
         () -> {
+          var given = networks.withLocal(task, ofSwarm);
           boolean isPublished = !task.endpoint().ports().isEmpty();
           var made =
               files.create(

@@ -27,11 +27,13 @@ import skep.base.Failures;
 import skep.cluster.engine.Engine.Connection;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.Engine.PlainContainer;
+import skep.cluster.engine.EngineNames;
 import skep.cluster.engine.TaskNetworks;
 import skep.cluster.engine.TaskNetworks.NetworkAddress;
 import skep.core.overlay.plan.BridgeNetwork;
 import skep.core.overlay.plan.BridgeNetwork.BridgeSubnet;
 import skep.model.NodeDescription.AttachedContainer;
+import skep.model.Task;
 import skep.model.TaskSpec;
 import skep.model.TaskSpec.NetworkTarget;
 
@@ -92,7 +94,7 @@ final class DockerNetworks {
   }
 
   void create(BridgeNetwork wanted) {
-    var labels = new TreeMap<String, String>();
+    var labels = new TreeMap<>(wanted.labels());
     labels.put(Labels.SWARM_ID, clusterId);
     labels.put(Labels.NETWORK_ID, wanted.networkId());
     var options = new TreeMap<String, String>();
@@ -140,6 +142,28 @@ final class DockerNetworks {
         }
       }
     }
+  }
+
+  /// `ofSwarm` and the task's places in the Engine's own networks.
+  TaskNetworks withLocal(Task task, TaskNetworks ofSwarm) {
+    var all = new ArrayList<>(ofSwarm.attachments());
+    for (var use : task.spec().localNetworks()) {
+      Network network;
+      try {
+        network = client.inspectNetworkCmd().withNetworkId(use.target()).exec();
+      } catch (NotFoundException _) {
+        throw EngineException.refused(
+            "this node has no network %1$s; run `docker network create %1$s` there"
+                .formatted(use.target()));
+      }
+      all.add(
+          new NetworkAddress(
+              use.target(),
+              use.fixedAddresses(),
+              Boolean.TRUE.equals(network.getInternal()),
+              EngineNames.of(task, use.target())));
+    }
+    return new TaskNetworks(all, ofSwarm.dns(), ofSwarm.ownAddress(), ofSwarm.owner());
   }
 
   /// The network in which the container is created: the one that Docker publishes ports by and

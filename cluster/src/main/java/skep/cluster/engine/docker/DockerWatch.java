@@ -31,8 +31,6 @@ final class DockerWatch implements AutoCloseable {
   /// create is answered directly.
   private static final Set<String> CHANGES = Set.of("start", "die", "destroy", "pause", "unpause");
 
-  private static final Set<String> NETWORK_CHANGES = Set.of("connect", "disconnect", "destroy");
-
   private final DockerClient client;
   private final UnaryOperator<EventsCmd> filter;
   private final Consumer<Event> onEvent;
@@ -65,26 +63,33 @@ final class DockerWatch implements AutoCloseable {
   }
 
   /// Calls `changed` when a container has joined or left a network, and when the engine is back.
+  /// Also when a plain container was created: since version 28 it joins right before its program
+  /// starts.
   ///
   /// @param isIgnored by the id of a container
   static DockerWatch ofNetworks(
       DockerClient client, Predicate<String> isIgnored, Runnable changed) {
     return new DockerWatch(
         client,
-        events -> events.withEventTypeFilter(EventType.NETWORK),
+        events ->
+            events
+                .withEventTypeFilter(EventType.NETWORK, EventType.CONTAINER)
+                .withEventFilter("create", "connect", "disconnect", "destroy"),
         event -> {
-          if (NETWORK_CHANGES.contains(String.valueOf(event.getAction()))
-              && container(event).filter(isIgnored).isEmpty()) {
+          boolean isCreation = "create".equals(event.getAction());
+          if (event.getType() == EventType.CONTAINER
+              ? isCreation && attribute(event, Labels.TASK_ID).isEmpty()
+              : !isCreation && attribute(event, "container").filter(isIgnored).isEmpty()) {
             changed.run();
           }
         },
         whenBack(changed));
   }
 
-  private static Optional<String> container(Event ofNetwork) {
-    return Optional.ofNullable(ofNetwork.getActor())
+  private static Optional<String> attribute(Event event, String name) {
+    return Optional.ofNullable(event.getActor())
         .map(EventActor::getAttributes)
-        .map(attributes -> attributes.get("container"));
+        .map(attributes -> attributes.get(name));
   }
 
   /// Calls `removed` with the name of each removed volume. Calls `changed` after that, when a

@@ -25,7 +25,7 @@ import skep.model.TaskSpec;
 /// One line of Docker's file is rewritten. A bind mount would have to copy Docker's rules for
 /// search domains, owners and SELinux labels. Tasks with `dns` keep Docker's resolver, because
 /// their servers must be asked from inside the container: 127.0.0.1, a task on another node, or
-/// through a VPN.
+/// through a VPN. So do tasks in one of the Engine's own networks, whose names only it knows.
 ///
 /// @param file the container's `resolv.conf`, which Docker writes while it starts the container
 /// @param address of the node's resolver
@@ -44,7 +44,7 @@ record TaskResolver(Path file, String address) {
     host.withDns(servers);
     var labels = new TreeMap<>(Objects.requireNonNullElse(command.getLabels(), Map.of()));
     labels.remove(Labels.RESOLVER);
-    if (own.isEmpty()) {
+    if (own.isEmpty() && spec.localNetworks().isEmpty()) {
       labels.put(Labels.RESOLVER, address);
     }
     command.withLabels(labels);

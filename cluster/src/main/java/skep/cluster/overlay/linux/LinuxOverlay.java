@@ -25,6 +25,7 @@ import skep.base.Subprocess;
 import skep.cluster.engine.Engine;
 import skep.cluster.engine.Engine.Connection;
 import skep.cluster.engine.Engine.EngineException;
+import skep.cluster.engine.EngineNames;
 import skep.cluster.engine.TaskNetworks;
 import skep.cluster.engine.TaskNetworks.NetworkAddress;
 import skep.cluster.loop.EventLoop;
@@ -403,13 +404,15 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
           new NetworkAddress(
               network.get().name(),
               attachment.addresses().stream().map(at -> at.replaceFirst("/.*", "")).toList(),
-              network.get().settings().isInternal()));
+              network.get().settings().isInternal(),
+              EngineNames.inSwarmNetwork(task, id)));
       network.get().member(nodeId).stream()
           .flatMap(self -> self.legs().stream().limit(1))
           .forEach(servers::add);
     }
     boolean isInternal =
         attachments.stream().allMatch(NetworkAddress::isInternal)
+            && task.spec().localNetworks().isEmpty()
             && task.endpoint().ports().isEmpty();
     try {
       services.joined(task, isInternal);

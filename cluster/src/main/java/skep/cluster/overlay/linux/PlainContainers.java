@@ -3,6 +3,7 @@ package skep.cluster.overlay.linux;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -198,6 +199,8 @@ final class PlainContainers implements AutoCloseable {
             resolvConf, after, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING);
       }
       return after.contains(DOCKERS_RESOLVER);
+    } catch (NoSuchFileException _) {
+      return false;
     } catch (IOException gone) {
       LOG.log(Level.DEBUG, () -> "a container finds no services by name: " + gone);
       return true;

@@ -88,6 +88,19 @@ class NameServerTest {
   }
 
   @Test
+  void composes_container_names_lead_to_their_replicas_unless_they_are_taken() throws IOException {
+    service("store_web", 1, "store-mq-3", "store");
+    service("store_mq", 3, "", "store");
+    mark("store_mq");
+    world.run();
+    var web = task("store_web", 1);
+
+    assertThat(ask(web, "store-mq-2")).isEqualTo("store_mq.2");
+    assertThat(ask(web, "store-mq-3")).isEqualTo("store_web.1");
+    assertThat(ask(web, "store-mq-4")).startsWith("Forward");
+  }
+
+  @Test
   void a_hostname_like_the_service_leads_to_the_task_until_it_is_healthy() throws IOException {
     service("store_web", 1, "", "store");
     world.run();

@@ -197,6 +197,7 @@ public final class OverlayRouter {
         .members()
         .forEach(
             (id, member) -> members.add(new OverlayMember(id, member.legs(), member.ranges())));
+    var key = Optional.ofNullable(network.labels().get(ComposeLabels.NETWORK_KEY));
     return new OverlayNetwork(
         network.id(),
         new OverlaySettings(
@@ -211,7 +212,9 @@ public final class OverlayRouter {
             network.isEncrypted(),
             state.cluster().map(Cluster::dataPathPort).orElse(0),
             network.storedMtu().isPresent(),
-            network.avoidsRoutes()),
+            network.avoidsRoutes(),
+            key.isPresent() ? Optional.of(network.stack()) : Optional.empty(),
+            key),
         members,
         List.copyOf(services),
         containers(state, network.id()));

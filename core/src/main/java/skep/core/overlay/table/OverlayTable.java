@@ -144,6 +144,7 @@ public record OverlayTable(
   /// @param port that VXLAN packets go to, over UDP
   /// @param isMtuStored false: the leader waits for nodes to report the MTU of their containers
   /// @param avoidsRoutes whether a node refuses the network if it would hide a route of the host
+  /// @param project whose Compose files have the network, under `key`
   @Json
   public record OverlaySettings(
       @Json.Property("Name") String name,
@@ -155,11 +156,42 @@ public record OverlayTable(
       @Json.Property("Encrypted") boolean isEncrypted,
       @Json.Property("Port") int port,
       @Json.Property("MTUStored") boolean isMtuStored,
-      @Json.Property("AvoidsRoutes") boolean avoidsRoutes) {
+      @Json.Property("AvoidsRoutes") boolean avoidsRoutes,
+      @Json.Property("Project") Optional<String> project,
+      @Json.Property("Key") Optional<String> key) {
     private static final int DEFAULT_PORT = 4789;
+
+    /// Of a network that no project has.
+    public OverlaySettings(
+        String name,
+        int vxlanId,
+        List<OverlaySubnet> subnets,
+        int mtu,
+        boolean isInternal,
+        boolean isAttachable,
+        boolean isEncrypted,
+        int port,
+        boolean isMtuStored,
+        boolean avoidsRoutes) {
+      this(
+          name,
+          vxlanId,
+          subnets,
+          mtu,
+          isInternal,
+          isAttachable,
+          isEncrypted,
+          port,
+          isMtuStored,
+          avoidsRoutes,
+          Optional.empty(),
+          Optional.empty());
+    }
 
     @Json.Creator
     public OverlaySettings {
+      project = Fields.option(project);
+      key = Fields.option(key);
       port = port == 0 ? DEFAULT_PORT : port;
       name = Fields.need(name, "Name");
       subnets = Fields.list(subnets);
