@@ -85,7 +85,7 @@ _skep() {
     choices='add ca import inspect ls rm'
     ;;
   compose)
-    choices='attach build commit config cp create down events exec export fetch images install logs ls port ps pull push replace restart rm run scale start stats stop top uninstall up version volumes wait'
+    choices='attach build commit config cp create down events exec export fetch images install kill logs ls pause port ps pull push replace restart rm run scale start stats stop top uninstall unpause up version volumes wait'
     ;;
   config)
     choices='create inspect ls rm update'
@@ -225,7 +225,7 @@ _skep() {
     takes=' --ansi --env-file --file -f --format --hash --output -o --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose cp')
-    flags='--all --all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --follow-link -L --index --no-ansi --parallel --profile --progress --project-directory --project-name -p --verbose --help'
+    flags='--all --all-resources --ansi --archive -a --compatibility --confirm --dry-run --env-file --file -f --follow-link -L --index --no-ansi --parallel --profile --progress --project-directory --project-name -p --verbose --help'
     takes=' --ansi --confirm --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose create')
@@ -260,6 +260,10 @@ _skep() {
   'compose install')
     flags='--docker-group --system --help'
     ;;
+  'compose kill')
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --signal -s --verbose --help'
+    takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --signal -s '
+    ;;
   'compose logs')
     flags='--all-resources --ansi --compatibility --dry-run --env-file --file --follow -f --grep --index --no-ansi --no-color --no-log-prefix --parallel --pretty --profile --progress --project-directory --project-name -p --since --tail -n --timestamps -t --until --verbose --help'
     takes=' --ansi --env-file --file --grep --index --parallel --profile --progress --project-directory --project-name -p --since --tail -n --until '
@@ -267,6 +271,10 @@ _skep() {
   'compose ls')
     flags='--all -a --all-resources --ansi --compatibility --dry-run --env-file --file -f --filter --format --no-ansi --parallel --profile --progress --project-directory --project-name -p --quiet -q --verbose --help'
     takes=' --ansi --env-file --file -f --filter --format --parallel --profile --progress --project-directory --project-name -p '
+    ;;
+  'compose pause')
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --verbose --help'
+    takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose port')
     flags='--all-resources --ansi --compatibility --dry-run --env-file --file -f --index --no-ansi --parallel --profile --progress --project-directory --project-name -p --protocol --verbose --help'
@@ -323,6 +331,10 @@ _skep() {
     ;;
   'compose uninstall')
     flags='--system --help'
+    ;;
+  'compose unpause')
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --verbose --help'
+    takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose up')
     flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --canary --canary-share --compatibility --confirm --detach -d --dry-run --env-file --exit-code-from --file -f --force-recreate --images-from --in-place --interrupt --keep-data --menu --movable --no-ansi --no-attach --no-backups --no-build --no-color --no-deps --no-in-place --no-log-prefix --no-recreate --no-start --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --renew-anon-volumes -V --reset --restore --restore-at --restore-from --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --use-directory --verbose --wait --wait-timeout --with-registry-auth --yes -y --help'

@@ -19,7 +19,8 @@ import skep.model.Network.NetworkSpec;
 import skep.model.PortConfig.IngressAddress;
 import skep.model.ServiceSpec.EndpointSpec;
 
-/// One attempt to run one slot of a service. A task is never restarted: a new task replaces it.
+/// One attempt to run one slot of a service. A task that has ended is never restarted: a new task
+/// replaces it.
 ///
 /// @param slot from 1, unique among a service's live tasks; 0 for tasks of global services
 /// @param nodeId empty until the scheduler chooses a node; never changes afterwards

@@ -27,18 +27,29 @@ public final class TarPacker {
   /// @param skipped receives the names of sockets, pipes and devices
   public static void pack(Path source, String name, OutputStream out, Consumer<String> skipped)
       throws IOException {
+    pack(source, name, out, skipped, false);
+  }
+
+  /// @param keepsOwners whether entries have the user and group ids of their files
+  public static void pack(
+      Path source, String name, OutputStream out, Consumer<String> skipped, boolean keepsOwners)
+      throws IOException {
     var buffered = new BufferedOutputStream(out, 256 << 10);
     var tar = new TarArchiveOutputStream(buffered, "UTF-8");
     tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
     tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
     tar.setAddPaxHeadersForNonAsciiNames(true);
-    add(tar, source, name, skipped);
+    add(tar, source, name, skipped, keepsOwners);
     tar.finish();
     buffered.flush();
   }
 
   private static void add(
-      TarArchiveOutputStream tar, Path path, String name, Consumer<String> skipped)
+      TarArchiveOutputStream tar,
+      Path path,
+      String name,
+      Consumer<String> skipped,
+      boolean keepsOwners)
       throws IOException {
     var file = Files.readAttributes(path, PosixFileAttributes.class, NOFOLLOW_LINKS);
     if (file.isOther()) {
@@ -46,7 +57,12 @@ public final class TarPacker {
       return;
     }
     if (!name.isEmpty()) {
-      tar.putArchiveEntry(entry(path, name, file));
+      var entry = entry(path, name, file);
+      if (keepsOwners) {
+        entry.setUserId((int) Files.getAttribute(path, "unix:uid", NOFOLLOW_LINKS));
+        entry.setGroupId((int) Files.getAttribute(path, "unix:gid", NOFOLLOW_LINKS));
+      }
+      tar.putArchiveEntry(entry);
       if (file.isRegularFile()) {
         Files.copy(path, tar);
       }
@@ -56,7 +72,12 @@ public final class TarPacker {
       try (var children = Files.list(path)) {
         for (var child : children.sorted().toList()) {
           var childName = Utf8Paths.text(path.relativize(child));
-          add(tar, child, name.isEmpty() ? childName : name + "/" + childName, skipped);
+          add(
+              tar,
+              child,
+              name.isEmpty() ? childName : name + "/" + childName,
+              skipped,
+              keepsOwners);
         }
       }
     }

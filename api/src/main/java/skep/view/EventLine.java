@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
+import skep.model.ManualState.ManualPhase;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.OomKills;
@@ -257,6 +258,13 @@ public record EventLine(
             && OomKills.count(task.oomKills()) > OomKills.count(before.flatMap(Task::oomKills));
     if (hasNewKill && !change.isRemoval()) {
       return Optional.of(new Summary(OomText.withError(task), Tone.WARNING));
+    }
+    var phase = task.status().manual().phase();
+    if (task.isLive()
+        && !change.isRemoval()
+        && before.filter(old -> old.status().manual().phase() != phase).isPresent()) {
+      return Optional.of(
+          new Summary(phase.wire(), phase == ManualPhase.RUNNING ? Tone.GOOD : Tone.WARNING));
     }
     boolean wasUnhealthy = before.flatMap(Task::unhealthy).isPresent();
     if (task.state() == TaskState.RUNNING

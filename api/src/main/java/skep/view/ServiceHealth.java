@@ -58,7 +58,7 @@ public record ServiceHealth(
   /// State of a service. Its word is in capitals if it needs attention.
   public enum ServiceState {
     RUNNING("running", Tone.GOOD),
-    /// The service should have no tasks, and has none.
+    /// The service should have no tasks and has none, or its containers were stopped by hand.
     STOPPED("stopped", Tone.FAINT),
     /// All tasks ended by themselves, without an error.
     COMPLETE("complete", Tone.FAINT),
@@ -153,6 +153,12 @@ public record ServiceHealth(
           looping.isPresent() ? ServiceState.FAILING : full(service, running, desired),
           looping);
     }
+    long stopped = idle.stream().filter(slot -> slot.getFirst().isStoppedByHand()).count();
+    if (running + stopped >= desired) {
+      var state = running == 0 ? ServiceState.STOPPED : ServiceState.RUNNING;
+      return new ServiceHealth(
+          service, tasks, running, desired, 0, updated, state, Optional.empty());
+    }
     var held = held(service, idle);
     if (held.isPresent()) {
       return new ServiceHealth(
@@ -182,7 +188,13 @@ public record ServiceHealth(
             .or(() -> waiting)
             .or(
                 () ->
-                    idle.stream().map(List::getFirst).filter(TaskHealth::awaitsHealth).findFirst());
+                    idle.stream()
+                        .map(List::getFirst)
+                        .filter(
+                            row ->
+                                row.awaitsHealth()
+                                    || (row.task().isStopped() && !row.error().isEmpty()))
+                        .findFirst());
     return new ServiceHealth(service, tasks, running, desired, 0, updated, state, trouble);
   }
 
@@ -291,6 +303,7 @@ public record ServiceHealth(
                 row.isCurrent()
                     && row.task().isLive()
                     && !row.hasRunningContainer()
+                    && !row.isStoppedByHand()
                     && !row.isLost())
         .count();
   }
@@ -358,6 +371,7 @@ public record ServiceHealth(
             () ->
                 Optional.of(current)
                     .filter(row -> row.task().attempt() > 0 && !row.isLost())
+                    .filter(row -> row.task().containerState() == row.task().state())
                     .filter(_ -> slot.size() < 2 || !hasEndedWithHost(slot.get(1))));
   }
 
@@ -431,6 +445,11 @@ public record ServiceHealth(
 
   public Tone tone() {
     return state.tone();
+  }
+
+  /// The current tasks whose containers were stopped on purpose.
+  public List<TaskHealth> stoppedByHand() {
+    return tasks.stream().filter(row -> row.isCurrent() && row.isStoppedByHand()).toList();
   }
 
   /// Running and desired slots: `3/3`.

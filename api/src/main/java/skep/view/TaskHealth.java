@@ -96,7 +96,12 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
 
   /// Whether it [#isRunning] or [#isUnhealthy].
   public boolean hasRunningContainer() {
-    return task.state() == TaskState.RUNNING && task.isLive() && !isLost;
+    return task.containerState() == TaskState.RUNNING && task.isLive() && !isLost;
+  }
+
+  /// Whether its container was stopped on purpose, and nobody has asked for its start.
+  public boolean isStoppedByHand() {
+    return task.staysStopped() && task.isLive() && !isLost;
   }
 
   public boolean isFailed() {
@@ -128,15 +133,21 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
     if (isStopping()) {
       return "stopping";
     }
-    return tone() == Tone.BAD ? task.state().name() : task.state().wire();
+    if (task.isStopped() || task.isPaused()) {
+      return task.status().manual().phase().wire();
+    }
+    return tone() == Tone.BAD ? task.state().name() : task.containerState().wire();
   }
 
   public Tone tone() {
     if (isLost || isUnhealthy()) {
       return Tone.BAD;
     }
-    return switch (task.state()) {
-      case RUNNING -> isStopping() ? Tone.WARNING : Tone.GOOD;
+    if (isStoppedByHand()) {
+      return Tone.FAINT;
+    }
+    return switch (task.containerState()) {
+      case RUNNING -> isStopping() || task.isPaused() ? Tone.WARNING : Tone.GOOD;
       case NEW, PENDING, ASSIGNED, ACCEPTED, PREPARING, READY, STARTING -> Tone.WARNING;
       case COMPLETE, SHUTDOWN, REMOVE -> Tone.FAINT;
       case FAILED, REJECTED, ORPHANED -> Tone.BAD;
@@ -150,6 +161,9 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
   /// Why the task failed or waits, on one line; empty if all is well.
   public String error() {
     var text = isUnhealthy() ? "unhealthy: " + task.unhealthy().orElseThrow() : task.status().err();
+    if (text.isEmpty() && task.isStopped()) {
+      text = task.status().manual().problem();
+    }
     return text.strip().replace('\n', ' ');
   }
 

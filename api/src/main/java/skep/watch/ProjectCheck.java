@@ -190,10 +190,18 @@ public final class ProjectCheck {
     if (staleness(swarm).isPresent()) {
       return false;
     }
-    var down = project.services().stream().filter(ProjectCheck::isDown).toList();
+    var down =
+        project.services().stream()
+            .filter(row -> isDown(row) || !row.stoppedByHand().isEmpty())
+            .toList();
     for (var row : down) {
-      var text = "%s is %s".formatted(row.name(), row.word());
-      boolean canStart = row.desired() == 0 && row.service().spec().mode().isReplicated();
+      boolean isByHand = !row.stoppedByHand().isEmpty();
+      var text =
+          isByHand
+              ? "%s was stopped by hand (%s run)".formatted(row.name(), row.count())
+              : "%s is %s".formatted(row.name(), row.word());
+      boolean canStart =
+          isByHand || (row.desired() == 0 && row.service().spec().mode().isReplicated());
       var next = (canStart ? "skep start " : "skep why ") + row.name();
       sheet.add(StatusTopic.HEALTH, row.name(), FAILING, text, next);
     }

@@ -316,7 +316,7 @@ public final class AgentReconciler {
             : Optional.empty());
   }
 
-  private static TaskStep to(TaskState state, String message, Observation seen, Instant now) {
+  static TaskStep to(TaskState state, String message, Observation seen, Instant now) {
     return end(state, message, TaskReason.NONE, seen, now);
   }
 

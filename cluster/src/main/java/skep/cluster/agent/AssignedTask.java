@@ -21,6 +21,8 @@ import skep.core.orchestrator.StopOrder;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec;
+import skep.model.ManualState;
+import skep.model.ManualState.ManualPhase;
 import skep.model.NodeDescription;
 import skep.model.OomKills;
 import skep.model.PortConfig;
@@ -62,6 +64,12 @@ final class AssignedTask {
 
   /// Whether its container has exited before the task was to start: somebody ran it by hand.
   private boolean isStartDue;
+
+  /// Whether the engine was away since the container was last inspected.
+  private boolean hasMissedEvents;
+
+  /// Whether somebody has removed its container while the agent was watching.
+  private boolean wasRemoved;
 
   private boolean isStale;
   private Optional<EventLoop.Timer> retry = Optional.empty();
@@ -173,11 +181,16 @@ final class AssignedTask {
 
   /// Includes a container that was not inspected since it was told to start.
   boolean mayBeRunning() {
-    return isIn(Phase.RUNNING) || (isIn(Phase.CREATED) && (isStale || seen.running().isPresent()));
+    boolean mayBeStarted = isIn(Phase.CREATED) || seen.status().isIn(ManualPhase.STOPPED);
+    return isIn(Phase.RUNNING)
+        || (mayBeStarted
+            && seen.container().isPresent()
+            && (isStale || seen.running().isPresent()));
   }
 
   boolean isAboutToStart() {
-    return seen.status().state() == TaskState.STARTING && (isIn(Phase.CREATED) || isStartDue);
+    return (seen.status().state() == TaskState.STARTING && (isIn(Phase.CREATED) || isStartDue))
+        || (seen.status().isIn(ManualPhase.STOPPED) && task.filter(Task::isToStart).isPresent());
   }
 
   /// Whether its health check's output or its start timeout may need a report soon.
@@ -212,6 +225,8 @@ final class AssignedTask {
     mounts = TaskMounts.of(assigned, node);
     health.assigned(assigned);
     hooks.assigned(assigned);
+    // An order may follow a plain `docker` command sooner than the engine's event.
+    isStale |= assigned.order().isPresent() && !assigned.order().equals(task.flatMap(Task::order));
     task = Optional.of(furtherOf(assigned));
     grace = assigned.stopGrace();
     // The leader's note has replaced what the health check said, which must be reported again.
@@ -266,6 +281,22 @@ final class AssignedTask {
     isStale = true;
   }
 
+  void engineReturned() {
+    hasMissedEvents = true;
+    isStale = true;
+  }
+
+  void inspected(TaskContainer container) {
+    hasMissedEvents = false;
+    see(seen.withContainer(container));
+  }
+
+  /// The engine no longer has its container.
+  void vanished() {
+    wasRemoved = !hasMissedEvents;
+    see(seen.withContainer(Optional.empty()));
+  }
+
   void markFresh() {
     isStale = false;
   }
@@ -287,9 +318,9 @@ final class AssignedTask {
               : seen;
       var facts = new NameFacts(nameHolder(all), refusedName, isRenameDue);
       var shown = health.shown(ProbeRunner.withReadiness(own, current));
-      return health
-          .report(current, now)
-          .map(TaskStep::report)
+      return new ManualSteps(own, current, now)
+          .next(wasRemoved)
+          .or(() -> health.report(current, now).map(TaskStep::report))
           .or(() -> ComposeSteps.next(own, current, facts, isOfProject))
           .orElseGet(() -> AgentReconciler.next(own, shown, now));
     }
@@ -297,7 +328,12 @@ final class AssignedTask {
   }
 
   /// `status` with what only the agent knows about the container.
-  TaskStatus described(TaskStatus status) {
+  TaskStatus described(TaskStatus given) {
+    var manual = seen.status().manual();
+    var status =
+        given.manual().equals(ManualState.NONE) && !manual.equals(ManualState.NONE)
+            ? ManualSteps.with(given, manual)
+            : given;
     return task.isPresent() && seen.container().isPresent()
         ? ComposeSteps.described(status, task.get(), seen.container().get(), refusedName)
         : status;

@@ -337,7 +337,7 @@ final class TaskRunner {
     if (reachable) {
       for (var task : tasks.values()) {
         task.retryNow();
-        task.markStale();
+        task.engineReturned();
       }
       outcome.engineReturned();
       list();
@@ -423,6 +423,12 @@ final class TaskRunner {
       LOG.log(
           status.err().isEmpty() ? Level.DEBUG : Level.INFO,
           () -> "task %s %s -> %s %s".formatted(task.title(), from, status.state(), status.err()));
+    }
+    if (status.manual().since().isAfter(task.seen().status().manual().since())) {
+      task.seen()
+          .container()
+          .filter(container -> container.phase() == TaskContainer.Phase.RUNNING)
+          .ifPresent(container -> engine.restoreRules(container.containerId()));
     }
     task.assigned().ifPresent(assigned -> tally.reported(assigned, task.seen().status(), status));
     task.see(task.seen().withStatus(status).withReportedAt(loop.now()));
@@ -596,7 +602,7 @@ final class TaskRunner {
           var words = DroppedDigest.explained(operation, String.valueOf(error.getMessage()));
           task.see(task.seen().withFailure(Optional.of(new Observation.Failure(operation, words))));
         } else if (error.kind() == EngineException.Kind.NOT_FOUND) {
-          task.see(task.seen().withContainer(Optional.empty()));
+          task.vanished();
         } else if (operation instanceof EngineOperation.Rename rename) {
           if (task.renamed(Optional.of(rename.name()))) {
             LOG.log(
@@ -699,9 +705,7 @@ final class TaskRunner {
                 .remove(id)
                 .thenApply(_ -> known -> known.see(known.seen().withContainer(Optional.empty())));
         case EngineOperation.Inspect(var id) ->
-            engine
-                .inspect(id)
-                .thenApply(found -> known -> known.see(known.seen().withContainer(found)));
+            engine.inspect(id).thenApply(found -> known -> known.inspected(found));
       };
     }
 

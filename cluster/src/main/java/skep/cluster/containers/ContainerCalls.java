@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -89,6 +90,11 @@ public final class ContainerCalls implements AutoCloseable {
         case "GET " + EXEC -> execs.start(call);
         case "POST " + EXEC_INPUT -> execs.input(call);
         case "POST " + EXEC_RESIZE -> execs.resize(call);
+        case "GET /local/containers" -> ApiResponse.json(200, await(streams.running()));
+        case "POST /local/kill" ->
+            done(streams.kill(task(call), call.query().getOrDefault("signal", "SIGKILL")));
+        case "POST /local/pause" -> done(streams.setPaused(task(call), true));
+        case "POST /local/unpause" -> done(streams.setPaused(task(call), false));
         default -> ApiResponse.error(404, "this node's skep does not know " + call.path());
       };
     } catch (EngineException e) {
@@ -99,6 +105,15 @@ public final class ContainerCalls implements AutoCloseable {
       Thread.currentThread().interrupt();
       return ApiResponse.error(503, "this node's daemon is stopping");
     }
+  }
+
+  private static String task(AgentMessage.Call call) {
+    return call.query().getOrDefault("task", "");
+  }
+
+  private static ApiResponse done(CompletableFuture<Void> work) throws InterruptedException {
+    await(work);
+    return ApiResponse.json(200, Map.of());
   }
 
   private ApiResponse logs(AgentMessage.Call call) throws InterruptedException {

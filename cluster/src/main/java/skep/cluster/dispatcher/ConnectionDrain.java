@@ -57,7 +57,7 @@ final class ConnectionDrain {
   Task shown(Task task, Versions versions, long nowNanos) {
     boolean isReached =
         IngressRouter.isReached(task)
-            || (task.state() == TaskState.RUNNING && !task.networks().isEmpty());
+            || (task.containerState() == TaskState.RUNNING && !task.networks().isEmpty());
     if (task.desiredState().compareTo(TaskState.RUNNING) <= 0 || !isReached) {
       return task;
     }

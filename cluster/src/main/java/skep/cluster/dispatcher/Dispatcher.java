@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.manager.LeaderLoop;
@@ -19,6 +20,7 @@ import skep.cluster.session.SessionLink.SessionHandler;
 import skep.core.images.RegistryLogins;
 import skep.core.orchestrator.ContainerLabels;
 import skep.core.orchestrator.ContainerNames;
+import skep.core.orchestrator.ContainerOrders;
 import skep.core.orchestrator.HealthOrder;
 import skep.core.orchestrator.StopOrder;
 import skep.core.routing.SourceAddresses;
@@ -234,8 +236,10 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
             || batch.isAbout(RetiredCopy.KIND);
     planFlush();
     if (batch.isAbout(Node.KIND)
-        && !before.managersWithout(Feature.CONTAINER_NAMES).isEmpty()
-        && after.managersWithout(Feature.CONTAINER_NAMES).isEmpty()) {
+        && Stream.of(Feature.CONTAINER_NAMES, Feature.STOPPED_CONTAINERS)
+            .anyMatch(
+                it ->
+                    before.managersWithout(it).isEmpty() != after.managersWithout(it).isEmpty())) {
       after.services().keySet().forEach(id -> touchTasks(after, id));
     }
     for (var task : handovers.affected(before, after, batch)) {
@@ -386,9 +390,9 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
         RegistryLogins.forNode(state, NodeOrders.withVolumeSettings(state, tables.shown(task)))
             .withServiceLabels(state.socketAccess().labelsFor(service.get().spec()));
     var ordered = HealthOrder.applied(state, service.get(), StopOrder.marked(state, complete));
+    var kept = ContainerOrders.forNode(state, service.get(), ordered);
     var origin = state.object(StackOrigin.KIND, service.get().stack());
-    var named =
-        ContainerNames.applied(state, service.get(), ContainerLabels.applied(ordered, origin));
+    var named = ContainerNames.applied(state, service.get(), ContainerLabels.applied(kept, origin));
     return handovers.shown(state, service.get(), SourceAddresses.forNode(service.get(), named));
   }
 

@@ -16,6 +16,7 @@ import skep.cluster.session.SessionLink;
 import skep.core.orchestrator.StopOrder;
 import skep.core.routing.SourceAddresses;
 import skep.model.ComposeLabels;
+import skep.model.ContainerOrder;
 import skep.model.CopyJob;
 import skep.model.Feature;
 import skep.model.NodeDescription;
@@ -55,6 +56,7 @@ final class NodeSession {
   private record Sent(
       TaskState desiredState,
       Optional<Duration> stopTimeout,
+      Optional<ContainerOrder> order,
       boolean isLeaving,
       String hostname,
       SortedMap<String, String> composeLabels,
@@ -64,6 +66,7 @@ final class NodeSession {
       return new Sent(
           task.desiredState(),
           task.stopTimeout(),
+          task.order(),
           StopOrder.isMarked(task),
           task.spec().containerSpec().hostname(),
           ComposeLabels.isMarked(labels) ? labels : Collections.emptySortedMap(),

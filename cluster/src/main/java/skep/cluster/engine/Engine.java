@@ -105,6 +105,10 @@ public interface Engine {
 
   CompletableFuture<Void> start(String containerId);
 
+  /// Gives a container that somebody else may have started what [#start] would have set up. Works
+  /// in the background, and may be repeated.
+  default void restoreRules(String containerId) {}
+
   /// Sends the stop signal, and SIGKILL after `grace`. Completes when the container has stopped, or
   /// if it was not running.
   CompletableFuture<Void> stop(String containerId, Duration grace);

@@ -27,6 +27,7 @@ import skep.model.TaskImage;
 ///   time when the kernel killed some process for lack of memory
 /// @param owner from its labels; may have only the task's id until the container is inspected
 /// @param name empty while it has the name that it was created with
+/// @param isStoppedByHand whether another client of the engine has stopped or killed it
 @RecordBuilder
 public record TaskContainer(
     String containerId,
@@ -46,7 +47,9 @@ public record TaskContainer(
     boolean isOomKilled,
     boolean isOomSuspected,
     LogOwner owner,
-    Optional<String> name)
+    Optional<String> name,
+    boolean isStoppedByHand,
+    boolean isPaused)
     implements TaskContainerBuilder.With {
 
   /// Label: id of the swarm that owns the container.
@@ -87,7 +90,9 @@ public record TaskContainer(
         false,
         false,
         LogOwner.ofTask(taskId),
-        Optional.empty());
+        Optional.empty(),
+        false,
+        false);
   }
 
   /// State of a container.

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import skep.cluster.engine.Engine.EngineException;
@@ -54,6 +55,23 @@ public interface TaskStreams {
   /// Ids of tasks whose running containers mount the engine's own socket.
   default CompletableFuture<List<String>> tasksWithEngineSocket() {
     return CompletableFuture.completedFuture(List.of());
+  }
+
+  /// Sends a signal to the task's container.
+  ///
+  /// @param signal a name or number, as Docker takes it
+  default CompletableFuture<Void> kill(String taskId, String signal) {
+    return CompletableFuture.failedFuture(EngineException.refused("this engine sends no signals"));
+  }
+
+  /// Freezes the task's container, or lets it run on.
+  default CompletableFuture<Void> setPaused(String taskId, boolean isPaused) {
+    return CompletableFuture.failedFuture(EngineException.refused("this engine pauses nothing"));
+  }
+
+  /// The tasks whose containers run, by id, with `running` or `paused`.
+  default CompletableFuture<Map<String, String>> running() {
+    return CompletableFuture.failedFuture(EngineException.refused("this engine lists nothing"));
   }
 
   /// Empty for an engine whose containers have no files.

@@ -14,12 +14,14 @@ import skep.cluster.manager.LeaderLoop.LeaderInput.Reported;
 import skep.cluster.session.AgentMessage.Observed;
 import skep.core.canary.Canaries;
 import skep.core.canary.Trials;
+import skep.core.orchestrator.ContainerOrders;
 import skep.core.orchestrator.LostContact;
 import skep.core.store.Draft;
 import skep.core.volumes.CopyJobs;
 import skep.core.volumes.VolumeReports;
 import skep.model.Feature;
 import skep.model.Limits;
+import skep.model.ManualState;
 import skep.model.ModelJson;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
@@ -81,7 +83,9 @@ final class Observations {
         .filter(task -> isNews(task, status))
         .ifPresent(
             task ->
-                draft.put(LostContact.reported(draft.state(), task, status).withUpdatedAt(now)));
+                draft.put(
+                    ContainerOrders.reported(LostContact.reported(draft.state(), task, status))
+                        .withUpdatedAt(now)));
   }
 
   private static final int ADDRESSES_MAX = 100;
@@ -141,6 +145,17 @@ final class Observations {
                     .unhealthy()
                     .map(check -> Limits.shortened(check, Limits.TASK_TEXT_MAX))
                     .filter(_ -> draft.state().managersWithout(Feature.UNHEALTHY_TASKS).isEmpty()))
+            .withManual(
+                given
+                    .manual()
+                    .filter(_ -> isKnown(Feature.STOPPED_CONTAINERS))
+                    .map(
+                        it ->
+                            new ManualState(
+                                it.phase(),
+                                isTime(it.since()) ? it.since() : Instant.EPOCH,
+                                it.order(),
+                                Limits.shortened(it.problem(), Limits.TASK_TEXT_MAX))))
             .withNames(
                 hasNames ? given.name().map(Limits::shortened) : Optional.empty(),
                 hasNames ? given.takenName().map(Limits::shortened) : Optional.empty())

@@ -57,7 +57,7 @@ public final class Trials {
     return ComposeLabels.isMarked(service.labels())
         && !service.spec().mode().isJob()
         && oldTasks(state, service).stream()
-            .filter(task -> task.state() == TaskState.RUNNING)
+            .filter(task -> task.containerState() == TaskState.RUNNING)
             .anyMatch(task -> !service.withSpec(previous).isOutdated(task, state::node));
   }
 

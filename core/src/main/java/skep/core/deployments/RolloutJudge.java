@@ -159,6 +159,11 @@ public final class RolloutJudge {
     if (isOneShot(service)) {
       return oneShot(rollout);
     }
+    var stopped = health.stoppedByHand();
+    if (stopped.stream().anyMatch(row -> row.task().version().index() > rollout.since().index())) {
+      var hint = "`skep start %s` starts it".formatted(service.name());
+      return ended(rollout, RolloutPhase.REPLACED, service.name() + " is stopped", hint);
+    }
     var paused = service.updateStatus().filter(UpdateStatus::isPaused);
     if (goal == RolloutGoal.REPLICAS && keepsOldVersion()) {
       return scaled(rollout);
@@ -187,7 +192,7 @@ public final class RolloutJudge {
   private ServiceRollout scaled(ServiceRollout rollout) {
     long running =
         tasks.stream()
-            .filter(task -> task.isLive() && task.state() == TaskState.RUNNING)
+            .filter(task -> task.isLive() && task.containerState() == TaskState.RUNNING)
             .map(Task::name)
             .distinct()
             .count();
@@ -312,7 +317,9 @@ public final class RolloutJudge {
     if (message.isPresent()) {
       return at(rollout, RolloutPhase.CANARY).withReason(message.get());
     }
-    if (health.running() != health.desired() || (!mode.isReplicated() && health.desired() == 0)) {
+    // A change that replaces no task leaves stopped ones as they are.
+    long settled = health.running() + health.stoppedByHand().size();
+    if (settled != health.desired() || (!mode.isReplicated() && health.desired() == 0)) {
       return at(rollout, RolloutPhase.STARTING);
     }
     // A time ahead was written by a leader with a wrong clock.

@@ -134,7 +134,14 @@ public final class DeployHolds implements Reconciler {
         return Optional.of(
             isRollback(other) ? "was rolled back" : "no longer has the version that was deployed");
       }
-      return isStopped(other, hold) ? Optional.of("is stopped") : Optional.empty();
+      boolean isStoppedByHand =
+          state.tasksOfService(other.id()).values().stream()
+              .anyMatch(
+                  task ->
+                      task.isLive() && task.staysStopped() && !other.isOutdated(task, state::node));
+      return isStopped(other, hold) || isStoppedByHand
+          ? Optional.of("is stopped")
+          : Optional.empty();
     }
   }
 }

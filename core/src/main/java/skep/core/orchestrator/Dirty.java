@@ -209,6 +209,8 @@ public record Dirty(
   private static boolean isStep(Task before, Task after) {
     return before.desiredState() == after.desiredState()
         && !LostContact.isNoted(after)
+        && before.order().equals(after.order())
+        && before.status().manual().equals(after.status().manual())
         && before.unhealthy().equals(after.unhealthy())
         && (before.state() == after.state()
             || (before.state().compareTo(TaskState.ASSIGNED) >= 0

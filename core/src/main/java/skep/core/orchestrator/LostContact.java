@@ -47,7 +47,9 @@ public final class LostContact implements Reconciler {
                         || Slot.isUpdateGivenUp(known)
                         || !known.isOutdated(task, state::node));
     if (service.isEmpty()
-        || (task.state() != TaskState.RUNNING && !StartTimeout.protects(service.get(), task))
+        || (task.state() != TaskState.RUNNING
+            && !task.isStopped()
+            && !StartTimeout.protects(service.get(), task))
         || StatusTexts.hasNodeLeft(node.status().message())) {
       return false;
     }

@@ -75,7 +75,7 @@ final class NodeFitness {
 
   /// Whether `task` runs and should, on a node that is not Down.
   static boolean isRunning(ClusterState state, Task task) {
-    return task.isLive() && task.state() == TaskState.RUNNING && mayBeRunning(state, task);
+    return task.isLive() && task.containerState() == TaskState.RUNNING && mayBeRunning(state, task);
   }
 
   /// The same, if it has not turned unhealthy.

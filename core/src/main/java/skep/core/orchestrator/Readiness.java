@@ -82,7 +82,7 @@ enum Readiness {
     var task = newest(slot);
     boolean isUp =
         task.isLive()
-            && task.state().compareTo(TaskState.STARTING) >= 0
+            && task.containerState().compareTo(TaskState.STARTING) >= 0
             && NodeFitness.mayBeRunning(state, task);
     return isUp
         || task.state() == TaskState.COMPLETE
@@ -98,7 +98,7 @@ enum Readiness {
 
   private static boolean hasGivenUp(Service service, Slot slot, Instant now) {
     var task = newest(slot);
-    return (task.isLive() && StartTimeout.isExceeded(service, task))
+    return (task.isLive() && (task.staysStopped() || StartTimeout.isExceeded(service, task)))
         || (task.desiredState() == TaskState.SHUTDOWN
             && !Restarts.allows(service, task, slot.tasks(), now));
   }

@@ -221,6 +221,9 @@ final class SlotKeeper {
     if (LostContact.hasEndedWithNode(before)) {
       return create(slot, new Start(Optional.empty(), 0), "its node is back");
     }
+    if (before.isToStart()) {
+      return create(slot, new Start(Optional.empty(), 0), "its container cannot start again");
+    }
     if (!Restarts.endedByItself(before) && before.state() != TaskState.SHUTDOWN) {
       var failures = Restarts.failuresBefore(before, inputs.now());
       return create(slot, new Start(before.startAfter(), failures), "its place is empty");

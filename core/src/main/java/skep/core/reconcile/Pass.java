@@ -11,6 +11,7 @@ import skep.core.allocator.NetworkUpgrade;
 import skep.core.orchestrator.AbandonedJoins;
 import skep.core.orchestrator.CanaryReconciler;
 import skep.core.orchestrator.Capacity;
+import skep.core.orchestrator.ContainerOrders;
 import skep.core.orchestrator.Dependencies;
 import skep.core.orchestrator.DeployHolds;
 import skep.core.orchestrator.Dirty;
@@ -59,6 +60,7 @@ public final class Pass {
           new MoveReconciler(Scheduler::refusal),
           new SlotNodesReconciler(),
           new DeployHolds(),
+          new ContainerOrders(),
           new CanaryReconciler(),
           new TrialReconciler(),
           new HostnameReconciler(),

@@ -149,7 +149,9 @@ final class CanaryRequests {
     var state = draft.state();
     var spec = service.spec();
     return state.tasksOfService(service.id()).values().stream()
-        .filter(task -> task.isLive() && (task.state() == TaskState.RUNNING || isReturning(task)))
+        .filter(
+            task ->
+                task.isLive() && (task.containerState() == TaskState.RUNNING || isReturning(task)))
         .filter(
             task -> {
               var template = spec.taskTemplate().withForceUpdate(task.spec().forceUpdate());

@@ -82,6 +82,7 @@ public final class ControlHandler {
       case ControlRequest.UpdateCluster update -> clusterRequests().updateCluster(update);
       case ControlRequest.CreateService(var spec) -> services().createService(spec);
       case ControlRequest.UpdateService update -> services().updateService(update);
+      case ControlRequest.OrderContainers order -> services().orderContainers(order);
       case ControlRequest.RestartTask(var id) -> services().restartTask(id);
       case ControlRequest.CreateNetwork(var spec) -> createNetwork(spec, List.of());
       case ControlRequest.CreateFile(var kind, var spec) -> createFile(kind, spec);
@@ -317,6 +318,10 @@ public final class ControlHandler {
             draft.state(), own, request, new TreeSet<>(named), new TreeSet<>(changed), now)
         .map(changes::withDeployment)
         .orElseGet(changes::settled);
+  }
+
+  Instant now() {
+    return now;
   }
 
   private BackupRequests backups() {

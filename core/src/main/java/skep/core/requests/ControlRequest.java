@@ -14,6 +14,7 @@ import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterSpec;
+import skep.model.ContainerOrder.ContainerAction;
 import skep.model.HistoryEntry;
 import skep.model.HostList;
 import skep.model.Maintenance.MaintenanceSpec;
@@ -116,6 +117,12 @@ public sealed interface ControlRequest {
 
   /// Replaces one task of a service with a new one.
   record RestartTask(String task) implements ControlRequest {}
+
+  /// Stops or starts the containers of a service that runs in place.
+  ///
+  /// @param timeout of a stop, in place of the service's grace period
+  record OrderContainers(String service, ContainerAction action, Optional<Duration> timeout)
+      implements ControlRequest {}
 
   record CreateNetwork(NetworkSpec spec) implements ControlRequest {}
 

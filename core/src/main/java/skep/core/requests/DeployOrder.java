@@ -10,6 +10,7 @@ import skep.client.StackDocument.StackChange;
 import skep.core.canary.Trials;
 import skep.core.deployments.Deployments;
 import skep.core.deployments.Rollouts;
+import skep.core.orchestrator.ContainerOrders;
 import skep.core.orchestrator.Dependencies;
 import skep.core.revisions.RevisionHistory;
 import skep.core.revisions.Revisions;
@@ -18,6 +19,7 @@ import skep.core.store.Draft;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
+import skep.model.ContainerOrder.ContainerAction;
 import skep.model.DeployHold;
 import skep.model.Feature;
 import skep.model.Service;
@@ -58,7 +60,29 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
       }
     }
     followChanges(stack, editsVersions);
+    if (!editsVersions) {
+      members(stack).stream()
+          .filter(service -> names.contains(service.name()) && startStopped(service, names))
+          .forEach(service -> restarts.add(update(service, ContainerOrders.START_DETAIL)));
+    }
     return restarts;
+  }
+
+  /// Orders the start of the stopped containers that no new task replaces.
+  ///
+  /// @return whether there are any
+  private boolean startStopped(Service service, Collection<String> names) {
+    var state = draft.state();
+    var stopped =
+        state.tasksOfService(service.id()).values().stream()
+            .filter(task -> task.isLive() && !service.isOutdated(task, state::node))
+            .filter(task -> task.staysStopped() || (task.order().isPresent() && !task.isToStart()))
+            .toList();
+    var dependencies = ComposeOrder.of(service.spec()).dependencies().keySet();
+    boolean waits = dependencies.stream().anyMatch(names::contains);
+    ContainerOrders.give(
+        draft, stopped, ContainerAction.START, Optional.empty(), waits, handler.now());
+    return !stopped.isEmpty();
   }
 
   /// After a stack's rollback. Only one-shots keep their order: the earlier migration may fail on

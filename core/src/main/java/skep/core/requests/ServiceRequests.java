@@ -10,6 +10,7 @@ import java.util.function.UnaryOperator;
 import skep.core.canary.Trials;
 import skep.core.images.HostPins;
 import skep.core.orchestrator.Capacity;
+import skep.core.orchestrator.ContainerOrders;
 import skep.core.orchestrator.EarlierRuns;
 import skep.core.requests.ControlException.Kind;
 import skep.core.requests.FileRules.VersionChoice;
@@ -261,6 +262,23 @@ final class ServiceRequests {
     }
     draft.put(task.withDesiredState(TaskState.SHUTDOWN).withUpdatedAt(now));
     return task.id();
+  }
+
+  String orderContainers(ControlRequest.OrderContainers order) {
+    var state = draft.state();
+    var service = Lookup.service(state, order.service());
+    var tasks = state.tasksOfService(service.id()).values();
+    handler.allManagersKnow(Feature.STOPPED_CONTAINERS);
+    if (!ContainerOrders.appliesTo(service, tasks, state.nodes().values())) {
+      throw new ControlException(
+          Kind.PRECONDITION,
+          "the containers of %s do not outlive a stop: it is a job, does not run in place, or its node has an older skep"
+              .formatted(service.name()),
+          "use `skep stop`, `start` or `restart`");
+    }
+    var meant = tasks.stream().filter(ContainerOrders::takesOrders).toList();
+    ContainerOrders.give(draft, meant, order.action(), order.timeout(), false, now);
+    return service.id();
   }
 
   private void announceVolumes(String serviceId) {

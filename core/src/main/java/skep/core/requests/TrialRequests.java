@@ -77,7 +77,7 @@ record TrialRequests(Draft draft, Instant now) {
     boolean oldRuns =
         old.hold().isEmpty()
             && before.tasksOfService(old.id()).values().stream()
-                .anyMatch(task -> task.isLive() && task.state() == TaskState.RUNNING);
+                .anyMatch(task -> task.isLive() && task.containerState() == TaskState.RUNNING);
     var comparison =
         Trials.comparison(before, old)
             .map(

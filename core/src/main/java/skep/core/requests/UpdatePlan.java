@@ -41,7 +41,7 @@ final class UpdatePlan {
       return Optional.empty();
     }
     return state.tasksOfService(service.id()).values().stream()
-        .filter(task -> task.isLive() && task.state() == TaskState.RUNNING)
+        .filter(task -> task.isLive() && task.containerState() == TaskState.RUNNING)
         .filter(task -> service.isOutdated(task, state::node))
         .findFirst();
   }

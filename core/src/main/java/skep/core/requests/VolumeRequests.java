@@ -201,7 +201,7 @@ final class VolumeRequests {
         state.nodes().values().stream()
             .filter(VolumeFacts::isReady)
             .flatMap(each -> facts.tasksOn(each.id(), name))
-            .filter(task -> task.isLive() && task.state() == TaskState.RUNNING)
+            .filter(task -> task.isLive() && task.containerState() == TaskState.RUNNING)
             .toList();
     VolumeGuards.checkRunning(state, VolumeGuards.with(state, after), running);
     // The marker keeps its id, so the next backup could not tell.

@@ -280,7 +280,7 @@ public final class IngressRouter {
   /// Whether a node's ingress may send connections to `task`: it runs and has published ports,
   /// whatever its desired state.
   public static boolean isReached(Task task) {
-    return task.state() == TaskState.RUNNING
+    return task.containerState() == TaskState.RUNNING
         && task.endpoint().ports().stream().anyMatch(port -> !port.isHostMode());
   }
 
@@ -337,7 +337,7 @@ public final class IngressRouter {
   }
 
   private static boolean staysRunning(ClusterState state, Task task) {
-    return task.state() == TaskState.RUNNING
+    return task.containerState() == TaskState.RUNNING
         && task.isLive()
         && task.nodeId()
             .flatMap(state::node)

@@ -18,7 +18,6 @@ import skep.model.PortConfig;
 import skep.model.RolloutLabels;
 import skep.model.RouteLabels;
 import skep.model.Service;
-import skep.model.Task;
 
 /// Chooses the URLs by which the leader checks services: each route, or without routes the
 /// published port that looks most like a web server's.
@@ -88,7 +87,10 @@ public final class UrlTargets {
             .flatMap(id -> state.service(id).stream())
             .filter(service -> !ComposeLabels.isCreated(service.labels()))
             .filter(service -> RolloutLabels.checksUrl(service.labels()))
-            .filter(it -> state.tasksOfService(it.id()).values().stream().anyMatch(Task::isLive))
+            .filter(
+                it ->
+                    state.tasksOfService(it.id()).values().stream()
+                        .anyMatch(task -> task.isLive() && !task.staysStopped()))
             .toList();
     var ids = services.stream().map(Service::id).toList();
     var routes =

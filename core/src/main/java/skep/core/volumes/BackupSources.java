@@ -198,7 +198,7 @@ public record BackupSources(VolumeFacts facts) {
     var tasks =
         facts
             .tasksOn(node.id(), name)
-            .filter(task -> task.isLive() && task.state() == TaskState.RUNNING)
+            .filter(task -> task.isLive() && task.containerState() == TaskState.RUNNING)
             .filter(task -> ids.contains(task.serviceId()))
             .toList();
     var services = tasks.stream().map(Task::serviceName).distinct().sorted().toList();

@@ -169,6 +169,7 @@ record InPlaceMounts(
         facts.tasks().stream()
             .filter(
                 task -> task.isLive() && task.nodeId().equals(Optional.of(home.copy().nodeId())))
+            .filter(task -> !task.staysStopped())
             .map(Task::serviceName)
             .filter(home.volume().services()::contains)
             .findFirst();

@@ -90,7 +90,7 @@ record SwarmFacts(
   /// Whether a running task of the stack has a bind mount of this host path on the node.
   boolean isBoundOn(Node node, String path) {
     return tasks.stream()
-        .filter(task -> task.state() == TaskState.RUNNING)
+        .filter(task -> task.containerState() == TaskState.RUNNING)
         .filter(task -> task.nodeId().equals(Optional.of(node.id())))
         .flatMap(task -> task.spec().containerSpec().mounts().stream())
         .anyMatch(mount -> (mount.source() + "/").startsWith(path + "/"));

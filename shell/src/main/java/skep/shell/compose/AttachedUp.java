@@ -158,13 +158,15 @@ final class AttachedUp {
   private Stream<Task> exited(ComposeStack stack, List<Service> services) {
     return services.stream()
         .flatMap(service -> stack.tasks(service).stream())
-        .filter(task -> task.state().isTerminal() && TaskStart.hasStarted(task))
+        .filter(
+            task ->
+                (task.state().isTerminal() || task.staysStopped()) && TaskStart.hasStarted(task))
         .filter(task -> !endedEarlier.contains(task.id()))
         .sorted(Comparator.comparing(task -> task.status().timestamp()));
   }
 
   static int code(Task task) {
     int code = task.status().containerStatus().map(ContainerStatus::exitCode).orElse(0);
-    return code == 0 && task.state() != TaskState.COMPLETE ? 1 : code;
+    return code == 0 && task.state() != TaskState.COMPLETE && !task.isStopped() ? 1 : code;
   }
 }

@@ -54,17 +54,13 @@ public final class ComposeCommands {
   private ComposeCommands() {}
 
   public static NounGrammar grammar() {
-    var noFreeze = "tasks cannot be frozen; use `skep compose stop` and `start`";
     return new NounGrammar(
         GLOBALS,
         Map.of("build", "--parallel", "pull", "--parallel"),
         Map.ofEntries(
             entry("bridge", "`skep compose config` prints the project"),
             entry("convert", "use `skep compose config`"),
-            entry("kill", "use `skep compose stop`, or `skep compose exec SERVICE kill -HUP 1`"),
-            entry("pause", noFreeze),
             entry("publish", "deploy the project with `skep compose up -d`"),
-            entry("unpause", noFreeze),
             entry("watch", "run `skep compose up -d --build` after a change")));
   }
 
@@ -87,6 +83,9 @@ public final class ComposeCommands {
             ComposeRemove.command(),
             ComposeRun.command(),
             ComposeUp.scaleCommand(),
+            ComposeSignals.killCommand(),
+            ComposeSignals.pauseCommand(),
+            ComposeSignals.unpauseCommand(),
             ComposeLifecycle.startCommand(),
             ComposeLifecycle.stopCommand(),
             ComposeUp.command(),

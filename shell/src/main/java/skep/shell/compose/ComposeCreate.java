@@ -60,7 +60,7 @@ final class ComposeCreate {
         throw new UserError(
             Exit.FAILED,
             "--force-recreate cannot replace %s without starting it".formatted(service.name()),
-            "run `skep compose stop` first; nothing was changed");
+            "run `skep compose stop` first, or in place `skep compose rm --stop`; nothing was changed");
       }
     }
     var overrides =

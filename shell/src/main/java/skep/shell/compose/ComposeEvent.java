@@ -7,6 +7,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import skep.client.StackDocument.StackChange;
 import skep.core.deployments.Rollouts;
+import skep.core.orchestrator.ContainerOrders;
 import skep.model.ComposeLabels;
 import skep.model.Service;
 import skep.model.ServiceSpec;
@@ -116,7 +117,11 @@ record ComposeEvent(String id, EventAction action) {
       ComposeStack stack, PlannedStack plan, ServiceSpec spec, UpOptions options) {
     var old =
         plan.changes().deployed().stream().filter(it -> it.name().equals(spec.name())).findFirst();
-    boolean isStopped = old.filter(Rollouts::isStopped).isPresent();
+    boolean isStopped =
+        old.filter(Rollouts::isStopped).isPresent()
+            || change(plan, spec)
+                .filter(it -> it.details().contains(ContainerOrders.START_DETAIL))
+                .isPresent();
     long wanted = replicas(spec);
     long before = isStopped ? wanted : old.map(it -> replicas(it.spec())).orElse(0L);
     boolean isEdited =
@@ -154,6 +159,7 @@ record ComposeEvent(String id, EventAction action) {
   /// A stopped or created service has a label that says so.
   private static boolean onlyStartsOrScales(StackChange change) {
     return change.details().stream()
+        .filter(field -> !field.equals(ContainerOrders.START_DETAIL))
         .allMatch(field -> field.startsWith("Mode") || field.startsWith("Labels.skep."));
   }
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import skep.client.ExecSpec;
 import skep.common.Exit;
 import skep.common.UserError;
@@ -26,7 +27,7 @@ import skep.shell.service.ServiceRun;
 import skep.shell.service.TaskCopy;
 import skep.shell.service.TaskStart;
 
-/// `skep compose exec` and `cp`, which work in the running containers of a service.
+/// `skep compose exec` and `cp`, which work in the containers of a service.
 final class ComposeExec {
   /// The flags of a command in a container, which `run` has too.
   static final List<Option> PROCESS =
@@ -70,11 +71,9 @@ final class ComposeExec {
         .takes(new Positionals("[SERVICE:]SOURCE [SERVICE:]DESTINATION", 2, 2, false))
         .flags(
             flag("--all", "", "Also the containers of `compose run`"),
+            flag("--archive", "-a", "Keep the owners of files that go into a container"),
             flag("--follow-link", "-L", "Copy what SOURCE points to if it is a symbolic link"),
             ComposeArguments.INDEX)
-        .refuses(
-            "--archive! -a!",
-            "owners are not copied; set them with `skep compose exec SERVICE chown`")
         .examples("skep compose cp db:/tmp/shop.dump .")
         .changesProject()
         .runs(ComposeExec::runCopy);
@@ -109,7 +108,7 @@ final class ComposeExec {
   private static Exit runExec(CommandContext context, Arguments arguments) {
     var key = arguments.positional(0);
     var stack = ComposeStack.open(context, arguments, List.of(key));
-    var task = running(stack, key).getFirst();
+    var task = tasks(stack, key, TaskStart::isUp).getFirst();
     var command = new ArrayList<>(arguments.isOn("--detach") ? IN_BACKGROUND : List.<String>of());
     command.addAll(ServiceExec.command(arguments.positionals()));
     if (ComposeArguments.isDry(arguments)) {
@@ -134,7 +133,11 @@ final class ComposeExec {
     var to = CopyPath.parse(arguments.positional(1));
     TaskCopy.requireOneRemote(from, to);
     var key = from.isLocal() ? to.task() : from.task();
-    var tasks = running(ComposeStack.open(context, arguments, List.of(key)), key);
+    var tasks =
+        tasks(
+            ComposeStack.open(context, arguments, List.of(key)),
+            key,
+            task -> TaskStart.isUp(task) || (task.isStopped() && TaskStart.hasContainer(task)));
     for (var task : from.isLocal() ? tasks : tasks.subList(0, 1)) {
       var source = from.isLocal() ? from : new CopyPath(task.name(), from.path());
       var target = to.isLocal() ? to : new CopyPath(task.name(), to.path());
@@ -142,7 +145,13 @@ final class ComposeExec {
         context.warn("would copy %s to %s".formatted(source, target));
         continue;
       }
-      var exit = TaskCopy.copy(context, source, target, arguments.isOn("--follow-link"));
+      var exit =
+          TaskCopy.copy(
+              context,
+              source,
+              target,
+              arguments.isOn("--follow-link"),
+              arguments.isOn("--archive"));
       if (exit != Exit.OK) {
         return exit;
       }
@@ -150,9 +159,9 @@ final class ComposeExec {
     return Exit.OK;
   }
 
-  /// The running tasks that the flags mean, by their numbers; at least one. In a start-first update
+  /// The usable tasks that the flags mean, by their numbers; at least one. In a start-first update
   /// the old task of a replica comes first, because it serves.
-  private static List<Task> running(ComposeStack stack, String key) {
+  private static List<Task> tasks(ComposeStack stack, String key, Predicate<Task> isUsable) {
     var services = new ArrayList<Service>(stack.selected());
     if (stack.arguments().isOn("--all")) {
       OneOffs.of(stack.context(), stack.name()).stream()
@@ -166,7 +175,7 @@ final class ComposeExec {
     var tasks =
         services.stream()
             .flatMap(service -> stack.tasks(service).reversed().stream())
-            .filter(task -> task.isLive() && TaskStart.isUp(task))
+            .filter(task -> task.isLive() && isUsable.test(task))
             .filter(task -> task.status().cause().kind() != CauseKind.CONTACT_LOST)
             .filter(task -> index.map(wanted -> wanted == task.number()).orElse(true))
             .sorted(Comparator.comparingInt(Task::number))

@@ -16,12 +16,15 @@ import skep.common.UserError;
 import skep.common.Wait;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.core.deployments.RolloutJudge.RolloutGoal;
+import skep.core.orchestrator.ContainerOrders;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
+import skep.model.ContainerOrder.ContainerAction;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec.DependencyCondition;
 import skep.model.Task;
+import skep.model.Task.TaskState;
 import skep.project.rollout.AwaitedService;
 import skep.project.rollout.RolloutWatch;
 import skep.project.up.EditedFiles;
@@ -31,6 +34,7 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.project.DownCommand;
+import skep.shell.service.KeptContainers;
 import skep.shell.service.ServiceCommands;
 import skep.shell.service.TaskStart;
 import skep.shell.stack.GracePeriods;
@@ -75,17 +79,24 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
         .runs(
             (context, arguments) -> {
               var stack = opened(context, arguments);
+              var lifecycle = new ComposeLifecycle(stack);
               FileLossWarning.print(
                   stack,
-                  stack.selected().stream().filter(it -> it.spec().mode().isReplicated()).toList());
-              var exit = new ComposeLifecycle(stack).stop(stack.selected());
+                  stack.selected().stream()
+                      .filter(
+                          it ->
+                              it.spec().mode().isReplicated() && !lifecycle.kept().takesOrders(it))
+                      .toList());
+              var exit = lifecycle.stop(stack.selected());
               DownCommand.warnOfCopies(context, stack.selected());
               return exit;
             });
   }
 
   static Command restartCommand() {
-    return Command.of("compose restart", "Replace the containers of services by new ones")
+    return Command.of(
+            "compose restart",
+            "Restart the containers of services, or replace them unless they run in place")
         .takes(SERVICES)
         .flags(
             flag("--no-deps", "", "Refuse if a dependent service would restart too"),
@@ -101,6 +112,10 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
     stack.warnOfAbsence();
     stack.warnOfOldNodes(stack.selected());
     return stack;
+  }
+
+  private KeptContainers kept() {
+    return new KeptContainers(progress);
   }
 
   /// @return whether it is to be done, and not only said
@@ -188,6 +203,10 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
           if (announce(EventAction.START, service)) {
             ServiceCommands.start(progress, service.id());
           }
+        } else if (kept().has(service, Task::isStopped)) {
+          if (announce(EventAction.START, service)) {
+            kept().order(service, ContainerAction.START);
+          }
         } else if ((sent.contains(service.name()) || hasExited(service))
             && announce(EventAction.START, service)) {
           changed.add(
@@ -196,6 +215,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
                   : ServiceCommands.restartUnlessChanged(progress, service));
         }
       }
+      awaitOrders(group);
       var exit =
           await(
               group,
@@ -206,6 +226,12 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
       }
     }
     return Exit.OK;
+  }
+
+  private void awaitOrders(List<Service> services) {
+    if (!ComposeArguments.isDry(stack.arguments())) {
+      services.stream().filter(ContainerOrders::appliesTo).forEach(kept()::awaitOrders);
+    }
   }
 
   /// Whether one of `others` needs more of the service than its start.
@@ -244,8 +270,25 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
   Exit stop(List<Service> services) {
     var exit = Exit.OK;
     for (var group : stack.inOrder(services).reversed()) {
+      var ordered = group.stream().filter(kept()::takesOrders).toList();
+      for (var service : ordered) {
+        if (kept().has(service, task -> !task.staysStopped())
+            && announce(EventAction.STOP, service)) {
+          kept().order(service, ContainerAction.STOP);
+        }
+      }
+      awaitOrders(ordered);
       var stopping = new ArrayList<Service>();
       for (var service : group) {
+        // A task that crashed before its order came has a successor, which only scaling stops.
+        boolean isDone =
+            ordered.contains(service)
+                ? ComposeArguments.isDry(stack.arguments())
+                    || !kept().has(service, task -> !task.isStopped())
+                : keepsExited(service);
+        if (isDone) {
+          continue;
+        }
         if (!service.spec().mode().isReplicated()) {
           progress.warn(
               "error: %s is global and cannot be stopped; `skep compose down %s` removes it"
@@ -259,6 +302,24 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
       stopping.forEach(this::awaitEnd);
     }
     return exit;
+  }
+
+  /// Whether the service runs in place, and its containers have exited for good. They stay.
+  private boolean keepsExited(Service service) {
+    if (!ComposeLabels.isInPlace(service.labels())
+        || service.hold().isPresent()
+        || service.schedule().isPresent()) {
+      return false;
+    }
+    var tasks = stack.tasks(service);
+    return !tasks.isEmpty()
+        && tasks.stream()
+            .allMatch(
+                task ->
+                    task.state().isTerminal()
+                        && (task.desiredState().isTerminal()
+                            || (service.spec().mode().isJob()
+                                && task.state() == TaskState.COMPLETE)));
   }
 
   /// Tasks that somebody else starts meanwhile do not count.
@@ -291,6 +352,9 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
 
   private Exit restart() {
     var named = stack.selected().stream().filter(this::mayRestart).toList();
+    if (named.stream().anyMatch(kept()::takesOrders)) {
+      return restartInPlace(named);
+    }
     var running = named.stream().filter(service -> !isStopped(service)).toList();
     // The leader restarts these by itself, after their dependencies.
     var followers =
@@ -319,6 +383,35 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
     var all = new ArrayList<>(named);
     all.addAll(unnamed);
     return await(all, changed, _ -> false);
+  }
+
+  /// Restarts each container after those of its dependencies. A service that has none to restart is
+  /// started.
+  private Exit restartInPlace(List<Service> named) {
+    var all =
+        stack.arguments().isOn("--no-deps") ? named : ComposeStack.closure(named, this::followers);
+    for (var group : stack.inOrder(all.stream().filter(this::mayRestart).toList())) {
+      var changed = new ArrayList<AwaitedService>();
+      for (var service : group) {
+        if (kept().takesOrders(service)) {
+          if (announce(EventAction.RESTART, service)) {
+            kept().order(service, ContainerAction.RESTART);
+          }
+        } else if (isStopped(service)) {
+          if (ServiceCommands.wasStopped(service) && announce(EventAction.START, service)) {
+            ServiceCommands.start(progress, service.id());
+          }
+        } else if (announce(EventAction.RESTART, service)) {
+          changed.add(ServiceCommands.restartUnlessChanged(progress, service));
+        }
+      }
+      awaitOrders(group);
+      var exit = await(group, changed, service -> isAwaited(service, all));
+      if (exit != Exit.OK) {
+        return exit;
+      }
+    }
+    return Exit.OK;
   }
 
   /// The services that have `restart: true` for this one.

@@ -180,7 +180,9 @@ final class ComposeLogs implements MergedLog.Lines {
             service ->
                 service.schedule().isEmpty()
                     && stack.tasks(service).stream()
-                        .noneMatch(task -> task.isLive() || TaskStart.isUp(task)));
+                        .noneMatch(
+                            task ->
+                                (task.isLive() && !task.staysStopped()) || TaskStart.isUp(task)));
   }
 
   @Override

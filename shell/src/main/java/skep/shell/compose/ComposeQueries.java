@@ -248,7 +248,7 @@ final class ComposeQueries {
                         Exit.FAILED,
                         row.name() + " was removed before its exit code was seen",
                         ""));
-    if (!task.state().isTerminal()) {
+    if (!task.state().isTerminal() && !task.isStopped()) {
       return false;
     }
     var container = task.status().containerStatus().map(ContainerStatus::containerId).orElse("");

@@ -80,6 +80,7 @@ final class ComposeRemove {
       return false;
     }
     return Rollouts.isStopped(service)
+        || tasks.stream().anyMatch(task -> task.isLive() && task.staysStopped())
         || (service.schedule().isEmpty()
             && !tasks.isEmpty()
             && tasks.stream().noneMatch(Task::isLive));

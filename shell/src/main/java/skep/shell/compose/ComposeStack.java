@@ -26,6 +26,7 @@ import skep.project.stack.Stacks;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.project.CommandProject;
+import skep.shell.service.KeptContainers;
 
 /// A project as its files and the swarm have it at the start of a command. A *key* is the name of a
 /// service in the files. Faults of the files do not keep anybody from reaching what runs.
@@ -66,6 +67,7 @@ record ComposeStack(
             project.stack());
     DockerPlugin.requireOwn(stack);
     project.given().services().forEach(stack::require);
+    new KeptContainers(context).awaitReports(stack.deployed());
     return stack;
   }
 

@@ -49,6 +49,7 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
                 .thenComparing(Task::createdAt))
         .forEach(task -> byName.put(task.name(), task));
     var rows = new ArrayList<ContainerRow>();
+    byName.values().removeIf(task -> task.isStopped() && !TaskStart.hasContainer(task));
     byName.values().forEach(task -> rows.add(new ContainerRow(key, service, Optional.of(task))));
     if (rows.isEmpty() && ServiceCommands.wasStopped(service)) {
       rows.add(new ContainerRow(key, service, Optional.empty()));
@@ -57,14 +58,14 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
   }
 
   String state() {
-    if (task.isEmpty() || task.get().state().isTerminal()) {
+    if (task.isEmpty() || task.get().state().isTerminal() || task.get().isStopped()) {
       return "exited";
     }
     if (task.get().status().cause().kind() == CauseKind.CONTACT_LOST) {
       return "unknown";
     }
     if (TaskStart.isUp(task.get())) {
-      return "running";
+      return task.get().isPaused() ? "paused" : "running";
     }
     return task.get().attempt() > 0 ? "restarting" : "created";
   }
@@ -82,7 +83,7 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
     if (task.orElseThrow().isStartedByHand()) {
       return "";
     }
-    if (task.orElseThrow().state() == TaskState.STARTING) {
+    if (task.orElseThrow().containerState() == TaskState.STARTING) {
       return "starting";
     }
     if (task.orElseThrow().unhealthy().isPresent()) {
@@ -104,7 +105,7 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
   }
 
   private int exitCode() {
-    return task.filter(ended -> ended.state().isTerminal())
+    return task.filter(ended -> ended.state().isTerminal() || ended.isStopped())
         .flatMap(ended -> ended.status().containerStatus())
         .map(ContainerStatus::exitCode)
         .orElse(0);
@@ -146,6 +147,7 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
                 case "starting" -> " (health: starting)";
                 default -> "";
               };
+      case "paused" -> "Up " + age + " (Paused)";
       case "exited" ->
           status.containerStatus().isPresent()
               ? "Exited (%d) %s ago".formatted(exitCode(), age)

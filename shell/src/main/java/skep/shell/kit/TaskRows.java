@@ -191,8 +191,11 @@ public final class TaskRows {
       // Its node is Down, and it cannot move.
       return "Lost (started " + since(task.status().timestamp(), now) + ")";
     }
-    var state =
-        OutputFlags.capital(task.state().wire()) + " " + since(task.status().timestamp(), now);
+    var word = task.isStopped() ? "stopped" : task.containerState().wire();
+    var state = OutputFlags.capital(word) + " " + since(task.status().timestamp(), now);
+    if (task.isPaused()) {
+      return state + " (paused)";
+    }
     return task.unhealthy().isPresent() ? state + " (unhealthy)" : state;
   }
 

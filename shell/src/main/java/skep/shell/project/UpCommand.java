@@ -7,7 +7,9 @@ import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
+import skep.model.Service;
 import skep.project.stack.FileFaults;
+import skep.project.stack.Stacks;
 import skep.project.up.UpOptions.ServiceOverrides;
 import skep.project.up.UpTarget;
 import skep.shell.kit.Arguments;
@@ -16,6 +18,7 @@ import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.service.ConvergenceWait;
+import skep.shell.service.KeptContainers;
 import skep.shell.stack.ComposeFlags;
 import skep.shell.stack.StackDeploy;
 import skep.shell.stack.WaitGoal;
@@ -107,6 +110,11 @@ public final class UpCommand {
             UpFlags.strictly(arguments));
     var run = new UpRun(context, flags);
     var target = open(context, arguments);
+    new KeptContainers(context)
+        .awaitReports(
+            target
+                .context()
+                .list(Service.class, Stacks.servicesOf(CommandProject.of(target).stack())));
     var result = run.deploy(target, options);
     if (result.isEmpty() || arguments.isOn("--no-wait")) {
       return Exit.OK;

@@ -11,7 +11,9 @@ import skep.client.ApiPath;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.ComposeLabels;
+import skep.model.ContainerOrder.ContainerAction;
 import skep.model.Service;
+import skep.model.Task;
 import skep.project.rollout.AwaitedService;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
@@ -109,11 +111,24 @@ final class ReplicaCommands {
           } else if (write.service().labels().containsKey(ComposeLabels.CREATED)) {
             ServiceCommands.start(context, write.service().id());
             context.line(name);
+          } else if (startStopped(context, write.service())) {
+            context.line(name);
           } else {
             context.line(name + " is not stopped; nothing was changed");
           }
           return anyVersion(write.service());
         });
+  }
+
+  /// @return whether the service has a container that was stopped by hand
+  private static boolean startStopped(CommandContext context, Service service) {
+    var kept = new KeptContainers(context);
+    kept.awaitReports(List.of(service));
+    boolean isStopped = kept.has(service, Task::isStopped);
+    if (isStopped) {
+      kept.order(service, ContainerAction.START);
+    }
+    return isStopped;
   }
 
   /// Changes several services, then waits for each unless the user does not want to.

@@ -117,7 +117,7 @@ final class RunVolumes {
         .filter(
             task ->
                 task.isLive()
-                    && task.state() == TaskState.RUNNING
+                    && task.containerState() == TaskState.RUNNING
                     && active.contains(task.nodeId().orElse("")))
         .min(Comparator.comparingInt(Task::number));
   }

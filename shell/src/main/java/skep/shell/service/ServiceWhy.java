@@ -264,6 +264,13 @@ public final class ServiceWhy {
     if (current.isRunning() && failed.isEmpty()) {
       return;
     }
+    if (task.isStopped() && !current.isLost()) {
+      var start = "was stopped by hand; `skep start %s` starts it".formatted(task.serviceName());
+      var waits =
+          current.error().isEmpty() ? "waits for its node or its dependencies" : current.error();
+      line(current.name() + "  " + (task.isToStart() ? "is to start again: " + waits : start));
+      return;
+    }
     if (current.isUnhealthy()) {
       line(current.name() + "  " + current.error());
       line(

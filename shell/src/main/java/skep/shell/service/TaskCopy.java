@@ -35,6 +35,7 @@ public final class TaskCopy {
   private final CopyPath from;
   private final CopyPath to;
   private final boolean followsLink;
+  private final boolean keepsOwners;
 
   /// A path in the container, and what is there.
   private record Remote(String path, Found found) {
@@ -47,8 +48,14 @@ public final class TaskCopy {
     }
   }
 
-  private TaskCopy(CommandContext context, CopyPath from, CopyPath to, boolean followsLink) {
+  private TaskCopy(
+      CommandContext context,
+      CopyPath from,
+      CopyPath to,
+      boolean followsLink,
+      boolean keepsOwners) {
     this.context = context;
+    this.keepsOwners = keepsOwners;
     this.task = TaskTarget.find(context, from.isLocal() ? to.task() : from.task());
     this.from = from;
     this.to = to;
@@ -69,7 +76,7 @@ public final class TaskCopy {
     var from = CopyPath.parse(arguments.positional(0));
     var to = CopyPath.parse(arguments.positional(1));
     requireOneRemote(from, to);
-    return copy(context, from, to, arguments.isOn("--follow-link"));
+    return copy(context, from, to, arguments.isOn("--follow-link"), false);
   }
 
   public static void requireOneRemote(CopyPath from, CopyPath to) {
@@ -81,8 +88,15 @@ public final class TaskCopy {
   }
 
   /// Exactly one of the paths is in a task.
-  public static Exit copy(CommandContext context, CopyPath from, CopyPath to, boolean followsLink) {
-    var copy = new TaskCopy(context, from, to, followsLink);
+  ///
+  /// @param keepsOwners of files that go into the task. As with Docker, a download is the caller's
+  public static Exit copy(
+      CommandContext context,
+      CopyPath from,
+      CopyPath to,
+      boolean followsLink,
+      boolean keepsOwners) {
+    var copy = new TaskCopy(context, from, to, followsLink, keepsOwners);
     try {
       if (from.isLocal()) {
         copy.upload();
@@ -156,7 +170,7 @@ public final class TaskCopy {
       throw new IOException("the source is neither a file nor a directory");
     }
     try (var stream = open(TaskTransfers.WRITE, directory)) {
-      TarPacker.pack(source, name, stream.out(), this::skipped);
+      TarPacker.pack(source, name, stream.out(), this::skipped, keepsOwners);
       stream.out().close();
       var _ = stream.readText();
     }

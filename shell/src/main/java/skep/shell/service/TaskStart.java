@@ -20,13 +20,21 @@ public final class TaskStart {
 
   /// Whether the task's process runs, healthy or not, or is about to.
   public static boolean isUp(Task task) {
-    return task.state() == TaskState.RUNNING
-        || task.state() == TaskState.STARTING
+    return task.containerState() == TaskState.RUNNING
+        || task.containerState() == TaskState.STARTING
         || task.isStartedByHand();
+  }
+
+  /// False before the task has got a container, and after `docker rm` of a stopped one.
+  public static boolean hasContainer(Task task) {
+    return task.status().containerStatus().filter(its -> !its.containerId().isEmpty()).isPresent();
   }
 
   /// Whether the task's process is known to run, or has ended without being told to.
   public static boolean hasStarted(Task task) {
+    if (task.isStopped()) {
+      return task.staysStopped();
+    }
     return switch (task.state()) {
       case RUNNING, COMPLETE -> true;
       case STARTING -> task.status().containerStatus().filter(its -> its.pid() > 0).isPresent();

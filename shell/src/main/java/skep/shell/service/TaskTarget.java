@@ -1,5 +1,6 @@
 package skep.shell.service;
 
+import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 import skep.client.ApiException;
@@ -21,15 +22,14 @@ import skep.shell.kit.TaskRows.TaskNames;
 /// @param nodeId empty if it has no node yet
 /// @param isUp whether it is starting or running
 record TaskTarget(String id, String nodeId, boolean isUp) {
-  /// A task by id or name, or the first running one of a service.
+  /// A task by id or name, or the first running one of a service, or else a stopped one.
   static TaskTarget find(CommandContext context, String name) {
     var task = task(context, name);
-    return new TaskTarget(
-        task.id(), task.nodeId().orElse(""), runs(task) || task.state() == TaskState.STARTING);
+    return new TaskTarget(task.id(), task.nodeId().orElse(""), TaskStart.isUp(task));
   }
 
   private static boolean runs(Task task) {
-    return task.state() == TaskState.RUNNING || task.isStartedByHand();
+    return task.containerState() == TaskState.RUNNING || task.isStartedByHand();
   }
 
   private static Task task(CommandContext context, String name) {
@@ -40,8 +40,11 @@ record TaskTarget(String id, String nodeId, boolean isUp) {
           ApiPath.of("tasks").filter("service", service.id()).filter("desired-state", desired);
       // A task that was kept on a Down node has an error.
       return context.list(Task.class, path).stream()
-          .filter(task -> runs(task) && task.status().err().isEmpty())
-          .findFirst()
+          .filter(
+              task ->
+                  (runs(task) || task.state() != task.containerState())
+                      && task.status().err().isEmpty())
+          .min(Comparator.comparing(task -> !runs(task)))
           .orElseThrow(
               () ->
                   new UserError(

@@ -69,6 +69,8 @@ final class GuardedCommandsTest {
       compose exec web true
       compose export web
       compose fetch
+      compose kill
+      compose pause
       compose pull
       compose replace data
       compose restart
@@ -77,6 +79,7 @@ final class GuardedCommandsTest {
       compose scale web=2
       compose start
       compose stop
+      compose unpause
       compose up -d --no-recreate
       compose wait web
       config update conf compose.yaml

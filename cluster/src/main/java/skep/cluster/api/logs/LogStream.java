@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -25,6 +26,7 @@ import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Task;
+import skep.model.Task.ContainerStatus;
 import skep.model.Task.TaskState;
 import skep.view.NodeHealth;
 
@@ -58,6 +60,9 @@ final class LogStream implements LineSource {
 
   /// Nodes with a gap, by id, with the time of the last line before it.
   private final TreeMap<String, Optional<Instant>> gaps = new TreeMap<>();
+
+  /// The followed tasks as they were at the last poll, by id.
+  private final TreeMap<String, Task> followed = new TreeMap<>();
 
   private long polledNanos;
   private boolean hasPolled;
@@ -124,11 +129,44 @@ final class LogStream implements LineSource {
     if (isFirst || query.isFollowing()) {
       open(state, wanted.orElse(List.of()), query.saved().filter(_ -> isFirst));
     }
+    if (query.isFollowing()) {
+      followRestarts(state, wanted.orElse(List.of()));
+    }
     hasPolled = true;
     if (!isSealed && (!query.isFollowing() || (!awaitsSources.test(state) && isOver(wanted)))) {
       isSealed = true;
       merge.seal();
     }
+  }
+
+  /// A container's log ends with its stop, so it is requested again from each later start on.
+  private void followRestarts(ClusterState state, List<LogSource> wanted)
+      throws InterruptedException {
+    var earlier = new TreeMap<>(followed);
+    followed.clear();
+    for (var source : wanted) {
+      if (source.task().isEmpty()) {
+        continue;
+      }
+      var task = source.task().get();
+      var before = earlier.getOrDefault(task.id(), task);
+      followed.put(task.id(), task);
+      if (pid(task) > 0 && (before.isStopped() || (pid(before) > 0 && pid(before) != pid(task)))) {
+        var since = Map.of("since", task.status().manual().since().toString());
+        open(
+            state,
+            source.nodeId(),
+            new TreeMap<>(Map.of(source.id(), source)),
+            new TreeMap<>(since));
+      }
+    }
+  }
+
+  /// 0 unless the task's container runs.
+  private static int pid(Task task) {
+    return task.isStopped()
+        ? 0
+        : task.status().containerStatus().map(ContainerStatus::pid).orElse(0);
   }
 
   /// Whether no more lines can come: the service was removed, or the only task has ended.

@@ -34,6 +34,7 @@ import skep.cluster.api.swarm.EventEndpoints;
 import skep.cluster.api.swarm.HistoryEndpoints;
 import skep.cluster.api.swarm.StatusEndpoints;
 import skep.cluster.api.swarm.SwarmEndpoints;
+import skep.cluster.api.tasks.ContainerEndpoints;
 import skep.cluster.api.tasks.ExecEndpoints;
 import skep.cluster.api.tasks.TaskEndpoints;
 import skep.cluster.api.transfers.TransferEndpoints;
@@ -89,6 +90,7 @@ final class RouteList {
     routes.addAll(status.routes());
     routes.addAll(SwarmEndpoints.routes());
     routes.addAll(TaskEndpoints.routes());
+    routes.addAll(ContainerEndpoints.routes());
     routes.addAll(new UsageEndpoints(clock).routes());
     routes.addAll(VolumeEndpoints.routes());
     routes.addAll(MoveEndpoints.routes());

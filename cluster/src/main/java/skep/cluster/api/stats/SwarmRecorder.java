@@ -198,7 +198,7 @@ final class SwarmRecorder {
   private static PastNode past(ClusterState state, Node node, Optional<Node> leader) {
     long running =
         state.tasksOfNode(node.id()).values().stream()
-            .filter(task -> task.state() == TaskState.RUNNING)
+            .filter(task -> task.containerState() == TaskState.RUNNING)
             .count();
     return new PastNode(
         node.id(),

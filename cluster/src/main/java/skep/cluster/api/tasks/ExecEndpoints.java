@@ -69,18 +69,20 @@ public final class ExecEndpoints {
     return ask(manager, call, "/local/exec/resize", new TreeMap<>());
   }
 
-  private static Task running(ManagerAccess manager, Call call) {
+  static Task running(ManagerAccess manager, Call call) {
     var task = Lookup.find(manager.state(), Task.KIND, call.id());
-    if (task.state() != TaskState.RUNNING && task.state() != TaskState.STARTING) {
+    if (task.isStopped()
+        || (task.state() != TaskState.RUNNING && task.state() != TaskState.STARTING)) {
       throw new ControlException(
           Kind.PRECONDITION,
-          "task %s is %s, not running".formatted(task.name(), task.state().wire()),
+          "task %s is %s, not running"
+              .formatted(task.name(), task.isStopped() ? "stopped" : task.state().wire()),
           "`skep service ps` shows which tasks run");
     }
     return task;
   }
 
-  private static CompletableFuture<ApiResponse> ask(
+  static CompletableFuture<ApiResponse> ask(
       ManagerAccess manager, Call call, String path, Map<String, String> more) {
     var body = call.request().body();
     if (body.length() > BODY_CHARS_MAX) {

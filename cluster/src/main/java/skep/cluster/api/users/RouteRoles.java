@@ -64,6 +64,7 @@ public final class RouteRoles {
         GET /skep/manager
         GET /skep/networks
         GET /skep/networks/problems
+        GET /skep/nodes/{id}/containers
         GET /skep/progress
         GET /skep/routes
         GET /skep/routes/unconfirmed
@@ -190,11 +191,15 @@ public final class RouteRoles {
         GET /skep/stats/hours/{id}
         GET /skep/stats/receivers
         DELETE /skep/saved-logs
+        POST /skep/services/{id}/containers
         GET /skep/survey
         GET /skep/tasks/{id}/exec
         POST /skep/tasks/{id}/exec
         POST /skep/tasks/{id}/exec/input
         POST /skep/tasks/{id}/exec/resize
+        POST /skep/tasks/{id}/kill
+        POST /skep/tasks/{id}/pause
+        POST /skep/tasks/{id}/unpause
         POST /skep/transfer-leader
         POST /skep/users
         DELETE /skep/users/{id}

@@ -124,7 +124,7 @@ public final class DataWarnings {
       var own = task.spec().containerSpec();
       if (node.isPresent()
           && task.isLive()
-          && task.state() == TaskState.RUNNING
+          && task.containerState() == TaskState.RUNNING
           && own.image().equals(container.image())
           && task.spec().hasMountsOf(service.spec().taskTemplate())) {
         var request = NodeRequests.get("/local/image-volumes", new TreeMap<>());

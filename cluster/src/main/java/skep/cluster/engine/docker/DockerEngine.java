@@ -391,6 +391,11 @@ public final class DockerEngine implements Engine, AutoCloseable {
   }
 
   @Override
+  public void restoreRules(String containerId) {
+    var _ = asyncRun(() -> BoundAddresses.redirect(client.inspectContainerCmd(containerId).exec()));
+  }
+
+  @Override
   public CompletableFuture<Void> stop(String containerId, Duration grace) {
     return asyncRun(
             () -> {

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.TaskContainer;
-import skep.model.Fields;
 
 /// Tells a container that finished its work from one that was told to stop. Many programs exit with
 /// 0 on SIGTERM, and Docker's state of the container is the same for both. The agent may not have
@@ -26,8 +26,8 @@ final class DockerExits {
   /// The Engine keeps this many events in memory.
   private static final int EVENTS_KEPT = 256;
 
-  /// A signal that came earlier did not end the container.
-  private static final Duration STOP_TIME_MAX = Duration.ofMinutes(10);
+  /// The Engine logs a stop within this time after the container's exit.
+  private static final Duration STOP_EVENT_DELAY = Duration.ofMillis(300);
 
   /// SIGHUP, SIGUSR1 and SIGUSR2, which ask for a reload or the like.
   private static final Set<String> NOT_STOPPING = Set.of("1", "10", "12");
@@ -47,6 +47,12 @@ final class DockerExits {
   /// By container id. The first verdict stays: a later restart of the Engine changes the evidence.
   private final Map<String, Boolean> verdicts = new ConcurrentHashMap<>();
 
+  /// By container id: whether another client has stopped it.
+  private final Map<String, Boolean> stopsByHand = new ConcurrentHashMap<>();
+
+  /// By container id: the start of the run that the other maps are about.
+  private final Map<String, Instant> runs = new ConcurrentHashMap<>();
+
   DockerExits(DockerClient client, KernelOomKills oomKills, InstantSource clock) {
     this.oomKills = oomKills;
     this.clock = clock;
@@ -59,9 +65,37 @@ final class DockerExits {
   /// @param startedAt when it started
   TaskContainer explained(TaskContainer container, Instant startedAt) {
     oomKills.read(clock.instant());
+    var id = container.containerId();
+    if (runs.getOrDefault(id, startedAt).isBefore(startedAt)) {
+      forget(id);
+    }
+    runs.putIfAbsent(id, startedAt);
+    if (container.phase() != TaskContainer.Phase.EXITED) {
+      return container;
+    }
+    if (!stopsByHand.containsKey(id)) {
+      stopsByHand.putIfAbsent(id, isStoppedByHand(container, startedAt));
+    }
+    return withCause(container, startedAt).withIsStoppedByHand(stopsByHand.getOrDefault(id, false));
+  }
+
+  private boolean isStoppedByHand(TaskContainer container, Instant startedAt) {
+    var evidence = evidence(container, startedAt);
+    if (evidence == StopEvidence.SIGNALLED) {
+      LockSupport.parkNanos(STOP_EVENT_DELAY.toNanos());
+      evidence = evidence(container, startedAt);
+    }
+    return evidence == StopEvidence.STOPPED;
+  }
+
+  private StopEvidence evidence(TaskContainer container, Instant startedAt) {
+    var own = events().stream().filter(event -> isOf(container, event)).toList();
+    return StopEvidence.of(own, startedAt, container.changedAt(), engineStart());
+  }
+
+  private TaskContainer withCause(TaskContainer container, Instant startedAt) {
     int code = container.exitCode();
-    if (container.phase() != TaskContainer.Phase.EXITED
-        || (code != 0 && !SHUTDOWN_CODES.contains(code))) {
+    if (code != 0 && !SHUTDOWN_CODES.contains(code)) {
       return container;
     }
     var verdict = verdicts.get(container.containerId());
@@ -89,9 +123,7 @@ final class DockerExits {
       isSuspected =
           oomKills.roseAround(container.changedAt())
               && events().stream()
-                  .noneMatch(
-                      event ->
-                          isOf(container, event) && isStopSignal(event, container.changedAt()));
+                  .noneMatch(event -> isOf(container, event) && isStopSignal(event, container));
       suspicions.put(container.containerId(), isSuspected);
     }
     return isSuspected;
@@ -100,11 +132,14 @@ final class DockerExits {
   /// The agent has stopped the container itself, so the Engine need not be asked.
   void stopped(String containerId) {
     verdicts.putIfAbsent(containerId, true);
+    stopsByHand.put(containerId, false);
   }
 
   void forget(String containerId) {
     verdicts.remove(containerId);
     suspicions.remove(containerId);
+    stopsByHand.remove(containerId);
+    runs.remove(containerId);
   }
 
   private boolean isInterrupted(TaskContainer container) {
@@ -114,7 +149,7 @@ final class DockerExits {
     }
     var events = events();
     var own = events.stream().filter(event -> isOf(container, event)).toList();
-    if (own.stream().anyMatch(event -> isStopSignal(event, container.changedAt()))) {
+    if (own.stream().anyMatch(event -> isStopSignal(event, container))) {
       return true;
     }
     // This Engine process has all its events and did not see the exit, so an earlier one did.
@@ -159,14 +194,11 @@ final class DockerExits {
     return actor != null && container.containerId().equals(actor.getId());
   }
 
-  private static boolean isStopSignal(Event event, Instant exitedAt) {
-    var actor = event.getActor();
+  private boolean isStopSignal(Event event, TaskContainer container) {
+    var time = StopEvidence.time(event);
     return "kill".equals(event.getAction())
-        && actor != null
-        && !NOT_STOPPING.contains(
-            Fields.or(actor.getAttributes(), Map.<String, String>of()).getOrDefault("signal", ""))
-        && Instant.ofEpochSecond(Fields.or(event.getTime(), 0L))
-            .plus(STOP_TIME_MAX)
-            .isAfter(exitedAt);
+        && !NOT_STOPPING.contains(StopEvidence.signal(event))
+        && !time.isBefore(runs.getOrDefault(container.containerId(), time))
+        && time.plus(StopEvidence.STOP_TIME_MAX).isAfter(container.changedAt());
   }
 }

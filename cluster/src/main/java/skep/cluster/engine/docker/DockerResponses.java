@@ -79,7 +79,9 @@ final class DockerResponses {
         false,
         owner(labels),
         Optional.of(name(detail))
-            .filter(name -> !name.isEmpty() && !name.equals(labels.get(Labels.TASK_NAME))));
+            .filter(name -> !name.isEmpty() && !name.equals(labels.get(Labels.TASK_NAME))),
+        false,
+        Boolean.TRUE.equals(state.getPaused()));
   }
 
   static String name(InspectContainerResponse detail) {

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
@@ -93,6 +94,33 @@ record DockerStreams(
       command.withWorkingDir(request.directory());
     }
     return DockerExec.ofCommand(this, command.exec().getId(), request.isTty());
+  }
+
+  @Override
+  public CompletableFuture<Void> kill(String taskId, String signal) {
+    return async(() -> client.killContainerCmd(containerOf(taskId)).withSignal(signal).exec());
+  }
+
+  @Override
+  public CompletableFuture<Void> setPaused(String taskId, boolean isPaused) {
+    return async(
+        () ->
+            isPaused
+                ? client.pauseContainerCmd(containerOf(taskId)).exec()
+                : client.unpauseContainerCmd(containerOf(taskId)).exec());
+  }
+
+  @Override
+  public CompletableFuture<Map<String, String>> running() {
+    return async(
+        () -> {
+          var states = new TreeMap<String, String>();
+          for (var container : containersOfSwarm()) {
+            var taskId = container.getLabels().getOrDefault(Labels.TASK_ID, "");
+            states.put(taskId, "paused".equals(container.getState()) ? "paused" : "running");
+          }
+          return states;
+        });
   }
 
   private List<Container> containersOfSwarm() {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -83,6 +84,11 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
 
   /// Of the containers that were renamed, by id.
   private final TreeMap<String, String> names = new TreeMap<>();
+
+  /// Ids of the containers whose last run was ended by a signal, and of the paused ones.
+  private final Set<String> killed = ConcurrentHashMap.newKeySet();
+
+  private final Set<String> paused = ConcurrentHashMap.newKeySet();
 
   private final String node;
   private final String version;
@@ -266,7 +272,12 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
   }
 
   private TaskContainer seen(EmbeddedContainer container) {
-    var seen = container.seen().withName(Optional.ofNullable(names.get(container.id())));
+    var seen =
+        container
+            .seen()
+            .withName(Optional.ofNullable(names.get(container.id())))
+            .withIsStoppedByHand(killed.contains(container.id()))
+            .withIsPaused(paused.contains(container.id()));
     var check = checks.get(container.task().id());
     return check == null || container.phase() == Phase.CREATED
         ? seen
@@ -383,6 +394,8 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
           if (container.phase() == Phase.RUNNING) {
             return container;
           }
+          killed.remove(containerId);
+          container.log().begin();
           var image = container.task().spec().containerSpec().image();
           if (image.contains("crash")) {
             endLater(containerId, 1);
@@ -462,6 +475,7 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
           }
           container.server().ifPresent(server -> server.stop(0));
           ports.remove(container.task().id());
+          paused.remove(containerId);
           container.log().write(exitCode != 0, "exits with code " + exitCode);
           container.log().end();
           return container.exited(exitCode, now());
@@ -543,6 +557,45 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
                   .filter(container -> container.phase() == Phase.RUNNING)
                   .map(container -> container.log().usage(container.task().id()))
                   .toList());
+    }
+
+    /// Simulated programs end on SIGKILL and SIGTERM, and ignore other signals.
+    @Override
+    public CompletableFuture<Void> kill(String taskId, String signal) {
+      return locked(() -> containerOf(taskId).id())
+          .thenCompose(
+              id -> {
+                if (!signal.matches("(SIG)?(KILL|TERM)")) {
+                  return CompletableFuture.completedFuture(null);
+                }
+                killed.add(id);
+                return end(id, signal.endsWith("KILL") ? 137 : 143);
+              });
+    }
+
+    @Override
+    public CompletableFuture<Void> setPaused(String taskId, boolean isPaused) {
+      return locked(
+          () -> {
+            var id = containerOf(taskId).id();
+            var _ = isPaused ? paused.add(id) : paused.remove(id);
+            changed(taskId);
+            return null;
+          });
+    }
+
+    @Override
+    public CompletableFuture<Map<String, String>> running() {
+      return locked(
+          () -> {
+            var states = new TreeMap<String, String>();
+            for (var each : containers.values()) {
+              if (each.phase() == Phase.RUNNING) {
+                states.put(each.task().id(), paused.contains(each.id()) ? "paused" : "running");
+              }
+            }
+            return states;
+          });
     }
 
     /// Programs that may wait for a response run on a thread of their own.

@@ -148,8 +148,8 @@ public final class OverlayRouter {
       var tasks = new Tasks(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
       var canaries = IngressRouter.canaries(state, service);
       for (var task : state.tasksOfService(service.id()).values()) {
-        if (task.state() == TaskState.STARTING
-            || task.state() == TaskState.RUNNING
+        if (task.containerState() == TaskState.STARTING
+            || task.containerState() == TaskState.RUNNING
             || task.isStartedByHand()) {
           task.nodeId()
               .flatMap(state::node)

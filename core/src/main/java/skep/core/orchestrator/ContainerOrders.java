@@ -1,0 +1,117 @@
+package skep.core.orchestrator;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import skep.core.orchestrator.Plan.PlanBuilder;
+import skep.core.store.ClusterState;
+import skep.core.store.Draft;
+import skep.model.ComposeLabels;
+import skep.model.ComposeOrder;
+import skep.model.ContainerOrder;
+import skep.model.ContainerOrder.ContainerAction;
+import skep.model.Feature;
+import skep.model.Node;
+import skep.model.Service;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+
+/// Owns [Task#order], and tells nodes which containers outlive their stop. As a reconciler, it
+/// releases an order that waits for dependencies, or drops it if one of them fails.
+public final class ContainerOrders implements Reconciler {
+  /// The detail of a deployment's change that starts stopped containers.
+  public static final String START_DETAIL = "starts its stopped container";
+
+  /// Among a task's service labels, which are not stored.
+  private static final String LABEL = "skep.outlives-stop";
+
+  /// Whether the service's tasks live on when their containers are stopped. Whoever waits for a job
+  /// or a one-shot needs its end.
+  public static boolean appliesTo(Service service) {
+    return ComposeLabels.isInPlace(service.labels())
+        && !service.spec().mode().isJob()
+        && !ComposeOrder.of(service.spec()).isOneShot();
+  }
+
+  /// The same, if all managers and the nodes of its tasks are new enough.
+  public static boolean appliesTo(Service service, Collection<Task> tasks, Collection<Node> nodes) {
+    var hosts = tasks.stream().filter(Task::isLive).flatMap(it -> it.nodeId().stream()).toList();
+    return appliesTo(service)
+        && nodes.stream()
+            .filter(node -> node.isManagerOrToBe() || hosts.contains(node.id()))
+            .allMatch(node -> node.description().level() >= Feature.STOPPED_CONTAINERS.level());
+  }
+
+  /// Whether the task can take an order: it was let go, and is to stay.
+  public static boolean takesOrders(Task task) {
+    return task.isLive() && task.state().compareTo(TaskState.STARTING) >= 0;
+  }
+
+  /// `task` as its node gets it.
+  public static Task forNode(ClusterState state, Service service, Task task) {
+    boolean outlives =
+        appliesTo(service) && state.managersWithout(Feature.STOPPED_CONTAINERS).isEmpty();
+    if (!outlives && !outlivesStop(task)) {
+      return task;
+    }
+    var labels = new TreeMap<>(task.serviceLabels());
+    if (outlives) {
+      labels.put(LABEL, "true");
+    } else {
+      labels.remove(LABEL);
+    }
+    return task.withServiceLabels(labels);
+  }
+
+  /// For a task that a node has got.
+  public static boolean outlivesStop(Task task) {
+    return task.serviceLabels().containsKey(LABEL);
+  }
+
+  /// Gives the order to each of `tasks`, in place of an earlier one.
+  public static void give(
+      Draft draft,
+      List<Task> tasks,
+      ContainerAction action,
+      Optional<Duration> timeout,
+      boolean isHeld,
+      Instant now) {
+    var order = new ContainerOrder(draft.nextVersion().index(), action, timeout, isHeld);
+    tasks.forEach(task -> draft.put(task.withOrder(Optional.of(order)).withUpdatedAt(now)));
+  }
+
+  /// `task` without an order that its status reports as done.
+  public static Task reported(Task task) {
+    return task.withOrder(task.order().filter(it -> it.number() > task.status().manual().order()));
+  }
+
+  @Override
+  public Plan reconcile(Inputs inputs) {
+    var plan = new PlanBuilder();
+    for (var service : inputs.dirtyServices()) {
+      if (appliesTo(service)) {
+        inputs.state().tasksOfService(service.id()).values().stream()
+            .filter(task -> task.order().filter(ContainerOrder::isHeld).isPresent())
+            .forEach(task -> check(inputs, service, task, plan));
+      }
+    }
+    return plan.plan();
+  }
+
+  private static void check(Inputs inputs, Service service, Task task, PlanBuilder plan) {
+    var awaited = DeployHolds.awaited(inputs.state(), service, inputs.now());
+    var changed = task.withUpdatedAt(inputs.now());
+    if (awaited.isEmpty()) {
+      var due =
+          task.order().map(it -> new ContainerOrder(it.number(), it.action(), it.timeout(), false));
+      plan.put(task.name() + " -> start   its dependencies are ready", changed.withOrder(due));
+    } else if (awaited.get().hasFailed()) {
+      plan.put(
+          task.name() + " -> stays stopped   " + awaited.get().message(),
+          changed.withOrder(Optional.empty()));
+    }
+  }
+}

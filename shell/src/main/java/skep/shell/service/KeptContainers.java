@@ -1,0 +1,144 @@
+package skep.shell.service;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.common.Exit;
+import skep.common.UserError;
+import skep.common.Wait;
+import skep.core.orchestrator.ContainerOrders;
+import skep.model.ContainerOrder;
+import skep.model.ContainerOrder.ContainerAction;
+import skep.model.Node;
+import skep.model.Service;
+import skep.model.Task;
+import skep.project.stack.Stacks;
+import skep.shell.kit.CommandContext;
+
+/// Stops and starts the containers of services that run in place, whose tasks live on meanwhile.
+public record KeptContainers(CommandContext context) {
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  /// Beyond a task's grace period.
+  private static final Duration ORDER_TIMEOUT = Duration.ofMinutes(2);
+
+  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(10);
+
+  private List<Task> live(Service service) {
+    return context.list(Task.class, ApiPath.of("tasks").filter("service", service.id())).stream()
+        .filter(Task::isLive)
+        .toList();
+  }
+
+  /// Whether the service's containers outlive a stop.
+  public boolean appliesTo(Service service) {
+    return ContainerOrders.appliesTo(service)
+        && ContainerOrders.appliesTo(
+            service, live(service), context.list(Node.class, ApiPath.of("nodes")));
+  }
+
+  /// Whether an order would reach all of the service: it has tasks, each was let go, and no others
+  /// are about to replace them.
+  public boolean takesOrders(Service service) {
+    if (!appliesTo(service) || ServiceCommands.wasStopped(service)) {
+      return false;
+    }
+    var tasks = live(service);
+    return !tasks.isEmpty()
+        && tasks.stream()
+            .allMatch(
+                task ->
+                    ContainerOrders.takesOrders(task)
+                        && !service.isOutdated(task, _ -> Optional.empty()));
+  }
+
+  /// Whether one of its live tasks passes the test.
+  public boolean has(Service service, Predicate<Task> test) {
+    return ContainerOrders.appliesTo(service) && live(service).stream().anyMatch(test);
+  }
+
+  /// Does not wait for the node.
+  public void order(Service service, ContainerAction action) {
+    var path = ApiPath.of("skep", "services", service.id(), "containers");
+    context.api().post(path.with("action", action.wire()), "");
+  }
+
+  /// Waits until the node has carried out the service's orders.
+  public void awaitOrders(Service service) {
+    var grace =
+        live(service).stream()
+            .map(task -> task.order().flatMap(ContainerOrder::timeout).orElse(task.stopGrace()))
+            .max(Duration::compareTo)
+            .orElse(Duration.ZERO);
+    var problems = new HashSet<>(List.of(""));
+    Predicate<Task> isOpen =
+        task -> {
+          if (problems.add(task.status().manual().problem())) {
+            context.warn(task.name() + ": " + task.status().manual().problem());
+          }
+          return task.order().isPresent();
+        };
+    if (!await(ORDER_TIMEOUT.plus(grace), () -> !has(service, isOpen))) {
+      throw new UserError(
+          Exit.TIMED_OUT,
+          "the node of %s has not stopped or started it yet, and will when it can"
+              .formatted(service.name()),
+          "see `skep why %s`".formatted(service.name()));
+    }
+  }
+
+  /// Waits until the swarm knows what plain `docker` commands have just done to the stack's
+  /// containers. Scripts call the next command sooner than the node reports.
+  ///
+  /// @param services of one stack
+  public void awaitReports(List<Service> services) {
+    var ids = services.stream().filter(ContainerOrders::appliesTo).map(Service::id).toList();
+    if (ids.isEmpty()) {
+      return;
+    }
+    var path = Stacks.tasksOf(services.getFirst().stack());
+    var _ =
+        await(
+            REPORT_TIMEOUT,
+            () ->
+                areCurrent(
+                    context.list(Task.class, path).stream()
+                        .filter(task -> ids.contains(task.serviceId()) && task.isLive())
+                        // One that waits for its data has no process, and may stay so.
+                        .filter(task -> TaskStart.hasStarted(task) || task.status().err().isEmpty())
+                        .filter(ContainerOrders::takesOrders)
+                        .toList()));
+  }
+
+  private boolean areCurrent(List<Task> tasks) {
+    var node = tasks.stream().flatMap(task -> task.nodeId().stream()).findFirst();
+    if (node.isEmpty()) {
+      return true;
+    }
+    try {
+      var running = context.get("skep", "nodes", node.get(), "containers");
+      return tasks.stream()
+          .allMatch(
+              task ->
+                  running.get(task.id()).isPresent() != task.isStopped()
+                      && running.get(task.id()).text().equals("paused") == task.isPaused());
+    } catch (ApiException _) {
+      // The node is away or too old, so its last report is all that is known.
+      return true;
+    }
+  }
+
+  private boolean await(Duration timeout, BooleanSupplier condition) {
+    try {
+      return new Wait(context.pacer(), timeout, POLL)
+          .found(() -> Optional.of(true).filter(_ -> condition.getAsBoolean()), () -> false);
+    } catch (InterruptedException _) {
+      throw UserError.interrupted("interrupted", "`skep compose ps -a` shows what runs");
+    }
+  }
+}
