@@ -48,7 +48,7 @@ record PathProtection(StackHealth project, ProjectData data) {
         .formatted(item.kind().obstacle().orElseThrow(), ProjectBackup.KEY, ProjectBackup.EXCLUDE);
   }
 
-  /// `--setup` comes first, because it refuses a file that has the key.
+  /// `--setup` comes first, because it also covers the data that skep can reach.
   String nextForUnreachable() {
     return data.settings().isEmpty() && !data.with(DataCoverage.UNSCHEDULED).isEmpty()
         ? "skep backup --setup --write -p " + project.name()

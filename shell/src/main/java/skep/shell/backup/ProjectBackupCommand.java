@@ -5,6 +5,7 @@ import static skep.shell.kit.Command.Option.flag;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.common.Exit;
@@ -130,9 +131,11 @@ public final class ProjectBackupCommand {
     }
   }
 
+  /// A key that only excludes paths has no settings.
   private static boolean isInFiles(CommandProject project) {
     var file = ComposeConfig.readLeniently(project.name().options()).complete();
-    return file.fields().containsKey(ProjectBackup.KEY);
+    return !Set.of(ProjectBackup.EXCLUDE)
+        .containsAll(file.get(ProjectBackup.KEY).fields().keySet());
   }
 
   private static ProjectVolumes withPlans(CommandContext context, ProjectVolumes first) {

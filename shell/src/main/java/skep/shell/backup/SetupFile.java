@@ -21,7 +21,6 @@ import skep.compose.ComposeProject.Source;
 import skep.compose.ProjectOptions;
 import skep.spec.ProjectBackup;
 import skep.text.TextFile;
-import skep.text.Value;
 
 /// The Compose file that gets the lines of `skep backup --setup`: the first one that `up` reads.
 /// Each method reads it again, because the user may edit it during the first backup.
@@ -118,15 +117,22 @@ record SetupFile(ProjectOptions options) {
     if (!faults.isEmpty()) {
       throw new UserError(Exit.FAILED, faults.getFirst().toString(), "correct it first");
     }
-    throw refused("the project would not read back with just that key added");
+    throw refused(
+        layout.text().contains(ProjectBackup.KEY + ": {")
+            ? "it has that key in flow style"
+            : "the project would not read back with just that key added");
   }
 
   /// Faults that the project has already do not count: `up` may get variables that setup lacks.
   private boolean addsOnlyTheKey(byte[] before, byte[] after) {
     var old = ComposeConfig.readLeniently(reading(before)).complete();
     var next = ComposeConfig.readLeniently(reading(after)).complete();
-    return next.get(ProjectBackup.KEY).isPresent()
-        && next.with(ProjectBackup.KEY, Value.nothing()).equals(old)
+    var settings = next.get(ProjectBackup.KEY);
+    return settings.get("repo").isPresent()
+        && settings
+            .get(ProjectBackup.EXCLUDE)
+            .equals(old.get(ProjectBackup.KEY).get(ProjectBackup.EXCLUDE))
+        && next.with(ProjectBackup.KEY, old.get(ProjectBackup.KEY)).equals(old)
         && faults(reading(after)).size() == faults(reading(before)).size();
   }
 

@@ -3,6 +3,7 @@ package skep.shell.backup;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Finds where a top-level key can go in the text of a YAML file, and keeps all other text as it
 /// is. It looks only at lines, so the caller has to parse the result. Pure.
@@ -36,10 +37,25 @@ record YamlLayout(String text, int start, int end, String indent, String newline
   }
 
   /// The text with the key, first with an empty line before it, and then without: that line would
-  /// become a part of a block scalar `|+` at the end of the document.
+  /// become a part of a block scalar `|+` at the end of the document. If the text has the key as a
+  /// block already, the value's lines go to the top of that block.
   ///
-  /// @param lines a key and its value, not indented
+  /// @param lines a key, not indented, and its value, which is a flat mapping
   List<String> with(String lines) {
+    var key = lines.strip().lines().findFirst().orElseThrow();
+    var existing =
+        Pattern.compile(
+                "(?m)^%s%s[ \t]*(?:#.*)?\\R(?=(?:[ \t]*(?:#.*)?\\R)*+( +))"
+                    .formatted(indent, Pattern.quote(key)))
+            .matcher(text);
+    if (existing.find()) {
+      var value =
+          lines.strip().lines().skip(1).map(line -> existing.group(1) + line.strip() + newline);
+      return List.of(
+          text.substring(0, existing.end())
+              + value.collect(Collectors.joining())
+              + text.substring(existing.end()));
+    }
     var block = lines.strip().indent(indent.length()).replace("\n", newline);
     var document = text.substring(0, end);
     var ended = document.endsWith("\n") || document.endsWith("\r") ? document : document + newline;

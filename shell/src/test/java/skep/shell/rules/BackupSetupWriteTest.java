@@ -91,6 +91,27 @@ final class BackupSetupWriteTest {
   }
 
   @Test
+  void the_lines_join_a_key_that_only_excludes() throws IOException {
+    try (var swarm = new VirtualSwarm()) {
+      var project = SHOP.replace("services:\n", "services:\n  cache: {image: x, volumes: [/c]}\n");
+      shop.write("compose.yaml", project + "x-skep-backup: {exclude: ['cache:/c']}\n");
+      skep(swarm, "up").exits(0);
+      assertThat(skep(swarm, setup + " --write").exits(1).err()).contains("flow style");
+
+      var excluded = "    # rebuilt\n    exclude: ['cache:/c']\n";
+      shop.write("compose.yaml", "x-skep-backup:\n" + excluded + project);
+      skep(swarm, setup + " --write").exits(0);
+
+      assertThat(file("compose.yaml"))
+          .content()
+          .startsWith("x-skep-backup:\n    repo: ")
+          .endsWith(excluded + project);
+      skep(swarm, "up").exits(0);
+      skep(swarm, "backup").exits(0);
+    }
+  }
+
+  @Test
   void a_file_that_cannot_take_the_lines_is_refused_before_any_change() throws IOException {
     shop.write("stack.json", JSON);
     var blog = ComposeDirectory.create(directory, "blog").write("compose.yaml", SHOP);
