@@ -36,7 +36,9 @@ public final class DifferenceText {
   /// found no task to replace; for any other field it has only found none that runs.
   private static final Pattern WITHOUT_RESTART =
       Pattern.compile(
-          "(?s)(Labels|Mode|UpdateConfig|RollbackConfig|EndpointSpec|SkepDependsOn|Placement)\\b.*");
+          "(?s)(Labels|Mode|UpdateConfig|RollbackConfig|EndpointSpec|SkepDependsOn|Placement)\\b.*"
+              + "|Mounts\\.\\S*\\.VolumeOptions(\\.Labels\\.skep\\.standby"
+              + "|: (none -> )?\\{\"Labels\":\\{\"skep\\.standby\":[^,]*$).*");
 
   private DifferenceText() {}
 

@@ -81,6 +81,8 @@ class DifferenceTextTest {
           true  | Env.A added & order stop-first: it has a device | db restarts (stop-first: it has a device)
           true  | Labels.a added & order start-first: it has a route | db gets a rolling update (start-first: it has a route)
           true  | Mode.Replicated.Replicas: 1 -> 2 & BACKUP.repo added | no restart
+          true  | Mounts./d.VolumeOptions.Labels.skep.standby: none -> 5m | no restart
+          true  | Mounts./d.VolumeOptions: none -> {"Labels":{"skep.standby":"5m"}} | no restart
           false | Labels.a added                      | label a added
           true  | Env.A added                         | environment A added
           true  | Labels.a added & restarts after web | restarts after web

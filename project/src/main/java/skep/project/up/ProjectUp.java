@@ -66,9 +66,16 @@ public final class ProjectUp {
         shown = plan.stack();
         if (options.isDry()) {
           // Only a restore knows what it would do.
-          var _ =
-              executor.perform(
-                  plan.steps().stream().filter(UpStep.RestoreData.class::isInstance).toList());
+          var restores =
+              plan.steps().stream().filter(UpStep.RestoreData.class::isInstance).toList();
+          var _ = executor.perform(restores);
+          if (!restores.isEmpty()) {
+            target
+                .context()
+                .warn(
+                    "note: `up` would then plan and deploy the services; `skep up --dry-run`"
+                        + " without --restore shows them");
+          }
           return Optional.empty();
         }
         var changes = executor.perform(plan.steps());

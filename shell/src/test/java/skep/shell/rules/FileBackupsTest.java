@@ -114,7 +114,9 @@ final class FileBackupsTest {
     skep("backup").exits(0);
     skep("stop lost_app").exits(0);
     Files.delete(file);
-    assertThat(skep("up --restore --dry-run").exits(0).out()).contains("would restore");
+    var dry = skep("up --restore --dry-run").exits(0);
+    assertThat(dry.out()).contains("would restore");
+    assertThat(dry.err()).contains("would then plan and deploy the services");
     assertThat(file).doesNotExist();
 
     try (var next = new VirtualSwarm()) {
