@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +18,7 @@ import skep.core.orchestrator.ContainerNames;
 import skep.core.reconcile.World;
 import skep.core.requests.ControlRequest;
 import skep.core.store.Draft;
+import skep.core.volumes.NodeOrders;
 import skep.core.volumes.VolumeFacts;
 import skep.core.volumes.VolumeWarnings;
 import skep.model.ClusterObject;
@@ -30,6 +32,7 @@ import skep.model.ServiceSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Volume.HomeState;
+import skep.spec.DataMounts;
 
 /// What the leader decides so that a project looks like one of Docker Compose to its Engine.
 class ComposeEngineTest {
@@ -126,6 +129,33 @@ class ComposeEngineTest {
     assertThat(NetworkAddresses.capacity(network)).isGreaterThanOrEqualTo(253);
     assertThat(network.spec().isAlike(plain)).isTrue();
     assertThat(plain.isAlike(labelled)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, shop_data, com.docker.stack.namespace, project=shop version=2.40.0 volume=data",
+    "true, own-name, com.docker.stack.namespace, project=shop version=2.40.0",
+    "true, shop_external, other, ''",
+    "true, 'shop_db-x.{{.Task.Slot}}', com.docker.stack.namespace, ''",
+    "false, shop_data, com.docker.stack.namespace, ''"
+  })
+  void a_node_creates_a_projects_volumes_with_composes_labels(
+      boolean isProject, String volume, String label, String expected) {
+    var mount =
+        """
+        {"Type":"volume","Source":"%s","Target":"/d","VolumeOptions":{"Labels":{"%s":"shop"}}}"""
+            .formatted(volume, label);
+    swarm.deploy(isProject ? project(spec("db", 1, mount)) : spec("db", 1, mount));
+
+    var sent = NodeOrders.withVolumeSettings(world.state(), swarm.live("db").getFirst());
+
+    var labels = DataMounts.spec(sent.spec().containerSpec().mounts().getFirst()).labels();
+    var shown = labels.subMap("com.docker.compose.", "com.docker.compose/").entrySet().stream();
+    assertThat(
+            shown
+                .map(each -> each.toString().replace("com.docker.compose.", ""))
+                .collect(Collectors.joining(" ")))
+        .isEqualTo(expected);
   }
 
   /// @return the volume's home

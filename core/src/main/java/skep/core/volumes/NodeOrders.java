@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import skep.core.store.ClusterState;
+import skep.model.ClusterObject;
+import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
+import skep.model.ProjectMount;
 import skep.model.Task;
 import skep.model.Volume;
 import skep.model.Volume.VolumeSpec;
@@ -29,14 +32,21 @@ public final class NodeOrders {
   }
 
   /// The task with the settings of `skep volume create` in its mounts, so that any Engine creates
-  /// the volume with them. A mount's own settings win.
+  /// the volume with them. A mount's own settings win. A project's volumes get Compose's labels
+  /// too.
   public static Task withVolumeSettings(ClusterState state, Task task) {
     if (!DataMounts.hasVolumes(task.spec())) {
       return task;
     }
     var container = task.spec().containerSpec();
     var mounts = new ArrayList<Mount>();
-    for (var mount : container.mounts()) {
+    boolean isOfProject =
+        state
+            .service(task.serviceId())
+            .filter(it -> ComposeLabels.isMarked(it.labels()))
+            .isPresent();
+    for (var given : container.mounts()) {
+      var mount = isOfProject ? withComposeLabels(given) : given;
       mounts.add(
           Optional.of(mount)
               .filter(DataMounts::isNamedVolume)
@@ -46,6 +56,26 @@ public final class NodeOrders {
               .orElse(mount));
     }
     return task.withSpec(task.spec().withContainerSpec(container.withMounts(mounts)));
+  }
+
+  /// Only for the volumes that the files declare. An external one has no stack, and a template
+  /// names an anonymous one. The key of a volume with its own `name` is not known.
+  private static Mount withComposeLabels(Mount mount) {
+    var project = DataMounts.spec(mount).labels().get(ClusterObject.STACK_LABEL);
+    var name = mount.source();
+    if (project == null
+        || !DataMounts.isNamedVolume(mount)
+        || ProjectMount.isOne(mount)
+        || name.contains("{{")) {
+      return mount;
+    }
+    var labels = new TreeMap<String, String>();
+    labels.put("com.docker.compose.project", project);
+    labels.put("com.docker.compose.version", ComposeLabels.COMPOSE_VERSION);
+    if (name.startsWith(project + "_")) {
+      labels.put("com.docker.compose.volume", name.substring(project.length() + 1));
+    }
+    return withSettings(mount, new VolumeSpec("", new TreeMap<>(), labels));
   }
 
   private static Mount withSettings(Mount mount, VolumeSpec spec) {
