@@ -111,6 +111,7 @@ public record Feature(String name, int level) {
   public static final Feature STOPPED_CONTAINERS = new Feature("a stopped container", 45);
   public static final Feature HOOKS = new Feature("`post_start` or `pre_stop`", 45);
   public static final Feature FILE_BACKUPS = new Feature("a backup of a single file", 45);
+  public static final Feature REPLACED_VOLUMES = new Feature("a volume that was replaced", 45);
 
   /// The feature level of this version. The first format change after a release raises it by one.
   public static final int LEVEL = 45;

@@ -129,6 +129,9 @@ public record Volume(
 
   @Override
   public Feature feature() {
+    if (homes.stream().anyMatch(home -> home.pausedAt().isPresent())) {
+      return Feature.REPLACED_VOLUMES;
+    }
     return setAside.stream().anyMatch(copy -> copy.divergedAt().isPresent())
         ? Feature.DIVERGED_DATA
         : Feature.VOLUMES;
@@ -223,6 +226,9 @@ public record Volume(
   /// @param isFixed whether a NEW home must stay: a user chose it, or it may have unreported data
   /// @param isInDoubt whether the log went back, and a node that has not reported since may have a
   ///   higher generation
+  /// @param release present while the operator may replace the data. Without it the guard stays
+  ///   closed, so it does not raise the log's level
+  /// @param replacement the last one that was accepted
   @Json
   @RecordBuilder
   public record Home(
@@ -233,15 +239,48 @@ public record Volume(
       @Json.Property("Services") List<String> services,
       @Json.Property("Fixed") boolean isFixed,
       @Json.Property("InDoubt") boolean isInDoubt,
-      @Json.Property("Since") Instant since)
+      @Json.Property("Since") Instant since,
+      @Json.Property("Release") Optional<DataRelease> release,
+      @Json.Property("Replacement") Optional<DataReplacement> replacement)
       implements HomeBuilder.With {
+    @Json.Creator
     public Home {
+      release = Fields.option(release);
+      replacement = Fields.option(replacement);
       nodeId = Fields.need(nodeId, "NodeID");
       nodeName = Fields.text(nodeName);
       marker = Fields.need(marker, "Marker");
       state = Fields.need(state, "State");
       services = Fields.list(services);
       since = Fields.or(since, Instant.EPOCH);
+    }
+
+    /// A home that is neither released nor replaced.
+    public Home(
+        String nodeId,
+        String nodeName,
+        Marker marker,
+        HomeState state,
+        List<String> services,
+        boolean isFixed,
+        boolean isInDoubt,
+        Instant since) {
+      this(
+          nodeId,
+          nodeName,
+          marker,
+          state,
+          services,
+          isFixed,
+          isInDoubt,
+          since,
+          Optional.empty(),
+          Optional.empty());
+    }
+
+    /// Since when its standby copy and its scheduled backups are paused.
+    public Optional<Instant> pausedAt() {
+      return replacement.filter(DataReplacement::pausesCopies).map(DataReplacement::at);
     }
 
     /// A home without services.
@@ -251,6 +290,30 @@ public record Volume(
 
     public Home plusServices(List<String> names) {
       return withServices(Stream.concat(services.stream(), names.stream()).distinct().toList());
+    }
+  }
+
+  /// The operator of a project in place has stopped all services of a home on purpose.
+  ///
+  /// @param engineId the [NodeVolumes#engineId] of the home at that time
+  @Json
+  public record DataRelease(
+      @Json.Property("At") Instant at, @Json.Property("EngineID") String engineId) {
+    public DataRelease {
+      at = Fields.need(at, "At");
+      engineId = Fields.need(engineId, "EngineID");
+    }
+  }
+
+  /// A released home has got other data, or none.
+  ///
+  /// @param pausesCopies whether a standby copy or backups had the earlier data. They are paused
+  ///   until a user chooses the home, restores it or promotes the copy
+  @Json
+  public record DataReplacement(
+      @Json.Property("At") Instant at, @Json.Property("PausesCopies") boolean pausesCopies) {
+    public DataReplacement {
+      at = Fields.need(at, "At");
     }
   }
 

@@ -16,6 +16,8 @@ import java.util.SortedMap;
 /// @param move the running move, promotion or restore, or else the last one of the past day
 /// @param replaced earlier data that a move or restore has found on its target, oldest first
 /// @param backup absent without a backup and without a plan
+/// @param pausedAt since when its standby copy and scheduled backups are paused, because the volume
+///   was replaced
 @Json
 public record VolumeInfo(
     @Json.Property("Name") String name,
@@ -30,8 +32,11 @@ public record VolumeInfo(
     @Json.Property("Standby") Optional<StandbyInfo> standby,
     @Json.Property("Move") Optional<VolumeMove> move,
     @Json.Property("Replaced") List<RetiredCopy> replaced,
-    @Json.Property("Backup") Optional<BackupInfo> backup) {
+    @Json.Property("Backup") Optional<BackupInfo> backup,
+    @Json.Property("PausedAt") Optional<Instant> pausedAt) {
+  @Json.Creator
   public VolumeInfo {
+    pausedAt = Fields.option(pausedAt);
     driver = Fields.text(driver);
     options = Fields.map(options);
     labels = Fields.map(labels);
@@ -42,6 +47,38 @@ public record VolumeInfo(
     move = Fields.option(move);
     replaced = Fields.list(replaced);
     backup = Fields.option(backup);
+  }
+
+  /// A volume whose copies are not paused.
+  public VolumeInfo(
+      String name,
+      String driver,
+      SortedMap<String, String> options,
+      SortedMap<String, String> labels,
+      VolumeType type,
+      VolumeState state,
+      String problem,
+      List<String> services,
+      List<CopyInfo> copies,
+      Optional<StandbyInfo> standby,
+      Optional<VolumeMove> move,
+      List<RetiredCopy> replaced,
+      Optional<BackupInfo> backup) {
+    this(
+        name,
+        driver,
+        options,
+        labels,
+        type,
+        state,
+        problem,
+        services,
+        copies,
+        standby,
+        move,
+        replaced,
+        backup,
+        Optional.empty());
   }
 
   /// Without a standby copy, a move or backups.
@@ -97,7 +134,8 @@ public record VolumeInfo(
         standby,
         move,
         replaced,
-        backup);
+        backup,
+        pausedAt);
   }
 
   /// How a volume affects the placement of tasks.

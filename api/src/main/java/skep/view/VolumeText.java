@@ -171,6 +171,20 @@ public final class VolumeText {
                 .formatted(volume.name(), homes(volume), nodes(copies)));
   }
 
+  /// Why the volume's standby copy and scheduled backups are paused.
+  public static Optional<String> pause(VolumeInfo volume) {
+    return volume
+        .pausedAt()
+        .map(
+            _ ->
+                "the volume was replaced, so its standby copy and scheduled backups are paused and keep the earlier data");
+  }
+
+  /// The command that ends the [#pause].
+  public static String resumeCommand(VolumeInfo volume) {
+    return "skep volume home %s %s".formatted(volume.name(), homes(volume));
+  }
+
   /// The volume's problem, or its leftover or diverged copies, with the command that says more.
   public static Optional<String> warning(VolumeInfo volume) {
     return (volume.problem().isEmpty()
@@ -194,6 +208,7 @@ public final class VolumeText {
     fields.put("State:", state(volume));
     fields.put("Problem:", volume.problem());
     fields.put("Warning:", leftovers(volume).or(() -> DivergedText.trouble(volume)).orElse(""));
+    fields.put("Paused:", pause(volume).orElse(""));
     fields.put("Standby:", StandbyText.full(volume, now));
     fields.put("Overdue:", StandbyText.trouble(volume, now).orElse(""));
     fields.put("Move:", volume.move().map(move -> StandbyText.move(move, now)).orElse(""));
@@ -220,6 +235,9 @@ public final class VolumeText {
       if (leftovers(volume).isPresent()) {
         lines.add(
             "choose the right copy, which sets the others aside: " + command + "NODE" + service);
+      }
+      if (volume.pausedAt().isPresent()) {
+        lines.add("keep the new data, and let it replace the copies: " + resumeCommand(volume));
       }
       lines.addAll(DivergedText.remedies(volume));
       return lines;

@@ -542,6 +542,9 @@ public final class ProblemList {
                 volume,
                 isNeeded ? Tone.BAD : Tone.WARNING,
                 obstacle.get()));
+      } else if (volume.pausedAt().isPresent()) {
+        var text = VolumeText.pause(volume).orElseThrow();
+        problems.add(volume(ProblemKind.VOLUME_COPY, volume, Tone.WARNING, text));
       } else if (late.isPresent()) {
         var holder = volume.standby().orElseThrow().nodeId();
         add(

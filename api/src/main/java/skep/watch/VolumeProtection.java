@@ -63,6 +63,8 @@ final class VolumeProtection {
       check.found(FAILING, volume.problem(), inspection);
     }
     DivergedText.trouble(volume).ifPresent(text -> check.found(FAILING, text, inspection));
+    VolumeText.pause(volume)
+        .ifPresent(text -> check.found(GAP, text, VolumeText.resumeCommand(volume)));
     VolumeText.leftovers(volume).ifPresent(text -> check.found(GAP, text, inspection));
 
     var exemption = check.exemption();

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoreAction;
+import skep.core.volumes.ReplacedVolumes;
 import skep.model.Deployment;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.EntryType;
@@ -26,6 +27,7 @@ import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
+import skep.model.Volume;
 import skep.model.VolumeMove;
 import skep.model.VolumeMove.MovePhase;
 import skep.view.NodeHealth;
@@ -75,6 +77,7 @@ public final class FailureRecorder {
         case StoreAction.Put(Node node) -> before.node(node.id()).ifPresent(old -> node(old, node));
         case StoreAction.Put(Service service) ->
             before.service(service.id()).ifPresent(old -> service(old, service));
+        case StoreAction.Put(Volume volume) -> volume(volume);
         case StoreAction.Put(VolumeMove move) when move.phase().isOver() -> ended(move);
         case StoreAction.Put(Deployment deployment) when !deployment.isRunning() ->
             ended(deployment);
@@ -141,6 +144,17 @@ public final class FailureRecorder {
       var exceeded = ScheduleText.exceededLimit(run.get());
       count(
           service, "run failed", tasks.toList(), 1, task -> exceeded.orElseGet(() -> cause(task)));
+    }
+  }
+
+  private void volume(Volume volume) {
+    for (var home : volume.homes()) {
+      var old = before.object(Volume.KIND, volume.id()).flatMap(it -> it.homeOn(home.nodeId()));
+      if (home.replacement().isPresent()
+          && old.filter(it -> !it.replacement().equals(home.replacement())).isPresent()) {
+        var details = ReplacedVolumes.consequences(volume.name(), home);
+        event(HistoryEntry.of(now, EntryType.INFO, volume, "replaced", details));
+      }
     }
   }
 

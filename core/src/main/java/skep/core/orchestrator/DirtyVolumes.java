@@ -54,6 +54,9 @@ final class DirtyVolumes {
       case Node node -> addNode(node);
       case Service service -> {
         before.service(service.id()).ifPresent(this::addStandbys);
+        if (ComposeLabels.isInPlace(service.labels()) && after.service(service.id()).isEmpty()) {
+          new VolumeFacts(before).mounts(service).forEach(user -> volumes.add(user.volume()));
+        }
         concernsWaiting |=
             DataMounts.hasVolumes(service.spec().taskTemplate())
                 || before
@@ -89,6 +92,7 @@ final class DirtyVolumes {
       concernsAll = true;
       return;
     }
+    concernsAll |= !old.get().engineId().equals(list.engineId());
     var earlier = old.get().copies();
     Stream.concat(earlier.keySet().stream(), list.copies().keySet().stream())
         .filter(name -> !Objects.equals(earlier.get(name), list.copies().get(name)))

@@ -33,8 +33,8 @@ import skep.model.VolumeMove.MovePhase;
 import skep.spec.DataMounts;
 
 /// Keeps one [Standby] for each group of volumes that asks for it, chooses its node and starts its
-/// rounds. While the home's data is not available, the copy may be all that is left: then nothing
-/// writes to it or drops it.
+/// rounds. While the home's data is not available or was replaced, the copy may be all that is
+/// left: then nothing writes to it or drops it.
 public final class StandbyReconciler implements Reconciler {
   private static final String NO_NODE =
       "no other node can keep the copy; add a node, or upgrade one with `skep bootstrap apply`";
@@ -147,7 +147,7 @@ public final class StandbyReconciler implements Reconciler {
               .flatMap(name -> facts.runningMove(name).stream())
               .filter(each -> each.phase().isHolding() || uses(each, standby))
               .findFirst();
-      if (move.isPresent() || !facts.areAvailable(homes)) {
+      if (move.isPresent() || !mayCopy(homes)) {
         cover(homes);
         boolean isSpent = move.filter(each -> hasSpent(each, standby, homes)).isPresent();
         var kept =
@@ -191,6 +191,10 @@ public final class StandbyReconciler implements Reconciler {
       draft.remove(Standby.KIND, standby.id());
       facts = new CopyFacts(facts.volumes().at(draft.state()));
       locations(standby).forEach(this::drop);
+    }
+
+    private boolean mayCopy(SortedMap<String, Home> homes) {
+      return facts.areAvailable(homes) && !CopyFacts.isPaused(homes.values());
     }
 
     private static SortedMap<String, Home> onNodeOf(Home home, SortedMap<String, Home> homes) {
@@ -240,9 +244,7 @@ public final class StandbyReconciler implements Reconciler {
           || !standby.homeId().equals(before.homeId())) {
         standby = standby.withRoundId("").withTriedAt(Instant.EPOCH).withError("");
       }
-      return facts.areAvailable(group)
-          ? scheduled(standby, group, node.get())
-          : standby.withRoundId("");
+      return mayCopy(group) ? scheduled(standby, group, node.get()) : standby.withRoundId("");
     }
 
     private CopyLocation location(Standby standby, Node node) {

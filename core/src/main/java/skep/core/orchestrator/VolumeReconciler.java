@@ -10,6 +10,7 @@ import skep.core.volumes.DeletedVolumes;
 import skep.core.volumes.HomeSearch;
 import skep.core.volumes.HomeSearch.AtHome;
 import skep.core.volumes.HomeUpdates;
+import skep.core.volumes.ReplacedVolumes;
 import skep.core.volumes.VolumeFacts;
 import skep.core.volumes.VolumeUser;
 import skep.model.NodeVolumes;
@@ -64,6 +65,10 @@ public final class VolumeReconciler implements Reconciler {
                                 HomeUpdates.updated(facts, volume, inputs.now()),
                                 "reported by nodes")));
         for (var name : names) {
+          ReplacedVolumes.accepted(facts, name, inputs.now())
+              .ifPresent(volume -> put(volume, "replaced by its operator"));
+          ReplacedVolumes.released(facts, name, inputs.now())
+              .ifPresent(volume -> put(volume, "its services have stopped or started"));
           DeletedVolumes.renewed(facts, name, inputs.now(), inputs.ids())
               .ifPresent(volume -> put(volume, "deleted on its node, so it starts empty"));
         }

@@ -197,8 +197,9 @@ final class MoveRequests {
       throw refusal(
           "%s is not known to be down yet; try again in a few seconds".formatted(home.nodeName()));
     }
-    if (homes.entrySet().stream()
-        .allMatch(each -> facts.isIntact(each.getKey(), each.getValue()))) {
+    if (!CopyFacts.isPaused(homes.values())
+        && homes.entrySet().stream()
+            .allMatch(each -> facts.isIntact(each.getKey(), each.getValue()))) {
       throw refusal(
           "%1$s is up and has volume %2$s; `skep volume mv %2$s %3$s` loses nothing"
               .formatted(home.nodeName(), name, copy.nodeName()));

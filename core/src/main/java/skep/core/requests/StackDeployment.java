@@ -105,7 +105,10 @@ final class StackDeployment {
     ProjectRequests.removeIdleSources(draft);
     wanted.services().forEach(spec -> warnings.addAll(RouteRules.warnings(draft.state(), spec)));
     var facts = new VolumeFacts(draft.state());
-    wanted.services().forEach(spec -> warnings.addAll(VolumeWarnings.of(facts, spec)));
+    wanted.services().stream()
+        .flatMap(spec -> VolumeWarnings.of(facts, spec).stream())
+        .distinct()
+        .forEach(warnings::add);
     changes.replaceAll(change -> UpdatePlan.withOrder(draft.state(), change));
     warnings.addAll(TieWarnings.ofStack(draft.state(), wanted.stack()));
     var result = new StackChanges(changes, unchanged, warnings);

@@ -122,7 +122,9 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
       var plan = backup.plan().orElseThrow();
       boolean isHeld = backup.retention().filter(BackupRetention::isHeld).isPresent();
       var run = run(backup.id(), isHeld ? plan.withKeep(new TreeMap<>()) : plan, true);
-      return running.stream().anyMatch(other -> conflict(run, other))
+      boolean isPaused =
+          run.source().volumes().stream().map(facts::homes).anyMatch(CopyFacts::isPaused);
+      return isPaused || running.stream().anyMatch(other -> conflict(run, other))
           ? backup
           : backup.withRun(Optional.of(run)).withNextRun(backup.schedule().map(this::next));
     } catch (BackupObstacle e) {

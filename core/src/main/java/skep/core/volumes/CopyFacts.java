@@ -147,6 +147,11 @@ public record CopyFacts(VolumeFacts volumes) {
                     && hasData(each.getKey(), each.getValue()));
   }
 
+  /// Whether one of these homes was replaced, so that its copies must keep the earlier data.
+  public static boolean isPaused(Collection<Home> homes) {
+    return homes.stream().anyMatch(home -> home.pausedAt().isPresent());
+  }
+
   public boolean isReady(String nodeId) {
     return state().node(nodeId).filter(VolumeFacts::isReady).isPresent();
   }

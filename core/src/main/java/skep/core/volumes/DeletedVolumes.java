@@ -18,7 +18,8 @@ import skep.model.Volume.Marker;
 import skep.model.VolumeBackup;
 
 /// Tells a volume that somebody has deleted with `docker volume rm`, as manuals ask after `compose
-/// down`, from one that was lost. Only the first may start empty.
+/// down`, from one that was lost. Only the first may start empty. In place, [ReplacedVolumes]
+/// accepts more.
 public final class DeletedVolumes {
   /// How long after the deletion its report may reach the leader.
   private static final Duration REPORT_DELAY = Duration.ofSeconds(5);
@@ -44,7 +45,8 @@ public final class DeletedVolumes {
       var name = volume.name();
       var home = volume.homeOn(nodeId).filter(found -> found.state() == HomeState.MARKED);
       if (home.isPresent() && !listed.contains(name) && copies.runningMove(name).isEmpty()) {
-        if (copies.hasData(name, home.get())) {
+        if (copies.hasData(name, home.get())
+            || (home.get().release().isPresent() && earlier.copies().containsKey(name))) {
           deleted.put(name, now);
         } else if (earlier.deleted().containsKey(name)) {
           deleted.put(name, earlier.deleted().get(name));
@@ -77,6 +79,7 @@ public final class DeletedVolumes {
             && copies.standby(name, home).flatMap(standby -> standby.copy()).isEmpty()
             && !hasBackup(facts, name)
             && !users.isEmpty()
+            && !ReplacedVolumes.isReplaced(facts, name)
             && users.stream().allMatch(user -> cameAfter(facts, user, deletedAt.get()));
     return mayBeEmpty ? Optional.of(home) : Optional.empty();
   }

@@ -71,6 +71,11 @@ public record MoveRules(CopyFacts facts, NodeFit fit) {
         return Optional.of(
             "volume %s no longer has its home on %s".formatted(name, move.sourceName()));
       }
+      if (home.pausedAt().isPresent()) {
+        return Optional.of(
+            "volume %1$s was replaced, and a move would overwrite its copies; first keep the new data: `skep volume home %1$s %2$s`"
+                .formatted(name, move.sourceName()));
+      }
       if (home.isInDoubt() || !facts.hasData(name, home)) {
         return Optional.of(
             "%1$s has not reported the data of volume %2$s; see `skep volume inspect --pretty %2$s`"

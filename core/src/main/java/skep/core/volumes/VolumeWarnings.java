@@ -43,6 +43,7 @@ public final class VolumeWarnings {
                     warnings.add(
                         "volume %s was deleted on %s, so %s starts with an empty one"
                             .formatted(user.volume(), home.nodeName(), spec.name())));
+        ReplacedVolumes.warning(facts, user.volume(), spec).ifPresent(warnings::add);
         olderNodes(facts, user).ifPresent(warnings::add);
       }
     }

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,6 +71,46 @@ final class InPlaceTest {
     var engine = "unix:///var/run/docker.sock";
     var pwd = project.path().toString();
     return swarm.skep(Map.of("HOME", HOME, "PWD", pwd, "SKEP_PLUGIN_ENGINE", engine), line);
+  }
+
+  private static void replace(String volume) {
+    var volumes = swarm.engine(2).volumes();
+    volumes.remove(volume).join();
+    volumes.create(volume, new TreeMap<>()).join();
+    swarm.pass(Duration.ofSeconds(1));
+  }
+
+  @Test
+  void a_volume_that_a_script_has_restored_is_accepted_with_one_warning() throws IOException {
+    var app =
+        project("restored")
+            .compose(
+                """
+                services:
+                  db: {<<: *base, volumes: ["data:/data"]}
+                  web: {<<: *base, volumes: ["data:/data:ro"]}
+                volumes: {data: {labels: {skep.standby: 1m}}}
+                """);
+    var warning = "volume restored_data was replaced on node2";
+    var resume = "skep volume home restored_data node2";
+    docker(app, "compose up -d").exits(0);
+    swarm.await("a standby copy", () -> in(app, "status").out().contains("data: standby "));
+
+    for (var pair : List.of("down;up -d", "stop;start", "down;run -d web")) {
+      var commands = pair.split(";", -1);
+      docker(app, "compose " + commands[0]).exits(0);
+      replace("restored_data");
+      assertThat(docker(app, "compose " + commands[1]).exits(0).err())
+          .containsOnlyOnce(warning)
+          .contains(resume);
+    }
+
+    assertThat(docker(app, "compose up -d").exits(0).err()).doesNotContain(warning);
+    assertThat(swarm.skep("changes restored_data").out()).contains("was replaced on node2");
+    assertThat(in(app, "status").out()).contains("are paused", resume);
+    swarm.skep(resume.substring("skep ".length())).exits(0);
+    assertThat(in(app, "status").out()).doesNotContain("paused");
+    docker(app, "compose down -v").exits(0);
   }
 
   @Test

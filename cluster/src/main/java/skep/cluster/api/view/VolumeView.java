@@ -146,7 +146,8 @@ public final class VolumeView {
         new CopyView(copyFacts, this::nodeState).standby(volume),
         copyFacts.lastMove(name),
         copyFacts.replaced(name),
-        backups.of(name));
+        backups.of(name),
+        volume.homes().stream().flatMap(home -> home.pausedAt().stream()).findFirst());
   }
 
   private Map<String, List<Task>> tasksByVolume(String serviceId) {
