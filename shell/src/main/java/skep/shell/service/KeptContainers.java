@@ -8,12 +8,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.client.ServiceCreated.ServiceUpdated;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.core.orchestrator.ContainerOrders;
 import skep.model.ContainerOrder;
 import skep.model.ContainerOrder.ContainerAction;
+import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
@@ -65,7 +67,10 @@ public record KeptContainers(CommandContext context) {
   /// Does not wait for the node.
   public void order(Service service, ContainerAction action) {
     var path = ApiPath.of("skep", "services", service.id(), "containers");
-    context.api().post(path.with("action", action.wire()), "");
+    var response = context.api().post(path.with("action", action.wire()), "");
+    ModelJson.read(ServiceUpdated.class, response)
+        .warnings()
+        .forEach(it -> context.warn("warning: " + it));
   }
 
   /// Waits until the node has carried out the service's orders.

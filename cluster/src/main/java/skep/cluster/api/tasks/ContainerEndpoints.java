@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import skep.client.ServiceCreated.ServiceUpdated;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ClusterWrites;
@@ -18,6 +19,8 @@ import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.core.requests.ControlRequest;
 import skep.core.requests.Lookup;
+import skep.core.volumes.VolumeFacts;
+import skep.core.volumes.VolumeWarnings;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.ContainerOrder.ContainerAction;
 
@@ -46,7 +49,12 @@ public final class ContainerEndpoints {
                     new ControlException(
                         Kind.INVALID, "invalid action: use stop, start or restart"));
     var request = new ControlRequest.OrderContainers(call.id(), action, call.stopTimeout());
-    return writes.submit(call, request, _ -> ApiResponse.empty(200));
+    var state = writes.manager().state();
+    List<String> warnings =
+        action == ContainerAction.STOP
+            ? List.of()
+            : VolumeWarnings.of(new VolumeFacts(state), Lookup.service(state, call.id()).spec());
+    return writes.submit(call, request, _ -> ApiResponse.json(200, new ServiceUpdated(warnings)));
   }
 
   /// `POST /skep/tasks/{id}/kill?signal=`, `/pause` and `/unpause`
