@@ -31,7 +31,6 @@ record ComposeEvent(String id, EventAction action) {
     START("Starting", "Started"),
     RESTART("Restarting", "Restarted"),
     STOP("Stopping", "Stopped"),
-    KILL("Killing", "Killed"),
     REMOVE("Removing", "Removed"),
     KEEP("Running", "Running");
 
