@@ -61,6 +61,8 @@ public final class ModelJson {
           SeriesKind.class,
           UrlCheck.UrlOutcome.class,
           User.UserRole.class,
+          ContainerOrder.ContainerAction.class,
+          ManualState.ManualPhase.class,
           CopyJob.CopyAction.class,
           VolumeMove.MoveCause.class,
           VolumeMove.MovePhase.class,

@@ -221,7 +221,7 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       run.attach compose.run.service compose.run.stack leaving swarm.id scratch-of ingress.ports
       host.ports network.first network.own-address network.id resolver wanted-name masked-ports
       volume.created-by image.digests image.pull-error marker marker.volume marker.created-by
-      marker.created-at health-order handover.probe-for handover.awaited-ports
+      marker.created-at health-order outlives-stop handover.probe-for handover.awaited-ports
       """;
 
   private static final String SKEP_LABEL = "Labels.skep.";

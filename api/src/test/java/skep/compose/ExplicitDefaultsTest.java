@@ -31,6 +31,8 @@ final class ExplicitDefaultsTest {
       services.read_only | false | @
       services.init | false | @
       services.privileged | false | @
+      services.post_start.privileged | false | post_start: [{command: id, @}]
+      services.pre_stop.privileged | false | pre_stop: [{command: id, @}]
       services.oom_kill_disable | false | @
       services.use_api_socket | false | @
       services.healthcheck.disable | false | healthcheck: {@}

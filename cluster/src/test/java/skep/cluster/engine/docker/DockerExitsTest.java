@@ -39,7 +39,7 @@ class DockerExitsTest {
       throws IOException {
     try (var engine = MockEngine.of(Map.of("/info", "{\"SystemTime\": \"%s\"}".formatted(START)))) {
       var event =
-          "{'Action':'%s','time':%d,'Actor':{'ID':'c','Attributes':{'signal':'9'}}}"
+          "{'Action':'%s','timeNano':%d000000000,'Actor':{'ID':'c','Attributes':{'signal':'9'}}}"
               .formatted(action, START.getEpochSecond() + exitAt);
       engine
           .server()
