@@ -65,8 +65,15 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
             (context, arguments) -> {
               var stack = ComposeStack.open(context, arguments, arguments.positionals());
               stack.requireDeployed();
-              return new ComposeLifecycle(stack)
-                  .startWithFiles(ComposeStack.closure(stack.selected(), stack::dependencies));
+              var lifecycle = new ComposeLifecycle(stack);
+              var wanted = ComposeStack.closure(stack.selected(), stack::dependencies);
+              if (!wanted.isEmpty() && stack.deployed().stream().allMatch(lifecycle::isRemoved)) {
+                throw new UserError(
+                    Exit.FAILED,
+                    stack.name() + " has no container to start",
+                    "`skep compose up -d` creates them");
+              }
+              return lifecycle.startWithFiles(lifecycle.withContainers(wanted));
             });
   }
 
@@ -116,6 +123,34 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
 
   private KeptContainers kept() {
     return new KeptContainers(progress);
+  }
+
+  /// Whether somebody has removed all containers of a service that runs in place.
+  private boolean isRemoved(Service service) {
+    return kept().has(service, Task::staysStopped)
+        && !kept().has(service, task -> !task.staysStopped() || TaskStart.hasContainer(task));
+  }
+
+  /// As under Compose, only `up` replaces a container that was removed.
+  private List<Service> withContainers(List<Service> services) {
+    var present = new ArrayList<Service>();
+    for (var service : services) {
+      if (isRemoved(service)) {
+        progress.warn(
+            "warning: %s has no container; `skep compose up -d` creates one"
+                .formatted(service.name()));
+      } else {
+        present.add(service);
+      }
+    }
+    return present;
+  }
+
+  /// Whether the service runs in place, and has containers of `create` of which none runs.
+  private boolean isOnlyCreated(Service service) {
+    return ComposeLabels.isInPlace(service.labels())
+        && ComposeLabels.isCreated(service.labels())
+        && stack.tasks(service).stream().noneMatch(TaskStart::isUp);
   }
 
   /// @return whether it is to be done, and not only said
@@ -285,7 +320,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
             ordered.contains(service)
                 ? ComposeArguments.isDry(stack.arguments())
                     || !kept().has(service, task -> !task.isStopped())
-                : keepsExited(service);
+                : keepsExited(service) || isOnlyCreated(service);
         if (isDone) {
           continue;
         }
@@ -352,7 +387,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
 
   private Exit restart() {
     var named = stack.selected().stream().filter(this::mayRestart).toList();
-    if (named.stream().anyMatch(kept()::takesOrders)) {
+    if (named.stream().anyMatch(service -> kept().takesOrders(service) || isOnlyCreated(service))) {
       return restartInPlace(named);
     }
     var running = named.stream().filter(service -> !isStopped(service)).toList();
@@ -390,7 +425,8 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
   private Exit restartInPlace(List<Service> named) {
     var all =
         stack.arguments().isOn("--no-deps") ? named : ComposeStack.closure(named, this::followers);
-    for (var group : stack.inOrder(all.stream().filter(this::mayRestart).toList())) {
+    for (var group :
+        stack.inOrder(withContainers(all.stream().filter(this::mayRestart).toList()))) {
       var changed = new ArrayList<AwaitedService>();
       for (var service : group) {
         if (kept().takesOrders(service)) {
@@ -399,6 +435,10 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
           }
         } else if (isStopped(service)) {
           if (ServiceCommands.wasStopped(service) && announce(EventAction.START, service)) {
+            ServiceCommands.start(progress, service.id());
+          }
+        } else if (isOnlyCreated(service)) {
+          if (announce(EventAction.START, service)) {
             ServiceCommands.start(progress, service.id());
           }
         } else if (announce(EventAction.RESTART, service)) {

@@ -128,6 +128,11 @@ final class StoppedContainersTest {
     swarm.pass(Duration.ofMinutes(1));
     assertThat(states()).isEqualTo("log=running web=exited");
 
+    for (var verb : List.of("start", "restart")) {
+      assertThat(skep("compose " + verb + " db").exits(0).err()).contains("has no container");
+    }
+    assertThat(states()).isEqualTo("log=running web=exited");
+
     skep("compose up -d --wait").exits(0);
     assertThat(states()).isEqualTo("db=running log=running web=running");
     assertThat(id("db")).isNotEqualTo(db);
