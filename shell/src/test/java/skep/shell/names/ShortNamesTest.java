@@ -148,7 +148,7 @@ final class ShortNamesTest {
         .isSubsetOf(
             Set.of(
                 ("|ARG|CHAIN|COMMAND|CONTAINER|CONTEXT|DESTINATION|FILE|HOST|IMAGE|KEY|LOCAL|NAME|NODE|OLD"
-                        + "|OPTIONS|PATH|PORT|PROJECT|REGISTRY|REPLICAS|ROUTE|SOURCE|STACK|USER|VALUE")
+                        + "|OPTIONS|PATH|PORT|PROJECT|REGISTRY|REPLICAS|REPOSITORY|ROUTE|SOURCE|STACK|TAG|USER|VALUE")
                     .split("\\|", -1)));
     assertThat(TABLE.commands())
         .filteredOn(c -> c.path().getFirst().matches("service|job|volume|network|secret|config"))

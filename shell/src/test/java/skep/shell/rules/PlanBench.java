@@ -42,6 +42,9 @@ final class PlanBench implements AutoCloseable {
   final Path root;
   final Map<String, String> environment = new TreeMap<>();
 
+  /// What the node's Engine seems to have: a response for each beginning of a path.
+  final Map<String, String> engine = new TreeMap<>();
+
   /// The feature level that all nodes seem to have.
   int level = Feature.LEVEL;
 
@@ -118,17 +121,25 @@ final class PlanBench implements AutoCloseable {
               }
             },
             read -> read.replaceAll("(?<=\"SkepLevel)(\\W+)" + Feature.LEVEL, "$1" + seen));
-    return swarm.skep(environment, isRemote ? remote(api) : api, line, typed);
+    return swarm.skep(environment, asSeen(api), line, typed);
   }
 
-  private static Api remote(Api api) {
+  private Api asSeen(Api api) {
     return (Api)
         Proxy.newProxyInstance(
             Api.class.getClassLoader(),
             new Class<?>[] {Api.class},
             (_, method, arguments) -> {
+              if (isRemote && method.getName().equals("isLocal")) {
+                return false;
+              }
+              for (var known : engine.entrySet()) {
+                if (arguments != null && String.valueOf(arguments[0]).startsWith(known.getKey())) {
+                  return known.getValue();
+                }
+              }
               try {
-                return method.getName().equals("isLocal") ? false : method.invoke(api, arguments);
+                return method.invoke(api, arguments);
               } catch (InvocationTargetException e) {
                 throw e.getCause();
               }

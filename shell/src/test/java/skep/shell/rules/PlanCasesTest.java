@@ -110,6 +110,7 @@ final class PlanCasesTest {
     switch (words[0]) {
       case "!backup" -> bench.swarm.backUp(words[1]);
       case "!cd" -> bench.enter(words[1]);
+      case "!engine" -> bench.engine.put(words[1], words[2]);
       case "!env" -> bench.environment.put(words[1], words[2]);
       case "!image" -> bench.image(words[1]);
       case "!key" -> bench.useKey();
