@@ -229,6 +229,8 @@ class ReplacedVolumesTest {
 
     play("down rm up");
     assertThat(anHourLater().run()).isEmpty();
+    var byHand = new ControlRequest.ChangeBackup("wal", new BackupChange.StartRun(new TreeMap<>()));
+    assertThatThrownBy(() -> swarm.ask(byHand)).hasMessageContaining("backups are paused");
     swarm.home("data", "n2", false);
 
     assertThat(anHourLater().run()).isPresent();

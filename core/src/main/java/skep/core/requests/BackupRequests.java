@@ -281,7 +281,25 @@ public final class BackupRequests {
     }
     // A backup on request often follows an accident, so it must not cost a snapshot.
     var once = plan.get().withSchedule(Optional.empty()).withKeep(new TreeMap<>());
-    return withRun(backup, runs.run(backup.id(), once, options.isEmpty()));
+    var run = runs.run(backup.id(), once, options.isEmpty());
+    if (options.isEmpty()) {
+      run.source().volumes().forEach(this::requireUnpaused);
+    }
+    return withRun(backup, run);
+  }
+
+  /// A restore takes the newest snapshot, which has to keep the earlier data during the pause.
+  private void requireUnpaused(String volume) {
+    for (var home : facts.homes(volume)) {
+      if (home.pausedAt().isPresent()) {
+        throw new ControlException(
+            Kind.PRECONDITION,
+            "volume %s was replaced, so its backups are paused and keep the earlier data"
+                .formatted(volume),
+            "to keep the new data, run `skep volume home %s %s` first"
+                .formatted(volume, home.nodeName()));
+      }
+    }
   }
 
   private VolumeBackup withRun(VolumeBackup backup, BackupRun run) {
