@@ -205,7 +205,15 @@ public final class ProjectCheck {
       var next = (canStart ? "skep start " : "skep why ") + row.name();
       sheet.add(StatusTopic.HEALTH, row.name(), FAILING, text, next);
     }
-    return !down.isEmpty();
+    var paused =
+        project.services().stream()
+            .filter(row -> row.tasks().stream().anyMatch(it -> it.task().isPaused()))
+            .toList();
+    for (var row : paused) {
+      var next = "skep compose -p %s unpause".formatted(project.name());
+      sheet.add(StatusTopic.HEALTH, row.name(), FAILING, row.name() + " is paused", next);
+    }
+    return !down.isEmpty() || !paused.isEmpty();
   }
 
   /// A service that was deployed without replicas, or has completed, is missed only by the clients

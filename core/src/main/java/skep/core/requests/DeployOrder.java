@@ -25,6 +25,7 @@ import skep.model.Feature;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec;
+import skep.model.Task;
 
 /// Adds to a change of services what their `depends_on` asks for: restarts of dependents, and holds
 /// on new templates. Both are in the same entry of the log as the change. Concerns only services of
@@ -71,11 +72,21 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
   /// Orders the start of the stopped containers that no new task replaces.
   ///
   /// @return whether there are any
+  /// @throws ControlException if one is paused
   private boolean startStopped(Service service, Collection<String> names) {
     var state = draft.state();
-    var stopped =
+    var kept =
         state.tasksOfService(service.id()).values().stream()
             .filter(task -> task.isLive() && !service.isOutdated(task, state::node))
+            .toList();
+    if (kept.stream().anyMatch(Task::isPaused)) {
+      throw new ControlException(
+          ControlException.Kind.PRECONDITION,
+          "cannot start %s, because its container is paused".formatted(service.name()),
+          "run `skep compose unpause` first; nothing was changed");
+    }
+    var stopped =
+        kept.stream()
             .filter(task -> task.staysStopped() || (task.order().isPresent() && !task.isToStart()))
             .toList();
     var dependencies = ComposeOrder.of(service.spec()).dependencies().keySet();

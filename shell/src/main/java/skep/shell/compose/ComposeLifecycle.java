@@ -73,8 +73,24 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
                     stack.name() + " has no container to start",
                     "`skep compose up -d` creates them");
               }
+              wanted.forEach(service -> requireDependencies(stack, service));
               return lifecycle.startWithFiles(lifecycle.withContainers(wanted));
             });
+  }
+
+  private static void requireDependencies(ComposeStack stack, Service service) {
+    var present = stack.dependencies(service).stream().map(Service::name).toList();
+    for (var need : ComposeOrder.of(service.spec()).dependencies().entrySet()) {
+      if (ComposeLabels.isInPlace(service.labels())
+          && need.getValue().isRequired()
+          && !present.contains(need.getKey())) {
+        throw new UserError(
+            Exit.FAILED,
+            "%s is missing its dependency %s"
+                .formatted(stack.keyOf(service.name()), stack.keyOf(need.getKey())),
+            "`skep compose up -d` creates it; nothing was changed");
+      }
+    }
   }
 
   static Command stopCommand() {

@@ -81,7 +81,9 @@ final class StoppedContainersTest {
     assertThat(db.isToldToStop()).isTrue();
     skep("compose pause db").exits(0);
     assertThat(states()).isEqualTo("db=paused log=running web=running");
-    skep("compose unpause").exits(0);
+    assertThat(skep("compose up -d --wait").exits(1).err()).contains("its container is paused");
+    assertThat(skep("status").out()).contains("same_db is paused", "skep compose -p same unpause");
+    skep("compose -p same unpause").exits(0);
     skep("compose kill -s HUP").exits(0);
     skep("compose kill web").exits(0);
     assertThat(skep("compose ps -a web").out()).contains("Exited (137)");
@@ -91,6 +93,12 @@ final class StoppedContainersTest {
     skep("compose stop web").exits(0);
     skep("compose rm -f").exits(0);
     assertThat(states()).isEqualTo("db=running log=running");
+
+    skep("compose up -d").exits(0);
+    skep("compose stop").exits(0);
+    skep("compose rm -f db").exits(0);
+    assertThat(skep("compose start").exits(1).err()).contains("web is missing its dependency db");
+    assertThat(states()).isEqualTo("log=exited web=exited");
   }
 
   @Test
