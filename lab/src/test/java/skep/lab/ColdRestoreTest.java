@@ -19,7 +19,7 @@ final class ColdRestoreTest {
       cat >compose.yaml <<END
       services:
         db:
-          image: %s
+          image: IMAGE
           restart: always
           volumes: [pgdata:/var/lib/postgresql/data]
           healthcheck: {test: pg_isready -h 127.0.0.1, interval: 1s, start_period: 5m}
@@ -49,7 +49,7 @@ final class ColdRestoreTest {
       sleep 8
       volume=$(docker volume ls -q -f label=com.docker.compose.project=shop -f label=com.docker.compose.volume=pgdata)
       test "$volume" = shop_pgdata
-      docker run --rm -v "$volume":/data:ro -v /srv:/backup %s tar cf /backup/pgdata.tar -C /data .
+      docker run --rm -v "$volume":/data:ro -v /srv:/backup IMAGE tar cf /backup/pgdata.tar -C /data .
       test -z "$(docker ps -q)"
       tar tf /srv/pgdata.tar
       """;
@@ -59,7 +59,7 @@ final class ColdRestoreTest {
       docker compose down
       docker volume rm shop_pgdata
       docker volume create shop_pgdata
-      docker run --rm -v shop_pgdata:/data -v /srv:/backup %s tar xf /backup/pgdata.tar -C /data
+      docker run --rm -v shop_pgdata:/data -v /srv:/backup IMAGE tar xf /backup/pgdata.tar -C /data
       docker compose up -d 2>&1
       """;
 
@@ -75,14 +75,14 @@ final class ColdRestoreTest {
     var host = skep.host(1);
     try {
       skep.form();
-      sh(host, INSTALL.formatted(skep.image("postgres"))).ok();
+      sh(host, INSTALL.replace("IMAGE", skep.image("postgres"))).ok();
       sql(host, "create table orders as select generate_series(1, 10000) n").ok();
 
-      assertThat(sh(host, BACK_UP.formatted(skep.image("nginx"))).ok())
+      assertThat(sh(host, BACK_UP.replace("IMAGE", skep.image("nginx"))).ok())
           .as("the files of a database that was shut down")
           .contains("PG_VERSION")
           .doesNotContain("postmaster.pid");
-      assertThat(sh(host, RESTORE.formatted(skep.image("nginx"))).ok())
+      assertThat(sh(host, RESTORE.replace("IMAGE", skep.image("nginx"))).ok())
           .containsOnlyOnce("volume shop_pgdata was replaced");
       assertThat(awaitRows(host)).isEqualTo("10000|50005000");
 
