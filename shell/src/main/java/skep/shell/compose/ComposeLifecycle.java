@@ -78,11 +78,13 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
             });
   }
 
+  /// As in Compose, only a dependency whose health or completion is awaited has to exist.
   private static void requireDependencies(ComposeStack stack, Service service) {
     var present = stack.dependencies(service).stream().map(Service::name).toList();
     for (var need : ComposeOrder.of(service.spec()).dependencies().entrySet()) {
       if (ComposeLabels.isInPlace(service.labels())
           && need.getValue().isRequired()
+          && need.getValue().condition() != DependencyCondition.SERVICE_STARTED
           && !present.contains(need.getKey())) {
         throw new UserError(
             Exit.FAILED,
