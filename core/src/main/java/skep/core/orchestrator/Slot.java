@@ -56,7 +56,7 @@ record Slot(int number, Optional<String> nodeId, List<Task> tasks) {
   }
 
   /// The slot with an older task in front, if that has outlasted the tasks that were to replace it:
-  /// after a rollback, or when they were given up.
+  /// after a rollback or a further update, or when they were given up.
   Slot in(ClusterState state, Service service) {
     if (tasks.size() < 2) {
       return this;
@@ -84,11 +84,18 @@ record Slot(int number, Optional<String> nodeId, List<Task> tasks) {
         .filter(
             task ->
                 isGivenUp
-                    || (NodeFitness.isRunning(state, task)
-                        && !service.isOutdated(task, state::node)
-                        && service.isOutdated(newest, state::node)))
+                    || (service.isOutdated(newest, state::node) && canStay(state, service, task)))
         .findFirst()
         .or(() -> endedWithNode(newest).filter(_ -> isUpdateGivenUp(service)));
+  }
+
+  /// Whether `old` keeps the slot when its successor has become outdated. Under `skep up` it does
+  /// so even if it is outdated too: the successor has not passed its trial, and a former canary
+  /// would get a full share of the requests until the rollout reaches this slot.
+  private static boolean canStay(ClusterState state, Service service, Task old) {
+    return service.isOutdated(old, state::node)
+        ? Handover.appliesTo(service) && NodeFitness.isHealthy(state, old)
+        : NodeFitness.isRunning(state, old);
   }
 
   /// An old task that outlasted `newest` until its host went down. Its own report has shut it down.

@@ -133,12 +133,16 @@ final class CanariesTest {
 
   /// All nodes report.
   private void count(CanaryCounts counts) {
+    report(counts);
+    after(10);
+  }
+
+  private void report(CanaryCounts counts) {
     var draft = new Draft(world.state());
     var service = service("web");
     Canaries.record(
         draft, service.id(), service.specVersion(), counts, Optional.of(world.now()), world.now());
     world.commit(draft);
-    after(10);
   }
 
   private void update(UnaryOperator<ServiceSpec> change) {
@@ -315,6 +319,29 @@ final class CanariesTest {
 
     assertThat(images("web")).containsExactly("web:1", "web:1");
     assertThat(service("web").spec().taskTemplate().containerSpec().image()).isEqualTo("web:1");
+  }
+
+  /// Slot 1 has an intermediate version and the canary. Slot 2 has lost the last good version, so
+  /// the next rollout begins there.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void one_beside_an_unfinished_rollout_stops_as_soon_as_its_trial_ends(boolean hasFailed) {
+    var oneByOne = "{\"Order\":\"start-first\",\"Parallelism\":1,\"Delay\":3600000000000}";
+    up("", updated(web(1), oneByOne));
+    up("", updated(web(2), oneByOne));
+    up("5m", updated(web(3), oneByOne));
+    assertThat(images("web")).containsExactly("web:1", "web:2", "web:3");
+    var good = live("web").stream().filter(it -> image(it).equals("web:1")).toList().getFirst();
+    world.report(good.id(), TaskState.FAILED, "task: non-zero exit (1)");
+
+    if (hasFailed) {
+      report(BAD);
+      world.reconcileAll();
+    } else {
+      deploy("", updated(web(4), oneByOne));
+    }
+
+    assertThat(images("web")).contains("web:2").doesNotContain("web:3");
   }
 
   @Test
