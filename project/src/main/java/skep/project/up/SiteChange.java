@@ -1,5 +1,6 @@
 package skep.project.up;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import skep.client.ApiPath;
@@ -37,6 +38,7 @@ record SiteChange(String stack, Optional<InPlaceSite> before, Optional<InPlaceSi
     return isChange()
         ? context.list(Service.class, ApiPath.of("services")).stream()
             .filter(service -> Owners.stackOf(service.spec()).equals(stack))
+            .sorted(Comparator.comparing(Service::name))
             .toList()
         : List.of();
   }
