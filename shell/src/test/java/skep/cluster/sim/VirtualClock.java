@@ -21,7 +21,10 @@ import skep.common.Pacer;
 /// all of them wait, the clock skips ahead to the next event. So work that is not known here cannot
 /// deadlock a test; it only sees more time pass.
 public final class VirtualClock implements InstantSource, AutoCloseable {
-  private final SimScheduler world = new SimScheduler(System.nanoTime(), Instant.now());
+  /// The seed decides the ids of objects. No test may depend on their order; `-Dskep.seed=N` tries
+  /// another one.
+  private final SimScheduler world = new SimScheduler(Long.getLong("skep.seed", 1), Instant.now());
+
   private final long createdNanos = System.nanoTime();
   private final Thread thread =
       Thread.ofPlatform()
