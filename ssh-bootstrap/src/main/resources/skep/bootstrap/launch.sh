@@ -1,6 +1,13 @@
 #!/bin/sh
-# Runs skep.jar, on a host as /usr/local/bin/skep. The one place for the JVM's options. POSIX sh with
-# GNU, BusyBox or BSD tools; starts as few processes as it can, for each costs a millisecond or two.
+# Runs skep.jar. On a host, this file is /usr/local/bin/skep. It is the one place for the JVM's options.
+#
+#   1. Have a daemon run the command, if the command only reads.
+#   2. Find Java.
+#   3. Choose the JVM's options.
+#   4. Start the JVM from an AOT cache, or make that cache in the background.
+#
+# It is POSIX sh for GNU, BusyBox or BSD tools. It starts as few processes as it can, because each
+# costs a millisecond or two.
 set -eu
 
 jar=${SKEP_JAR:-/usr/local/lib/skep.jar}
@@ -11,11 +18,36 @@ if [ -z "${SKEP_JAR-}" ] && [ -r /opt/skep/current/skep.jar ]; then
   if [ -x /opt/skep/current/java/bin/java ]; then JAVA_HOME=/opt/skep/current/java; fi
 fi
 
-# What only reads, this machine's daemon runs: it is warm and answers before a JVM has begun. So does a
-# manager of another swarm, whose login is kept (KeptConnection.java). It takes no line of
-# another jar than its own, and tells by the status or the first frame what it does not run. That is run
-# below, and so is everything where there is no Perl, or where SKEP_WARM=0.
-socket= saved= context=${SKEP_CONTEXT-} host=${SKEP_HOST-} first=${1-}
+# --- 1. Have a daemon run the command
+
+# Generated from ssh-bootstrap/src/main/perl/daemon-client.pl. Read and edit that file, not this copy.
+# shellcheck disable=SC2016 # Perl expands these variables.
+daemon_client='
+my $DECLINED = 99; my $TAB_TIMED_OUT = 98;
+sub main { my ($path, $jar, $context, $context_file, @words) = @_; splice @words, 0, 2 if $words[0] eq "--context"; my $is_remote = $context_file ne ""; $SIG{PIPE} = "IGNORE"; $SIG{ALRM} = sub { exit $DECLINED }; alarm 2; $path = kept_login($path, $context_file) if $is_remote; my $daemon = connect_to($path) or return $DECLINED; my $program = $is_remote ? content_identity($jar) : file_identity($jar); return $DECLINED unless $program; my @settings = ("program=$program", $is_remote ? "context=$context" : ()); push @settings, "project=" . project_name(), terminal_settings(); syswrite $daemon, request(\@settings, \@words); if ($is_remote && $words[0] eq "__complete") { return $TAB_TIMED_OUT unless responds_within($daemon, $ENV{SKEP_COMPLETION_MS} || 380); } return is_accepted($daemon) ? print_frames($daemon, $path) : $DECLINED; }
+sub kept_login { my ($directory, $context_file) = @_; return "$directory/" . join("-", (stat $context_file)[1, 9]) . ".sock"; }
+sub connect_to { my ($path) = @_; my ($AF_UNIX, $SOCK_STREAM, $is_linux) = (1, 1, $^O eq "linux"); return if length $path >= ($is_linux ? 108 : 104); my $address = $is_linux ? pack("Sa108", $AF_UNIX, $path) : eval { require Socket; Socket::pack_sockaddr_un($path) }; socket(my $connection, $AF_UNIX, $SOCK_STREAM, 0) or return; return connect($connection, $address) ? $connection : (); }
+sub file_identity { my ($jar) = @_; return join "-", (stat $jar)[1, 7, 9]; }
+sub content_identity { my ($jar) = @_; my ($END_BYTES, $SEEK_END) = (22, 2); open(my $file, "<", $jar) or return; seek($file, -$END_BYTES, $SEEK_END) and read($file, my $end, $END_BYTES) or return; my $length = unpack "x12V", $end; seek($file, -$END_BYTES - $length, $SEEK_END) and read($file, my $entries, $length) or return; return "zip-$length-" . unpack("%32N*", $entries); }
+sub terminal_settings { my %values = map { $_ => $ENV{$_} } qw(COLUMNS LINES TERM SKEP_PAGER PAGER NO_COLOR COLORFGBG LANG LC_ALL LC_CTYPE TZ); if (-t STDOUT) { $values{terminal} = 1; my $TIOCGWINSZ = $^O eq "linux" ? 0x5413 : 0x40087468; ioctl STDOUT, $TIOCGWINSZ, my $size = "\0" x 8; if ($values{TERM} && ($values{COLUMNS} // "") !~ /^\d+$/) { @values{"LINES", "COLUMNS"} = unpack "SS", $size; } } return map "$_=$values{$_}", grep defined $values{$_}, sort keys %values; }
+sub project_name { my $overrides = qr/COMPOSE_(PROJECT_NAME|FILE|ENV_FILES)/; return "?" if grep(/^$overrides/, keys %ENV) || file_text(".env") =~ $overrides; my ($relative, $absolute, @files) = find_compose_files(); return "" unless @files; return "?" if @files > 1 || has_symlink($ENV{PWD}) || file_text("$relative/.env") =~ $overrides; push @files, map { ("$relative/$_.override.yaml", "$relative/$_.override.yml") } "compose", "docker-compose"; return name_in_yaml(join("\n", map file_text($_), @files), $absolute); }
+sub find_compose_files { my ($relative, $absolute) = (".", $ENV{PWD}); while (1) { my @files = grep -e, map "$relative/$_", qw(compose.yaml compose.yml docker-compose.yml docker-compose.yaml); return ($relative, $absolute, @files) if @files; return if join(":", (stat $relative)[0, 1]) eq join(":", (stat "$relative/..")[0, 1]); $relative .= "/.."; $absolute =~ s{/[^/]*\z}{}; } }
+sub name_in_yaml { my ($yaml, $directory) = @_; my @keys = $yaml =~ /^["\x27]?name\b/mg; my @names = $yaml =~ /^name: +([a-z][a-z0-9_-]*) *$/mg; return "?" if @names > 1 || @names != @keys || $yaml =~ /^<</m || $yaml !~ /^services:/m; return $names[0] // ($directory =~ m{/([a-z0-9][a-z0-9_-]*)\z} ? $1 : "?"); }
+sub has_symlink { my ($path) = @_; for (; $path =~ m{/}; $path =~ s{/[^/]*\z}{}) { return 1 if -l $path; } return 0; }
+sub file_text { my ($path) = @_; -f $path and open(my $file, "<", $path) or return ""; local $/; return <$file> // ""; }
+sub request { my ($settings, $words) = @_; my $body = join "", map "$_\0", @$settings, "", @$words; my $length = length $body; return "POST /skep/line HTTP/1.0\r\nHost: skep\r\nContent-Length: $length\r\n\r\n$body"; }
+sub responds_within { my ($daemon, $milliseconds) = @_; vec(my $handles = "", fileno $daemon, 1) = 1; return scalar select $handles, undef, undef, $milliseconds / 1000; }
+sub is_accepted { my ($daemon) = @_; local $/ = "\r\n\r\n"; return scalar((<$daemon> // "") =~ /^HTTP\S+ 200 /); }
+sub read_frame { my ($daemon) = @_; (read($daemon, my $head, 5) // 0) == 5 or return; my ($kind, $length) = unpack "CN", $head; (read($daemon, my $content, $length) // 0) == $length or return; return ($kind, $content); }
+sub print_frames { my ($daemon, $path) = @_; my ($ERROR_FRAME, $EXIT_FRAME, $DECLINE_FRAME, $EPIPE) = (2, 3, 4, 32); $SIG{ALRM} = sub { exit report_loss($path) }; $| = 1; while (1) { alarm 15; my ($kind, $content) = read_frame($daemon) or return report_loss($path); alarm 0; return ord $content if $kind == $EXIT_FRAME; return $DECLINED if $kind == $DECLINE_FRAME; next if $content eq "" or print { $kind == $ERROR_FRAME ? *STDERR : *STDOUT } $content; return 0 if $! == $EPIPE; print STDERR "error: cannot write to standard output: $!\n"; return 1; } }
+sub report_loss { my ($path) = @_; print STDERR "error: lost the skep daemon at $path\n"; return 7; }
+exit main(@ARGV) unless caller; 1;
+'
+
+# A daemon is warm, and has answered before a JVM would have started. It is this machine's daemon, or
+# for a context a manager whose login is kept. A JVM runs the command if the daemon declines it, if
+# there is no Perl, or with SKEP_WARM=0.
+socket= context_file= context=${SKEP_CONTEXT-} host=${SKEP_HOST-} first=${1-}
 if [ "$first" = --context ]; then context=${2-} host='' first=${3-}; fi
 case $first in
 certificate | changes | completion | config | events | image | info | ingress | job | logs | \
@@ -29,84 +61,25 @@ certificate | changes | completion | config | events | image | info | ingress | 
   :*/*) ;;
   :*)
     socket=${XDG_RUNTIME_DIR:-${HOME-}/.cache}/skep
-    # nobody else answers for a swarm
-    if [ -O "$socket" ] && [ "${SKEP_KEEP_CONNECTION-}" != 0 ]; then saved=${used}s/$context.json; fi
+    # A socket in another user's directory must not answer for the swarm.
+    if [ -O "$socket" ] && [ "${SKEP_KEEP_CONNECTION-}" != 0 ]; then context_file=${used}s/$context.json; fi
     ;;
   esac
   ;;
 esac
-if { [ -S "$socket" ] || [ -f "$saved" ]; } && [ "${SKEP_WARM:-1}" != 0 ] && command -v perl >/dev/null; then
+if { [ -S "$socket" ] || [ -f "$context_file" ]; } && [ "${SKEP_WARM:-1}" != 0 ] && command -v perl >/dev/null; then
   code=0
-  # On Linux without modules, which take as long as all the rest. The BSDs and macOS have another
-  # layout of socket addresses and another number for TIOCGWINSZ.
-  PWD=$PWD perl -e '
-    $SIG{PIPE} = "IGNORE"; $SIG{ALRM} = sub { exit 99 }; alarm 2; $| = 1;
-    ($socket, $jar, $context, $saved) = splice @ARGV, 0, 4;
-    $socket .= "/" . join("-", (stat $saved)[1, 9]) . ".sock" if $saved ne "";
-    splice @ARGV, 0, 2 if $ARGV[0] eq "--context";
-    $linux = $^O eq "linux";
-    length($socket) < ($linux ? 108 : 104) or exit 99;
-    $address = $linux ? pack("Sa108", 1, $socket) : eval { require Socket; Socket::pack_sockaddr_un($socket) };
-    socket S, 1, 1, 0 and connect S, $address or exit 99;
-    if ($context eq "") { @set = "program=" . join "-", (stat $jar)[1, 7, 9] }
-    else { # another host has another file of the same content: the list of its entries has their checksums
-      open F, "<", $jar and seek F, -22, 2 and read F, $end, 22 or exit 99;
-      $length = unpack "x12V", $end;
-      seek F, -22 - $length, 2 and read F, $entries, $length or exit 99;
-      @set = ("program=zip-$length-" . unpack("%32N*", $entries), "context=$context");
-    }
-    if (-t STDOUT) {
-      push @set, "terminal=1";
-      ioctl STDOUT, $linux ? 0x5413 : 0x40087468, $size = "\0" x 8;
-      @ENV{"LINES", "COLUMNS"} = unpack "SS", $size if $ENV{TERM} && "$ENV{COLUMNS}" !~ /^\d+$/;
-    }
-    # The project of this directory, for short names: "?" unless its name is plain to see.
-    sub text { local $/; -f $_[0] && open(P, "<", $_[0]) ? <P> : "" }
-    $steers = qr/COMPOSE_(PROJECT_NAME|FILE|ENV_FILES)/;
-    $isHard = grep(/^$steers/, keys %ENV) || text(".env") =~ $steers;
-    for ($up = ".", $dir = $ENV{PWD}; ; $up .= "/..", $dir =~ s{/[^/]*\z}{}) {
-      @files = grep -e, map "$up/$_", qw(compose.yaml compose.yml docker-compose.yml docker-compose.yaml);
-      last if @files or join(":", (stat $up)[0, 1]) eq join(":", (stat "$up/..")[0, 1]);
-    }
-    if (@files) {
-      $yaml = join "\n", map text($_), @files,
-        map { ("$up/$_.override.yaml", "$up/$_.override.yml") } "compose", "docker-compose";
-      @names = $yaml =~ /^name: +([a-z][a-z0-9_-]*) *$/mg;
-      $project = $names[0] // ($dir =~ m{/([a-z0-9][a-z0-9_-]*)\z} ? $1 : "?");
-      $isHard ||= @files > 1 || @names > 1 || @names != (() = $yaml =~ /^["\x27]?name\b/mg) ||
-        $yaml =~ /^<</m || $yaml !~ /^services:/m || text("$up/.env") =~ $steers;
-      for ($dir = $ENV{PWD}; $dir =~ m{/}; $dir =~ s{/[^/]*\z}{}) { $isHard ||= -l $dir }
-    }
-    push @set, "project=" . ($isHard ? "?" : $project // "");
-    push @set, map "$_=$ENV{$_}", grep defined $ENV{$_},
-      qw(COLUMNS LINES TERM SKEP_PAGER PAGER NO_COLOR COLORFGBG LANG LC_ALL LC_CTYPE TZ);
-    $line = join "", map "$_\0", @set, "", @ARGV;
-    syswrite S, "POST /skep/line HTTP/1.0\r\nHost: skep\r\nContent-Length: " . length($line) . "\r\n\r\n$line";
-    if ($saved ne "" && $ARGV[0] eq "__complete") { # a Tab does not wait for a slow line
-      vec($ready, fileno S, 1) = 1;
-      select $ready, undef, undef, ($ENV{SKEP_COMPLETION_MS} || 380) / 1000 or exit 98;
-    }
-    { local $/ = "\r\n\r\n"; <S> =~ /^HTTP\S+ 200 / or exit 99 }
-    $SIG{ALRM} = sub { print STDERR "error: lost the skep daemon at $socket\n"; exit 7 };
-    while (alarm 15, read(S, $head, 5) == 5) {
-      ($kind, $length) = unpack "CN", $head;
-      $length == 0 or read(S, $text, $length) == $length or last;
-      alarm 0; # whoever reads may take his time
-      exit ord $text if $kind == 3;
-      exit 99 if $kind == 4;
-      next if $length == 0 or $kind == 2 ? print STDERR $text : print $text;
-      exit 0 if $! == 32; # nobody reads on
-      print STDERR "error: cannot write to standard output: $!\n"; exit 1;
-    }
-    $SIG{ALRM}->()' "$socket" "$jar" "$context" "$saved" "$@" || code=$?
+  PWD=$PWD perl -e "$daemon_client" "$socket" "$jar" "$context" "$context_file" "$@" || code=$?
   case $code in
-  98) export SKEP_COMPLETION_MS=0 ;;
-  99) ;;
+  98) export SKEP_COMPLETION_MS=0 ;; # A Tab has used up its time.
+  99) ;;                             # The daemon has declined, or is not there.
   *) exit "$code" ;;
   esac
 fi
 
-# is_usable JAVA: it is executable, and the `release` file of its home names no version below 25
+# --- 2. Find Java
+
+# is_usable JAVA succeeds if JAVA is executable, and its `release` file names no version below 25.
 is_usable() {
   [ -x "$1" ] || return 1
   [ -r "${1%/bin/java}/release" ] || return 0
@@ -121,7 +94,7 @@ for java in "${jar%/*}/skep-java/bin/java" "${JAVA_HOME:+$JAVA_HOME/bin/java}" '
 done
 if [ -z "$java" ]; then
   fetched=${XDG_CACHE_HOME:-${HOME-}/.cache}/skep/jdk/25/bin/java
-  if [ ! -O "$fetched" ]; then fetched=; fi # root runs no other user's Java
+  if [ ! -O "$fetched" ]; then fetched=; fi # root must not run another user's Java.
   for java in /usr/lib/jvm/*25*/bin/java /usr/lib64/jvm/*25*/bin/java /usr/java/*25*/bin/java \
     /opt/*25*/bin/java /Library/Java/JavaVirtualMachines/*25*/Contents/Home/bin/java \
     /opt/homebrew/opt/openjdk@25/bin/java /usr/local/opt/openjdk@25/bin/java "$fetched" ''; do
@@ -133,8 +106,10 @@ if [ -z "$java" ] && ! { java=$(command -v java) && is_usable "$(readlink -f "$j
   exit 1
 fi
 
-# heap_limit: sets heap, in MiB, to SKEP_HEAP, else to a quarter of the host's or cgroup's memory,
-# from 256 MiB to 2 GiB
+# --- 3. Choose the JVM's options
+
+# heap_limit sets `heap`, in MiB, to SKEP_HEAP. The default is a quarter of the host's or cgroup's
+# memory, from 256 MiB to 2 GiB.
 heap_limit() {
   if [ -n "${SKEP_HEAP-}" ]; then
     case $SKEP_HEAP in
@@ -156,7 +131,7 @@ heap_limit() {
       memory) hierarchy=/sys/fs/cgroup/memory limit=memory.limit_in_bytes ;;
       *) continue ;;
       esac
-      while :; do # the limit of any parent counts too
+      while :; do # The limit of any parent counts too.
         bytes=max
         if [ -r "$hierarchy$group/$limit" ]; then bytes=$(cat "$hierarchy$group/$limit"); fi
         if [ "$bytes" != max ] && [ $((bytes / 1024)) -lt "$kib" ]; then kib=$((bytes / 1024)); fi
@@ -168,7 +143,7 @@ heap_limit() {
   heap=$((heap < 256 ? 256 : heap > 2048 ? 2048 : heap))
 }
 
-# G1 with a heap that stays near its live data, and shrinks when the process is idle
+# With these options, the heap stays near its live data, and shrinks when the process is idle.
 small_g1="-XX:+UseG1GC -XX:G1HeapRegionSize=1m -XX:GCTimeRatio=4 -XX:MinHeapFreeRatio=10
   -XX:MaxHeapFreeRatio=30 -XX:G1PeriodicGCInterval=30000"
 
@@ -180,16 +155,16 @@ fast_ciphers="-XX:CompileThresholdScaling=4 -XX:Tier4InvocationThreshold=50000 -
   -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GHASH::*,0.002
   -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::*,0.002"
 
-# At a random address, the JVM would rewrite most of an archive of classes into private memory. Not for the
-# proxy, whose native code faces the internet.
+# At a random address, the JVM would rewrite most of a class archive into private memory. The proxy
+# keeps the random address, because its native code faces the internet.
 in_place="-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0"
 
 options=
 case ${1-} in
 daemon)
-  # leaves the node's memory to its containers
+  # One arena leaves the node's memory to its containers.
   export MALLOC_ARENA_MAX=1
-  # tells for good which version runs
+  # The real path keeps naming this version after an upgrade has moved the link.
   if [ -f "$jar" ]; then jar=$(readlink -f "$jar"); fi
   heap_limit
   # Why G1 and both compilers: docs/design/capacity.md.
@@ -249,7 +224,7 @@ __keeper)
     -XX:+DisplayVMOutputToStderr -Xlog:disable --enable-native-access=ALL-UNNAMED -cp "$jar" skep.Main "$@"
   ;;
 demo)
-  # five daemons in one process
+  # The demo runs five daemons in one process.
   exec "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx512m -XX:+ExitOnOutOfMemoryError \
     --enable-native-access=ALL-UNNAMED -cp "$jar" skep.Main "$@"
   ;;
@@ -259,33 +234,30 @@ memory=
 collector=-XX:+UseSerialGC
 compiler=-XX:TieredStopAtLevel=1
 case ${1-} in
-# encrypts what it uploads, which only the second compiler does fast
+# It encrypts what it uploads, and only C2 does that fast.
 bootstrap) compiler= ;;
-# must not fill the cache that it removes
+# It must not fill the cache that it removes.
 uninstall) SKEP_AOT=0 ;;
-# open all day, maybe with thousands of tasks in it: a heap that has room for them, and gives back what
-# it needed to read them
+# They stay open all day, maybe with thousands of tasks. The heap has room for those, and shrinks
+# after they have been read.
 dash | top)
   collector=$small_g1 memory="-Xss512k -Xms16m -XX:MaxNewSize=8m -XX:ReservedCodeCacheSize=24m"
   ;;
 esac
 
-# A command answers once, and a node waits for its daemon, so the start is all: what the JVM found out
-# about the classes when it started before is kept in an archive (JEP 483). JDK 25 does not notice that
-# a jar has changed (JDK-8377932), so the archive's name tells jar and JDK; a rename changes the times,
-# too. Root's archives are where only root can put them, and nobody uses another's.
-# All that is in an archive is loaded at each start. So the command that is typed most has one of its
-# own, which starts a fifth faster, so have the shell and the dashboard, and all the rest share one.
+# The JVM loads all of an AOT cache at each start. So `node ls`, which is typed most, has its own
+# cache and starts a fifth faster. So do the shell, the dashboard and the daemon. All other commands
+# share one. `training` names the training run that fills the cache.
 case "${1--f} ${2-} ${3-}" in
-"node ls " | "node ls -q") rehearsal=nodes ;;
---context* | --help* | "-h "* | "--version "* | "-v "*) rehearsal= ;;
--* | "repl "*) rehearsal=shell ;;
-"dash "* | "top "*) rehearsal=dash ;;
-"daemon "*) rehearsal=daemon ;;
-*) rehearsal= ;;
+"node ls " | "node ls -q") training=nodes ;;
+--context* | --help* | "-h "* | "--version "* | "-v "*) training= ;;
+-* | "repl "*) training=shell ;;
+"dash "* | "top "*) training=dash ;;
+"daemon "*) training=daemon ;;
+*) training= ;;
 esac
-# Most of what a command calls it calls too seldom for compiling to pay.
-case $rehearsal:$compiler in
+# A command calls most methods too seldom for compiling to pay.
+case $training:$compiler in
 shell:* | dash:* | *:) ;;
 *) compiler="$compiler -XX:CompileThresholdScaling=10" ;;
 esac
@@ -297,15 +269,15 @@ case ${1-} in
 esac
 case $verb in
 "cp "* | "exec "* | "forward "* | "image push" | "run "* | "service exec" | "up "*) compiler=$fast_ciphers ;;
-# runs the scheduler thousands of times
+# It runs the scheduler thousands of times.
 "rehearse "*) compiler='' memory=-Xmn64m ;;
 esac
 
-# On Linux there is but one selector provider, which spares the JVM a search; a constructor that is
-# called once need not be compiled for it.
+# Naming Linux's only selector provider spares the JVM a search. Native accessors spare it generating
+# code for a constructor that is called once.
 if [ -z "$options" ]; then
   options="$collector $compiler -XX:-UsePerfData -Djdk.reflect.useNativeAccessorOnly=true"
-  if [ "$rehearsal" = dash ]; then options="$options -XX:+UseCompactObjectHeaders"; fi
+  if [ "$training" = dash ]; then options="$options -XX:+UseCompactObjectHeaders"; fi
   if [ -e /proc/self ]; then
     options="$options -Djava.nio.channels.spi.SelectorProvider=sun.nio.ch.EPollSelectorProvider"
     # Without a locale, as under cron or in CI, the JVM could open only paths in ASCII.
@@ -313,64 +285,71 @@ if [ -z "$options" ]; then
   fi
 fi
 set -- $options $memory --enable-native-access=ALL-UNNAMED -cp "$jar" skep.Main "$@"
-archives=${SKEP_CACHE:-}
-if [ -z "$archives" ]; then
-  archives=${HOME:-}/.cache/skep
-  if [ -w /var/cache ]; then archives=/var/cache/skep; fi
+
+# --- 4. Start the JVM from an AOT cache
+
+# An AOT cache holds the classes that a training run has loaded and linked (JEP 483). JDK 25 does not
+# notice that a jar has changed (JDK-8377932), so the cache's name identifies the jar and the JDK; a
+# rename changes their times, too. Root's caches are where only root can write, and no user takes
+# another's.
+caches=${SKEP_CACHE:-}
+if [ -z "$caches" ]; then
+  caches=${HOME:-}/.cache/skep
+  if [ -w /var/cache ]; then caches=/var/cache/skep; fi
 fi
 stamps=$(stat -L -c %i-%s-%Z "$jar" "$java" 2>/dev/null) ||
   stamps=$(stat -L -f %i-%z-%c "$jar" "$java" 2>/dev/null) || stamps=
 key=
 for stamp in $stamps; do key=$key$stamp-; done
-archive=$archives/${key}skep$rehearsal.aot
+cache=$caches/${key}skep$training.aot
 # The JVM would also cache machine code for this CPU, and run it unchecked on one with fewer features,
 # as after a server was resized or restored.
 any_cpu="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching"
 if [ -z "$key" ] || [ "${SKEP_AOT:-1}" = 0 ]; then
   exec "$java" "$@"
-elif [ -O "$archive" ] && [ -O "$archives" ]; then
+elif [ -O "$cache" ] && [ -O "$caches" ]; then
   # The JVM ignores a cache that it finds invalid, and logs that on stdout unless logging is off. A crash
   # deletes the cache, which may be its cause.
-  export SKEP_AOT_FILE="$archive"
+  export SKEP_AOT_FILE="$cache"
   # shellcheck disable=SC2016 # the JVM's shell expands it
-  exec "$java" -XX:AOTCache="$archive" $any_cpu -XX:OnError='rm -f "$SKEP_AOT_FILE"' -Xlog:disable "$@"
+  exec "$java" -XX:AOTCache="$cache" $any_cpu -XX:OnError='rm -f "$SKEP_AOT_FILE"' -Xlog:disable "$@"
 fi
 
-# make_archive: learns from a rehearsal that needs no daemon and changes nothing. Takes seconds, so in
-# the background, one at a time; after a failure, or when it was killed, not again for an hour.
-make_archive() {
-  [ -d "$archives" ] || mkdir -p -m 700 "$archives"
-  [ -O "$archives" ] || return 0
-  find "$archives" -maxdepth 1 -name '*.aot.tmp' -mmin +60 -exec rm -rf {} +
-  find "$archives" -maxdepth 1 -name '*.aot' -atime +30 -exec rm -f {} +
-  mkdir "$archive.tmp" || return 0
+# make_cache does a training run, which needs no daemon and changes nothing. It takes seconds, so it
+# runs in the background, one at a time. After it has failed or was killed, the next one waits an hour.
+make_cache() {
+  [ -d "$caches" ] || mkdir -p -m 700 "$caches"
+  [ -O "$caches" ] || return 0
+  find "$caches" -maxdepth 1 -name '*.aot.tmp' -mmin +60 -exec rm -rf {} +
+  find "$caches" -maxdepth 1 -name '*.aot' -atime +30 -exec rm -f {} +
+  mkdir "$cache.tmp" || return 0
   # The daemon's unit outweighs the containers, whatever the nice value. A scope of its own does not.
   scope=
-  if [ "$rehearsal" = daemon ] && grep -qs '/skep\.service$' /proc/self/cgroup; then
+  if [ "$training" = daemon ] && grep -qs '/skep\.service$' /proc/self/cgroup; then
     scope="systemd-run --quiet --collect --scope --property=BindsTo=skep.service --property=CPUWeight=20"
     $scope true || scope=
   fi
-  if $scope nice -n 19 "$java" -XX:AOTCacheOutput="$archive.tmp/aot" $any_cpu $options \
-    --enable-native-access=ALL-UNNAMED -cp "$jar" skep.Main __train $rehearsal &&
-    [ -s "$archive.tmp/aot" ] && sync -d "$archive.tmp/aot"; then
-    mv "$archive.tmp/aot" "$archive"
-    rm -rf "$archive.tmp"
+  if $scope nice -n 19 "$java" -XX:AOTCacheOutput="$cache.tmp/aot" $any_cpu $options \
+    --enable-native-access=ALL-UNNAMED -cp "$jar" skep.Main __train $training &&
+    [ -s "$cache.tmp/aot" ] && sync -d "$cache.tmp/aot"; then
+    mv "$cache.tmp/aot" "$cache"
+    rm -rf "$cache.tmp"
   fi
 }
 
 # A background job would keep the published ports open that systemd passes after an upgrade.
 if [ -n "${LISTEN_FDS-}" ]; then exec "$java" "$@"; fi
 
-# systemd ends this work with the daemon, so nobody is at it when the next daemon starts
-if [ "$rehearsal" = daemon ] && [ -n "${NOTIFY_SOCKET-}" ]; then rm -rf "$archive.tmp"; fi
-if [ ! -e "$archive.tmp" ] || [ -n "$(find "$archive.tmp" -maxdepth 0 -mmin +60)" ]; then
-  # not a child of Java, which would not notice its end
+# systemd ends a training run with its daemon, so none is running when the next daemon starts.
+if [ "$training" = daemon ] && [ -n "${NOTIFY_SOCKET-}" ]; then rm -rf "$cache.tmp"; fi
+if [ ! -e "$cache.tmp" ] || [ -n "$(find "$cache.tmp" -maxdepth 0 -mmin +60)" ]; then
+  # The second subshell keeps the job from being a child of Java, which would never reap it.
   (
     (
       trap '' HUP INT
-      # a node that begins has its containers to look after
-      if [ "$rehearsal" = daemon ]; then sleep 60; fi
-      make_archive
+      # A node that has just started needs the CPU for its containers.
+      if [ "$training" = daemon ]; then sleep 60; fi
+      make_cache
     ) </dev/null >/dev/null 2>&1 &
   )
 fi
