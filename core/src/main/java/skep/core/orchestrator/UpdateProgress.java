@@ -69,7 +69,11 @@ final class UpdateProgress {
     }
     var active = withCanary(service, status.get());
     if (canary.filter(Canaries::hasFailed).isPresent()) {
-      return failed(service, active, ": " + canary.get().progress().text(), slots, true);
+      // The rollout first stops a canary that has lost its old task. In a rollback, that canary
+      // would count as its slot's old task, and serve until it is replaced.
+      return slots.stream().anyMatch(slot -> restoresOldTask(service, slot))
+          ? service
+          : failed(service, active, ": " + canary.get().progress().text(), slots, true);
     }
     if (canary.isPresent() && isOldVersionDown(service, slots)) {
       var why =
@@ -97,6 +101,11 @@ final class UpdateProgress {
     boolean isDone = outdated == 0 && canary.isEmpty() && areSettled(service, active, slots);
     return service.withUpdateStatus(
         Optional.of(isDone ? active.completed(inputs.now()) : withOrder(service, active, slots)));
+  }
+
+  private boolean restoresOldTask(Service service, Slot slot) {
+    var serving = new ServingVersion(inputs.state(), service, slot);
+    return serving.hasLoneCanary() && serving.ofLoneCanary().isPresent();
   }
 
   private static boolean asksForRollback(Service service) {

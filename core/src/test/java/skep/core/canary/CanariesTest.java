@@ -345,6 +345,23 @@ final class CanariesTest {
   }
 
   @Test
+  void one_that_fails_as_its_old_task_crashes_stops_at_once() {
+    canary();
+    var slot = live("web").stream().filter(it -> image(it).equals("web:2")).toList().getFirst();
+    var draft = new Draft(world.state());
+    live("web").stream()
+        .filter(task -> task.slot() == slot.slot() && image(task).equals("web:1"))
+        .forEach(task -> draft.put(task.withStatus(task.status().withState(TaskState.FAILED))));
+    world.commit(draft);
+
+    report(BAD);
+    world.reconcileAll();
+
+    assertThat(images("web")).containsOnly("web:1");
+    assertThat(service("web").spec().taskTemplate().containerSpec().image()).isEqualTo("web:1");
+  }
+
+  @Test
   void a_later_version_without_one_takes_its_place_and_not_the_old_task() {
     mode = ServiceMode.replicated(1);
     canary();
