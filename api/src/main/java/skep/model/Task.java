@@ -319,7 +319,7 @@ public record Task(
     return status.containerStatus().flatMap(ContainerStatus::image);
   }
 
-  /// What its node measured when a successor was last ready to replace it.
+  /// What its node measured when a successor was last ready to replace it, or at its first health.
   public Optional<TaskProbe> probe() {
     return status.probe();
   }

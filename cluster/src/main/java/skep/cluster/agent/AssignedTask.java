@@ -41,6 +41,7 @@ final class AssignedTask {
   private final String id;
   private final RetryDelays backoff;
   private final LaterHealth health = new LaterHealth();
+  private final EarlyHealth early = new EarlyHealth();
   private final HookSteps hooks = new HookSteps();
   private Optional<Task> task = Optional.empty();
   private Observation seen = Observation.of(TaskStatus.of(Instant.EPOCH, TaskState.NEW, ""));
@@ -93,6 +94,10 @@ final class AssignedTask {
 
   LaterHealth health() {
     return health;
+  }
+
+  EarlyHealth early() {
+    return early;
   }
 
   HookSteps hooks() {
@@ -315,14 +320,14 @@ final class AssignedTask {
       var current =
           isStartDue
               ? seen.withContainer(seen.container().map(found -> found.withPhase(Phase.CREATED)))
-              : seen;
+              : early.shown(seen);
       var facts = new NameFacts(nameHolder(all), refusedName, isRenameDue);
       var shown = health.shown(ProbeRunner.withReadiness(own, current));
       return new ManualSteps(own, current, now)
           .next(wasRemoved)
           .or(() -> health.report(current, now).map(TaskStep::report))
           .or(() -> ComposeSteps.next(own, current, facts, isOfProject))
-          .orElseGet(() -> AgentReconciler.next(own, shown, now));
+          .orElseGet(() -> early.instead(AgentReconciler.next(own, shown, now), own, current));
     }
     return mayClear ? AgentReconciler.clear(seen, grace) : TaskStep.WAIT;
   }

@@ -58,6 +58,7 @@ final class TaskRunner {
   private final MountPreparer files;
   private final LogKeeper logs;
   private final ProbeRunner probes;
+  private final EarlyCheckRunner earlyChecks;
   private final HookRunner hooks;
   private final UnhealthyWatch unhealthy;
   private final RandomGenerator random;
@@ -113,6 +114,7 @@ final class TaskRunner {
     this.logs = logs;
     this.volumes = volumes;
     this.probes = new ProbeRunner(loop, engine, this::probed);
+    this.earlyChecks = new EarlyCheckRunner(loop, engine, this::advance);
     this.hooks = new HookRunner(loop, engine, this::changedInEngine);
     this.unhealthy = new UnhealthyWatch(loop, engine, this::advance);
     this.random = random;
@@ -390,6 +392,7 @@ final class TaskRunner {
         planHealthCheck(task);
         hooks.check(task);
         probes.check(task);
+        earlyChecks.check(task);
         unhealthy.check(task);
         forget(task);
         return;

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.cluster.session.HandoverOrders;
 import skep.core.orchestrator.AwaitedPorts;
+import skep.core.orchestrator.EarlyChecks;
 import skep.core.orchestrator.Handover;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
@@ -35,7 +36,7 @@ final class HandoverFeed {
             : Optional.<String>empty();
     var awaited =
         task.isLive() && !isOld ? AwaitedPorts.of(state, service, task) : AwaitedPorts.NONE;
-    return new HandoverOrders(probeFor, awaited).in(task);
+    return new HandoverOrders(probeFor, awaited, EarlyChecks.of(state, service, task)).in(task);
   }
 
   /// The tasks whose nodes may need a new order to probe them after `batch`.

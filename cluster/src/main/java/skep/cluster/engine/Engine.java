@@ -141,6 +141,12 @@ public interface Engine {
     return CompletableFuture.completedFuture(TaskProbe.NONE);
   }
 
+  /// Runs the container's own health check once, unless a run of it is still open. The health that
+  /// the engine reports does not change. A check that exceeds its timeout fails, and stays open.
+  default CompletableFuture<CheckOutcome> runHealthCheck(String containerId) {
+    return CompletableFuture.completedFuture(CheckOutcome.LEFT_TO_ENGINE);
+  }
+
   /// Whether a command or a copy is open in a running container. Health checks do not count.
   default CompletableFuture<ContainerUse> use(TaskContainer container) {
     return CompletableFuture.completedFuture(ContainerUse.NONE);
@@ -186,6 +192,15 @@ public interface Engine {
   /// Logs, commands and usage of the containers.
   default TaskStreams streams() {
     return TaskStreams.NONE;
+  }
+
+  /// The result of [#runHealthCheck].
+  enum CheckOutcome {
+    PASSED,
+    /// The check has failed, or another run of it is still open.
+    NOT_PASSED,
+    /// Nothing was run: the container has no check, or one with a start interval.
+    LEFT_TO_ENGINE
   }
 
   /// A container that is not a task of the swarm.

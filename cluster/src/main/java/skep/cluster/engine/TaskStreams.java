@@ -69,7 +69,7 @@ public interface TaskStreams {
     return CompletableFuture.failedFuture(EngineException.refused("this engine pauses nothing"));
   }
 
-  /// The tasks whose containers run, by id, with `running` or `paused`.
+  /// The tasks whose containers run, by id, with `running`, `paused` or `not-healthy`.
   default CompletableFuture<Map<String, String>> running() {
     return CompletableFuture.failedFuture(EngineException.refused("this engine lists nothing"));
   }

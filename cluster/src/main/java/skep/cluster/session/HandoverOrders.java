@@ -11,17 +11,23 @@ import skep.model.Task;
 ///
 /// @param probeFor id of the successor for which the running task is to be probed
 /// @param awaited what makes the starting task ready
-public record HandoverOrders(Optional<String> probeFor, AwaitedPorts awaited) {
+/// @param early present if the starting task gets early health checks, once it listens there
+public record HandoverOrders(
+    Optional<String> probeFor, AwaitedPorts awaited, Optional<AwaitedPorts> early) {
   private static final String PROBE_FOR = "skep.handover.probe-for";
   private static final String AWAITED = "skep.handover.awaited-ports";
+  private static final String EARLY = "skep.handover.early-check-ports";
 
   public static HandoverOrders of(Task task) {
     var labels = task.serviceLabels();
     return new HandoverOrders(
         Optional.ofNullable(labels.get(PROBE_FOR)),
-        Optional.ofNullable(labels.get(AWAITED))
-            .map(ports -> new AwaitedPorts(List.of(ports.split(","))))
-            .orElse(AwaitedPorts.NONE));
+        ports(labels.getOrDefault(AWAITED, "")),
+        Optional.ofNullable(labels.get(EARLY)).map(HandoverOrders::ports));
+  }
+
+  private static AwaitedPorts ports(String list) {
+    return list.isEmpty() ? AwaitedPorts.NONE : new AwaitedPorts(List.of(list.split(",", -1)));
   }
 
   /// `task` with these orders.
@@ -32,6 +38,8 @@ public record HandoverOrders(Optional<String> probeFor, AwaitedPorts awaited) {
     var labels = new TreeMap<>(task.serviceLabels());
     labels.remove(PROBE_FOR);
     labels.remove(AWAITED);
+    labels.remove(EARLY);
+    early.ifPresent(it -> labels.put(EARLY, String.join(",", it.ports())));
     probeFor.ifPresent(id -> labels.put(PROBE_FOR, id));
     if (!awaited.isEmpty()) {
       labels.put(AWAITED, String.join(",", awaited.ports()));

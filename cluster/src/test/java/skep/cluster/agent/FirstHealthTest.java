@@ -98,7 +98,9 @@ class FirstHealthTest extends AgentFixture {
   }
 
   private static Task awaitingPort() {
-    return new HandoverOrders(Optional.empty(), new AwaitedPorts(List.of("80/tcp"))).in(task("1m"));
+    return new HandoverOrders(
+            Optional.empty(), new AwaitedPorts(List.of("80/tcp")), Optional.empty())
+        .in(task("1m"));
   }
 
   @Test

@@ -14,6 +14,7 @@ import skep.model.Task;
 import skep.model.TaskProbe;
 
 /// The ports of which a new task without a health check has to listen on one before it is ready.
+/// They also decide when an early health check counts, see [EarlyChecks].
 ///
 /// @param ports as `8000/tcp`, or [#ANY]; none: the task is ready when it has started
 public record AwaitedPorts(List<String> ports) {
@@ -69,7 +70,7 @@ public record AwaitedPorts(List<String> ports) {
     return service.updateStatus().filter(UpdateStatus::isRollback).isPresent();
   }
 
-  private static AwaitedPorts after(ClusterState state, Service service, Task old, Task task) {
+  static AwaitedPorts after(ClusterState state, Service service, Task old, Task task) {
     var declared = new ArrayList<>(targets(task));
     declared.addAll(RolloutLabels.of(service.labels()).exposed());
     var listened =

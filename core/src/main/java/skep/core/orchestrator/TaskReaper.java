@@ -39,6 +39,7 @@ public final class TaskReaper implements Reconciler {
   private static void reap(Inputs inputs, Collection<Task> slot, boolean isFull, PlanBuilder plan) {
     long dead = 0;
     boolean isNewest = true;
+    boolean arePortsNeeded = !isFull;
     for (var task : slot) {
       if (isUseless(inputs, task, isNewest)) {
         remove(task, "stopped", plan);
@@ -47,10 +48,14 @@ public final class TaskReaper implements Reconciler {
       boolean isHistory =
           task.state().isTerminal() && task.desiredState().compareTo(TaskState.RUNNING) > 0;
       long limit = historyLimit(inputs, task, isFull);
-      // The newest task represents its slot, so it stays even without a history.
-      if (isHistory && limit >= 0 && ++dead > limit && !isNewest) {
+      // The newest task represents its slot, so it stays even without a history. Until another
+      // one runs, so does the last with known ports, which the early checks of its successors need.
+      boolean hasPorts = EarlyChecks.hasKnownPorts(task);
+      boolean stays = isNewest || (arePortsNeeded && hasPorts);
+      if (isHistory && limit >= 0 && ++dead > limit && !stays) {
         remove(task, "history limit " + limit, plan);
       }
+      arePortsNeeded &= !hasPorts && task.state() != TaskState.RUNNING;
       isNewest = false;
     }
   }

@@ -237,7 +237,9 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
             .filter(EditedFiles::mayHaveCopies)
             .filter(service -> isStopped(service) || hasExited(service))
             .toList();
-    return start(services, sendEdits(starting));
+    var engineHealth = new EngineHealthWait(stack, stack.context().pacer().now());
+    var exit = start(services, sendEdits(starting));
+    return exit == Exit.OK ? engineHealth.await(services) : exit;
   }
 
   Exit start(List<Service> services) {

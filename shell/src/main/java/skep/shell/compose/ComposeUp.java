@@ -197,9 +197,11 @@ final class ComposeUp {
     if (result.isEmpty()) {
       return Exit.OK;
     }
+    var engineHealth = new EngineHealthWait(stack, stack.context().pacer().now());
     var exit = deploy.run().await(result.get(), WaitGoal.tasks(_ -> !arguments.isOn("--wait")));
     if (exit == Exit.OK && arguments.isOn("--wait")) {
-      return deploy.run().awaitCertificates(result.get());
+      exit = engineHealth.await(existing);
+      return exit == Exit.OK ? deploy.run().awaitCertificates(result.get()) : exit;
     }
     if (exit != Exit.OK || attachment.isEmpty()) {
       return exit;

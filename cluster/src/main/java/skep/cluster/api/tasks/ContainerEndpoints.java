@@ -75,7 +75,8 @@ public final class ContainerEndpoints {
         "POST", "/skep/tasks/{id}/" + verb, WorkerAccess.FULL, new Answerer.Leader(handler));
   }
 
-  /// `GET /skep/nodes/{id}/containers`: by task id, whether each running container is paused.
+  /// `GET /skep/nodes/{id}/containers`: by task id, whether each running container is paused or not
+  /// healthy.
   private static CompletableFuture<ApiResponse> running(ManagerAccess manager, Call call) {
     var node = Lookup.node(manager.state(), call.id());
     var request = NodeRequests.get("/local/containers", new TreeMap<>());

@@ -461,8 +461,16 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   @Override
   public CompletableFuture<ContainerUse> use(TaskContainer container) {
-    return async(
-        () -> uses.of(new EngineHttp(streams.config(), Optional.of(SILENCE_TIMEOUT)), container));
+    return async(() -> uses.of(http(), container));
+  }
+
+  @Override
+  public CompletableFuture<CheckOutcome> runHealthCheck(String containerId) {
+    return async(() -> DockerHealthCheck.run(http(), streams, containerId));
+  }
+
+  private EngineHttp http() {
+    return new EngineHttp(streams.config(), Optional.of(SILENCE_TIMEOUT));
   }
 
   @Override

@@ -30,6 +30,7 @@ import skep.cluster.engine.TaskStreams.ExecProcess;
 import skep.cluster.engine.TaskStreams.ExecRequest;
 import skep.cluster.engine.TaskStreams.LogPiece;
 import skep.cluster.engine.TaskStreams.LogRequest;
+import skep.core.orchestrator.EarlyChecks;
 import skep.model.SocketAccess;
 
 /// Logs, commands and usage of one engine's containers. Calls block on virtual threads.
@@ -118,6 +119,15 @@ record DockerStreams(
           for (var container : containersOfSwarm()) {
             var taskId = container.getLabels().getOrDefault(Labels.TASK_ID, "");
             states.put(taskId, "paused".equals(container.getState()) ? "paused" : "running");
+          }
+          var notHealthy =
+              client
+                  .listContainersCmd()
+                  .withLabelFilter(Map.of(Labels.SWARM_ID, clusterId))
+                  .withFilter("health", List.of("starting", "unhealthy"));
+          for (var container : notHealthy.exec()) {
+            var taskId = container.getLabels().getOrDefault(Labels.TASK_ID, "");
+            states.replace(taskId, "running", EarlyChecks.NOT_HEALTHY);
           }
           return states;
         });

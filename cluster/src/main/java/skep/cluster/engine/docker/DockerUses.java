@@ -35,8 +35,11 @@ final class DockerUses {
   }
 
   @Json
-  record UsedConfig(@Json.Property("Healthcheck") Optional<HealthConfig> check) {
+  record UsedConfig(
+      @Json.Property("Healthcheck") Optional<HealthConfig> check,
+      @Json.Property("Shell") List<String> shell) {
     UsedConfig {
+      shell = Fields.list(shell);
       check = Fields.option(check);
     }
   }
@@ -87,15 +90,21 @@ final class DockerUses {
   }
 
   ContainerUse of(EngineHttp http, TaskContainer container) {
-    var path = ApiPath.of("containers", container.containerId(), "json").toString();
-    var inspected = http.get(path, UsedContainer.class);
+    var inspected = inspect(http, container.containerId());
     var check = inspected.config().check();
-    for (var id : inspected.execIds()) {
-      var exec = http.get(ApiPath.of("exec", id, "json").toString(), InspectedExec.class);
-      if (exec.isRunning() && check.filter(exec.command()::isRunOf).isEmpty()) {
-        return new ContainerUse(Optional.of(Duration.ZERO), check);
-      }
-    }
-    return new ContainerUse(idle(container.taskId()), check);
+    return openCommands(http, inspected).anyMatch(open -> check.filter(open::isRunOf).isEmpty())
+        ? new ContainerUse(Optional.of(Duration.ZERO), check)
+        : new ContainerUse(idle(container.taskId()), check);
+  }
+
+  static UsedContainer inspect(EngineHttp http, String containerId) {
+    return http.get(ApiPath.of("containers", containerId, "json").toString(), UsedContainer.class);
+  }
+
+  static Stream<ExecCommand> openCommands(EngineHttp http, UsedContainer container) {
+    return container.execIds().stream()
+        .map(id -> http.get(ApiPath.of("exec", id, "json").toString(), InspectedExec.class))
+        .filter(InspectedExec::isRunning)
+        .map(InspectedExec::command);
   }
 }

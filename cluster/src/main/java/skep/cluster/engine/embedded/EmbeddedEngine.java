@@ -52,6 +52,7 @@ import skep.cluster.engine.TaskStreams.LogPiece;
 import skep.cluster.engine.TaskStreams.LogRequest;
 import skep.cluster.engine.embedded.EmbeddedOverlay.Printed;
 import skep.cluster.overlay.Overlay;
+import skep.core.orchestrator.EarlyChecks;
 import skep.core.overlay.plan.BridgeNetwork;
 import skep.model.ContainerHooks.Hook;
 import skep.model.NodeDescription;
@@ -587,15 +588,24 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
     @Override
     public CompletableFuture<Map<String, String>> running() {
       return locked(
-          () -> {
-            var states = new TreeMap<String, String>();
-            for (var each : containers.values()) {
-              if (each.phase() == Phase.RUNNING) {
-                states.put(each.task().id(), paused.contains(each.id()) ? "paused" : "running");
-              }
-            }
-            return states;
-          });
+              () -> {
+                var states = new TreeMap<String, String>();
+                for (var each : containers.values()) {
+                  if (each.phase() == Phase.RUNNING) {
+                    states.put(each.task().id(), paused.contains(each.id()) ? "paused" : "running");
+                  }
+                }
+                return states;
+              })
+          .thenCombine(
+              containers(),
+              (states, all) -> {
+                all.stream()
+                    .filter(TaskContainer::awaitsHealth)
+                    .forEach(
+                        each -> states.replace(each.taskId(), "running", EarlyChecks.NOT_HEALTHY));
+                return states;
+              });
     }
 
     /// Programs that may wait for a response run on a thread of their own.

@@ -6,6 +6,7 @@ import static skep.base.testing.Await.LIMIT_SECONDS;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,9 +23,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import skep.base.Subprocess;
 import skep.base.testing.Await;
 import skep.cluster.engine.Engine;
+import skep.cluster.engine.Engine.CheckOutcome;
 import skep.cluster.engine.Engine.Connection;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.EngineContract;
+import skep.cluster.engine.HealthCheckContract;
 import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.engine.TaskContainer.Phase;
@@ -43,7 +46,7 @@ import skep.text.Value;
 /// The contract on a real engine; skipped, with the reason, where there is none.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("lab")
-class DockerEngineTest implements TaskStreamsContract {
+class DockerEngineTest implements TaskStreamsContract, HealthCheckContract {
   private DockerHost host;
   private DockerEngine engine;
 
@@ -111,6 +114,23 @@ class DockerEngineTest implements TaskStreamsContract {
   @Override
   public List<String> copying() {
     return List.of("/bin/busybox", "cat");
+  }
+
+  @Override
+  public List<String> check(boolean passes) {
+    return List.of("CMD", "/bin/busybox", String.valueOf(passes));
+  }
+
+  @Test
+  void no_health_check_starts_while_one_that_timed_out_is_open() throws Exception {
+    var once = "busybox mkdir /dev/shm/hung && exec busybox sleep 999; exit 0";
+    var test = List.of("CMD", "/bin/busybox", "sh", "-c", once);
+    var id = run(EngineContract.task("hung", checked(test, Duration.ofSeconds(3))));
+
+    // A second run would pass.
+    assertThat(EngineContract.get(engine.runHealthCheck(id))).isEqualTo(CheckOutcome.NOT_PASSED);
+    assertThat(EngineContract.get(engine.runHealthCheck(id))).isEqualTo(CheckOutcome.NOT_PASSED);
+    EngineContract.get(engine.remove(id));
   }
 
   @Test

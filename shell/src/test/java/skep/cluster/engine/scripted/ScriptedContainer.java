@@ -10,11 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
+import skep.cluster.engine.Engine.CheckOutcome;
 import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.engine.TaskContainer.Phase;
 import skep.cluster.engine.TaskMounts;
+import skep.cluster.engine.embedded.EmbeddedEngine.Timing;
 import skep.model.ContainerSpec;
 import skep.model.NodeDescription;
 import skep.model.PortConfig;
@@ -33,12 +36,17 @@ import skep.model.Task;
 /// | `exit CODE` | exits |
 /// | `linger` | a stop does not end it: it works on until `exit` |
 /// | `idle`, or none | runs without listening |
+///
+/// The health check `[CMD, listens]` passes while the container listens, and `[CMD, passes]`
+/// always. The engine runs these two after each interval, until they have passed.
 public final class ScriptedContainer {
   private final Task task;
   private final Map<String, FileSpec> files;
   private final DirectoryVolumes volumes;
   private final IntConsumer exit;
   private final Runnable changed;
+  private final Timing timing;
+  private final AtomicInteger runs = new AtomicInteger();
 
   /// By the port inside the container.
   private final Map<Integer, ScriptedPort> ports = new TreeMap<>();
@@ -56,7 +64,9 @@ public final class ScriptedContainer {
       Map<String, FileSpec> files,
       DirectoryVolumes volumes,
       IntConsumer exit,
-      Runnable changed) {
+      Runnable changed,
+      Timing timing) {
+    this.timing = timing;
     this.task = task;
     this.files = files;
     this.volumes = volumes;
@@ -157,7 +167,42 @@ public final class ScriptedContainer {
   }
 
   void start() {
+    if (hasCheck("listens") || hasCheck("passes")) {
+      health = Health.STARTING;
+      planCheck(runs.incrementAndGet());
+    }
     run(String.join(" ", spec().args()));
+  }
+
+  private boolean hasCheck(String name) {
+    return spec().healthcheck().filter(it -> it.test().equals(List.of("CMD", name))).isPresent();
+  }
+
+  private void planCheck(int number) {
+    var interval = spec().healthcheck().orElseThrow().interval().orElse(Duration.ofSeconds(30));
+    Runnable check =
+        () -> {
+          if (number == runs.get() && health == Health.STARTING) {
+            if (passes()) {
+              run("healthy");
+            } else {
+              planCheck(number);
+            }
+          }
+        };
+    timing.scheduler().accept(interval, check);
+  }
+
+  private synchronized boolean passes() {
+    return hasCheck("passes")
+        || (hasCheck("listens") && ports.values().stream().anyMatch(ScriptedPort::isListening));
+  }
+
+  CheckOutcome runHealthCheck() {
+    if (spec().healthcheck().filter(check -> check.startInterval().isEmpty()).isEmpty()) {
+      return CheckOutcome.LEFT_TO_ENGINE;
+    }
+    return passes() ? CheckOutcome.PASSED : CheckOutcome.NOT_PASSED;
   }
 
   private synchronized ScriptedPort port(int number) {
@@ -165,6 +210,7 @@ public final class ScriptedContainer {
   }
 
   synchronized void closePorts() {
+    runs.incrementAndGet();
     ports.values().forEach(ScriptedPort::close);
   }
 

@@ -30,6 +30,7 @@ import skep.model.TaskProbe;
 /// `runtime`. Like a Docker Engine, it outlives the node's daemon.
 public final class ScriptedEngine extends EmbeddedEngine {
   private final DirectoryVolumes volumes;
+  private final Timing timing;
   private final List<EngineListener> listeners = new CopyOnWriteArrayList<>();
 
   /// By task id. Removed ones stay, because a list that was taken earlier may still name them.
@@ -39,6 +40,7 @@ public final class ScriptedEngine extends EmbeddedEngine {
 
   public ScriptedEngine(String node, Path dataRoot, Timing timing) {
     super(node, "test", new ConcurrentHashMap<>(), timing);
+    this.timing = timing;
     this.volumes = new DirectoryVolumes(node, dataRoot, this::isMounted);
   }
 
@@ -107,7 +109,9 @@ public final class ScriptedEngine extends EmbeddedEngine {
     var container =
         scripted.computeIfAbsent(
             task.id(),
-            _ -> new ScriptedContainer(task, files, volumes, code -> exit(task, code), changed));
+            _ ->
+                new ScriptedContainer(
+                    task, files, volumes, code -> exit(task, code), changed, timing));
     container.volumes().forEach(name -> volumes.create(name, new TreeMap<>()));
     return super.create(task, networks).thenApply(this::described);
   }
@@ -167,6 +171,11 @@ public final class ScriptedEngine extends EmbeddedEngine {
   public CompletableFuture<TaskProbe> probe(TaskContainer container) {
     var ports = scripted.get(container.taskId()).probePorts();
     return CompletableFuture.completedFuture(new TaskProbe("", ports, 8 << 20, 1 << 30));
+  }
+
+  @Override
+  public CompletableFuture<CheckOutcome> runHealthCheck(String containerId) {
+    return CompletableFuture.completedFuture(find(containerId).orElseThrow().runHealthCheck());
   }
 
   @Override

@@ -5,12 +5,12 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import skep.cluster.engine.Engine;
-import skep.cluster.engine.EngineContract;
+import skep.cluster.engine.HealthCheckContract;
 import skep.cluster.engine.embedded.EmbeddedEngine.Timing;
 import skep.model.ContainerSpec;
 
 /// The engine with scripted containers keeps the contract of the real one.
-final class ScriptedEngineTest implements EngineContract {
+final class ScriptedEngineTest implements HealthCheckContract {
   private final ScriptedEngine engine;
 
   ScriptedEngineTest(@TempDir Path dataRoot) {
@@ -35,6 +35,11 @@ final class ScriptedEngineTest implements EngineContract {
   @Override
   public ContainerSpec crashing() {
     return ContainerSpec.ofImage("web").withArgs(List.of("exit", "1"));
+  }
+
+  @Override
+  public List<String> check(boolean passes) {
+    return List.of("CMD", passes ? "passes" : "fails");
   }
 
   @Override
