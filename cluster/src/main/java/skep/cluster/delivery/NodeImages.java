@@ -377,7 +377,7 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
         provide(reference, _ -> {})
             .exceptionally(
                 failure -> {
-                  LOG.log(Level.WARNING, () -> "no second copy: " + Failures.message(failure));
+                  LOG.log(Level.WARNING, () -> "no copy in advance: " + Failures.message(failure));
                   return null;
                 });
   }

@@ -92,6 +92,53 @@ class ImageCopiesTest {
   }
 
   @Test
+  void the_latest_build_goes_to_the_nodes_that_run_its_predecessor_before_it_is_deployed() {
+    var earlier = image(List.of("a", "c", "d"));
+    var service = SampleSwarm.service("s", "web", 2);
+    draft.put(earlier);
+    draft.put(service.withSpec(service.spec().withTaskTemplate(running(earlier.reference()))));
+    for (var node : List.of("c", "d")) {
+      draft.put(SampleSwarm.task("t" + node, "s", 1, node).withSpec(running(earlier.reference())));
+    }
+    draft.put(SampleSwarm.task("ended", "s", 1, "e").withDesiredState(TaskState.SHUTDOWN));
+
+    var build = build("2", "a");
+    draft.put(build.withName("other:1"));
+    assertThat(ImageCopies.fetchers(draft.state())).containsExactly("b");
+    draft.put(build);
+    assertThat(ImageCopies.fetchers(draft.state())).containsExactly("c", "d");
+    assertThat(orders("d", List.of(), List.of()).fetch()).containsExactly(build.reference());
+
+    var copied = build("2", "a", "c", "d");
+    draft.put(copied);
+    assertThat(orders("d", List.of(build.id()), List.of()).remove()).isEmpty();
+    draft.put(build("3", "a", "c", "d"));
+    assertThat(orders("d", List.of(build.id()), List.of()).remove())
+        .as("the third copy of a build that a later one has replaced")
+        .containsExactly(build.id());
+
+    // The deployment ends the hold while the fetch is still under way.
+    draft.put(build("2", "a", "c").withHeldUntil(Optional.empty()));
+    assertThat(ImageCopies.isNeededOn(draft.state(), "d", build.id())).isFalse();
+    draft.put(service.withSpec(service.spec().withTaskTemplate(running(build.reference()))));
+    assertThat(ImageCopies.isNeededOn(draft.state(), "d", build.id())).isTrue();
+    assertThat(ImageCopies.isNeededOn(draft.state(), "e", build.id())).isFalse();
+  }
+
+  /// A build that waits for its deployment; a higher digit is a later one.
+  private static PushedImage build(String digit, String... holders) {
+    var variant = image(List.of(holders)).variants().getFirst();
+    var pushed = Instant.EPOCH.plusSeconds(Integer.parseInt(digit));
+    var own =
+        new ImageVariant(
+            variant.platform(), "sha256:" + digit.repeat(64), List.of(), 0, variant.nodes());
+    return PushedImage.of("app:1", List.of(own))
+        .withTags(List.of())
+        .withUpdatedAt(pushed)
+        .withHeldUntil(Optional.of(pushed.plusSeconds(60)));
+  }
+
+  @Test
   void pulled_images_are_named_by_specs_earlier_specs_and_tasks_in_any_spelling() {
     var digest = "@sha256:" + "2".repeat(64);
     var service = SampleSwarm.service("s", "web", 1);

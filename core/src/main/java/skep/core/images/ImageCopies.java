@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import skep.core.store.ClusterState;
 import skep.model.Feature;
 import skep.model.ImageSync.ImageOrders;
@@ -16,6 +17,9 @@ import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
+import skep.model.Task;
+import skep.model.TaskSpec;
+import skep.text.ImageName;
 
 /// Which nodes get, keep and remove copies of pushed images. No registry has them, so each one that
 /// is tagged or named is kept on two nodes of each of its platforms.
@@ -35,44 +39,87 @@ public final class ImageCopies {
     return node.status().state() == NodeState.READY;
   }
 
-  /// The nodes that should fetch a variant so that it has enough copies. Active nodes come first,
-  /// since they may need it anyway; then managers, which need no relay.
-  static List<String> fetchers(ClusterState state, ImageVariant variant) {
+  /// The nodes that should fetch a variant: those that [expect][#expecting] it, and others until it
+  /// has enough copies. Of the others, active nodes come first, since they may need it anyway; then
+  /// managers, which need no relay.
+  private static List<String> fetchers(
+      ClusterState state, PushedImage image, ImageVariant variant) {
     int copies = readyHolders(state, variant).size();
-    if (copies == 0 || copies >= COPIES) {
+    var expecting = expecting(state, image);
+    if (copies == 0 || (copies >= COPIES && expecting.isEmpty())) {
       return List.of();
     }
-    return state.nodes().values().stream()
-        .filter(node -> isReady(node) && variant.runsOn(node))
-        .filter(node -> node.description().level() >= Feature.PUSHED_IMAGES.level())
-        .filter(node -> !variant.nodes().contains(node.id()))
-        .sorted(
-            Comparator.comparing((Node node) -> node.spec().availability() != Availability.ACTIVE)
-                .thenComparing(node -> node.managerStatus().isEmpty()))
-        .limit(COPIES - copies)
-        .map(Node::id)
-        .toList();
+    var able =
+        state.nodes().values().stream()
+            .filter(node -> isReady(node) && variant.runsOn(node))
+            .filter(node -> node.description().level() >= Feature.PUSHED_IMAGES.level())
+            .filter(node -> !variant.nodes().contains(node.id()))
+            .sorted(
+                Comparator.comparing((Node node) -> !expecting.contains(node.id()))
+                    .thenComparing(node -> node.spec().availability() != Availability.ACTIVE)
+                    .thenComparing(node -> node.managerStatus().isEmpty()))
+            .map(Node::id)
+            .toList();
+    long wanted = Math.max(COPIES - copies, able.stream().filter(expecting::contains).count());
+    return able.stream().limit(wanted).toList();
+  }
+
+  /// The nodes that run an earlier image of the same name, while this one is the latest build and
+  /// waits for its deployment. They are likely to get its tasks, so they fetch it meanwhile.
+  private static SortedSet<String> expecting(ClusterState state, PushedImage image) {
+    var nodes = new TreeSet<String>();
+    if (image.heldUntil().isEmpty() || isSuperseded(state, image)) {
+      return nodes;
+    }
+    for (var service : state.services().values()) {
+      var current = service.spec().taskTemplate().containerSpec().image();
+      if (PushedImage.idIn(current).isPresent()
+          && ImageName.complete(ImageName.withoutDigest(current)).equals(image.name())) {
+        state.tasksOfService(service.id()).values().stream()
+            .filter(Task::isLive)
+            .forEach(task -> task.nodeId().ifPresent(nodes::add));
+      }
+    }
+    return nodes;
+  }
+
+  private static boolean isSuperseded(ClusterState state, PushedImage image) {
+    return state.all(PushedImage.KIND).values().stream()
+        .anyMatch(
+            other ->
+                other.name().equals(image.name()) && other.updatedAt().isAfter(image.updatedAt()));
   }
 
   /// All nodes that should fetch something.
   public static SortedSet<String> fetchers(ClusterState state) {
     var nodes = new TreeSet<String>();
     for (var image : state.all(PushedImage.KIND).values()) {
-      image.variants().forEach(variant -> nodes.addAll(fetchers(state, variant)));
+      image.variants().forEach(variant -> nodes.addAll(fetchers(state, image, variant)));
     }
     return nodes;
   }
 
-  /// Whether a node needs an image for a task or as a copy.
+  /// Whether a node needs an image for a task, for the successor of a task, or as a copy.
   public static boolean isNeededOn(ClusterState state, String nodeId, String imageId) {
     boolean isForTask =
         state.tasksOfNode(nodeId).values().stream()
-            .map(task -> PushedImage.idIn(task.spec().containerSpec().image()))
+            .flatMap(task -> Stream.concat(Stream.of(task.spec()), nextSpec(state, task).stream()))
+            .map(spec -> PushedImage.idIn(spec.containerSpec().image()))
             .anyMatch(Optional.of(imageId)::equals);
     return isForTask
         || state.object(PushedImage.KIND, imageId).stream()
-            .flatMap(image -> image.variants().stream())
-            .anyMatch(variant -> fetchers(state, variant).contains(nodeId));
+            .anyMatch(image -> isFetcher(state, image, nodeId));
+  }
+
+  private static Optional<TaskSpec> nextSpec(ClusterState state, Task task) {
+    return task.isLive()
+        ? state.service(task.serviceId()).map(service -> service.spec().taskTemplate())
+        : Optional.empty();
+  }
+
+  private static boolean isFetcher(ClusterState state, PushedImage image, String nodeId) {
+    return image.variants().stream()
+        .anyMatch(variant -> fetchers(state, image, variant).contains(nodeId));
   }
 
   /// An image as it is after a node's report, without the nodes that have left the swarm.
@@ -107,10 +154,7 @@ public final class ImageCopies {
     var fetch =
         images.values().stream()
             .filter(image -> !isGarbage(image, named))
-            .filter(
-                image ->
-                    image.variants().stream()
-                        .anyMatch(variant -> fetchers(state, variant).contains(node.id())))
+            .filter(image -> isFetcher(state, image, node.id()))
             .map(PushedImage::reference)
             .toList();
     var remove =
@@ -136,9 +180,10 @@ public final class ImageCopies {
   /// A copy is spare only if two nodes with lower ids have one. So nodes that decide at the same
   /// time never each count on the other.
   private static boolean isSpare(ClusterState state, PushedImage image, Node node) {
-    return image
-        .variantFor(node)
-        .filter(variant -> readyHolders(state, variant).indexOf(node.id()) >= COPIES)
-        .isPresent();
+    return !expecting(state, image).contains(node.id())
+        && image
+            .variantFor(node)
+            .filter(variant -> readyHolders(state, variant).indexOf(node.id()) >= COPIES)
+            .isPresent();
   }
 }

@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import skep.base.Directories;
 import skep.base.ProcessResult;
@@ -134,6 +136,28 @@ public final class DockerCli implements AutoCloseable {
       return docker.run().requireExit();
     } catch (InterruptedException e) {
       throw UserError.interrupted("interrupted", "no service was changed");
+    }
+  }
+
+  /// The result of work on another thread, or its failure.
+  static <T> T await(Future<T> work) throws IOException {
+    try {
+      return work.get();
+    } catch (InterruptedException e) {
+      throw UserError.interrupted("interrupted", "no service was changed");
+    } catch (ExecutionException e) {
+      switch (e.getCause()) {
+        case IOException failure -> throw failure;
+        case RuntimeException failure -> throw failure;
+        case null, default -> throw new IllegalStateException(e);
+      }
+    }
+  }
+
+  /// Deletes a file of [#newFile], and leaves any other.
+  void discard(Path file) throws IOException {
+    if (directory.equals(file.getParent())) {
+      Files.delete(file);
     }
   }
 

@@ -18,7 +18,7 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 
 /// Before an image is pushed again, has its holders check their copies and remove damaged ones.
-record HolderChecks(ProjectContext context, SwarmImages swarm) {
+record HolderChecks(ProjectContext context, SwarmImages swarm, HeldLines lines) {
   /// The first level whose nodes know the transfer.
   private static final Feature CHECKS = Feature.BUILT_TAGS;
 
@@ -49,8 +49,11 @@ record HolderChecks(ProjectContext context, SwarmImages swarm) {
         case INTACT -> intact.add(node);
         case MISSING -> {}
         case DISCARDED ->
-            context.line(
-                "replacing the damaged copy of %s on %s".formatted(image.name(), node.name()));
+            lines.print(
+                () ->
+                    context.line(
+                        "replacing the damaged copy of %s on %s"
+                            .formatted(image.name(), node.name())));
         case DAMAGED ->
             throw new IOException(
                 "its copy on %s is damaged, and a running container or another image there uses its layers; stop or remove these, then try again"
@@ -84,9 +87,11 @@ record HolderChecks(ProjectContext context, SwarmImages swarm) {
         context.api().transfer(new TransferRequest(node.id(), PushedImages.CHECK, params))) {
       return CopyState.valueOf(stream.readText());
     } catch (IOException | ApiException e) {
-      context.warn(
-          "warning: %s cannot check its copy of %s: %s"
-              .formatted(node.name(), image.name(), ApiException.reason(e)));
+      lines.print(
+          () ->
+              context.warn(
+                  "warning: %s cannot check its copy of %s: %s"
+                      .formatted(node.name(), image.name(), ApiException.reason(e))));
       return CopyState.INTACT;
     }
   }

@@ -24,7 +24,7 @@ import skep.project.image.ImagePusher.LocalVariant;
 import skep.project.image.ImagePusher.Naming;
 import skep.text.ImageName;
 
-/// Builds images of a Compose project for the nodes' platforms, and pushes them. Nothing is pushed
+/// Builds images of a Compose project for the nodes' platforms, and pushes them. No name moves
 /// until all builds have succeeded.
 ///
 /// @param local the names whose image on this machine makes a build unnecessary, each with the
@@ -64,26 +64,21 @@ public record ImageBuild(
   /// @param movesNames false if that is left to the deployment
   /// @return the pinned references, by name
   public Map<String, String> run(ProjectContext context, boolean movesNames) {
+    var naming = movesNames ? Naming.BUILT : Naming.LATER;
     if (builds) {
-      return buildAndPush(context, movesNames);
+      return buildAndPush(context, naming);
     }
     try (var docker = new DockerCli(context)) {
       var pusher = new ImagePusher(context, docker);
       var references = new TreeMap<String, String>();
       for (var name : names) {
         var variants = pusher.usable(name, pusher.fromEngine(name, true));
-        references.put(name, push(pusher, name, variants, movesNames));
+        references.put(name, pusher.push(name, variants, naming).reference());
       }
       return references;
     } catch (IOException e) {
       throw ImagePusher.failed(String.join(", ", names), e);
     }
-  }
-
-  private static String push(
-      ImagePusher pusher, String name, List<LocalVariant> variants, boolean movesName)
-      throws IOException {
-    return pusher.push(name, variants, movesName ? Naming.BUILT : Naming.LATER).reference();
   }
 
   static List<String> platforms(ComposeBuild build, List<Node> nodes) {
@@ -100,7 +95,7 @@ public record ImageBuild(
     return chosen;
   }
 
-  private Map<String, String> buildAndPush(ProjectContext context, boolean movesNames) {
+  private Map<String, String> buildAndPush(ProjectContext context, Naming naming) {
     var graph = BuildGraph.of(app);
     var name = "the images";
     try (var docker = new DockerCli(context);
@@ -127,23 +122,31 @@ public record ImageBuild(
           BuildPlatforms.ofNodes(pusher.swarm().usable()).stream()
               .sorted(Comparator.comparing(localNames::isOwn))
               .toList();
-      for (var ofNode : ofNodes) {
-        for (var build : order) {
-          name = ImageName.complete(build.image());
-          for (var platform : BuildPlatforms.chosen(List.of(ofNode), build.platforms())) {
-            builder.build(build, platform);
-            built
-                .computeIfAbsent(name, _ -> new ArrayList<>())
-                .add(variant(context, docker, pusher, name, platform, ofNodes.size() == 1));
+      boolean isLast = ofNodes.size() == 1;
+      // An early push must move no name, and needs the local name to keep its image.
+      boolean isEarly =
+          isLast && naming == Naming.LATER && SwarmImages.holdsImages(pusher.swarm().nodes());
+      try (var queue = new PushQueue(pusher, naming)) {
+        for (var ofNode : ofNodes) {
+          for (var build : order) {
+            var image = ImageName.complete(build.image());
+            name = image;
+            for (var platform : BuildPlatforms.chosen(List.of(ofNode), build.platforms())) {
+              builder.build(build, platform);
+              if (isEarly) {
+                queue.push(
+                    image, () -> List.of(variant(context, docker, pusher, image, platform, true)));
+              } else {
+                built
+                    .computeIfAbsent(image, _ -> new ArrayList<>())
+                    .add(variant(context, docker, pusher, image, platform, isLast));
+              }
+            }
           }
         }
+        built.forEach((image, variants) -> queue.push(image, () -> variants));
+        return queue.references();
       }
-      var references = new TreeMap<String, String>();
-      for (var image : built.entrySet()) {
-        name = image.getKey();
-        references.put(name, push(pusher, name, image.getValue(), movesNames));
-      }
-      return references;
     } catch (IOException e) {
       throw ImagePusher.failed(name, e);
     }

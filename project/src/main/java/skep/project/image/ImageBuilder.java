@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 import skep.common.Exit;
 import skep.common.ProjectContext;
@@ -53,8 +54,15 @@ final class ImageBuilder {
     this.graph = graph;
     this.isShown = isShown;
     this.isForHost = isForHost;
-    this.hasLoadFlag = docker.run("build", "--help").output().contains("--load");
-    this.outsideBuilder = hasLoadFlag ? outsideBuilder(docker) : Optional.empty();
+    // Each of the two calls starts the plugin buildx, which is slow, so they run side by side.
+    var selected = new FutureTask<>(() -> outsideBuilder(docker));
+    Thread.ofPlatform().daemon().start(selected);
+    try {
+      this.hasLoadFlag = docker.run("build", "--help").output().contains("--load");
+      this.outsideBuilder = hasLoadFlag ? DockerCli.await(selected) : Optional.empty();
+    } finally {
+      selected.cancel(true);
+    }
   }
 
   /// Afterwards the build's name means its image for this platform.

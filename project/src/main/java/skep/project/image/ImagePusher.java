@@ -32,7 +32,12 @@ public final class ImagePusher {
 
   private final ProjectContext context;
   private final DockerCli docker;
-  private SwarmImages swarm;
+  private final HeldLines lines = new HeldLines();
+
+  /// An export reads it while a push renews it.
+  private volatile SwarmImages swarm;
+
+  private Optional<String> entrance = Optional.empty();
   private int sentLayers;
   private long sentBytes;
   private long progressNanos;
@@ -63,6 +68,10 @@ public final class ImagePusher {
 
   SwarmImages swarm() {
     return swarm;
+  }
+
+  HeldLines lines() {
+    return lines;
   }
 
   /// Reads an image of the local Engine.
@@ -150,7 +159,7 @@ public final class ImagePusher {
     progressNanos = System.nanoTime();
     var complete = ImageName.complete(name);
     var image = PushedImage.of(complete, variants.stream().map(LocalVariant::variant).toList());
-    var intact = new HolderChecks(context, swarm).intactHolders(image, isBuilt);
+    var intact = new HolderChecks(context, swarm, lines).intactHolders(image, isBuilt);
     var stored = new ArrayList<ImageVariant>();
     for (var local : variants) {
       boolean isHeld = intact.stream().anyMatch(local.variant()::runsOn);
@@ -164,9 +173,10 @@ public final class ImagePusher {
     }
     context.api().post(path, ModelJson.write(pushed));
     long layers = stored.stream().flatMap(each -> each.layers().stream()).distinct().count();
-    context.line(
+    var summary =
         "pushed %s (%s): %d of %d layers new, %s sent"
-            .formatted(complete, pushed.id(), sentLayers, layers, ByteSize.format(sentBytes)));
+            .formatted(complete, pushed.id(), sentLayers, layers, ByteSize.format(sentBytes));
+    lines.print(() -> context.line(summary));
     return pushed;
   }
 
@@ -182,9 +192,8 @@ public final class ImagePusher {
           exported.orElseThrow(
               () -> new IOException("it has changed on this machine meanwhile; try again")));
     }
-    var entrance = context.get("info").at("Swarm.NodeID").text();
     var refusal = "no node of its platform is Ready";
-    for (var node : swarm.receivers(variant, entrance)) {
+    for (var node : swarm.receivers(variant, this::entrance)) {
       var request =
           new TransferRequest(
               node.id(),
@@ -197,7 +206,7 @@ public final class ImagePusher {
                   PushedImages.CONFIGS,
                   String.join(",", image.variants().stream().map(ImageVariant::config).toList())));
       try (var stream = context.api().transfer(request)) {
-        send(stream, node, local.content().get());
+        send(stream, node, local.content().get(), image.variants().size() == 1);
         return variant.withNodes(List.of(node.id()));
       } catch (ApiException e) {
         if (!e.kind().equals(Optional.of("PRECONDITION"))) {
@@ -209,14 +218,22 @@ public final class ImagePusher {
     throw new IOException(refusal);
   }
 
-  private void send(TransferStream stream, Node node, Content content) throws IOException {
-    try (var archive = ImageArchive.open(content.archive())) {
+  private String entrance() {
+    if (entrance.isEmpty()) {
+      entrance = Optional.of(context.get("info").at("Swarm.NodeID").text());
+    }
+    return entrance.get();
+  }
+
+  /// @param isOnlyVariant whether no other variant needs the archive
+  private void send(TransferStream stream, Node node, Content content, boolean isOnlyVariant)
+      throws IOException {
+    try {
       var exchange = new LayerExchange(stream);
-      for (var layer : exchange.offer(content.config(), sizes(archive, content.config()))) {
-        try (var in = ZstdLayers.decompressed(archive.layer(layer))) {
-          exchange.sendLayer(in, !context.api().isLocal(), this::sent);
-        }
-        sentLayers++;
+      sendLayers(exchange, content);
+      if (isOnlyVariant) {
+        // On the node's own host, the sync after the load would write the whole export to disk.
+        docker.discard(content.archive());
       }
       exchange.awaitLoaded();
     } catch (IOException e) {
@@ -225,9 +242,22 @@ public final class ImagePusher {
     }
   }
 
+  private void sendLayers(LayerExchange exchange, Content content) throws IOException {
+    try (var archive = ImageArchive.open(content.archive())) {
+      for (var layer : exchange.offer(content.config(), sizes(archive, content.config()))) {
+        try (var in = ZstdLayers.decompressed(archive.layer(layer))) {
+          exchange.sendLayer(in, !context.api().isLocal(), this::sent);
+        }
+        sentLayers++;
+      }
+    }
+  }
+
   private void sent(long bytes) {
     sentBytes += bytes;
-    if (context.ui().isTerminal() && System.nanoTime() - progressNanos > PROGRESS_PERIOD_NANOS) {
+    if (!lines.isHeld()
+        && context.ui().isTerminal()
+        && System.nanoTime() - progressNanos > PROGRESS_PERIOD_NANOS) {
       progressNanos = System.nanoTime();
       context.line("  %s sent".formatted(ByteSize.format(sentBytes)));
     }

@@ -3,6 +3,7 @@ package skep.project.image;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.PushedImages.ImageUse;
@@ -27,6 +28,7 @@ public record SwarmImages(List<ImageUse> images, List<Node> nodes) {
 
   public static SwarmImages read(PlanContext context) {
     try {
+      context.prefetch(path(), ApiPath.of("nodes"));
       return new SwarmImages(
           context.list(ImageUse.class, path()), context.list(Node.class, ApiPath.of("nodes")));
     } catch (ApiException e) {
@@ -85,13 +87,13 @@ public record SwarmImages(List<ImageUse> images, List<Node> nodes) {
   /// The nodes to send a variant to, best first: those with most of its layers, then those that
   /// need no relay.
   ///
-  /// @param entrance id of the node that this client talks to
-  List<Node> receivers(ImageVariant variant, String entrance) {
+  /// @param entrance id of the node that this client talks to; asked only to break a tie
+  List<Node> receivers(ImageVariant variant, Supplier<String> entrance) {
     return usable().stream()
         .filter(variant::runsOn)
         .sorted(
             Comparator.comparingLong((Node node) -> -sharedLayers(node, variant))
-                .thenComparing(node -> !node.id().equals(entrance))
+                .thenComparing(node -> !node.id().equals(entrance.get()))
                 .thenComparing(node -> node.managerStatus().isEmpty()))
         .toList();
   }
