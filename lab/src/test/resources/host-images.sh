@@ -60,10 +60,20 @@ is "$(ids db mine web)" "$before"
 
 # `pull` and `build` move tags. Until `up`, new containers get the deployed images, without a login.
 ok publish db2
-ok docker compose pull db
+ok docker compose --progress json pull db
+said '{"id":"db","text":"Downloading"}'
+ok docker compose --progress json pull db
+is "$(grep -o '"text":"[A-Za-z]*' /tmp/out | xargs -d '\n')" '"text":"Pulling "text":"Pulled'
 is "$(docker run --rm --pull never --network none "$db" cat /word)" db2
+mkdir /tmp/slow
+printf '#!/bin/sh\necho begun >>/tmp/pulls; sleep 1; echo ended >>/tmp/pulls\n' >/tmp/slow/docker
+chmod +x /tmp/slow/docker
+ok env "PATH=/tmp/slow:$PATH" skep compose --parallel 1 pull db mine
+is "$(xargs </tmp/pulls)" 'begun ended begun ended'
 dockerfile web2 >web/Dockerfile
-ok docker compose build
+ok docker compose --progress json build
+said '{"id":"Image shop-web:latest","status":"Built"}'
+is "$(grep -v '^{.*}$' /tmp/out)" ''
 ok docker logout "$registry"
 ok skep restart db web
 is "$(word db) $(word web)" 'db1 web1'
@@ -107,6 +117,17 @@ said 736b65702d696d67
 before=$(ids web)
 ok docker compose up -d --build --reset
 is "$(ids web)" "$before"
+
+# `create` replaces the container of a changed image, and starts nothing.
+before=$(ids db mine)
+dockerfile web3 >web/Dockerfile
+ok docker compose create --build
+is "$(docker inspect -f '{{.State.Status}}' shop-web-1) $(ids db mine)" "created $before"
+ok docker compose start
+is "$(word web)" web3
+ok docker compose rm -s -f mine
+ok docker compose --compatibility up -d mine
+ok docker exec shop_mine_1 true
 
 ok docker compose down --rmi all
 is "$(docker images -q "$mine"; docker images -q shop-web)" ''

@@ -54,6 +54,10 @@ public record HostEngine(ProjectContext context, Node node) {
     return image(name).isPresent();
   }
 
+  public Optional<String> idOf(String name) {
+    return image(name).map(HostImage::id);
+  }
+
   /// @param name a tag, or any pinned reference
   Optional<HostImage> image(String name) {
     var pushed = PushedImage.idIn(name);

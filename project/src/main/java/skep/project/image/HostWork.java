@@ -25,6 +25,9 @@ import skep.text.ImageName;
 /// @param builds those that are also among `pulls` are built only if their pull fails
 public record HostWork(
     ComposeApp app, Node node, SortedSet<String> pulls, SortedSet<String> builds) {
+  /// Compose's variable for the number of pulls at a time.
+  public static final String LIMIT = "COMPOSE_PARALLEL_LIMIT";
+
   private static final int PULLS_AT_ONCE = 4;
 
   /// Whose output is shown only if it fails.
@@ -93,11 +96,12 @@ public record HostWork(
   public static SortedMap<String, String> pull(
       ProjectContext context, Collection<String> names, boolean isQuiet) {
     var failures = new TreeMap<String, String>();
+    var limit = context.environment().getOrDefault(LIMIT, "");
+    int atOnce = limit.matches("[1-9]\\d{0,8}") ? Integer.parseInt(limit) : PULLS_AT_ONCE;
     try (var docker = new DockerCli(context)) {
       names.stream()
           .gather(
-              Gatherers.mapConcurrent(
-                  PULLS_AT_ONCE, name -> Map.entry(name, pull(docker, name, isQuiet))))
+              Gatherers.mapConcurrent(atOnce, name -> Map.entry(name, pull(docker, name, isQuiet))))
           .forEach(each -> each.getValue().ifPresent(why -> failures.put(each.getKey(), why)));
     } catch (IOException | UncheckedIOException e) {
       throw failed(e);

@@ -12,6 +12,7 @@ import skep.compose.ComposeApp;
 import skep.compose.ComposeConfig;
 import skep.compose.StackSpecs;
 import skep.core.deployments.Rollouts;
+import skep.model.ComposeLabels;
 import skep.model.JobSchedule;
 import skep.model.Service;
 import skep.model.Task;
@@ -93,6 +94,35 @@ final class AdjustedServices {
         || (overrides.onlyCreates() && !lacksContainers(service));
   }
 
+  /// Whether `compose create` has to compare the service's containers with the files.
+  boolean mayBeOutdated(Service service) {
+    return overrides.onlyCreates()
+        && !overrides.keepsDeployed()
+        && ComposeLabels.isInPlace(service.labels())
+        && data.app().specs().services().containsKey(service.name())
+        && service.schedule().isEmpty()
+        && withholds(service.name());
+  }
+
+  /// @param canName whether the project runs in place, and its managers name containers
+  StackSpecs withUnderscores(StackSpecs specs, boolean canName) {
+    if (!canName) {
+      if (UnderscoreNames.areWanted(data.options().source().environment())) {
+        context.warn("warning: --compatibility changes names only in a project that runs in place");
+      }
+      return specs;
+    }
+    boolean areWanted = UnderscoreNames.areWanted(files().variables());
+    for (var service : data.app().builds().keySet()) {
+      if (areWanted && !inFiles(service).get("image").isTrue()) {
+        context.warn(
+            "warning: --compatibility does not rename images; for that name, write `image: %s`"
+                .formatted(service));
+      }
+    }
+    return UnderscoreNames.added(context, specs, deployed, areWanted);
+  }
+
   /// A scheduled job gets its containers when it runs.
   private boolean lacksContainers(String service) {
     var spec = data.app().specs().services().get(service);
@@ -168,7 +198,9 @@ final class AdjustedServices {
   private void scale(Map<String, Value> services, String key, long replicas) {
     var name = name(key);
     var spec = services.get(name);
-    if (spec == null || SpecJson.read(spec).mode().replicated().isEmpty() || withholds(name)) {
+    if (spec == null
+        || SpecJson.read(spec).mode().replicated().isEmpty()
+        || (withholds(name) && deployed(name).filter(this::mayBeOutdated).isEmpty())) {
       throw new UserError(
           Exit.FAILED,
           "cannot scale %s: it is global, a job, or not deployed by this command".formatted(key),

@@ -75,6 +75,7 @@ public final class StepExecutor {
       case UpStep.FetchImages(var work, var quiet) -> hostImages.accept(work.run(context, quiet));
       case UpStep.RestoreData(var request) -> ProjectRestore.run(context, request);
       case UpStep.PlanAgain _ -> throw new IllegalStateException("that is up to the caller");
+      case UpStep.RemoveContainers _ -> {}
       case UpStep.SendFiles(var upload) -> upload.send(context);
       case UpStep.CreateHome(var home) ->
           context.api().post(ApiPath.of("skep", "volumes", "create"), ModelJson.write(home));

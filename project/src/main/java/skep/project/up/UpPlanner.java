@@ -182,7 +182,22 @@ final class UpPlanner {
       steps.add(new UpStep.PlanAgain(new TreeMap<>()));
       return new UpPlan(steps, Optional.empty());
     }
-    var stack = stack(networks.addedTo(pinned));
+    var named =
+        adjusted.withUnderscores(pinned, site.after().isPresent() && older.knowCreatedServices());
+    var stack = stack(networks.addedTo(named));
+    var outdated =
+        OutdatedServices.find(
+            stack.prepared(),
+            deployed.stream().filter(adjusted::mayBeOutdated).toList(),
+            this::isRecreated,
+            all -> forecast(all).interrupting(true).preview(context));
+    if (!outdated.isEmpty()) {
+      steps.add(new UpStep.RemoveContainers(outdated));
+      if (!options.isDry()) {
+        steps.add(new UpStep.PlanAgain(new TreeMap<>()));
+        return new UpPlan(steps, Optional.empty());
+      }
+    }
     var leaving = site.leaving(context);
     if (!leaving.isEmpty()) {
       steps.add(new UpStep.LabelVolumes(data.labelsBeforeRemoval(), false));

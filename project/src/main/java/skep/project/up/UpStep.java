@@ -52,6 +52,10 @@ public sealed interface UpStep {
   /// Removes all services of a stack that changes its site, and waits until they have ended.
   record TakeDown(String stack, List<Service> services, Duration timeout) implements UpStep {}
 
+  /// Leaves services without replicas, so that the next plan of `compose create` deploys them. That
+  /// command does it when it is shown the plan, because it has the order of `compose stop`.
+  record RemoveContainers(List<Service> services) implements UpStep {}
+
   /// Removes services whose data goes to others, and waits until nothing writes it.
   ///
   /// @param staying the stack's other services

@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import skep.project.image.HostWork;
+import skep.project.up.UnderscoreNames;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
@@ -78,6 +80,29 @@ final class ComposeArguments {
   static boolean isQuiet(Arguments arguments) {
     return arguments.isOn("--quiet")
         || List.of("quiet", "json").contains(arguments.text("--progress"));
+  }
+
+  /// Passes on the flags that stand for variables of Compose and of the builder.
+  static CommandContext withVariables(CommandContext context, Arguments arguments) {
+    var console = context.console();
+    var environment = new TreeMap<>(console.environment());
+    if (arguments.isOn("--compatibility")) {
+      environment.put(UnderscoreNames.VARIABLE, "true");
+    }
+    arguments
+        .parsed("--parallel", text -> text)
+        .ifPresent(it -> environment.put(HostWork.LIMIT, it));
+    arguments
+        .parsed("--builder", text -> text)
+        .ifPresent(it -> environment.put("BUILDX_BUILDER", it));
+    return context.with(
+        new Console(
+            console.out(),
+            console.err(),
+            console.isTerminal(),
+            environment,
+            console.keyboard(),
+            console.pager()));
   }
 
   /// With `--progress json`, warnings are JSON too, unless a container writes to the same stream.

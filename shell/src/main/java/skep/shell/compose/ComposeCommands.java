@@ -39,12 +39,12 @@ public final class ComposeCommands {
       List.of(
           flag("--all-resources", "", "For config: also what no service uses"),
           value("--ansi", "string", "Redraw progress on a terminal (auto, never, always)"),
-          flag("--compatibility", "", "deploy: always applies, and names keep their hyphens"),
+          flag("--compatibility", "", "In place, name new containers with underscores"),
           flag("--dry-run", "", "Show what would be done, and change nothing"),
           ComposeFlags.ENV_FILE,
           ProjectFlags.FILE,
           flag("--no-ansi", "", "The same as --ansi never"),
-          value("--parallel", "int", "No effect: images are built one at a time"),
+          value("--parallel", "int", "Most pulls at a time, in place (default 4)"),
           ComposeFlags.PROFILE,
           value("--progress", "string", "Kind of progress (auto, tty, plain, quiet, json)"),
           ProjectFlags.DIRECTORY,
@@ -135,7 +135,9 @@ public final class ComposeCommands {
               context,
               arguments,
               () -> {
-                var shown = ComposeArguments.withMessages(timed.orElse(context), command);
+                var shown =
+                    ComposeArguments.withMessages(
+                        ComposeArguments.withVariables(timed.orElse(context), arguments), command);
                 var own = DockerPlugin.retrying(shown, arguments);
                 DockerPlugin.requireNode(own, command);
                 return command.handler().run(own, arguments);

@@ -10,14 +10,17 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.core.deployments.Rollouts;
+import skep.model.ComposeLabels;
 import skep.model.Service;
 import skep.model.SharedNetwork;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.project.up.UpOptions.ServiceOverrides;
+import skep.shell.compose.ComposeEvent.EventAction;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.project.NameWarnings;
+import skep.shell.service.ServiceCommands;
 
 /// `skep compose create`: a deployment whose tasks get their containers, and do not start.
 final class ComposeCreate {
@@ -56,11 +59,13 @@ final class ComposeCreate {
     var arguments = deploy.stack().arguments();
     deploy.run().flags().exclude("--no-recreate", "--force-recreate");
     for (var service : deploy.stack().selected()) {
-      if (arguments.isOn("--force-recreate") && !Rollouts.isStopped(service)) {
+      if (arguments.isOn("--force-recreate")
+          && !Rollouts.isStopped(service)
+          && !ComposeLabels.isInPlace(service.labels())) {
         throw new UserError(
             Exit.FAILED,
             "--force-recreate cannot replace %s without starting it".formatted(service.name()),
-            "run `skep compose stop` first, or in place `skep compose rm --stop`; nothing was changed");
+            "run `skep compose stop` first; nothing was changed");
       }
     }
     var overrides =
@@ -70,7 +75,7 @@ final class ComposeCreate {
             Optional.empty(),
             Optional.empty(),
             true);
-    var result = deploy.deploy(deploy.options(arguments.positionals(), overrides));
+    var result = deploy.deploy(deploy.options(ComposeUp.recreated(deploy.stack()), overrides));
     if (result.isEmpty()) {
       return Exit.OK;
     }
@@ -85,6 +90,20 @@ final class ComposeCreate {
       }
     }
     return Exit.OK;
+  }
+
+  /// As under Compose, dependents with `restart: true` stop too, and keep their containers.
+  static void removeContainers(ComposeStack stack, List<Service> outdated) {
+    var lifecycle = new ComposeLifecycle(stack);
+    if (lifecycle.stop(ComposeStack.closure(outdated, lifecycle::followers)) != Exit.OK) {
+      throw new UserError(
+          Exit.FAILED, "not all dependents have stopped; no container was replaced", "");
+    }
+    for (var service : outdated) {
+      if (lifecycle.announce(EventAction.RECREATE, service)) {
+        ServiceCommands.stop(lifecycle.progress(), service.id());
+      }
+    }
   }
 
   private static Exit await(ComposeStack stack, Service service) {

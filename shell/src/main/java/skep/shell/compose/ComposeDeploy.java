@@ -10,6 +10,7 @@ import skep.project.up.UpOptions;
 import skep.project.up.UpOptions.ServiceOverrides;
 import skep.project.up.UpOptions.SiteWish;
 import skep.project.up.UpResult;
+import skep.project.up.UpStep;
 import skep.project.up.UpTarget;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
@@ -29,9 +30,6 @@ record ComposeDeploy(ComposeStack stack, UpTarget target, UpRun run) {
       throw UserError.usage(
           "--all-resources works only for config: a swarm gets what its services use",
           "create the others with `skep network create` or `skep volume create`");
-    }
-    if (arguments.isOn("--compatibility")) {
-      context.warn("warning: --compatibility does not put underscores into the containers' names");
     }
     var progress = ComposeArguments.progress(context, arguments);
     UpTarget target;
@@ -59,7 +57,14 @@ record ComposeDeploy(ComposeStack stack, UpTarget target, UpRun run) {
     return run.deploy(
         target,
         options,
-        plan -> ComposeProgress.announce(() -> ComposeEvent.of(stack, plan, options)));
+        plan -> {
+          ComposeProgress.announce(() -> ComposeEvent.of(stack, plan, options));
+          for (var step : plan.steps()) {
+            if (step instanceof UpStep.RemoveContainers(var services)) {
+              ComposeCreate.removeContainers(stack, services);
+            }
+          }
+        });
   }
 
   /// @param named keys of the services to deploy with their dependencies; none: all

@@ -156,12 +156,17 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
           "warning: not removed without --remove-orphans or their --profile: "
               + String.join(", ", staying));
     }
-    announce(stack, staying, volumes.stream().map(VolumeInfo::name).toList());
+    var deleted = volumes.stream().map(VolumeInfo::name).toList();
+    announce(stack, staying, deleted);
     var exit =
         !isWhole() && leaving.isEmpty()
             ? Exit.OK
             : DownCommand.remove(
-                progress, ComposeArguments.forSkep(arguments, List.of()), stack.project(), staying);
+                progress,
+                ComposeArguments.forSkep(arguments, List.of()),
+                stack.project(),
+                staying,
+                deleted);
     if (exit != Exit.OK) {
       return exit;
     }

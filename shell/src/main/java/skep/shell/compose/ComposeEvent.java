@@ -1,6 +1,7 @@
 package skep.shell.compose;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -31,6 +32,7 @@ record ComposeEvent(String id, EventAction action) {
     START("Starting", "Started"),
     RESTART("Restarting", "Restarted"),
     STOP("Stopping", "Stopped"),
+    KILL("Killing", "Killed"),
     REMOVE("Removing", "Removed"),
     KEEP("Running", "Running");
 
@@ -41,6 +43,26 @@ record ComposeEvent(String id, EventAction action) {
       this.begun = begun;
       this.done = done;
     }
+  }
+
+  /// What `pull` says of a service. Compose has these in the field `text`, and not in `status`.
+  enum PullPhase {
+    SKIPPED("Skipped - Nothing to pull"),
+    PULLING("Pulling"),
+    /// Stands for the layers of an image that the host did not have.
+    DOWNLOADING("Downloading"),
+    PULLED("Pulled"),
+    FAILED("Error");
+
+    final String text;
+
+    PullPhase(String text) {
+      this.text = text;
+    }
+  }
+
+  static List<ComposeEvent> ofImages(Collection<String> names, EventAction action) {
+    return names.stream().map(name -> new ComposeEvent("Image " + name, action)).toList();
   }
 
   /// The action for each container of a service.
@@ -54,15 +76,11 @@ record ComposeEvent(String id, EventAction action) {
     var events = new ArrayList<ComposeEvent>();
     for (var step : plan.steps()) {
       if (step instanceof UpStep.BuildImages(var build)) {
-        build
-            .names()
-            .forEach(name -> events.add(new ComposeEvent("Image " + name, EventAction.BUILD)));
+        events.addAll(ofImages(build.names(), EventAction.BUILD));
       } else if (step instanceof UpStep.FetchImages(var work, _)) {
-        work.pulls()
-            .forEach(name -> events.add(new ComposeEvent("Image " + name, EventAction.PULL)));
-        work.builds().stream()
-            .filter(name -> !work.pulls().contains(name))
-            .forEach(name -> events.add(new ComposeEvent("Image " + name, EventAction.BUILD)));
+        events.addAll(ofImages(work.pulls(), EventAction.PULL));
+        var builds = work.builds().stream().filter(name -> !work.pulls().contains(name)).toList();
+        events.addAll(ofImages(builds, EventAction.BUILD));
       } else if (step instanceof UpStep.TakeDown down) {
         down.services().forEach(service -> events.addAll(of(stack, service, EventAction.REMOVE)));
       } else if (step instanceof UpStep.PlanAgain) {
@@ -166,7 +184,7 @@ record ComposeEvent(String id, EventAction action) {
     return spec.mode().isReplicated() ? spec.mode().replicas() : 1;
   }
 
-  private static String container(ComposeStack stack, ServiceSpec spec, long number) {
+  static String container(ComposeStack stack, ServiceSpec spec, long number) {
     var usual = "%s-%s-%d".formatted(stack.name(), stack.keyOf(spec.name()), number);
     return "Container "
         + (number == 1 ? spec.labels().getOrDefault(ComposeLabels.CONTAINER_NAME, usual) : usual);

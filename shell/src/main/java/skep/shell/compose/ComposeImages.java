@@ -28,12 +28,13 @@ import skep.project.image.ProjectImages;
 import skep.project.origin.OriginList;
 import skep.project.stack.FileFaults;
 import skep.project.stack.Stacks;
+import skep.shell.compose.ComposeEvent.EventAction;
+import skep.shell.compose.ComposeEvent.PullPhase;
 import skep.shell.flags.Environment;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
-import skep.shell.kit.Console;
 import skep.text.ImageName;
 
 /// `skep compose pull` and `build`. Both prepare images for the next `up`, and replace no task.
@@ -109,12 +110,14 @@ final class ComposeImages {
                       || EarlierImages.has(
                           context, stack.name(), stack.serviceName(key), image)))) {
         progress.line(key + ": skipped");
+        ComposeProgress.report(key, PullPhase.SKIPPED);
       } else {
+        ComposeProgress.report(key, PullPhase.PULLING);
         keys.add(key);
       }
     }
     boolean hasFailed = false;
-    for (var key : host.isPresent() ? pullOnHost(progress, stack, keys) : keys) {
+    for (var key : host.isPresent() ? pullOnHost(progress, stack, host.get(), keys) : keys) {
       var image = ImageName.complete(files.image(key));
       var deployed =
           stack
@@ -128,6 +131,7 @@ final class ComposeImages {
         context.warn(
             "warning: %s stays the image that was built or pushed; `skep up --no-build --pull always %s` takes the registry's"
                 .formatted(image, key));
+        ComposeProgress.report(key, PullPhase.SKIPPED);
         continue;
       }
       var response =
@@ -142,6 +146,7 @@ final class ComposeImages {
                     why.isEmpty() || isBuilt ? "warning" : "error",
                     image,
                     why.orElse("no registry was asked")));
+        ComposeProgress.report(key, why.isPresent() ? PullPhase.FAILED : PullPhase.SKIPPED);
         continue;
       }
       var pinned = image.contains("@") ? image : image + "@" + response.orElseThrow().digest();
@@ -156,6 +161,7 @@ final class ComposeImages {
         progress.line(
             "%s: %s %s".formatted(key, isNew ? "the next up deploys" : "already runs", pinned));
       }
+      ComposeProgress.report(key, PullPhase.PULLED);
     }
     return hasFailed && !arguments.isOn("--ignore-pull-failures") ? Exit.FAILED : Exit.OK;
   }
@@ -173,20 +179,27 @@ final class ComposeImages {
 
   /// @return the keys whose pull has failed; the swarm may have a login for their images
   private static List<String> pullOnHost(
-      CommandContext progress, ComposeStack stack, List<String> keys) {
+      CommandContext progress, ComposeStack stack, HostEngine host, List<String> keys) {
     var images = new TreeMap<String, String>();
     keys.forEach(key -> images.put(key, ImageName.complete(stack.files().image(key))));
     if (ComposeArguments.isDry(stack.arguments())) {
       images.forEach((key, image) -> progress.line("%s: would pull %s".formatted(key, image)));
       return List.of();
     }
+    var before = new TreeMap<String, Optional<String>>();
+    images.values().forEach(image -> before.put(image, host.idOf(image)));
     var failures = HostWork.pull(progress, new TreeSet<>(images.values()), false);
     var failed = keys.stream().filter(key -> failures.containsKey(images.get(key))).toList();
-    // The host's tag replaces what an earlier lookup has noted.
-    keys.stream()
-        .filter(key -> !failed.contains(key))
-        .flatMap(key -> stack.service(key).stream())
-        .forEach(service -> PendingPulls.store(progress, service, imageOf(service)));
+    images.keySet().removeAll(failed);
+    images.forEach(
+        (key, image) -> {
+          // The host's tag replaces what an earlier lookup has noted.
+          stack.service(key).ifPresent(it -> PendingPulls.store(progress, it, imageOf(it)));
+          if (!host.idOf(image).equals(before.get(image))) {
+            ComposeProgress.report(key, PullPhase.DOWNLOADING);
+          }
+          ComposeProgress.report(key, PullPhase.PULLED);
+        });
     failures.forEach(
         (image, why) ->
             progress.warn(
@@ -206,7 +219,7 @@ final class ComposeImages {
     } catch (ComposeException e) {
       throw FileFaults.refused(context, e);
     }
-    var progress = withBuilder(ComposeArguments.progress(context, arguments), arguments);
+    var progress = ComposeArguments.progress(context, arguments);
     if (app.builds().isEmpty()) {
       context.warn("warning: no services to build");
       return Exit.OK;
@@ -217,28 +230,21 @@ final class ComposeImages {
     var builds = new TreeMap<>(app.builds());
     builds.replaceAll((_, build) -> withFlags(build, arguments, stack.files().variables()));
     var build = ImageBuild.ofAll(app.withBuilds(builds));
+    ComposeProgress.announce(() -> ComposeEvent.ofImages(build.names(), EventAction.BUILD));
     var onHost = host(stack).map(engine -> HostWork.ofAllBuilds(build.app(), engine.node()));
     if (onHost.isPresent() && ComposeArguments.isDry(arguments)) {
       onHost.get().describe().forEach(progress::line);
     } else if (onHost.isPresent()) {
-      var _ = onHost.get().run(progress, new HostWork.Quiet(false, arguments.isOn("--quiet")));
+      var _ =
+          onHost
+              .get()
+              .run(progress, new HostWork.Quiet(false, ComposeArguments.isQuiet(arguments)));
     } else if (ComposeArguments.isDry(arguments)) {
       build.describe(progress).forEach(progress::line);
     } else {
       var _ = build.run(progress, true);
     }
     return Exit.OK;
-  }
-
-  private static CommandContext withBuilder(CommandContext context, Arguments arguments) {
-    var console = context.console();
-    var environment = new TreeMap<>(console.environment());
-    arguments
-        .parsed("--builder", name -> name)
-        .ifPresent(name -> environment.put("BUILDX_BUILDER", name));
-    return context.with(
-        new Console(
-            console.out(), console.err(), console.isTerminal(), environment, console.keyboard()));
   }
 
   private static ComposeBuild withFlags(

@@ -172,7 +172,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
   }
 
   /// @return whether it is to be done, and not only said
-  private boolean announce(EventAction action, Service service) {
+  boolean announce(EventAction action, Service service) {
     boolean isDry = ComposeArguments.isDry(stack.arguments());
     ComposeProgress.announce(() -> ComposeEvent.of(stack, service, action));
     var verb = action.name().toLowerCase(Locale.ROOT);
@@ -475,7 +475,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
   }
 
   /// The services that have `restart: true` for this one.
-  private List<Service> followers(Service service) {
+  List<Service> followers(Service service) {
     return stack.deployed().stream()
         .filter(
             other -> {

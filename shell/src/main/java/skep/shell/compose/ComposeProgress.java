@@ -15,6 +15,7 @@ import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.shell.compose.ComposeEvent.EventAction;
+import skep.shell.compose.ComposeEvent.PullPhase;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Console;
@@ -73,6 +74,12 @@ final class ComposeProgress {
     }
   }
 
+  static void report(String key, PullPhase phase) {
+    if (CURRENT.isBound()) {
+      CURRENT.get().print(key, "text", phase.text);
+    }
+  }
+
   /// Reports the announced events as done, for a command that goes on after them.
   static void done() {
     if (CURRENT.isBound()) {
@@ -83,20 +90,20 @@ final class ComposeProgress {
   private void begin(ComposeEvent event) {
     if (!open.contains(event)) {
       open.add(event);
-      print(event, event.action().begun);
+      print(event.id(), "status", event.action().begun);
     }
   }
 
   private void finish() {
     open.stream()
         .filter(event -> event.action() != EventAction.KEEP)
-        .forEach(event -> print(event, event.action().done));
+        .forEach(event -> print(event.id(), "status", event.action().done));
     open.clear();
   }
 
-  private void print(ComposeEvent event, String status) {
+  private void print(String id, String field, String text) {
     var line = isDry ? Value.noFields().with("dry-run", true) : Value.noFields();
-    print(line.with("id", event.id()).with("status", status));
+    print(line.with("id", id).with(field, text));
   }
 
   private Exit fail(Failure failure) {

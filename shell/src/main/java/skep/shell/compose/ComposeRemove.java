@@ -60,7 +60,7 @@ final class ComposeRemove {
     staying.removeAll(names);
     ComposeDown.announce(stack, staying, volumes);
     var confirmed = ComposeArguments.with(arguments, "--yes", "true");
-    var exit = DownCommand.remove(progress, confirmed, stack.project(), staying);
+    var exit = DownCommand.remove(progress, confirmed, stack.project(), staying, volumes);
     if (exit == Exit.OK) {
       for (var volume : volumes) {
         progress.line((isDry ? "would remove volume " : "Removing volume ") + volume);

@@ -8,6 +8,7 @@ import skep.client.ApiPath;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.Task;
+import skep.shell.compose.ComposeEvent.EventAction;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
@@ -85,6 +86,11 @@ final class ComposeSignals {
       progress.line("no container to " + verb);
     }
     for (var task : tasks) {
+      if (verb.equals("kill")) {
+        var service = stack.service(stack.keyOf(task.serviceName())).orElseThrow();
+        var id = ComposeEvent.container(stack, service.spec(), Math.max(1, task.number()));
+        ComposeProgress.announce(() -> List.of(new ComposeEvent(id, EventAction.KILL)));
+      }
       if (ComposeArguments.isDry(arguments)) {
         progress.line("would %s %s".formatted(verb, task.name()));
         continue;

@@ -147,6 +147,16 @@ final class ComposeUp {
     return arguments.isOn("--no-start") ? ComposeCreate.run(deploy) : run(deploy);
   }
 
+  /// The keys that `--force-recreate` is about; none: all.
+  static List<String> recreated(ComposeStack stack) {
+    var arguments = stack.arguments();
+    return arguments.isOn("--always-recreate-deps")
+            && !arguments.positionals().isEmpty()
+            && !arguments.isOn("--no-deps")
+        ? List.copyOf(stack.files().chosen().get("services").fields().keySet())
+        : arguments.positionals();
+  }
+
   /// Compose leaves the old volumes on the host. Here a new one would need the name of the old.
   private static void requireNoAnonymousVolumes(ComposeStack stack) {
     var volumes =
@@ -177,15 +187,13 @@ final class ComposeUp {
             : chosen;
     var existing = named.stream().flatMap(key -> stack.service(key).stream()).toList();
     stack.warnOfOldNodes(existing);
-    boolean isWider =
-        arguments.isOn("--always-recreate-deps") && !arguments.positionals().isEmpty();
     var overrides =
         new ServiceOverrides(
             scale(stack),
             arguments.isOn("--no-recreate"),
             Optional.empty(),
             attachment.flatMap(AttachedUp::watch));
-    var options = deploy.options(isWider ? named : arguments.positionals(), overrides);
+    var options = deploy.options(recreated(stack), overrides);
     if (overrides.keepsDeployed()) {
       var started = new ComposeLifecycle(stack).start(existing);
       if (started != Exit.OK) {

@@ -69,6 +69,7 @@ public final class DownCommand {
           timed.orElse(context),
           arguments,
           CommandProject.open(context, arguments, List.of()),
+          List.of(),
           List.of());
     } catch (ComposeException e) {
       throw FileFaults.refused(context, e);
@@ -77,8 +78,13 @@ public final class DownCommand {
 
   /// @param arguments with the flags of [#command]; `--volumes` only leaves out the hint
   /// @param staying names of the services that are not removed, with all that they use
+  /// @param deleted names of the volumes that the caller deletes next
   public static Exit remove(
-      CommandContext context, Arguments arguments, CommandProject project, List<String> staying) {
+      CommandContext context,
+      Arguments arguments,
+      CommandProject project,
+      List<String> staying,
+      List<String> deleted) {
     project.name().noteEarlierName();
     var name = project.stack();
     var services =
@@ -95,13 +101,13 @@ public final class DownCommand {
     var volumes = volumes(context, leaving);
     if (arguments.isOn("--dry-run")) {
       var plan = StackRemoval.send(context, name, staying, true);
-      StackDeploy.show(context, plan, "WOULD");
+      StackDeploy.show(context, StackRemoval.withoutVolumes(plan, deleted), "WOULD");
       return Exit.OK;
     }
     var labels = new MountRecorder(VolumeCensus.read(context), name).beforeRemoval(project.name());
     var _ = new StepExecutor(context).perform(List.of(new UpStep.LabelVolumes(labels, false)));
     boolean hadJobs = staying.isEmpty() && OneOffs.remove(context, name);
-    if (!StackRemoval.remove(context, name, staying) && !hadJobs) {
+    if (!StackRemoval.remove(context, name, staying, deleted) && !hadJobs) {
       context.warn("%s is not deployed; see `skep stack ls`".formatted(name));
       return Exit.OK;
     }

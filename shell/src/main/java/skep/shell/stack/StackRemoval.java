@@ -14,6 +14,7 @@ import skep.model.ClusterObject;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Task;
+import skep.model.Volume;
 import skep.project.stack.StackWrite;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
@@ -28,14 +29,24 @@ public final class StackRemoval {
   ///
   /// @return whether there was anything to remove
   public static boolean remove(CommandContext context, String stack) {
-    return remove(context, stack, List.of());
+    return remove(context, stack, List.of(), List.of());
   }
 
   /// @param staying names of the services that are not removed, with all that they use
-  public static boolean remove(CommandContext context, String stack, List<String> staying) {
+  /// @param deleted names of the volumes that the caller deletes next
+  public static boolean remove(
+      CommandContext context, String stack, List<String> staying, List<String> deleted) {
     var changes = send(context, stack, staying, false);
-    StackDeploy.print(context, changes);
+    StackDeploy.print(context, withoutVolumes(changes, deleted));
     return !changes.changes().isEmpty();
+  }
+
+  /// The leader reports that each volume stays, which is false for those that the caller deletes.
+  public static StackChanges withoutVolumes(StackChanges changes, List<String> deleted) {
+    return changes.withChanges(
+        changes.changes().stream()
+            .filter(row -> !row.kind().equals(Volume.KIND.word()) || !deleted.contains(row.name()))
+            .toList());
   }
 
   /// @throws UserError if services are to stay, and a manager would remove them too
