@@ -3,7 +3,7 @@ package skep.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static skep.lab.Project.eventually;
 
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -50,7 +50,12 @@ final class EarlyChecksLabTest {
   private static final String HEALTH =
       "docker inspect -f '{{.State.Health.Status}} {{len .State.Health.Log}}' ";
 
-  @AutoClose private final Skep skep = Skep.onNewHosts(2, "--old-engine", "h2");
+  private final Skep skep = Skep.onNewHosts(2, "--old-engine", "h2");
+
+  @AfterEach
+  void scrap() {
+    Skep.scrap(skep.lab());
+  }
 
   @Test
   void sites_are_back_before_the_engines_first_check() {
