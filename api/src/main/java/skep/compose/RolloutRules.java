@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import skep.compose.ComposeNode.Mapping;
 import skep.model.CanaryRule;
 import skep.model.ComposeLabels;
@@ -23,6 +24,13 @@ final class RolloutRules {
     var auto = ComposeNode.text(RolloutLabels.AUTO, service.place());
     markOpenOrder(deploy, "update_config", RolloutLabels.UPDATE_ORDER, auto, labels);
     markOpenOrder(deploy, "rollback_config", RolloutLabels.ROLLBACK_ORDER, auto, labels);
+    var open =
+        Stream.of(RolloutLabels.OF_UPDATES, RolloutLabels.OF_ROLLBACKS)
+            .filter(key -> deploy.get(key).filter(it -> !it.has("parallelism")).isPresent())
+            .collect(Collectors.joining(","));
+    if (!open.isEmpty()) {
+      labels.put(RolloutLabels.OPEN_PARALLELISM, ComposeNode.text(open, service.place()));
+    }
     if (deploy.text("endpoint_mode").equals("vip")) {
       labels.put(ComposeLabels.ASKS_VIP, ComposeNode.text("true", service.place()));
     }

@@ -19,7 +19,8 @@ public final class ComposeLabels {
   public static final String HIDES_TEXTS = MARK + ".hides-texts";
 
   /// Labels that describe a spec. A change of only these is no update and no revision.
-  public static final List<String> NOTES = List.of(SOURCE, HIDES_TEXTS);
+  public static final List<String> NOTES =
+      List.of(SOURCE, HIDES_TEXTS, RolloutLabels.OPEN_PARALLELISM);
 
   /// Of a volume: the project that mounts it.
   public static final String VOLUME_PROJECT = MARK + ".project";

@@ -30,6 +30,13 @@ public record RolloutLabels(
   /// `false`: the verdict of a deployment does not depend on the service's URLs.
   public static final String CHECK_URL = "skep.compose.check-url";
 
+  /// The settings that exist and name no parallelism, separated by commas. The spec cannot tell
+  /// that from a parallelism of 1.
+  public static final String OPEN_PARALLELISM = "skep.compose.open-parallelism";
+
+  public static final String OF_UPDATES = "update_config";
+  public static final String OF_ROLLBACKS = "rollback_config";
+
   /// The value of the two labels about the order.
   public static final String AUTO = "auto";
 
@@ -46,6 +53,11 @@ public record RolloutLabels(
         labels.containsKey(ROLLBACK_ORDER),
         ports(labels).filter(PORT.asMatchPredicate()).toList(),
         !STARTED.equals(labels.get(READY)));
+  }
+
+  /// The entries of [#OPEN_PARALLELISM].
+  public static List<String> openParallelism(Map<String, String> labels) {
+    return List.of(labels.getOrDefault(OPEN_PARALLELISM, "").split(",", -1));
   }
 
   public static boolean compares(Map<String, String> labels) {

@@ -204,6 +204,7 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       compose.origin  record of its origin  NOTE
       compose.mounts  record of its mounts  NOTE
       compose.source  record of its Compose files  NOTE
+      compose.open-parallelism  automatic parallelism  NOTE
       compose.hides-texts  record of its variables  NOTE
       compose.earlier-files  earlier form of its files  NOTE
       compose.replaces-image  record of a replaced image  NOTE

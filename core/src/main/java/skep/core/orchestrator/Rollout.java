@@ -18,8 +18,8 @@ import skep.spec.DataMounts;
 
 /// Updates a service's slots to its current template, stop-first or start-first. A slot without a
 /// running task is replaced at once. The others are replaced in groups of the update's parallelism,
-/// each after the previous group is running. {@link UpdateProgress} handles failures; a paused
-/// update replaces nothing.
+/// each after the previous group is running, or in a {@link Wave}. {@link UpdateProgress} handles
+/// failures; a paused update replaces nothing.
 ///
 /// A new task without a node holds the update back, since the template may fit nowhere. That does
 /// not apply to an old task whose node would accept the new template: replacing it loses no
@@ -39,6 +39,36 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
       keepCanary(keeper, slots);
       return;
     }
+    var wave = Wave.of(inputs.state(), service, slots, inputs.now(), this::isDue);
+    update(new SlotKeeper(inputs, service, plan, wave), withdrawSurplus(keeper, slots), wave);
+  }
+
+  /// Stops the waiting successors beyond the parallelism. A wave leaves them when the service's
+  /// rules change, and their old tasks could otherwise all stop first at once.
+  ///
+  /// @return the other slots
+  private List<Slot> withdrawSurplus(SlotKeeper keeper, List<Slot> slots) {
+    var state = inputs.state();
+    long parallelism = service.updateRules().parallelism();
+    var surplus =
+        slots.stream()
+            .filter(slot -> slot.newest().filter(Rollout::isWaiting).isPresent())
+            .filter(slot -> Handover.of(state, service, slot).isPresent())
+            .filter(slot -> UpdateProgress.failure(state, service, slot).isEmpty())
+            .skip(parallelism == 0 ? slots.size() : parallelism)
+            .toList();
+    if (surplus.isEmpty() || Wave.appliesTo(state, service)) {
+      return slots;
+    }
+    surplus.forEach(slot -> keeper.stop(slot.newest().orElseThrow(), "it is not its turn"));
+    return slots.stream().filter(slot -> !surplus.contains(slot)).toList();
+  }
+
+  private static boolean isWaiting(Task task) {
+    return task.desiredState() == TaskState.READY && !Slot.lacksNode(task);
+  }
+
+  private void update(SlotKeeper keeper, List<Slot> slots, Wave wave) {
     long inFlight = 0;
     var unplaced = new ArrayList<Task>();
     for (var slot : slots) {
@@ -60,11 +90,15 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
         keeper.stopOlder(slot, task);
       }
     }
+    if (wave.next().isPresent()) {
+      keeper.replace(wave.next().get(), CAUSE);
+      return;
+    }
     long parallelism = service.updateRules().parallelism();
     for (var slot : slots) {
       var task = slot.newest().orElseThrow();
       boolean isNext = parallelism == 0 || inFlight < parallelism;
-      if (isNext && isRunning(task) && isUpdatable(slot, task)) {
+      if (isNext && isDue(slot)) {
         boolean isHeldBack = parallelism > 0 && inFlight + unplaced.size() >= parallelism;
         if (!isHeldBack || losesNoReplica(task, unplaced)) {
           keeper.replace(slot, CAUSE);
@@ -72,6 +106,12 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
         }
       }
     }
+  }
+
+  /// Whether the slot's task runs, and waits for its turn.
+  private boolean isDue(Slot slot) {
+    var task = slot.newest().orElseThrow();
+    return isRunning(task) && isUpdatable(slot, task);
   }
 
   /// Gives one slot a successor, and keeps the others at their version. A slot that still has the

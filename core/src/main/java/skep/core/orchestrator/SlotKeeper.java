@@ -32,10 +32,16 @@ final class SlotKeeper {
   private final Service service;
   private final PlanBuilder plan;
   private final StopOrder stopOrder;
+  private final Wave wave;
   private OptionalInt eligibleNodes = OptionalInt.empty();
   private Optional<Blueprint> blueprint = Optional.empty();
 
   SlotKeeper(Inputs inputs, Service service, PlanBuilder plan) {
+    this(inputs, service, plan, Wave.NONE);
+  }
+
+  SlotKeeper(Inputs inputs, Service service, PlanBuilder plan, Wave wave) {
+    this.wave = wave;
     this.inputs = inputs;
     this.service = service;
     this.plan = plan;
@@ -168,7 +174,8 @@ final class SlotKeeper {
     }
     var end = handover.get().endsAt(inputs.now());
     end.filter(inputs.now()::isBefore).ifPresent(at -> plan.wakeAt(service.id(), at));
-    return end.map(inputs.now()::isBefore).orElse(true);
+    return end.map(inputs.now()::isBefore).orElse(true)
+        || (wave.keepsOldTasks() && !newest.state().isTerminal());
   }
 
   private boolean hasCanary() {
@@ -269,7 +276,8 @@ final class SlotKeeper {
       return task;
     }
     var handover = Handover.of(inputs.state(), service, slot);
-    if (handover.isPresent() && !handover.get().isPrepared()) {
+    if (handover.isPresent()
+        && (!handover.get().isPrepared() || wave.waiting().contains(task.id()))) {
       return task;
     }
     var next = startTime(slot, task);

@@ -103,10 +103,13 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
                         ByteSize.format(probe.memoryBytes())));
   }
 
-  /// A new task is expected to need what the old one uses, and a quarter more while it starts.
   private static boolean lacksMemory(TaskProbe probe) {
-    return probe.availableBytes() > 0
-        && probe.availableBytes() < probe.memoryBytes() + probe.memoryBytes() / 4;
+    return probe.availableBytes() > 0 && probe.availableBytes() < neededBytes(probe);
+  }
+
+  /// A new task is expected to need what the old one uses, and a quarter more while it starts.
+  static long neededBytes(TaskProbe ofOld) {
+    return ofOld.memoryBytes() + ofOld.memoryBytes() / 4;
   }
 
   /// The settings that name an order. A rollback without its own takes that of updates.

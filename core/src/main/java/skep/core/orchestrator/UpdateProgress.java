@@ -186,10 +186,11 @@ final class UpdateProgress {
 
   /// Says when a task stops first against the plan. An automatic rollback keeps its cause.
   private UpdateStatus withOrder(Service service, UpdateStatus status, List<Slot> slots) {
+    var waiting = Wave.of(inputs.state(), service, slots, inputs.now(), _ -> false).waiting();
     return slots.stream()
         .filter(_ -> !StatusTexts.isAutomaticRollback(status.message()))
         .flatMap(slot -> Handover.of(inputs.state(), service, slot).stream())
-        .filter(Handover::isPrepared)
+        .filter(each -> each.isPrepared() && !waiting.contains(each.successor().id()))
         .flatMap(
             each ->
                 each

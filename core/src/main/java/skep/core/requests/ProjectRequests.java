@@ -22,6 +22,7 @@ import skep.model.Feature;
 import skep.model.Limits;
 import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
+import skep.model.RolloutLabels;
 import skep.model.ServiceSpec;
 
 /// The part of a deployment that concerns the variables and sources of a project. No message has a
@@ -175,8 +176,9 @@ final class ProjectRequests {
       var spec = labelled(service.spec());
       var given = deployed.stream().filter(it -> it.name().equals(service.name())).findFirst();
       if (given.isPresent()) {
-        var hides = given.get().labels().getOrDefault(ComposeLabels.HIDES_TEXTS, "");
-        spec = withLabel(spec, ComposeLabels.HIDES_TEXTS, hides);
+        for (var note : List.of(ComposeLabels.HIDES_TEXTS, RolloutLabels.OPEN_PARALLELISM)) {
+          spec = withLabel(spec, note, given.get().labels().getOrDefault(note, ""));
+        }
       }
       if (!spec.equals(service.spec())) {
         draft.put(service.withSpec(spec));

@@ -13,6 +13,7 @@ import skep.core.orchestrator.Reconciler.Inputs;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoreAction;
+import skep.core.volumes.UpdateRoom;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 
@@ -89,6 +90,10 @@ public final class SuccessorPlacement implements Reconciler {
   private static Optional<Plan> place(
       Inputs inputs, ProjectTally tally, ClusterState view, Handover handover) {
     var successor = handover.successor();
+    var spread = asAfterOthers(inputs, tally, view, handover);
+    if (spread.isPresent()) {
+      return spread;
+    }
     var inPlace = ask(inputs, tally, without(view, List.of(handover.old())), handover);
     boolean isCrowded =
         inPlace
@@ -99,6 +104,31 @@ public final class SuccessorPlacement implements Reconciler {
             && !ProjectNodes.hasCompany(tally.facts(view), handover.service(), handover.old())
         ? ask(inputs, tally, view, handover).or(() -> inPlace)
         : inPlace;
+  }
+
+  /// Places a successor as if the service's other handovers had ended too, because their slots
+  /// would count twice in the spread. Empty if that node has no room for it yet.
+  private static Optional<Plan> asAfterOthers(
+      Inputs inputs, ProjectTally tally, ClusterState view, Handover handover) {
+    var service = handover.service();
+    var leaving =
+        Handover.of(view, service).stream()
+            .filter(other -> other.successor().isLive() && other.successor().nodeId().isPresent())
+            .map(Handover::old)
+            .toList();
+    if (leaving.isEmpty()) {
+      return Optional.empty();
+    }
+    var facts = tally.facts(view);
+    return ask(inputs, tally, without(without(view, leaving), List.of(handover.old())), handover)
+        .filter(
+            plan ->
+                after(view, plan)
+                    .task(handover.successor().id())
+                    .flatMap(Task::nodeId)
+                    .flatMap(view::node)
+                    .filter(node -> !UpdateRoom.isFull(facts, service, handover.old(), node))
+                    .isPresent());
   }
 
   /// Successors may need each other's room, as when two services swap their host ports. They get it

@@ -158,7 +158,7 @@ final class HandoverTest {
 
   @Test
   void the_old_task_serves_until_its_successor_has_run_for_the_monitor_time() {
-    start(2, "", "", "");
+    start(2, "", "", "'UpdateConfig':{'Parallelism':1,'Order':'start-first'}");
     world.image("web", "v2");
     prepare("t3");
     assertThat(task("t3").desiredState()).isEqualTo(TaskState.RUNNING);

@@ -5,6 +5,7 @@ import skep.common.NewerManagers;
 import skep.common.PlanContext;
 import skep.compose.StackSpecs;
 import skep.model.ComposeLabels;
+import skep.model.RolloutLabels;
 import skep.project.stack.SpecJson;
 import skep.project.up.UpOptions.ServiceOverrides;
 
@@ -15,7 +16,12 @@ final class EngineLabels {
   /// The specs as these managers take them.
   static StackSpecs fitted(PlanContext context, StackSpecs specs, ServiceOverrides overrides) {
     var services = new TreeMap<>(specs.services());
-    if (OlderNodes.of(context).knowCreatedServices()) {
+    var older = OlderNodes.of(context);
+    if (!older.knowWaves()) {
+      services.replaceAll(
+          (_, spec) -> SpecJson.withoutLabels(spec, RolloutLabels.OPEN_PARALLELISM::equals));
+    }
+    if (older.knowCreatedServices()) {
       if (overrides.onlyCreates()) {
         services.replaceAll((_, spec) -> SpecJson.withLabel(spec, ComposeLabels.CREATED, "true"));
       }

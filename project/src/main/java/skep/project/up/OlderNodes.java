@@ -113,6 +113,11 @@ record OlderNodes(List<Node> nodes) {
     return managersWithout(Feature.CREATED_SERVICES).isEmpty();
   }
 
+  /// Older managers refuse a deployer's label about the parallelism.
+  boolean knowWaves() {
+    return managersWithout(Feature.WAVES).isEmpty();
+  }
+
   static OlderNodes of(PlanContext context) {
     return new OlderNodes(context.list(Node.class, ApiPath.of("nodes")));
   }

@@ -13,6 +13,7 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
 import skep.model.JobSchedule;
+import skep.model.RolloutLabels;
 import skep.model.Volume;
 import skep.project.image.RegistryAuth;
 import skep.project.stack.SpecJson;
@@ -169,6 +170,8 @@ public final class ServiceSpecEdit {
     }
     spec = updates(spec, ScalarFlag.UPDATE, "UpdateConfig");
     spec = updates(spec, ScalarFlag.ROLLBACK, "RollbackConfig");
+    spec = withChosenParallelism(spec, "--update-parallelism", RolloutLabels.OF_UPDATES);
+    spec = withChosenParallelism(spec, "--rollback-parallelism", RolloutLabels.OF_ROLLBACKS);
     if (arguments.has("--entrypoint")) {
       var words =
           arguments.parsed("--entrypoint", arguments.text("--entrypoint"), ShellWords::split);
@@ -195,6 +198,19 @@ public final class ServiceSpecEdit {
       edited = flag.edit(edited, arguments);
     }
     return edited;
+  }
+
+  /// A parallelism that was asked for holds, also if it is the default.
+  private Value withChosenParallelism(Value spec, String flag, String key) {
+    var label = RolloutLabels.OPEN_PARALLELISM;
+    if (!arguments.has(flag) || !spec.get("Labels").get(label).isPresent()) {
+      return spec;
+    }
+    var open = new ArrayList<>(RolloutLabels.openParallelism(SpecJson.read(spec).labels()));
+    open.remove(key);
+    return open.isEmpty()
+        ? SpecJson.withoutLabels(spec, label::equals)
+        : SpecJson.withLabel(spec, label, String.join(",", open));
   }
 
   private Value mode() {

@@ -1,0 +1,172 @@
+package skep.core.orchestrator;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import skep.core.canary.Trials;
+import skep.core.store.ClusterState;
+import skep.core.volumes.UpdateRoom;
+import skep.core.volumes.VolumeFacts;
+import skep.model.ComposeOrder;
+import skep.model.Feature;
+import skep.model.RolloutLabels;
+import skep.model.Service;
+import skep.model.Service.UpdateStatus;
+import skep.model.ServiceSpec.UpdateConfig;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.model.TaskProbe;
+
+/// The {@link Handover}s of a service that happen together:
+///
+/// 1. Each slot whose node has room for it gets a successor, which is prepared.
+/// 2. One successor starts alone.
+/// 3. When that one serves, all others start that fit into their node's memory. The rest wait.
+/// 4. The old tasks stop when every started successor has run for the monitor time.
+///
+/// Nothing of this is stored: each pass derives it from the tasks.
+///
+/// @param next the slot that gets a successor in this pass. It is only one, because the room for
+///   the next is known when the scheduler has placed this one
+/// @param waiting ids of the successors that must not start yet
+/// @param keepsOldTasks whether a successor of the wave has yet to run for the monitor time
+record Wave(Optional<Slot> next, Set<String> waiting, boolean keepsOldTasks) {
+  static final Wave NONE = new Wave(Optional.empty(), new TreeSet<>(), false);
+
+  /// Whether the service's tasks are replaced in this way. An older leader would start all waiting
+  /// successors at once.
+  static boolean appliesTo(ClusterState state, Service service) {
+    var spec = service.spec();
+    boolean isRollback = service.updateStatus().filter(UpdateStatus::isRollback).isPresent();
+    return Handover.appliesTo(service)
+        && !setsPace(service, spec.updateConfig(), RolloutLabels.OF_UPDATES)
+        && !(isRollback && setsPace(service, spec.rollbackConfig(), RolloutLabels.OF_ROLLBACKS))
+        && !ComposeOrder.of(spec).isOneShot()
+        && !Trials.hasData(service)
+        && state.managersWithout(Feature.WAVES).isEmpty()
+        && UpdateOrder.planned(state, service).isStartFirst();
+  }
+
+  /// Whether somebody has chosen a parallelism or a delay.
+  private static boolean setsPace(Service service, Optional<UpdateConfig> config, String key) {
+    return config.isPresent()
+        && (config.get().parallelism() != 1
+            || config.get().delay().filter(Duration::isPositive).isPresent()
+            || !RolloutLabels.openParallelism(service.labels()).contains(key));
+  }
+
+  /// @param isDue whether a slot waits for its turn in the update
+  static Wave of(
+      ClusterState state, Service service, List<Slot> slots, Instant now, Predicate<Slot> isDue) {
+    var members = new ArrayList<Handover>();
+    boolean isBusy = false;
+    boolean hasReady = false;
+    boolean arePlaced = true;
+    for (var slot : slots) {
+      var task = slot.newest().orElseThrow();
+      if (service.isOutdated(task, state::node)
+          || task.desiredState().compareTo(TaskState.RUNNING) > 0
+          || UpdateProgress.failure(state, service, slot).isPresent()) {
+        continue;
+      }
+      hasReady |= NodeFitness.isHealthy(state, task);
+      boolean isPlaced = task.state().compareTo(TaskState.ASSIGNED) >= 0;
+      arePlaced &= isPlaced;
+      if (isPlaced || task.status().err().isEmpty()) {
+        var handover = Handover.of(state, service, slot);
+        handover.ifPresent(members::add);
+        isBusy |=
+            handover.isPresent()
+                ? task.desiredState() == TaskState.RUNNING
+                : task.state().compareTo(TaskState.RUNNING) < 0;
+      }
+    }
+    if (members.isEmpty() || !appliesTo(state, service)) {
+      return NONE;
+    }
+    boolean isProven =
+        hasReady
+            && Trials.comparison(state, service).stream()
+                .noneMatch(comparison -> Trials.keepsOldTasks(comparison, now));
+    var memory = new NodeMemory(state, slots);
+    var waiting = new TreeSet<String>();
+    boolean isObserving = false;
+    for (var member : members) {
+      if (member.isPrepared()) {
+        boolean isStartFirst = member.order().isStartFirst();
+        if (isStartFirst ? (isBusy && !isProven) || !memory.take(member) : isBusy) {
+          waiting.add(member.successor().id());
+          continue;
+        }
+        isBusy = true;
+      }
+      isObserving |= member.endsAt(now).map(now::isBefore).orElse(true);
+    }
+    var next =
+        arePlaced
+            ? slots.stream().filter(isDue).filter(slot -> hasRoom(state, service, slot)).findFirst()
+            : Optional.<Slot>empty();
+    return new Wave(next, waiting, isObserving || next.isPresent());
+  }
+
+  /// Whether the old task's node could take a successor beside all that it has. A successor that
+  /// only waited there would keep its reservations from the others.
+  private static boolean hasRoom(ClusterState state, Service service, Slot slot) {
+    var facts = new VolumeFacts(state);
+    return Handover.serving(state, service, slot)
+        .filter(old -> UpdateOrder.planned(state, service, old).isStartFirst())
+        .flatMap(
+            old ->
+                old.nodeId()
+                    .flatMap(state::node)
+                    .filter(node -> !UpdateRoom.isFull(facts, service, old, node)))
+        .isPresent();
+  }
+
+  /// The memory of each node, by the probes of the old tasks. These are usually taken before any
+  /// successor starts, so a started one counts until its old task has ended.
+  private static final class NodeMemory {
+    private final TreeMap<String, Long> available = new TreeMap<>();
+    private final TreeMap<String, Long> taken = new TreeMap<>();
+
+    NodeMemory(ClusterState state, List<Slot> slots) {
+      for (var slot : slots) {
+        var newest = slot.newest().orElseThrow();
+        for (var old : slot.tasks()) {
+          var probe = old.probe().filter(it -> it.successorId().equals(newest.id()));
+          if (probe.isPresent() && NodeFitness.mayBeRunning(state, old)) {
+            if (probe.get().availableBytes() > 0) {
+              available.merge(node(old), probe.get().availableBytes(), Math::min);
+            }
+            if (newest.desiredState() == TaskState.RUNNING) {
+              taken.merge(node(newest), UpdateOrder.neededBytes(probe.get()), Long::sum);
+            }
+          }
+        }
+      }
+    }
+
+    /// Counts the successor if it fits beside the others on its node. Whether it fits alone is a
+    /// matter of its {@link UpdateOrder}.
+    boolean take(Handover handover) {
+      var node = node(handover.successor());
+      long before = taken.getOrDefault(node, 0L);
+      long sum = before + UpdateOrder.neededBytes(handover.old().probe().orElse(TaskProbe.NONE));
+      if (before > 0 && sum > available.getOrDefault(node, Long.MAX_VALUE)) {
+        return false;
+      }
+      taken.put(node, sum);
+      return true;
+    }
+
+    private static String node(Task task) {
+      return task.nodeId().orElse("");
+    }
+  }
+}
