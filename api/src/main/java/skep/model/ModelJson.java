@@ -18,17 +18,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import skep.base.Failures;
-import skep.model.Certificate.CertificateSource;
 import skep.model.ClusterObject.ObjectKind;
-import skep.model.ClusterSpec.WorkerAccess;
-import skep.model.Node.Availability;
-import skep.model.Node.NodeRole;
-import skep.model.Node.NodeState;
-import skep.model.Node.Reachability;
 import skep.model.ServiceMode.GlobalMode;
-import skep.model.ServiceSpec.DependencyCondition;
-import skep.model.Task.TaskState;
-import skep.model.TaskSpec.RestartCondition;
 import skep.text.Value;
 
 /// JSON codec of the model, with adapters generated at compile time. Durations are nanoseconds,
@@ -36,47 +27,8 @@ import skep.text.Value;
 ///
 /// Thread-safe.
 public final class ModelJson {
+  private static final Object ENUM_ADAPTERS = new Object();
   private static final Jsonb JSONB = builder().build();
-
-  static final List<Class<? extends Enum<?>>> ENUMS =
-      List.of(
-          CanaryProgress.CanaryOutcome.class,
-          CertificateSource.class,
-          ClientAddress.class,
-          DependencyCondition.class,
-          Deployment.DeploymentCause.class,
-          Deployment.DeploymentVerdict.class,
-          Deployment.RolloutPhase.class,
-          HistoryEntry.EntryType.class,
-          Maintenance.MaintenanceScope.class,
-          NodeRole.class,
-          NodeState.class,
-          Availability.class,
-          Reachability.class,
-          WorkerAccess.class,
-          SocketAccess.class,
-          ScheduleStatus.RunState.class,
-          TaskState.class,
-          RestartCondition.class,
-          SeriesKind.class,
-          UrlCheck.UrlOutcome.class,
-          User.UserRole.class,
-          ContainerOrder.ContainerAction.class,
-          ManualState.ManualPhase.class,
-          CopyJob.CopyAction.class,
-          VolumeMove.MoveCause.class,
-          VolumeMove.MovePhase.class,
-          Volume.HomeState.class,
-          Volume.Storage.class,
-          VolumeInfo.CopyRole.class,
-          VolumeInfo.VolumeState.class,
-          VolumeInfo.VolumeType.class);
-
-  // The first generated adapter of an enum fills static maps. Two threads that each made one would
-  // find them half full.
-  static {
-    ENUMS.forEach(JSONB::adapter);
-  }
 
   private ModelJson() {}
 
@@ -202,7 +154,14 @@ public final class ModelJson {
       var constructor =
           Class.forName(own.getName() + "JsonAdapter").getDeclaredConstructor(Jsonb.class);
       constructor.setAccessible(true);
-      return ((JsonAdapter<?>) constructor.newInstance(jsonb)).nullSafe();
+      if (!own.isEnum()) {
+        return ((JsonAdapter<?>) constructor.newInstance(jsonb)).nullSafe();
+      }
+      // The first adapter of an enum fills static maps, which another thread must not find half
+      // full.
+      synchronized (ENUM_ADAPTERS) {
+        return ((JsonAdapter<?>) constructor.newInstance(jsonb)).nullSafe();
+      }
     } catch (ClassNotFoundException none) {
       return null;
     } catch (ReflectiveOperationException bug) {

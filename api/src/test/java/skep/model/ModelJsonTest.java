@@ -3,9 +3,13 @@ package skep.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import java.nio.file.Files;
+import java.io.File;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Enumeration;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,21 +39,34 @@ class ModelJsonTest {
     assertThat(readAgain(readAgain(spec))).isEqualTo(spec);
   }
 
+  /// Each JVM waits for this, and the proxy and the resolver have no AOT cache.
   @Test
-  void every_enum_has_its_adapter_before_threads_share_the_codec() throws Exception {
-    var generated = new ArrayList<Class<?>>();
-    var model = Path.of(ModelJson.class.getResource("ModelJson.class").toURI()).getParent();
-    try (var files = Files.newDirectoryStream(model, "*JsonAdapter.class")) {
-      for (var file : files) {
-        var name = file.getFileName().toString().replace("JsonAdapter.class", "");
-        var adapted = Class.forName("skep.model." + name);
-        if (adapted.isEnum()) {
-          generated.add(adapted);
-        }
-      }
+  void the_codec_loads_no_generated_adapter_before_its_type_is_used() throws Exception {
+    var loaded = new ArrayList<String>();
+    var path = new ArrayList<URL>();
+    for (var entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+      path.add(Path.of(entry).toUri().toURL());
+    }
+    try (var loader =
+        new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()) {
+          @Override
+          protected Class<?> findClass(String name) throws ClassNotFoundException {
+            loaded.add(name);
+            return super.findClass(name);
+          }
+
+          /// Hides the library's list of adapters, which the jar leaves out too.
+          @Override
+          public Enumeration<URL> findResources(String name) {
+            return Collections.emptyEnumeration();
+          }
+        }) {
+      Class.forName(ModelJson.class.getName(), true, loader);
     }
 
-    assertThat(generated).isNotEmpty().hasSameElementsAs(ModelJson.ENUMS);
+    assertThat(loaded)
+        .contains(ModelJson.class.getName())
+        .noneMatch(name -> name.matches("skep\\..*JsonAdapter"));
   }
 
   @Test
