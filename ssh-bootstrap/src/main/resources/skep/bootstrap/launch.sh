@@ -178,7 +178,8 @@ daemon)
 __proxy)
   # Started by the daemon. It runs the same code for months, so C2 pays; it loads few classes, so an AOT
   # cache does not. The heap may take an eighth of the host's or cgroup's memory. SLF4J is told its
-  # provider, because searching opens the jar again, which may be closed to the proxy's user.
+  # provider, because searching opens the jar again, which may be closed to the proxy's user. With the
+  # default thresholds, compiling code that runs only at the start would take 40 % of the start's CPU.
   export MALLOC_ARENA_MAX=2
   proxy_heap=-XX:MaxRAMPercentage=12.5
   if expr "x${SKEP_PROXY_HEAP-}" : 'x[1-9][0-9]\{2,4\}[mM]$' \| "x${SKEP_PROXY_HEAP-}" : 'x[1-9][0-9]\{0,1\}[gG]$' >/dev/null; then
@@ -188,7 +189,7 @@ __proxy)
   fi
   exec "$java" -XX:+UseSerialGC "$proxy_heap" -XX:ErgoHeapSizeLimit=2g -Xms16m -Xmn8m -Xss512k \
     -XX:+UseCompactObjectHeaders -XX:CICompilerCount=2 -XX:ReservedCodeCacheSize=48m -XX:-UsePerfData \
-    -XX:TrimNativeHeapInterval=10000 -XX:+ExitOnOutOfMemoryError -XX:-CreateCoredumpOnCrash \
+    -XX:CompileThresholdScaling=4 -XX:TrimNativeHeapInterval=10000 -XX:+ExitOnOutOfMemoryError -XX:-CreateCoredumpOnCrash \
     -XX:+ErrorFileToStderr -Dslf4j.provider=org.slf4j.jul.JULServiceProvider -Dslf4j.internal.verbosity=WARN \
     --enable-native-access=ALL-UNNAMED -cp "$jar" skep.Main "$@"
   ;;
