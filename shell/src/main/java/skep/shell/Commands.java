@@ -51,6 +51,12 @@ public final class Commands {
   public static CommandTable table() {
     var commands = new ArrayList<Command>();
     nouns().keySet().forEach(noun -> commands.addAll(under(noun)));
+    commands.addAll(singleWords());
+    return new CommandTable(nouns(), commands, grammars());
+  }
+
+  /// The commands that have no noun, such as `up`.
+  private static List<Command> singleWords() {
     var others = new ArrayList<>(ServiceCommands.shortcuts());
     others.add(ChangesCommand.command());
     others.add(ContextCommands.dial());
@@ -67,8 +73,7 @@ public final class Commands {
     others.add(TaskCopy.command());
     others.add(UpCommand.command());
     others.add(DownCommand.command());
-    commands.addAll(both(others, SystemCommands.all(Commands::table)));
-    return new CommandTable(nouns(), commands, grammars());
+    return both(others, SystemCommands.all(Commands::table));
   }
 
   private static List<Command> both(List<Command> some, List<Command> others) {
@@ -88,7 +93,8 @@ public final class Commands {
   static CommandTable table(List<String> words) {
     var first = words.isEmpty() ? "" : words.getFirst();
     if (!nouns().containsKey(first)) {
-      return table();
+      var part = new CommandTable(nouns(), singleWords());
+      return part.find(List.of(first)).isPresent() ? part : table();
     }
     var grammars = first.equals(ComposeCommands.NOUN) ? grammars() : Map.<String, NounGrammar>of();
     var part = new CommandTable(nouns(), under(first), grammars);

@@ -1,5 +1,6 @@
 package skep.shell;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
@@ -19,11 +20,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import skep.base.Directories;
 import skep.base.Failures;
 import skep.client.ApiClient;
+import skep.client.DaemonDialer.UnixConnection;
+import skep.client.ExecChannel;
+import skep.client.ExecChannel.Packet;
+import skep.client.TransferRequest;
+import skep.client.TransferStream;
 import skep.common.Api;
 import skep.common.Exit;
 import skep.common.Pacer;
+import skep.common.UserDirectories;
 import skep.model.User.UserRole;
 import skep.shell.ShellCompletion.DaemonNames;
 import skep.shell.context.ClaimedName;
@@ -31,6 +39,7 @@ import skep.shell.context.ConnectionNotes;
 import skep.shell.context.DaemonApi;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.context.RemoteDaemon;
+import skep.shell.context.TrainingLogin;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.CommandContext.DaemonStarter;
 import skep.shell.kit.CommandTable;
@@ -221,21 +230,26 @@ public final class Program {
     private static final List<List<String>> IN_PROJECT =
         List.of(
             List.of("up", "--dry-run"), List.of("compose", "ps"), List.of("exec", "web", "true"));
+    private static final List<List<String>> OVER_SSH =
+        List.of(List.of("up"), List.of("exec", "api", "true"));
 
     /// With a digest and a name that is no registry's, nobody is asked for the image.
+    private static final String IMAGE = "training.invalid/web@sha256:" + "0".repeat(64);
+
     private static final String PROJECT =
         """
         name: shop
         services:
           web:
-            image: training.invalid/web@sha256:%s
+            image: %s
             environment: {MODE: "${MODE:-test}"}
             ports: ["8081:80"]
             volumes: ["data:/data"]
             stop_grace_period: 1s
+          api: {image: "%1$s"}
         volumes: {data: {}}
         """
-            .formatted("0".repeat(64));
+            .formatted(IMAGE);
 
     private final Supplier<String> version;
 
@@ -245,7 +259,8 @@ public final class Program {
 
     /// @param kind which archive is made; empty: that of most commands
     int run(String kind) throws IOException {
-      var directory = Files.createTempDirectory("skep-training-");
+      // The temporary directory of macOS has too long a path for the keeper's socket.
+      var directory = Files.createTempDirectory(Path.of("/tmp"), "skep-training-");
       var socket = directory.resolve("s");
       var project = directory.resolve("compose.yaml");
       try (var _ = new TrainingDaemon(socket)) {
@@ -255,6 +270,8 @@ public final class Program {
                 "HOME",
                 directory.toString(),
                 "XDG_STATE_HOME",
+                directory.toString(),
+                "XDG_RUNTIME_DIR",
                 directory.toString(),
                 "PWD",
                 directory.toString(),
@@ -273,17 +290,18 @@ public final class Program {
         if (kind.isEmpty()) {
           Files.writeString(project, PROJECT);
           IN_PROJECT.forEach(faces::run);
+          Files.createDirectories(UserDirectories.of(environment).runtime());
+          var distant = faces.with(console, TrainingLogin.keep(socket, environment));
+          // If the keeper fails, no real login may take its place.
+          distant.remote.ifPresent(RemoteDaemon::stayInBackground);
+          OVER_SSH.forEach(distant::run);
         }
         if (kind.equals("shell")) {
           faces.run(List.of("-c", "node ls | grep m1 && service ls > /dev/null"));
           new ScriptsAndPrompt(faces).train();
         }
       } finally {
-        Files.deleteIfExists(directory.resolve("skep/history"));
-        Files.deleteIfExists(directory.resolve("skep"));
-        Files.deleteIfExists(project);
-        Files.deleteIfExists(socket);
-        Files.deleteIfExists(directory);
+        Directories.deleteTree(directory);
       }
       return Exit.OK.code();
     }
@@ -310,6 +328,16 @@ public final class Program {
             "EndpointSpec":{"Ports":[{"Protocol":"tcp","TargetPort":80,"PublishedPort":8080}]}},
           "ServiceStatus":{"RunningTasks":1,"DesiredTasks":1}}]\
         """;
+
+    /// It has no port, which `up` would probe.
+    private static final String PROJECT_SERVICE =
+        """
+        {"ID":"s1","Version":{"Index":1},"CreatedAt":"2026-01-01T00:00:00Z",
+         "UpdatedAt":"2026-01-01T00:00:00Z",
+         "Spec":{"Name":"shop_api","Labels":{"com.docker.stack.namespace":"shop"},
+           "Mode":{"Replicated":{"Replicas":1}},"TaskTemplate":{"ContainerSpec":{"Image":"api:1"}}}}\
+        """;
+
     private static final String TASKS =
         """
         [{"ID":"t1","Version":{"Index":1},"CreatedAt":"2026-01-01T00:00:00Z",
@@ -332,6 +360,8 @@ public final class Program {
            "Reachable":true,"Leader":true,"LastIndex":1}]}\
         """;
 
+    private static final String LENGTH = "Content-Length: ";
+
     private final ServerSocketChannel server;
 
     TrainingDaemon(Path socket) throws IOException {
@@ -351,13 +381,22 @@ public final class Program {
     }
 
     private static void answer(SocketChannel client) throws IOException {
-      var lines = new BufferedReader(new InputStreamReader(Channels.newInputStream(client), UTF_8));
-      var request = String.valueOf(lines.readLine()).split("[ ?]");
-      var line = lines.readLine();
-      while (line != null && !line.isEmpty()) {
-        line = lines.readLine();
+      var lines =
+          new BufferedReader(new InputStreamReader(Channels.newInputStream(client), ISO_8859_1));
+      var request = String.valueOf(lines.readLine()).split(" ", -1);
+      long length = 0;
+      for (var line = lines.readLine(); line != null && !line.isEmpty(); line = lines.readLine()) {
+        if (line.startsWith(LENGTH)) {
+          length = Long.parseLong(line.substring(LENGTH.length()));
+        }
       }
-      var body = body(request.length > 1 ? request[1] : "");
+      var _ = lines.skip(length);
+      var target = request.length > 1 ? request[1] : "";
+      if (target.equals(TransferRequest.PATH)) {
+        runCommand(client);
+        return;
+      }
+      var body = body(request[0], target);
       var bytes = body.getBytes(UTF_8);
       var head =
           "HTTP/1.1 "
@@ -369,22 +408,37 @@ public final class Program {
       client.write(ByteBuffer.wrap(bytes));
     }
 
-    private static String body(String path) {
-      return switch (path) {
+    /// Plays a node on which the command of an `exec` succeeds.
+    private static void runCommand(SocketChannel client) throws IOException {
+      client.write(ByteBuffer.wrap("HTTP/1.1 101 Switching Protocols\r\n\r\n".getBytes(UTF_8)));
+      try (var stream = TransferStream.over(new UnixConnection(client), "the command")) {
+        var _ = stream.readText();
+        new ExecChannel(stream).send(Packet.ofNumbers(ExecChannel.EXIT, 0));
+      }
+    }
+
+    private static String body(String method, String target) {
+      return switch (target.split("\\?", -1)[0]) {
         case "/nodes" -> NODES;
-        case "/services" -> SERVICES;
+        case "/services" -> target.contains("shop") ? "[" + PROJECT_SERVICE + "]" : SERVICES;
+        case "/services/shop_api" -> PROJECT_SERVICE;
         case "/services/web" -> SERVICES.substring(1, SERVICES.length() - 1);
         case "/tasks" -> TASKS;
         case "/info" -> INFO;
         case "/skep/status" -> STATUS;
-        case "/skep/stacks/shop" -> "{\"Basis\":\"\",\"Revision\":0,\"Deployments\":[]}";
+        case "/skep/stacks/shop" ->
+            method.equals("POST")
+                ? "{\"Unchanged\":2,\"Settled\":true}"
+                : "{\"Basis\":\"b1\",\"Revision\":0,\"Deployments\":[]}";
+        case "/skep/mount-sources" ->
+            "[{\"NodeID\":\"n1\",\"Images\":[{\"Image\":\"%s\"}]}]".formatted(Training.IMAGE);
         case "/swarm" -> "{\"ID\":\"c1\"}";
         case "/skep/networks",
             "/skep/volume-homes",
             "/skep/volumes",
             "/skep/data-warnings",
             "/skep/images",
-            "/skep/mount-sources",
+            "/skep/blocked-ports",
             "/skep/stack-origins",
             "/secrets",
             "/configs",

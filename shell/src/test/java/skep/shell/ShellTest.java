@@ -54,6 +54,14 @@ class ShellTest {
   }
 
   @Test
+  void a_command_of_one_word_makes_no_command_of_a_noun() {
+    var part = Commands.table(List.of("up", "--dry-run"));
+
+    assertThat(part.commands()).isEqualTo(part.single());
+    assertThat(Commands.table(List.of("upp")).under("node")).as("for hints").isNotEmpty();
+  }
+
+  @Test
   void help_of_a_command() {
     Run.of(new FakeApi(), "node rm --help")
         .prints(

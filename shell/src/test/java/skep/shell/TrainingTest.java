@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,8 +23,12 @@ final class TrainingTest {
     Files.writeString(project.resolve("compose.yaml"), "services:\n  web:\n    image: nginx\n");
     var output = directory.resolve("output");
 
+    var classes = directory.resolve("classes");
+    var command = new ArrayList<>(ChildJvm.command("__train", kind));
+    command.add(1, "-Xlog:class+load:file=" + classes);
+
     var process =
-        new ProcessBuilder(ChildJvm.command("__train", kind))
+        new ProcessBuilder(command)
             .directory(project.toFile())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
@@ -31,6 +38,17 @@ final class TrainingTest {
       assertThat(process.exitValue()).as(Files.readString(output)).isZero();
     } finally {
       process.destroyForcibly();
+    }
+    if (kind.isEmpty()) {
+      var names = Pattern.compile("(?<= skep\\.)\\S+").matcher(Files.readString(classes));
+      assertThat(names.results().map(MatchResult::group))
+          .as("the last steps of `up` and `exec` over a kept login")
+          .contains(
+              "bootstrap.relay.MuxConnection",
+              "shell.project.ProjectAddresses",
+              "shell.service.ServiceExec$ExecInput")
+          .doesNotContain(
+              "shell.context.KeeperProcess", "shell.context.SshLogin", "client.TcpProbe");
     }
   }
 }

@@ -37,6 +37,11 @@ public final class Stacks {
     return ApiPath.of("tasks").filter("label", ClusterObject.STACK_LABEL + "=" + stack);
   }
 
+  /// The tasks of a service that are meant to run.
+  public static ApiPath runningTasksOf(String service) {
+    return ApiPath.of("tasks").filter("service", service).filter("desired-state", "running");
+  }
+
   /// Whether other services await the completion of the service with this spec.
   public static boolean isOneShot(Value spec) {
     return SpecJson.read(spec).labels().containsKey(ComposeOrder.ONE_SHOT);

@@ -14,6 +14,7 @@ import skep.compose.StackSpecs;
 import skep.project.data.VolumeCensus;
 import skep.project.origin.OriginGuard;
 import skep.project.origin.OriginList;
+import skep.project.stack.Stacks;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
@@ -131,6 +132,9 @@ public final class ShortNames {
       var service = StackSpecs.serviceName(likelyStack, word);
       NameKind.SERVICE.prefetch(context, service);
       context.api().prefetch(ApiPath.of("services", service));
+      if (arguments.command().path().getLast().equals("exec")) {
+        context.api().prefetch(Stacks.runningTasksOf(service));
+      }
     }
     if (arguments.command().projectUse().writes()) {
       context.api().prefetch(OriginList.path());

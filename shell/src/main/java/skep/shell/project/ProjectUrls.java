@@ -110,6 +110,9 @@ final class ProjectUrls {
 
   private static List<Published> ports(
       CommandContext context, List<Service> services, List<Node> nodes) {
+    if (services.stream().allMatch(service -> service.ports().isEmpty())) {
+      return List.of();
+    }
     var hosts = sshHosts(context);
     var host =
         hosts.isEmpty()

@@ -13,6 +13,7 @@ import skep.common.UserError;
 import skep.model.ComposeLabels;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.project.stack.Stacks;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Failure;
 import skep.shell.kit.TaskRows.TaskNames;
@@ -35,11 +36,14 @@ record TaskTarget(String id, String nodeId, boolean isUp) {
   private static Task task(CommandContext context, String name) {
     try {
       var service = context.api().swarm().service(name);
-      var desired = service.labels().containsKey(ComposeLabels.CREATED) ? "ready" : "running";
+      // ShortNames has requested the running tasks already, when only the name was known.
       var path =
-          ApiPath.of("tasks").filter("service", service.id()).filter("desired-state", desired);
+          service.labels().containsKey(ComposeLabels.CREATED)
+              ? ApiPath.of("tasks").filter("service", service.id()).filter("desired-state", "ready")
+              : Stacks.runningTasksOf(service.name());
       // A task that was kept on a Down node has an error.
       return context.list(Task.class, path).stream()
+          .filter(task -> task.serviceId().equals(service.id()))
           .filter(
               task ->
                   (runs(task) || task.state() != task.containerState())

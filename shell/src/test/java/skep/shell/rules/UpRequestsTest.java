@@ -82,7 +82,7 @@ final class UpRequestsTest {
         1 ps
         1 service ls
         2 logs -n 5 web0
-        3 exec web0 hostname
+        2 exec web0 hostname
         5 restart web0
         5 scale web0=2
         7 why web0
