@@ -84,6 +84,22 @@ public record RevisionInfo(
     this(number, createdAt, changes, RevisionSource.NONE, 0);
   }
 
+  /// One line for people: whether it is a rollback, which services still run it, and its changes.
+  ///
+  /// @param changed its [#changes] in as many words as there is room for
+  public String summary(String changed) {
+    var text = changed;
+    if (!serving().isEmpty()) {
+      text = "still runs " + String.join(", ", serving()) + (text.isEmpty() ? "" : "; " + text);
+    }
+    var tried = deployment.map(it -> it.source().shortCommit()).orElse("");
+    var rollback = rollbackText();
+    if (!rollback.isEmpty() && !List.of("", source.shortCommit()).contains(tried)) {
+      rollback = "%s failed; %s".formatted(tried, rollback);
+    }
+    return rollback.isEmpty() || text.isEmpty() ? rollback + text : rollback + ": " + text;
+  }
+
   /// `rollback to 3`; empty if it is no rollback.
   public String rollbackText() {
     return source.isRollback() ? "rollback" + (rollbackTo == 0 ? "" : " to " + rollbackTo) : "";

@@ -1,27 +1,42 @@
 package skep.model;
 
 import io.avaje.jsonb.Json;
+import java.util.Optional;
 
 /// What made a revision.
 ///
 /// @param commit of git; empty: none is known
 /// @param isUncommitted whether the files differed from that commit
 /// @param author of the commit; of uncommitted files, the user who deployed them
+/// @param subject the first line of the commit's message. Earlier versions drop it without harm, so
+///   it does not raise the log's level
 @Json
 public record RevisionSource(
     @Json.Property("Commit") String commit,
     @Json.Property("Uncommitted") boolean isUncommitted,
     @Json.Property("Author") String author,
-    @Json.Property("Rollback") boolean isRollback) {
+    @Json.Property("Rollback") boolean isRollback,
+    @Json.Property("Subject") Optional<String> subject) {
   public static final RevisionSource NONE = new RevisionSource("", false, "", false);
 
+  @Json.Creator
   public RevisionSource {
     commit = Fields.text(commit);
     author = Fields.text(author);
+    subject = Fields.option(subject);
+  }
+
+  /// Without a subject.
+  public RevisionSource(String commit, boolean isUncommitted, String author, boolean isRollback) {
+    this(commit, isUncommitted, author, isRollback, Optional.empty());
+  }
+
+  public RevisionSource withSubject(Optional<String> other) {
+    return new RevisionSource(commit, isUncommitted, author, isRollback, other);
   }
 
   public RevisionSource withRollback(boolean is) {
-    return new RevisionSource(commit, isUncommitted, author, is);
+    return new RevisionSource(commit, isUncommitted, author, is, subject);
   }
 
   /// As `git describe` writes it: `1a2b3c4-dirty`.

@@ -270,7 +270,10 @@ public final class ControlHandler {
             stack.project().filter(ProjectChange::changesVariables).isPresent()
                 ? DeploymentCause.VARIABLES
                 : DeploymentCause.FILES,
-            stack.origin().flatMap(StackOrigin::source).orElse(RevisionSource.NONE),
+            stack
+                .origin()
+                .flatMap(it -> StackOrigins.source(own.state(), it))
+                .orElse(RevisionSource.NONE),
             stack.terms().visitors());
     var withCanaries =
         new CanaryRequests(draft.state(), own, stack.terms().canary(), !stack.editsVersions(), now)

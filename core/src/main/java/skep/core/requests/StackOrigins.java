@@ -11,6 +11,7 @@ import skep.core.store.StoreAction;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.Feature;
+import skep.model.RevisionSource;
 import skep.model.Service;
 import skep.model.StackOrigin;
 import skep.model.StackOrigin.WrittenPaths;
@@ -64,7 +65,7 @@ public final class StackOrigins {
     } else if (before.managersWithout(Feature.STACK_ORIGINS).isEmpty()
         && (isChanged || stored.filter(old -> isAlike(old, given.get())).isEmpty())) {
       var origin = given.get();
-      var source = isChanged ? origin.source() : stored.flatMap(StackOrigin::source);
+      var source = isChanged ? source(before, origin) : stored.flatMap(StackOrigin::source);
       draft.put(
           new StackOrigin(
               stack,
@@ -84,6 +85,12 @@ public final class StackOrigins {
         }
       }
     }
+  }
+
+  /// The commit's subject is left out until all managers know that field.
+  static Optional<RevisionSource> source(ClusterState state, StackOrigin origin) {
+    boolean isKnown = state.managersWithout(Feature.COMMIT_SUBJECTS).isEmpty();
+    return origin.source().map(source -> isKnown ? source : source.withSubject(Optional.empty()));
   }
 
   private static Optional<WrittenPaths> hostData(

@@ -44,11 +44,13 @@ import skep.model.Node.NodeStatus;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.DataPath;
 import skep.model.PortConfig;
+import skep.model.RevisionSource;
 import skep.model.Service;
 import skep.model.ServiceMode;
 import skep.model.ServiceMode.GlobalMode;
 import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.EndpointSpec;
+import skep.model.StackOrigin;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec;
 import skep.model.User;
@@ -155,6 +157,29 @@ class ControlHandlerTest {
 
       assertThat(own.state().node("n1").orElseThrow().hostId().isPresent())
           .isEqualTo(level == Feature.HOST_IDS.level());
+    }
+  }
+
+  @Test
+  void the_subject_of_a_commit_is_stored_only_when_all_managers_know_it() {
+    var source = new RevisionSource("1a2b", false, "Ann", false, Optional.of("Fix the cart"));
+    var origin =
+        new StackOrigin(
+            "shop",
+            Version.NONE,
+            NOW,
+            new StackOrigin.OriginLocation("h/shop", "", "", ""),
+            new StackOrigin.FileSelection(List.of(), List.of(), List.of()),
+            Optional.of(source));
+    int known = Feature.COMMIT_SUBJECTS.level();
+    for (int level : List.of(known - 1, known)) {
+      var own = new Draft(ClusterState.EMPTY);
+      own.put(
+          StoredObjects.node("m1", NodeRole.MANAGER)
+              .withDescription(NodeDescription.ofLevel(level)));
+
+      assertThat(StackOrigins.source(own.state(), origin))
+          .contains(level == known ? source : source.withSubject(Optional.empty()));
     }
   }
 

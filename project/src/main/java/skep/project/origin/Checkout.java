@@ -26,6 +26,9 @@ record Checkout(
     String machine, Path directory, List<String> remotes, String rootCommit, String prefix) {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+  /// Git cuts a longer subject. Every service of a release stores it.
+  private static final int SUBJECT_COLUMNS = 100;
+
   /// How a checkout relates to the origin of a stack.
   enum OriginMatch {
     SAME,
@@ -88,7 +91,9 @@ record Checkout(
   ///
   /// @param user who deploys, if the swarm knows them by name
   RevisionSource source(Map<String, String> environment, Supplier<Optional<String>> user) {
-    var head = git(directory, "log", "-1", "--format=%H %an").orElse("").split(" ", 2);
+    var format = "--format=%%H %%an%%n%%<(%d,trunc)%%s".formatted(SUBJECT_COLUMNS);
+    var lines = git(directory, "log", "-1", format).orElse("").split("\n", 2);
+    var head = lines[0].split(" ", 2);
     boolean isClean =
         head.length == 2
             && git(directory, "status", "--porcelain").filter(String::isEmpty).isPresent();
@@ -98,7 +103,12 @@ record Checkout(
             : user.get()
                 .or(() -> git(directory, "config", "user.name"))
                 .orElse(environment.getOrDefault("USER", System.getProperty("user.name")));
-    return new RevisionSource(head[0], !head[0].isEmpty() && !isClean, author, false);
+    return new RevisionSource(
+        head[0],
+        !head[0].isEmpty() && !isClean,
+        author,
+        false,
+        Stream.of(lines).skip(1).findFirst());
   }
 
   /// A commit is its own ancestor. False if git does not know both, as in a shallow clone.

@@ -29,6 +29,8 @@ final class FitToWidth {
           "ERROR",
           "NOTE",
           "NOTES",
+          "SUMMARY",
+          "SUBJECT",
           "PORTS TO",
           REPLICAS,
           "DESIRED STATE",
@@ -36,6 +38,8 @@ final class FitToWidth {
           "MODE",
           "CPU/RAM/DISK",
           "OS/ARCH",
+          "AUTHOR",
+          "OUTCOME",
           "PORTS");
 
   /// Those of them that are not repeated below the row.

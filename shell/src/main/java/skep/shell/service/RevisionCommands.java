@@ -30,6 +30,7 @@ import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.OutputFlags;
 import skep.text.GoDuration;
+import skep.text.Value;
 import skep.view.DifferenceText;
 
 /// Lists the revisions of a service or a stack, and returns to one.
@@ -70,6 +71,11 @@ public record RevisionCommands(String noun) {
               .wide("Verdict", each -> each.deployment().map(it -> it.verdict().wire()).orElse(""))
               .wide("Reason", each -> each.deployment().map(Deployment::reason).orElse(""));
     }
+    // A pipe gets the columns of earlier versions.
+    listing =
+        context.console().isTerminal() && revisions.stream().anyMatch(it -> !subject(it).isEmpty())
+            ? listing.column("Subject", RevisionCommands::subject)
+            : listing.field("Subject", each -> Value.of(subject(each)));
     OutputFlags.list(
         context,
         arguments,
@@ -87,6 +93,10 @@ public record RevisionCommands(String noun) {
     return Exit.OK;
   }
 
+  private static String subject(RevisionInfo revision) {
+    return revision.source().subject().orElse("");
+  }
+
   private List<String> inWords(RevisionInfo revision, UnaryOperator<List<String>> translation) {
     return noun.equals("stack")
         ? DifferenceText.ofStack(revision.changes(), translation)
@@ -95,23 +105,15 @@ public record RevisionCommands(String noun) {
 
   /// The fields that changed, without their values. Programs get their paths.
   private String summary(RevisionInfo revision, boolean isForPeople) {
+    if (isForPeople) {
+      return revision.summary(firstOf(inWords(revision, DifferenceText::brief)));
+    }
     var fields =
         firstOf(
-            isForPeople
-                ? inWords(revision, DifferenceText::brief)
-                : revision.changes().stream()
-                    .map(change -> change.replaceFirst(": (?:(?!: ).)* -> .*", ""))
-                    .toList());
-    if (isForPeople && !revision.serving().isEmpty()) {
-      fields = "still runs %s; %s".formatted(firstOf(revision.serving()), fields);
-    }
-    var tried = revision.deployment().map(it -> it.source().shortCommit()).orElse("");
+            revision.changes().stream()
+                .map(change -> change.replaceFirst(": (?:(?!: ).)* -> .*", ""))
+                .toList());
     var rollback = revision.rollbackText();
-    if (isForPeople
-        && !rollback.isEmpty()
-        && !List.of("", revision.source().shortCommit()).contains(tried)) {
-      rollback = "%s failed; %s".formatted(tried, rollback);
-    }
     return rollback.isEmpty() || fields.isEmpty() ? rollback + fields : rollback + ": " + fields;
   }
 

@@ -26,6 +26,19 @@ class LayoutTest {
   }
 
   @Test
+  void the_texts_of_a_release_move_below_its_row_and_control_nothing() {
+    var lines =
+        List.of(
+            List.of("REVISION", "SUBJECT", "SUMMARY"),
+            List.of("7", "Show all prices with \u001b[2Jtheir tax", "web: image"));
+
+    assertThat(FitToWidth.render(lines, 30, false).lines())
+        .allMatch(line -> line.length() <= 30)
+        .contains("    summary: web: image;")
+        .noneMatch(line -> line.contains("\u001b"));
+  }
+
+  @Test
   void wide_characters_take_two_columns() {
     assertThat(DisplayWidth.of("蜂巢")).isEqualTo(4);
     assertThat(DisplayWidth.of("e\u0301")).isEqualTo(1);

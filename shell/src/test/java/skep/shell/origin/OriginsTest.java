@@ -115,6 +115,8 @@ final class OriginsTest {
     in("wiki", "stack revisions wiki" + format).prints(expected);
     in("wiki", "service revisions web" + format).prints(expected);
     assertThat(in("wiki", "stack revisions wiki").out()).contains("rollback to 1: ");
+    in("wiki", "releases --format {{.Subject}}").prints("wiki\nwiki\nwiki\n");
+    assertThat(in("wiki", "releases").out()).as("in a pipe").doesNotContain("SUBJECT");
   }
 
   @Test
