@@ -46,7 +46,7 @@ final class DemoScreenTest {
       screen.press("G", "K").shows(LONG, "node5 +worker +(DISCONNECTED|DOWN)");
       screen.press("R").shows(LONG, "revived node5").shows(LONG, "node5 +worker +ready");
 
-      screen.press("Up", "Up").shows(LONG, "> node3 ").press("K").shows(LONG, "quorum 2/3");
+      screen.press("Up", "Up").shows(LONG, "> node3 ").press("K").shows(LONG, "quorum at risk");
       screen
           .press("Up")
           .shows(LONG, "> node2 ")
@@ -59,7 +59,7 @@ final class DemoScreenTest {
           .shows(LONG, "node2 +UNREACHABLE")
           .shows(LONG, "Ways out, safest first")
           .shows(LONG, "skep swarm recover");
-      screen.press("R").shows(LONG, "quorum 3/3");
+      screen.press("R").shows(LONG, "quorum ok");
 
       screen.press("P").shows(LONG, "^demo .*›");
       screen.line("service ls --format {{.Name}}:listed").shows(LONG, "^shop_web:listed");

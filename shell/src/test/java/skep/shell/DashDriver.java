@@ -6,10 +6,12 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import skep.tui.cells.Area.Size;
 import skep.tui.keys.Key;
 import skep.tui.keys.KeyMap;
+import skep.tui.lists.Fetched;
 import skep.tui.model.DashCall;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
@@ -20,6 +22,7 @@ import skep.tui.screens.DashView;
 final class DashDriver {
   final List<DashCall> calls = new ArrayList<>();
   private DashModel model;
+  private Optional<Fetched.Request> polled = Optional.empty();
 
   DashDriver(Instant now) {
     var settings = new DashModel.Settings(false, false, false, false, ZoneOffset.UTC);
@@ -34,10 +37,20 @@ final class DashDriver {
     return model;
   }
 
+  /// The request that the loop would be repeating.
+  Optional<Fetched.Request> polled() {
+    return polled;
+  }
+
   DashDriver handle(DashEvent event) {
     var step = DashUpdate.update(model, event);
     model = step.model();
     calls.addAll(step.calls());
+    for (var call : step.calls()) {
+      if (call instanceof DashCall.Poll poll) {
+        polled = poll.request();
+      }
+    }
     return this;
   }
 

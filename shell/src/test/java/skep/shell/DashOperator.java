@@ -8,8 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import skep.client.RevisionInfo;
 import skep.cluster.sim.VirtualSwarm;
+import skep.model.ModelJson;
 import skep.shell.context.DaemonApi;
+import skep.tui.lists.Fetched;
 import skep.tui.live.Dashboard.CommandRunner.Dialog;
 import skep.tui.model.DashCall;
 import skep.tui.model.DashEvent;
@@ -33,8 +36,25 @@ final class DashOperator {
 
   /// Shows the swarm as it is now.
   DashDriver refresh() {
-    return dash.handle(new DashEvent.Ticked(Instant.now()))
-        .handle(new DashEvent.SwarmChanged(view.get()));
+    dash.handle(new DashEvent.Ticked(Instant.now())).handle(new DashEvent.SwarmChanged(view.get()));
+    dash.polled().flatMap(this::response).map(DashEvent.Polled::new).ifPresent(dash::handle);
+    return dash;
+  }
+
+  private Optional<Fetched> response(Fetched.Request request) {
+    if (request instanceof Fetched.Request.Revisions wanted) {
+      var body = swarm.client(1).get("/skep/stacks/%s/revisions".formatted(wanted.stack())).bytes();
+      return Optional.of(Fetched.of(wanted, ModelJson.readList(RevisionInfo.class, body)));
+    }
+    if (request instanceof Fetched.Request.Printout wanted) {
+      var outcome = commands().ask(wanted.words());
+      return Optional.of(Fetched.of(wanted, (outcome.err() + outcome.out()).lines().toList()));
+    }
+    return Optional.empty();
+  }
+
+  private DashboardCommands commands() {
+    return new DashboardCommands(Run.context(environment), new DaemonApi(swarm.client(1), _ -> {}));
   }
 
   void awaitScreen(String text) {
@@ -65,9 +85,7 @@ final class DashOperator {
             return Optional.of(((DashCall.Answer) dash.calls.getLast()).text());
           }
         };
-    var client = swarm.client(1);
-    var commands = new DashboardCommands(Run.context(environment), new DaemonApi(client, _ -> {}));
-    var outcome = commands.run(lines.getFirst(), dialog);
+    var outcome = commands().run(lines.getFirst(), dialog);
     dash.handle(new DashEvent.Ran(lines.getFirst(), outcome.exit(), outcome.out(), outcome.err()));
     assertThat(left).as(outcome.err()).isEmpty();
     return screens.toString();

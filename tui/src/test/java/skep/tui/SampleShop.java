@@ -52,6 +52,10 @@ public final class SampleShop {
           model =
               SampleSwarm.after(
                   model, new DashEvent.Logged(about, SampleSwarm.log().subList(0, 20)));
+        } else if (call instanceof DashCall.PreviewLogs(var preview)) {
+          model =
+              SampleSwarm.after(
+                  model, new DashEvent.Logged(preview.about(), SampleSwarm.log().subList(0, 20)));
         } else if (call instanceof DashCall.Poll(var request) && request.isPresent()) {
           model = SampleSwarm.after(model, new DashEvent.Polled(response(request.get())));
         }
@@ -63,7 +67,9 @@ public final class SampleShop {
   private static Fetched response(Fetched.Request request) {
     return switch (request) {
       case Fetched.Request.Revisions wanted -> {
-        var source = new RevisionSource("1a2b3c4d5e", false, "Ann", false);
+        var source =
+            new RevisionSource(
+                "1a2b3c4d5e", false, "Ann", false, Optional.of("Show prices with tax"));
         var dirty = new RevisionSource("6f7e8d9c0b", true, "Bob", false);
         var time = SampleSwarm.NOW.minusSeconds(90);
         yield Fetched.of(
@@ -86,6 +92,9 @@ public final class SampleShop {
                     ended(time, DeploymentVerdict.SUCCEEDED))));
       }
       case Fetched.Request.FileUsers wanted -> Fetched.of(wanted, List.of());
+      case Fetched.Request.Printout wanted ->
+          Fetched.of(
+              wanted, List.of("Returning shop to revision 1:", "  shop_api  image api:2 -> api:1"));
       case Fetched.Request.Rehearse _ -> Fetched.NOTHING;
       case Fetched.Request.Changes changes -> Fetched.of(changes, history());
       case Fetched.Request.Images _ ->

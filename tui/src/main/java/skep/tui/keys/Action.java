@@ -77,7 +77,7 @@ public sealed interface Action {
     VIEW_2("nodes", "nodes"),
     VIEW_3("services", "services"),
     VIEW_4("tasks", "tasks"),
-    VIEW_5("ingress", "published ports"),
+    VIEW_5("ingress", "published ports and routes"),
     VIEW_6("events", "events"),
     VIEW_7("managers", "managers"),
     // `jobs` is its name in existing keymap files.
@@ -153,6 +153,7 @@ public sealed interface Action {
     HISTORY("ended-tasks", "ended tasks too"),
     ZOOM("zoom", "this pane alone"),
     SPLIT("split", "details beside the list"),
+    LOG_PANE("log-pane", "hide or show the log below the lists"),
     TIME("time", "ages or times of day"),
     FOLLOW("follow", "follow the newest"),
     WRAP("wrap", "wrap long lines"),
@@ -174,7 +175,7 @@ public sealed interface Action {
   enum Do implements Action {
     ACTIONS("actions", "what can be done with it"),
     SEARCH_LOGS("search-logs", "search the logs of all tasks"),
-    ROLL_BACK("roll-back", "roll back the service (asks)"),
+    ROLL_BACK("roll-back", "roll back the project or service (asks)"),
     REPAIR("repair", "what repairs the problem (asks)"),
     RESTART("restart", "restart the task or service (asks)"),
     EDIT("edit", "edit the service in $EDITOR (asks)"),

@@ -104,6 +104,7 @@ public record KeyMap(SortedMap<Key, Action> actions) {
     bind(map, Action.ListAct.HISTORY, "H");
     bind(map, Action.ListAct.ZOOM, "z");
     bind(map, Action.ListAct.SPLIT, "v");
+    bind(map, Action.ListAct.LOG_PANE, "_");
     bind(map, Action.ListAct.TIME, "t");
     bind(map, Action.ListAct.FOLLOW, "f");
     bind(map, Action.ListAct.WRAP, "W");

@@ -30,7 +30,8 @@ import skep.watch.SwarmView;
 /// Rows of all lists, made of one state of the swarm.
 ///
 /// @param clock how times are written
-/// @param lastWords the last lines that failed tasks have logged, by the tasks' ids
+/// @param lastWords by id: the last line that a failed task has logged, and the commonest error
+///   line of a failing route's service
 public record DashRows(
     SwarmView swarm,
     Clock clock,
@@ -124,6 +125,17 @@ public record DashRows(
 
   public List<ServiceHealth> servicesOfStack(String name) {
     return services().stream().filter(row -> row.service().stack().equals(name)).toList();
+  }
+
+  /// What to roll back when a service's last update has caused a problem: its project, unless
+  /// another of the project's services was updated later.
+  public Ref toRollBack(ServiceHealth blamed) {
+    var own = blamed.service();
+    boolean isLatest =
+        !own.stack().isEmpty()
+            && servicesOfStack(own.stack()).stream()
+                .noneMatch(row -> row.service().specVersion().index() > own.specVersion().index());
+    return isLatest ? Ref.stack(own.stack()) : Ref.of(blamed);
   }
 
   /// By name.

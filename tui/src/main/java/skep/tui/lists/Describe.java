@@ -18,6 +18,7 @@ import skep.text.YamlText;
 import skep.view.NetworkHealth;
 import skep.view.NodeHealth;
 import skep.view.OomText;
+import skep.view.SafeText;
 import skep.view.ServiceHealth;
 import skep.view.TaskHealth;
 import skep.view.VolumeText;
@@ -251,9 +252,11 @@ public final class Describe {
   private void revision(RevisionInfo revision) {
     var source = revision.source();
     add("Commit", source.commit() + (source.isUncommitted() ? " and uncommitted changes" : ""));
+    add("Subject", SafeText.line(source.subject().orElse("")));
     add("Author", source.author());
     add("Outcome", revision.outcome());
     revision.deployment().ifPresent(deployment -> add("Reason", deployment.reason()));
+    add("Note", revision.summary(""));
     RevisionTable.changes(revision).forEach(change -> add("Change", change));
   }
 

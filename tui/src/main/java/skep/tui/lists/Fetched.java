@@ -1,7 +1,9 @@
 package skep.tui.lists;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import skep.client.ChangeHistory;
 import skep.client.PushedImages.ImageUse;
 import skep.client.RevisionInfo;
@@ -11,7 +13,9 @@ import skep.model.RehearsalReport;
 /// only while a view shows it.
 ///
 /// @param request empty: nothing was read yet
+/// @param lines what a command has printed, warnings first
 /// @param error why the last attempt failed; empty: it did not
+@RecordBuilder
 public record Fetched(
     Optional<Request> request,
     List<ImageUse> images,
@@ -19,13 +23,16 @@ public record Fetched(
     Optional<RehearsalReport> rehearsal,
     List<RevisionInfo> revisions,
     List<FileUser> fileUsers,
-    String error) {
+    List<String> lines,
+    String error)
+    implements FetchedBuilder.With {
   public static final Fetched NOTHING =
       new Fetched(
           Optional.empty(),
           List.of(),
           Optional.empty(),
           Optional.empty(),
+          List.of(),
           List.of(),
           List.of(),
           "");
@@ -41,6 +48,14 @@ public record Fetched(
 
     record Revisions(String stack) implements Request {}
 
+    /// The output of a command that changes nothing, and needs the right to deploy the project.
+    record Printout(String project, List<String> words) implements Request {
+      public static Printout of(String project, String command) {
+        var words = Stream.concat(Stream.of(command.split(" ", -1)), Stream.of("-p", project));
+        return new Printout(project, words.toList());
+      }
+    }
+
     /// @param isDrain whether the nodes are drained, or fail
     record Rehearse(List<String> nodeIds, boolean isDrain) implements Request {}
   }
@@ -54,76 +69,53 @@ public record Fetched(
     images = List.copyOf(images);
   }
 
+  private static Fetched answering(Request request) {
+    return NOTHING.withRequest(Optional.of(request));
+  }
+
   public static Fetched of(List<ImageUse> images) {
-    return new Fetched(
-        Optional.of(new Request.Images()),
-        images,
-        Optional.empty(),
-        Optional.empty(),
-        List.of(),
-        List.of(),
-        "");
+    return answering(new Request.Images()).withImages(images);
   }
 
   public static Fetched of(Request.Changes request, ChangeHistory history) {
-    return new Fetched(
-        Optional.of(request),
-        List.of(),
-        Optional.of(history),
-        Optional.empty(),
-        List.of(),
-        List.of(),
-        "");
+    return answering(request).withHistory(Optional.of(history));
   }
 
   public static Fetched of(Request.Rehearse request, RehearsalReport report) {
-    return new Fetched(
-        Optional.of(request),
-        List.of(),
-        Optional.empty(),
-        Optional.of(report),
-        List.of(),
-        List.of(),
-        "");
+    return answering(request).withRehearsal(Optional.of(report));
   }
 
   public static Fetched of(Request.Revisions request, List<RevisionInfo> revisions) {
-    return new Fetched(
-        Optional.of(request),
-        List.of(),
-        Optional.empty(),
-        Optional.empty(),
-        revisions,
-        List.of(),
-        "");
+    return answering(request).withRevisions(revisions);
   }
 
   public static Fetched of(Request.FileUsers request, List<FileUser> users) {
-    return new Fetched(
-        Optional.of(request), List.of(), Optional.empty(), Optional.empty(), List.of(), users, "");
+    return answering(request).withFileUsers(users);
+  }
+
+  public static Fetched of(Request.Printout request, List<String> lines) {
+    return answering(request).withLines(lines);
   }
 
   public static Fetched failed(Request request, String error) {
-    return new Fetched(
-        Optional.of(request),
-        List.of(),
-        Optional.empty(),
-        Optional.empty(),
-        List.of(),
-        List.of(),
-        error);
+    return answering(request).withError(error);
   }
 
   /// What to show after `next`. A failure keeps the rows of the same request, but no rehearsal.
   public Fetched then(Fetched next) {
     return !next.error.isEmpty() && next.request.equals(request)
-        ? new Fetched(request, images, history, Optional.empty(), revisions, fileUsers, next.error)
+        ? withRehearsal(Optional.empty()).withError(next.error)
         : next;
   }
 
   /// This, unless it is the response to another request.
   public Fetched to(Request wanted) {
     return request.equals(Optional.of(wanted)) ? this : NOTHING;
+  }
+
+  /// The command's lines, or why there are none.
+  public List<String> printed() {
+    return gap().isEmpty() ? lines : List.of(gap());
   }
 
   /// Why rows may be missing; empty if they are complete.

@@ -24,25 +24,26 @@ public final class IngressTables {
 
   public static Table<IngressPort> ports(DashRows sight) {
     return Table.of(
-        List.of(
-            Column.text("PORT", 9, 0, port -> Cell.of(name(port))),
-            Column.text("SERVICE", 8, 0, port -> Cell.of(port.service())),
-            Column.text(
-                "TARGET", 7, 2, port -> Cell.dim(port.targetPort() + "/" + port.protocol())),
-            Column.number(
-                "TASKS", 5, 0, IngressTables::tasks, port -> (double) port.backends().size()),
-            Column.number("NODES", 5, 1, IngressTables::nodes, port -> (double) serving(port)),
-            Column.number(
-                "CONN/S",
-                6,
-                0,
-                port -> Cell.of(rate(port.connectionsPerSecond())),
-                IngressPort::connectionsPerSecond),
-            Column.number(
-                "ACTIVE", 6, 1, port -> Cell.of(port.active()), port -> (double) port.active()),
-            Column.wide("NOTE", 10, 1, IngressTables::note)),
-        sight.swarm().ports(),
-        IngressTables::ref);
+            List.of(
+                Column.text("PORT", 9, 0, port -> Cell.of(name(port))),
+                Column.text("SERVICE", 8, 0, port -> Cell.of(port.service())),
+                Column.text(
+                    "TARGET", 7, 2, port -> Cell.dim(port.targetPort() + "/" + port.protocol())),
+                Column.number(
+                    "TASKS", 5, 0, IngressTables::tasks, port -> (double) port.backends().size()),
+                Column.number("NODES", 5, 1, IngressTables::nodes, port -> (double) serving(port)),
+                Column.number(
+                    "CONN/S",
+                    6,
+                    0,
+                    port -> Cell.of(rate(port.connectionsPerSecond())),
+                    IngressPort::connectionsPerSecond),
+                Column.number(
+                    "ACTIVE", 6, 1, port -> Cell.of(port.active()), port -> (double) port.active()),
+                Column.wide("NOTE", 10, 1, IngressTables::note)),
+            sight.swarm().ports(),
+            IngressTables::ref)
+        .whenEmpty("no service publishes a port");
   }
 
   /// The tasks behind a port.

@@ -41,6 +41,17 @@ public final class ProjectFacts {
         .map(stack -> ProjectCheck.of(stack, rows.swarm(), records, rows.now()));
   }
 
+  /// The commonest error line of a failing route of the project, if one is known.
+  public static Optional<Line> errorLine(DashRows rows, String name) {
+    return rows.servicesOfStack(name).stream()
+        .filter(row -> !rows.lastWords(row.service().id()).isEmpty())
+        .findFirst()
+        .map(
+            row ->
+                Line.of(row.name() + " logs ", Style.HEADING)
+                    .plus("\"" + rows.lastWords(row.service().id()) + "\"", Style.WARN));
+  }
+
   public static List<Line> lines(ProjectStatus status, int width) {
     return status.rows(width, true).stream()
         .map(

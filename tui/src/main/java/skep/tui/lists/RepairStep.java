@@ -6,7 +6,7 @@ import java.util.Optional;
 ///
 /// @param effect what it does, above all what it loses
 /// @param command without the leading `skep`; with [Start#PROMPT], its beginning
-/// @param service the one that it changes; empty if it changes something else
+/// @param service the service or project that it changes; empty if it changes something else
 public record RepairStep(
     String title, String effect, String command, Start start, Optional<Ref> service) {
 

@@ -307,7 +307,16 @@ public final class Repairs {
     return steps;
   }
 
-  private static RepairStep rollback(ServiceHealth row) {
+  private RepairStep rollback(ServiceHealth row) {
+    var stack = row.service().stack();
+    if (rows.toRollBack(row).kind() == Ref.Kind.STACK) {
+      return new RepairStep(
+              "roll back " + stack,
+              "The problem began with the project's last release.",
+              "rollback -p " + quoted(stack),
+              Start.ROLL_BACK)
+          .of(Ref.stack(stack));
+    }
     return change(
         row,
         "roll back " + row.name(),

@@ -11,9 +11,10 @@ import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.view.DifferenceText;
+import skep.view.SafeText;
 import skep.view.Tone;
 
-/// The revisions of a stack, newest first, as `skep stack revisions` has them.
+/// The releases of a project, newest first, as `skep releases` has them.
 public final class RevisionTable {
   private RevisionTable() {}
 
@@ -22,17 +23,40 @@ public final class RevisionTable {
     List<Column<RevisionInfo>> columns =
         List.of(
             Column.number("NO", 2, 0, row -> Cell.of(id(row)), row -> (double) row.number()),
-            Column.text("WHEN", 7, 0, row -> Cell.dim(rows.relative(row.createdAt()))),
+            Column.text(
+                "RUNS",
+                4,
+                0,
+                row -> runs(row, fetched.revisions(), rows.servicesOfStack(stack.id()).size())),
+            Column.text("WHEN", 7, 2, row -> Cell.dim(rows.relative(row.createdAt()))),
             Column.text("COMMIT", 6, 0, row -> Cell.of(row.source().shortCommit())),
             Column.text("AUTHOR", 6, 1, row -> Cell.of(row.source().author())),
             Column.text("OUTCOME", 7, 0, RevisionTable::outcome),
-            Column.wide("CHANGES", 12, 0, row -> Cell.of(String.join("; ", changes(row)))));
+            Column.wide("SUMMARY", 20, 0, RevisionTable::summary));
     var refusal = rows.rights().toRead(stack);
     var table =
         Table.of(
                 columns, fetched.revisions().reversed(), row -> new Ref(Ref.Kind.REVISION, id(row)))
             .whenEmpty(refusal.isEmpty() ? fetched.gap() : refusal);
     return table.size() == 0 ? table : table.withFootnote(fetched.gap());
+  }
+
+  /// The newest release runs, except in the services that an earlier one still serves.
+  private static Cell runs(RevisionInfo row, List<RevisionInfo> all, int services) {
+    boolean isNewestUsed = all.stream().mapToInt(it -> it.serving().size()).sum() < services;
+    var running =
+        all.stream()
+            .filter(it -> (isNewestUsed && it.equals(all.getLast())) || !it.serving().isEmpty())
+            .toList();
+    if (!running.contains(row)) {
+      return Cell.of("");
+    }
+    return running.size() == 1 ? new Cell("yes", Style.STRONG) : new Cell("part", Style.WARN);
+  }
+
+  private static Cell summary(RevisionInfo row) {
+    var subject = row.source().subject().map(text -> "\"" + SafeText.line(text) + "\" ").orElse("");
+    return Cell.of((subject + row.summary(String.join("; ", changes(row)))).strip());
   }
 
   private static Cell outcome(RevisionInfo row) {
@@ -57,12 +81,6 @@ public final class RevisionTable {
 
   static List<String> changes(RevisionInfo row) {
     var lines = new ArrayList<String>();
-    if (!row.serving().isEmpty()) {
-      lines.add("still runs " + String.join(", ", row.serving()));
-    }
-    if (row.source().isRollback()) {
-      lines.add(row.rollbackText());
-    }
     for (var rollout : row.deployment().map(Deployment::services).orElse(List.of())) {
       rollout
           .canary()

@@ -48,6 +48,9 @@ public record Rights(User user, String nodeId, SwarmView swarm) {
     if (request instanceof Fetched.Request.Revisions(var stack)) {
       return toRead(Ref.stack(stack));
     }
+    if (request instanceof Fetched.Request.Printout printout) {
+      return toChangeStack(printout.project());
+    }
     return request instanceof Fetched.Request.Rehearse ? toAdminister() : "";
   }
 

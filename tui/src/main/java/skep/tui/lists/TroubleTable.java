@@ -2,6 +2,7 @@ package skep.tui.lists;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.lists.Repairs.Repair;
@@ -22,7 +23,8 @@ public final class TroubleTable {
   ///
   /// @param count running and desired tasks; empty: not a service
   /// @param cause in a few words
-  /// @param log the last line that a failed task has logged; empty: none is known
+  /// @param log the last line of a failed task, or a failing route's commonest error; empty: none
+  ///   is known
   /// @param help the key that helps most
   /// @param does what the key does
   public record Trouble(
@@ -71,6 +73,27 @@ public final class TroubleTable {
         .toList();
   }
 
+  /// The ids of the services whose commonest error line belongs to the list.
+  public static List<String> servicesOfFailingRoutes(DashRows sight) {
+    if (sight.time().isPast() || sight.swarm().routes().isEmpty()) {
+      return List.of();
+    }
+    return sight.problemList().stream()
+        .flatMap(problem -> servicesOfFailingRoutes(sight, problem))
+        .distinct()
+        .toList();
+  }
+
+  private static Stream<String> servicesOfFailingRoutes(DashRows sight, Problem cause) {
+    return Stream.concat(Stream.of(cause), cause.effects().stream())
+        .filter(problem -> problem.kind() == ProblemKind.ROUTE_FAILING)
+        .flatMap(
+            problem ->
+                sight.services().stream().filter(row -> problem.services().contains(row.name())))
+        .filter(row -> sight.rights().toRead(Ref.of(row)).isEmpty())
+        .map(row -> row.service().id());
+  }
+
   private static List<Trouble> rows(DashRows sight) {
     return sight.problemList().stream().map(each -> row(sight, each)).toList();
   }
@@ -112,6 +135,7 @@ public final class TroubleTable {
         failing
             .flatMap(ServiceHealth::trouble)
             .map(task -> sight.lastWords(task.task().id()))
+            .or(() -> servicesOfFailingRoutes(sight, problem).map(sight::lastWords).findFirst())
             .orElse(""),
         hint.action(),
         hint.text(),

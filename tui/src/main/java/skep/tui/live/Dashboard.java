@@ -288,11 +288,14 @@ public final class Dashboard {
           questions.execute(() -> explain(about, command));
       case DashCall.ReadLastWords(var task) ->
           questions.execute(() -> post(new DashEvent.LastWords(task, logs.lastWords(task))));
+      case DashCall.ReadErrorLine(var id) ->
+          questions.execute(() -> post(new DashEvent.LastWords(id, logs.errorLine(id))));
       case DashCall.Copy(var text) -> screen.copy(text);
       case DashCall.Alert(var text) -> screen.alert(text);
       case DashCall.Lend(var line) -> lend(line);
       case DashCall.OpenLogs(var about) -> logs.open(about);
       case DashCall.OpenPastLogs(var about, var name, var until) -> logs.open(about, name, until);
+      case DashCall.PreviewLogs(var preview) -> logs.open(preview);
       case DashCall.CloseLogs _ -> logs.close();
       case DashCall.Poll(var request) -> request.ifPresentOrElse(poller::open, poller::close);
       case DashCall.Refresh _ -> {

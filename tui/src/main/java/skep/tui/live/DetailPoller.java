@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import skep.base.Failures;
 import skep.client.ApiClient;
 import skep.client.ApiException;
@@ -112,6 +113,11 @@ final class DetailPoller implements AutoCloseable {
                                 row.get("Kind").text(),
                                 row.get("Name").text()))
                     .toList());
+        case Fetched.Request.Printout wanted -> {
+          var outcome = commands.ask(wanted.words());
+          yield Fetched.of(
+              wanted, Stream.concat(outcome.err().lines(), outcome.out().lines()).toList());
+        }
         case Fetched.Request.Rehearse rehearse -> rehearse(rehearse);
         case Fetched.Request.Changes changes -> {
           int limit = changes.subject().isEmpty() ? ENTRIES : ENTRIES_OF_SERVICE;

@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import skep.base.Failures;
 import skep.client.ApiClient;
 import skep.client.ApiClient.LineHandler;
@@ -20,8 +22,10 @@ import skep.client.UnreachableException;
 import skep.model.ModelJson;
 import skep.tui.lists.Ref;
 import skep.tui.model.DashEvent;
+import skep.tui.model.ErrorLines;
 import skep.tui.model.LogBook;
 import skep.tui.model.LogBook.LogEntry;
+import skep.tui.model.LogPreview;
 import skep.view.JsonLogLine;
 import skep.view.SafeText;
 
@@ -29,6 +33,8 @@ import skep.view.SafeText;
 /// stream breaks it resumes from the last line, after a pause. A thread for each that is opened.
 final class LogFeed implements AutoCloseable {
   private static final int TAIL = 200;
+  private static final int PREVIEW_TAIL = 15;
+  private static final Duration ERRORS_WITHIN = Duration.ofMinutes(2);
   private static final int AT_ONCE = 500;
   private static final int QUEUE = 100;
 
@@ -51,20 +57,30 @@ final class LogFeed implements AutoCloseable {
   }
 
   void open(Ref about) {
-    close();
-    running =
-        Optional.of(Thread.ofPlatform().daemon(true).name("dash-logs").start(() -> follow(about)));
+    int tail = about.kind() == Ref.Kind.SEARCH ? LogBook.SEARCHED : TAIL;
+    start(() -> follow(about, () -> path(about), tail, 0));
+  }
+
+  /// Rows that the cursor only passes cause no request.
+  void open(LogPreview preview) {
+    var ids = String.join(",", preview.ids());
+    start(
+        () ->
+            follow(
+                preview.about(),
+                () -> asLines(ApiPath.of("skep", "logs").with("of", ids)),
+                PREVIEW_TAIL,
+                SETTLE_MS));
   }
 
   /// The lines of the minutes before `until`, once.
   void open(Ref about, String name, Instant until) {
+    start(() -> read(about, name, until));
+  }
+
+  private void start(Runnable reader) {
     close();
-    running =
-        Optional.of(
-            Thread.ofPlatform()
-                .daemon(true)
-                .name("dash-logs")
-                .start(() -> read(about, name, until)));
+    running = Optional.of(Thread.ofPlatform().daemon(true).name("dash-logs").start(reader));
   }
 
   @Override
@@ -76,12 +92,19 @@ final class LogFeed implements AutoCloseable {
   /// The last line that a task has logged; empty: there is none, or its node does not answer. Waits
   /// for the response.
   String lastWords(String taskId) {
-    var path =
-        ApiPath.of("tasks", taskId, "logs")
-            .with("format", "json")
-            .with("stdout", "1")
-            .with("stderr", "1")
-            .with("tail", "1");
+    var lines = written(path(Ref.task(taskId)).with("tail", "1"));
+    return lines.isEmpty() ? "" : lines.getLast();
+  }
+
+  /// The same for the commonest error among a service's recent lines.
+  String errorLine(String serviceId) {
+    var since = String.valueOf(Instant.now().minus(ERRORS_WITHIN).getEpochSecond());
+    return ErrorLines.commonest(
+        written(
+            path(Ref.service(serviceId)).with("tail", String.valueOf(TAIL)).with("since", since)));
+  }
+
+  private List<String> written(ApiPath path) {
     try {
       return client
           .withTimeout(REQUEST_TIMEOUT)
@@ -93,20 +116,21 @@ final class LogFeed implements AutoCloseable {
           .map(line -> ModelJson.read(LogLine.class, line))
           .filter(line -> line.isWritten())
           .map(LogFeed::text)
-          .reduce("", (_, last) -> last);
+          .toList();
     } catch (ApiException | UnreachableException _) {
-      return "";
+      return List.of();
     }
   }
 
-  private void follow(Ref about) {
+  private void follow(Ref about, Supplier<ApiPath> path, int tail, int delayMillis) {
     Optional<Instant> last = Optional.empty();
     try {
+      Thread.sleep(delayMillis);
       while (true) {
         String why;
         try {
           var lines = new LinkedBlockingQueue<Optional<LogLine>>(QUEUE);
-          try (var _ = client.stream(path(about, last), new Handler(lines))) {
+          try (var _ = client.stream(following(path.get(), tail, last), new Handler(lines))) {
             last = pump(about, lines, Instant.MAX).or(() -> Optional.of(Instant.now()));
           }
           why = "the stream has ended";
@@ -207,15 +231,14 @@ final class LogFeed implements AutoCloseable {
   }
 
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
-  private static String path(Ref about, Optional<Instant> last) {
-    boolean isSearch = about.kind() == Ref.Kind.SEARCH;
-    var path = path(about).with("follow", "1");
+  private static String following(ApiPath logs, int tail, Optional<Instant> last) {
+    var path = logs.with("follow", "1");
     return last.map(
             at -> {
               var next = at.plusNanos(1);
               return path.with("since", "%d.%09d".formatted(next.getEpochSecond(), next.getNano()));
             })
-        .orElseGet(() -> path.with("tail", String.valueOf(isSearch ? LogBook.SEARCHED : TAIL)))
+        .orElseGet(() -> path.with("tail", String.valueOf(tail)))
         .toString();
   }
 

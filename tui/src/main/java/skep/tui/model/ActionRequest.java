@@ -76,12 +76,23 @@ final class ActionRequest {
       case PRUNE_VOLUME -> VolumeActions.prune(sight, names.getFirst());
       case REMOVE_VOLUME -> VolumeActions.remove(sight, names.getFirst());
       case LEAD -> lead();
+      case ROLL_BACK_PROJECT -> project().rollBack(typed);
+      case RESTART_PROJECT -> project().restart();
+      case MAINTENANCE_ON -> project().maintenanceOn();
+      case MAINTENANCE_OFF -> project().maintenanceOff();
+      case BACK_UP -> project().backUp();
+      case PROJECT, RELEASES, VARIABLES, SET_VARIABLE, REMOVE_VARIABLE ->
+          throw new IllegalArgumentException(verb + " opens a window, and proposes no command");
     };
+  }
+
+  private ProjectActions project() {
+    return new ProjectActions(sight, names.getFirst());
   }
 
   private ProposedAction drain() {
     return plain("drain " + list, drainEffects(), availability("drain", names))
-        .rehearsing(new Rehearse(targets.stream().map(Ref::id).toList(), true));
+        .previewing(new Rehearse(targets.stream().map(Ref::id).toList(), true));
   }
 
   private ProposedAction pause() {

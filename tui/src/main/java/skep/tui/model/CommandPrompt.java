@@ -117,7 +117,9 @@ final class CommandPrompt {
       return TimeKeys.refused(closed);
     }
     if (model.settings().isReadOnly() && !isRead(line)) {
-      return DashStep.of(closed.saying("read-only: `%s` was not run".formatted(line), Style.BAD));
+      return DashStep.of(
+          closed.saying(
+              "read-only: `%s` was not run".formatted(CommandRuns.shown(line)), Style.BAD));
     }
     return CommandRuns.run(closed, List.of(line));
   }

@@ -16,6 +16,11 @@ public final class CommandRuns {
   /// How the shell begins the line of an error.
   public static final Pattern ERROR = Pattern.compile("^(error|Error response from daemon): ");
 
+  /// `env set` up to its first value, and all that follows.
+  private static final Pattern VALUES =
+      Pattern.compile(
+          "(?s)((?<![\\w-])env\\s(?:[^=]*\\s)?set\\s(?:.*?\\s)??)['\"]?(?!-)([^\\s=]*)=.*");
+
   /// How long a person who presses no key is taken to wait for a command's output.
   private static final Duration AWAITED = Duration.ofSeconds(3);
 
@@ -27,12 +32,12 @@ public final class CommandRuns {
   /// Runs commands in order, until one fails; after the running one, if there is one.
   static DashStep run(DashModel model, List<String> lines) {
     var line = String.join(" && ", lines);
-    var closed = model.remembering(line).withPopup(Popup.NONE);
+    var closed = (shown(line).equals(line) ? model.remembering(line) : model).withPopup(Popup.NONE);
     if (model.transcript().isRunning()) {
       return DashStep.of(
           closed
               .withTranscript(model.transcript().queuing(line))
-              .saying("still running; `%s` follows".formatted(line), Style.WARN));
+              .saying("still running; `%s` follows".formatted(shown(line)), Style.WARN));
     }
     return start(closed, Transcript.of(line, List.of()));
   }
@@ -51,8 +56,14 @@ public final class CommandRuns {
     return DashStep.of(model.withTranscript(transcript).withEcho(echo), new DashCall.Run(line));
   }
 
+  /// The line without the values that it gives to a project's variables.
+  public static String shown(String line) {
+    return VALUES.matcher(line).replaceFirst("$1$2 [values hidden]");
+  }
+
   /// The line for bash.
-  public static String pasteable(String line) {
+  public static String pasteable(String typed) {
+    var line = shown(typed);
     return line.contains(" && ") ? "skep -c " + ShellWords.quoted(line) : "skep " + line;
   }
 
@@ -66,7 +77,8 @@ public final class CommandRuns {
     }
     return DashStep.of(
         asking.saying("waits for your answer", Style.WARN),
-        new DashCall.Alert("skep %s has a question".formatted(model.transcript().command())));
+        new DashCall.Alert(
+            "skep %s has a question".formatted(shown(model.transcript().command()))));
   }
 
   /// The window stays after an answer, so that a password that is typed early reaches no view.
@@ -116,7 +128,7 @@ public final class CommandRuns {
         new ArrayList<>(
             (ran.out() + (ran.err().isBlank() ? "" : "\n" + ran.err())).strip().lines().toList());
     // After a failure they would hide its error, and may depend on what has failed.
-    queue.forEach(line -> all.add("not run: skep " + line));
+    queue.forEach(line -> all.add("not run: skep " + shown(line)));
     var error = ran.err().lines().filter(ERROR.asPredicate()).findFirst();
     boolean hasMore = all.size() > (ran.exit() == 0 || error.isPresent() ? 1 : 0);
     var echo = model.echo();
@@ -126,7 +138,7 @@ public final class CommandRuns {
             "",
             Style.PLAIN,
             ran.isLent() ? echo.running() : 0,
-            hasMore ? new Place.Text("skep " + ran.line(), all) : Place.Text.NONE,
+            hasMore ? new Place.Text("skep " + shown(ran.line()), all) : Place.Text.NONE,
             Instant.EPOCH);
     var after =
         model

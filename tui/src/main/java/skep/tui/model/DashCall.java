@@ -32,6 +32,9 @@ public sealed interface DashCall {
   /// @param name of a service; the id in `about` if the service is gone
   record OpenPastLogs(Ref about, String name, Instant until) implements DashCall {}
 
+  /// Like [OpenLogs], but only once the cursor has rested on the row.
+  record PreviewLogs(LogPreview preview) implements DashCall {}
+
   record CloseLogs() implements DashCall {}
 
   /// Repeats this request, and no other; answered by [DashEvent.Polled].
@@ -41,6 +44,9 @@ public sealed interface DashCall {
 
   /// Reads the last line that a failed task has logged; answered by [DashEvent.LastWords].
   record ReadLastWords(String taskId) implements DashCall {}
+
+  /// Reads the commonest recent error line of a service; answered by [DashEvent.LastWords].
+  record ReadErrorLine(String serviceId) implements DashCall {}
 
   /// Runs a command that explains an object; answered by [DashEvent.Explained].
   record Explain(Ref about, List<String> command) implements DashCall {

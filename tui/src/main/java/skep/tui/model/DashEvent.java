@@ -51,8 +51,9 @@ public sealed interface DashEvent {
   /// No more lines come for now.
   record LogsEnded(Ref about, String why) implements DashEvent {}
 
+  /// @param id of a task or a service
   /// @param text empty: there is none, or its node does not answer
-  record LastWords(String taskId, String text) implements DashEvent {}
+  record LastWords(String id, String text) implements DashEvent {}
 
   /// Why an object is as it is.
   record Explained(Ref about, List<String> lines) implements DashEvent {

@@ -25,7 +25,9 @@ import skep.watch.SwarmView;
 /// @param held what is shown instead while the screen is held still
 /// @param repairing the object for which a step of a repair was chosen
 /// @param logs the logs that are open
-/// @param lastWords of failed tasks, by their ids; empty: not known yet, or none
+/// @param lastWords see [DashRows]; an empty text is not known yet, or there is none
+/// @param echoedAt when the echo last changed
+/// @param preview what the log pane follows
 /// @param history command lines typed, newest last
 @RecordBuilder
 public record DashModel(
@@ -46,7 +48,10 @@ public record DashModel(
     ShownTime time,
     Instant now,
     Fetched fetched,
-    LocalProjects projects)
+    LocalProjects projects,
+    Instant echoedAt,
+    Optional<LogPreview> preview,
+    boolean hidesLogPane)
     implements DashModelBuilder.With {
   private static final int HISTORY_KEPT = 500;
 
@@ -73,6 +78,12 @@ public record DashModel(
 
     Echo awaited(Instant until) {
       return new Echo(command, text, style, running, output, until);
+    }
+
+    Echo expired() {
+      boolean isOnlyRecord = style == Style.BAD && !command.isEmpty() && output.lines().isEmpty();
+      var kept = isOnlyRecord ? new Place.Text(command, List.of(text)) : output;
+      return new Echo(command, "", Style.PLAIN, running, kept, awaitedUntil);
     }
 
     /// The user has moved on.
@@ -147,7 +158,10 @@ public record DashModel(
         ShownTime.NOW,
         now,
         Fetched.NOTHING,
-        LocalProjects.NONE);
+        LocalProjects.NONE,
+        now,
+        Optional.empty(),
+        false);
   }
 
   /// What the screen shows of the swarm.
@@ -163,6 +177,15 @@ public record DashModel(
 
   public Place here() {
     return trail.here();
+  }
+
+  /// Whether this is a top view, or the page on which the dashboard opens in a project's directory.
+  public boolean isAtStart() {
+    return trail.isTop()
+        || (trail.crumbs().size() == 2
+            && here().view() == View.STACK
+            && !here().isZoomed()
+            && here().about().equals(projects.current().map(Ref::stack)));
   }
 
   public DashModel with(Place place) {

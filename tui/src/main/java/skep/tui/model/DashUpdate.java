@@ -1,6 +1,7 @@
 package skep.tui.model;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,16 +22,35 @@ public final class DashUpdate {
   /// Age of events that are still news.
   private static final Duration FRESH = Duration.ofSeconds(30);
 
+  private static final Duration MESSAGE_SHOWN = Duration.ofMinutes(2);
+
+  /// Between two readings of a failing route's error line.
+  private static final int ERROR_LINE_SECONDS = 20;
+
   private static final int WHEEL_ROWS = 3;
 
   private DashUpdate() {}
 
   /// The dashboard after an event, and what is to be done outside.
   public static DashStep update(DashModel model, DashEvent event) {
-    var step = withPoll(model, withLogs(model, happened(model, event)));
+    var step = happened(model, event);
     var after =
         Movement.pinned(Panes.withoutTroublesOver(RepairKeys.continued(model, step.model())));
-    return new DashStep(after, step.calls());
+    return withPoll(
+        model, withLogs(model, new DashStep(withFreshEcho(model, after), step.calls())));
+  }
+
+  /// An old message leaves the screen. That of a command can still be opened as its output.
+  private static DashModel withFreshEcho(DashModel before, DashModel model) {
+    var echo = model.echo();
+    if (!echo.text().equals(before.echo().text())
+        || echo.running() > 0
+        || model.popup() instanceof Popup.CommandWindow) {
+      return model.withEchoedAt(model.now());
+    }
+    return echo.text().isEmpty() || model.now().isBefore(model.echoedAt().plus(MESSAGE_SHOWN))
+        ? model
+        : model.withEcho(echo.expired());
   }
 
   private static DashStep happened(DashModel model, DashEvent event) {
@@ -43,7 +63,7 @@ public final class DashUpdate {
       case DashEvent.Clicked(ClickTarget.ListRow row) -> DashStep.of(clicked(model, row));
       case DashEvent.Scrolled(var isDown) -> scrolled(model, isDown ? Key.DOWN : Key.UP);
       case DashEvent.Resized(var size) -> DashStep.of(model.withSize(size), new DashCall.Redraw());
-      case DashEvent.Ticked(var now) -> DashStep.of(model.at(now));
+      case DashEvent.Ticked(var now) -> ticked(model, now);
       case DashEvent.SwarmChanged(var swarm) ->
           withRedraw(model, withAlert(model, withLastWords(model.withSwarm(swarm))));
       case DashEvent.LastWords(var task, var text) -> DashStep.of(withTaskLog(model, task, text));
@@ -65,6 +85,15 @@ public final class DashUpdate {
           DashStep.of(CommandPrompt.completed(model, line, candidates));
       case DashEvent.Noticed(var text) -> DashStep.of(noticed(model, text));
     };
+  }
+
+  private static DashStep ticked(DashModel model, Instant now) {
+    boolean isDue =
+        now.getEpochSecond() / ERROR_LINE_SECONDS
+            != model.now().getEpochSecond() / ERROR_LINE_SECONDS;
+    var services = isDue ? TroubleTable.servicesOfFailingRoutes(model.sight()) : List.<String>of();
+    return new DashStep(
+        model.at(now), services.stream().<DashCall>map(DashCall.ReadErrorLine::new).toList());
   }
 
   /// The news of a demo's node is not the result of the last command, so it replaces that.
@@ -105,19 +134,25 @@ public final class DashUpdate {
         .toList();
   }
 
-  /// Asks once for the last words of each task that keeps a service from running.
+  /// Asks once for the last words of each task that keeps a service from running, and for the error
+  /// line of each failing route.
   private static DashStep withLastWords(DashModel model) {
-    var failed = TroubleTable.failedTasks(model.sight());
+    var services = TroubleTable.servicesOfFailingRoutes(model.sight());
+    var failed = new ArrayList<>(TroubleTable.failedTasks(model.sight()));
+    failed.addAll(services);
     var known = model.lastWords();
     if (known.keySet().equals(Set.copyOf(failed))) {
       return DashStep.of(model);
     }
     var words = new TreeMap<String, String>();
     var calls = new ArrayList<DashCall>();
-    for (var task : failed) {
-      words.put(task, known.getOrDefault(task, ""));
-      if (!known.containsKey(task)) {
-        calls.add(new DashCall.ReadLastWords(task));
+    for (var id : failed) {
+      words.put(id, known.getOrDefault(id, ""));
+      if (!known.containsKey(id)) {
+        calls.add(
+            services.contains(id)
+                ? new DashCall.ReadErrorLine(id)
+                : new DashCall.ReadLastWords(id));
       }
     }
     return new DashStep(model.withLastWords(words), calls);
@@ -180,8 +215,9 @@ public final class DashUpdate {
           step.model().withFetched(Fetched.failed(request.orElseThrow(), refusal)), calls);
     }
     calls.add(new DashCall.Poll(request));
-    // An earlier rehearsal must not pass for the present one.
-    boolean isOutdated = step.model().fetched().rehearsal().isPresent();
+    // An earlier rehearsal or dry run must not pass for the present one.
+    boolean isOutdated =
+        step.model().fetched().rehearsal().isPresent() || !step.model().fetched().lines().isEmpty();
     return new DashStep(
         isOutdated ? step.model().withFetched(Fetched.NOTHING) : step.model(), calls);
   }
@@ -195,9 +231,8 @@ public final class DashUpdate {
     if (model.time().isPast()) {
       return Optional.empty();
     }
-    return model.popup() instanceof Popup.Confirm(var proposal, _)
-            && proposal.rehearsal().isPresent()
-        ? Optional.of(proposal.rehearsal().get())
+    return model.popup() instanceof Popup.Confirm(var proposal, _) && proposal.preview().isPresent()
+        ? proposal.preview()
         : model.here().request();
   }
 
@@ -224,9 +259,11 @@ public final class DashUpdate {
   /// Logs are open exactly while they are shown.
   private static DashStep withLogs(DashModel before, DashStep step) {
     var here = step.model().here();
-    Optional<Ref> wanted = showsLogs(step.model()) ? here.about() : Optional.empty();
+    var preview = LogPreview.of(step.model());
+    Optional<Ref> wanted = showsLogs(step.model()) ? here.about() : preview.map(LogPreview::about);
     var at = step.model().time().at();
     if (wanted.equals(step.model().logs().about())
+        && preview.equals(step.model().preview())
         && (wanted.isEmpty() || (at.equals(before.time().at()) && isSameUser(before, step)))) {
       return step;
     }
@@ -240,10 +277,12 @@ public final class DashUpdate {
                     at.isPresent()
                         ? new DashCall.OpenPastLogs(
                             about, Texts.nameOf(step.model(), about), at.get().plusSeconds(60))
-                        : new DashCall.OpenLogs(about))
+                        : preview
+                            .<DashCall>map(DashCall.PreviewLogs::new)
+                            .orElse(new DashCall.OpenLogs(about)))
             .orElseGet(DashCall.CloseLogs::new));
     var book = wanted.map(LogBook::of).orElse(LogBook.CLOSED);
-    return new DashStep(step.model().withLogs(book.saying(refusal)), calls);
+    return new DashStep(step.model().withLogs(book.saying(refusal)).withPreview(preview), calls);
   }
 
   /// Puts the cursor on a row; a click on the cursor's own row opens it. What lies over the view is

@@ -100,6 +100,7 @@ final class Keys {
       case MARK_RANGE -> DashStep.of(markedRange(model));
       case HISTORY -> DashStep.of(model.with(here.all()));
       case ZOOM -> DashStep.of(model.with(here.zoomed()));
+      case LOG_PANE -> DashStep.of(model.withHidesLogPane(!model.hidesLogPane()));
       case SPLIT -> DashStep.of(model.with(here.split()));
       case TIME ->
           DashStep.of(
@@ -150,7 +151,7 @@ final class Keys {
       case REDRAW -> DashStep.of(model, new DashCall.Redraw());
       case SUSPEND -> DashStep.of(model, new DashCall.Suspend());
       case QUIT ->
-          model.trail().isTop()
+          model.isAtStart()
               ? DashStep.of(model.withPopup(new Popup.Leave()))
               : DashStep.of(model.withTrail(model.trail().up()));
       case INTERRUPT -> DashStep.of(model);
@@ -161,7 +162,10 @@ final class Keys {
   private static DashModel actions(DashModel model) {
     var sight = model.sight();
     var marks = List.copyOf(model.here().list().marks());
-    var chosen = Panes.chosen(sight, model.here());
+    var chosen =
+        Panes.chosen(sight, model.here())
+            .filter(ref -> ref.kind() != Ref.Kind.REVISION)
+            .or(model.here()::project);
     var targets = marks.isEmpty() ? chosen.map(List::of).orElse(List.of()) : marks;
     var able =
         targets.stream()
@@ -174,6 +178,10 @@ final class Keys {
     if (able.stream().anyMatch(ref -> ref.kind() != able.getFirst().kind())) {
       return model.saying("mark things of one kind, such as only services", Style.WARN);
     }
+    return menu(model, able);
+  }
+
+  static DashModel menu(DashModel model, List<Ref> able) {
     var proposals = new ProposedActions(model);
     var names = String.join(" ", proposals.names(able));
     return model.withPopup(
@@ -196,23 +204,38 @@ final class Keys {
     return model.with(isOn || !here.isZoomed() ? here.focused(0).zoomed() : here.focused(0));
   }
 
-  /// The service of the problem that offers the key, else the one under the cursor.
+  /// The project under the cursor or of the page, else the problem that offers the key, else the
+  /// service under the cursor. A problem in a project is rolled back with its whole release.
   private static DashModel rollBack(DashModel model) {
-    var service =
-        Panes.offering(model.sight(), model.here()).stream()
+    var sight = model.sight();
+    var here = model.here();
+    var offered =
+        Panes.offering(sight, here).stream()
             .filter(TroubleTable.Trouble::offersRollback)
             .findFirst()
-            .flatMap(row -> Navigation.subject(model.sight(), row.about()))
-            .or(() -> service(model));
-    if (service.isEmpty()) {
-      return model.saying("only a service can be rolled back", Style.DIM);
-    }
+            .flatMap(row -> Navigation.subject(sight, row.about()));
+    var blamed =
+        offered
+            .or(() -> here.pane() == Pane.TROUBLES ? service(model) : Optional.empty())
+            .flatMap(service -> sight.health().service(service.id()))
+            .map(sight::toRollBack);
+    return Panes.chosen(sight, here)
+        .filter(ref -> ref.kind() == Ref.Kind.STACK)
+        .or(here::project)
+        .or(() -> blamed)
+        .or(() -> service(model))
+        .map(target -> rollBack(model, target, ""))
+        .orElse(model.saying("only a project or a service can be rolled back", Style.DIM));
+  }
+
+  /// @param release the number of a project's release; empty: its last good one
+  static DashModel rollBack(DashModel model, Ref target, String release) {
+    var verb = target.kind() == Ref.Kind.STACK ? Verb.ROLL_BACK_PROJECT : Verb.ROLL_BACK;
     var proposals = new ProposedActions(model);
-    var targets = List.of(service.get());
-    var refusal = proposals.refusal(Verb.ROLL_BACK, targets, model.settings().isReadOnly());
+    var refusal = proposals.refusal(verb, List.of(target), model.settings().isReadOnly());
     return refusal.isEmpty()
         ? model.withPopup(
-            new Popup.Confirm(proposals.proposal(Verb.ROLL_BACK, targets, ""), EditLine.EMPTY))
+            new Popup.Confirm(proposals.proposal(verb, List.of(target), release), EditLine.EMPTY))
         : model.saying("not possible: " + refusal, Style.BAD);
   }
 
@@ -350,6 +373,11 @@ final class Keys {
     static DashModel open(DashModel model) {
       var sight = model.sight();
       var chosen = Panes.chosen(sight, model.here());
+      var release = chosen.filter(ref -> ref.kind() == Ref.Kind.REVISION);
+      var project = model.here().project().filter(it -> sight.rights().toChange(it).isEmpty());
+      if (release.isPresent() && project.isPresent() && DashUpdate.isWritable(model)) {
+        return rollBack(model, project.get(), release.get().id());
+      }
       return chosen
           .flatMap(ref -> TimeKeys.open(model, ref))
           .or(

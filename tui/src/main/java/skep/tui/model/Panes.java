@@ -52,7 +52,18 @@ public final class Panes {
     var offering = new ArrayList<Trouble>();
     rows.stream().filter(row -> chosen.equals(Optional.of(row.about()))).forEach(offering::add);
     if (offering.stream().noneMatch(Trouble::offersRollback)) {
-      rows.stream().filter(Trouble::offersRollback).findFirst().ifPresent(offering::add);
+      // On a project's row, the key rolls that project back.
+      var project = chosen.filter(ref -> ref.kind() == Ref.Kind.STACK);
+      rows.stream()
+          .filter(Trouble::offersRollback)
+          .filter(
+              row ->
+                  project.isEmpty()
+                      || project.equals(
+                          Keys.Navigation.subject(sight, row.about())
+                              .flatMap(it -> ProjectActions.of(sight, it))))
+          .findFirst()
+          .ifPresent(offering::add);
     }
     var repaired = toRepair(sight, place);
     rows.stream()

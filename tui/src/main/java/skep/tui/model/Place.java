@@ -52,6 +52,11 @@ public record Place(
     return new Place(view, Optional.empty(), starts(view), 0, false, false, false, text);
   }
 
+  /// The project that this page is of.
+  public Optional<Ref> project() {
+    return about.filter(ref -> ref.kind() == Ref.Kind.STACK);
+  }
+
   public Pane pane() {
     return view.panes().get(focus);
   }
@@ -62,6 +67,10 @@ public record Place(
         .filter(ref -> ref.kind() == Ref.Kind.SECRET || ref.kind() == Ref.Kind.CONFIG)
         .isPresent()) {
       return Optional.of(new Fetched.Request.FileUsers());
+    }
+    if (view == View.VARIABLES) {
+      return about.map(
+          project -> Fetched.Request.Printout.of(project.id(), "env ls --format table"));
     }
     return view.panes().stream().flatMap(pane -> pane.request(this).stream()).findFirst();
   }

@@ -121,7 +121,7 @@ final class PopupKeys {
     var proposal = confirm.proposal();
     if (!proposal.isSevere()) {
       return key.name().equals("y") && !proposal.commands().isEmpty()
-          ? CommandRuns.run(model, proposal.commands())
+          ? started(model, proposal)
           : DashStep.of(cancelled(model));
     }
     return switch (key.name()) {
@@ -133,6 +133,13 @@ final class PopupKeys {
       default ->
           DashStep.of(model.withPopup(new Popup.Confirm(proposal, confirm.line().typed(key))));
     };
+  }
+
+  private static DashStep started(DashModel model, ProposedActions.ProposedAction proposal) {
+    var step = CommandRuns.run(model, proposal.commands());
+    return proposal.isWatched() && !step.calls().isEmpty()
+        ? new DashStep(step.model().withPopup(Popup.CommandWindow.OPEN), step.calls())
+        : step;
   }
 
   static DashStep leave(DashModel model, Key key) {
@@ -158,6 +165,23 @@ final class PopupKeys {
     if (!item.refusal().isEmpty()) {
       return model.withPopup(Popup.NONE).saying("not possible: " + item.refusal(), Style.BAD);
     }
+    var target = menu.targets().getFirst();
+    var closed = model.withPopup(Popup.NONE);
+    var project = new ProjectActions(model.sight(), target.id());
+    return switch (item.verb()) {
+      case PROJECT ->
+          ProjectActions.of(model.sight(), target)
+              .map(it -> Keys.menu(model, List.of(it)))
+              .orElse(closed);
+      case RELEASES -> ProjectActions.releases(closed, target);
+      case VARIABLES -> closed.withTrail(model.trail().down(Place.of(View.VARIABLES, target)));
+      case SET_VARIABLE -> model.withPopup(Popup.Command.of(project.line("env set") + " "));
+      case REMOVE_VARIABLE -> model.withPopup(Popup.Command.of(project.line("env rm") + " "));
+      default -> asked(model, menu, item);
+    };
+  }
+
+  private static DashModel asked(DashModel model, Popup.Menu menu, Popup.Menu.Item item) {
     if (!item.verb().question().isEmpty()) {
       var initial = initial(model, menu, item.verb());
       return model.withPopup(

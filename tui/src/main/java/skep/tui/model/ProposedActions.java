@@ -10,7 +10,7 @@ import skep.model.Node.NodeRole;
 import skep.model.Service;
 import skep.model.StoredFile;
 import skep.tui.lists.DashRows;
-import skep.tui.lists.Fetched.Request.Rehearse;
+import skep.tui.lists.Fetched.Request;
 import skep.tui.lists.Ref;
 import skep.tui.lists.StoredFileTable;
 import skep.view.NodeHealth;
@@ -40,13 +40,22 @@ public final class ProposedActions {
   }
 
   private boolean fits(Verb verb, List<Ref> targets) {
+    var first = targets.getFirst();
+    var project = new ProjectActions(sight, first.id());
+    boolean isOne = targets.size() == 1;
     return switch (verb) {
       case RUN_JOB -> isJobs(targets);
       case STOP ->
           services(targets).stream().anyMatch(row -> row.desired() > 0 && isReplicated(row));
       case START ->
           services(targets).stream().anyMatch(row -> row.desired() == 0 && isReplicated(row));
-      case RUN_ONCE -> targets.size() == 1;
+      case RUN_ONCE, RELEASES, ROLL_BACK_PROJECT -> isOne;
+      case PROJECT -> isOne && ProjectActions.of(sight, first).isPresent();
+      case RESTART_PROJECT -> isOne && !project.restartable().isEmpty();
+      case MAINTENANCE_ON ->
+          isOne && !project.routes().isEmpty() && project.maintenances().isEmpty();
+      case MAINTENANCE_OFF -> isOne && !project.maintenances().isEmpty();
+      case BACK_UP, VARIABLES, SET_VARIABLE, REMOVE_VARIABLE -> isOne && isProject(first);
       case DIFF_STACK, DEPLOY_STACK -> targets.stream().noneMatch(this::isProject);
       case PREVIEW_UP, UP -> targets.stream().anyMatch(this::isProject);
       default -> true;
@@ -72,6 +81,12 @@ public final class ProposedActions {
 
   /// Why it cannot be done now; empty: it can.
   public String refusal(Verb verb, List<Ref> targets, boolean isReadOnly) {
+    if (verb == Verb.PROJECT || verb == Verb.RELEASES) {
+      return sight.rights().toRead(targets.getFirst());
+    }
+    if (verb == Verb.VARIABLES) {
+      return sight.rights().toChange(targets.getFirst());
+    }
     var general =
         targets.stream()
             .map(sight.rights()::toChange)
@@ -119,7 +134,17 @@ public final class ProposedActions {
           REMOVE_SERVICE,
           DIFF_STACK,
           DEPLOY_STACK,
-          REMOVE_STACK ->
+          REMOVE_STACK,
+          PROJECT,
+          RELEASES,
+          ROLL_BACK_PROJECT,
+          RESTART_PROJECT,
+          MAINTENANCE_ON,
+          MAINTENANCE_OFF,
+          BACK_UP,
+          VARIABLES,
+          SET_VARIABLE,
+          REMOVE_VARIABLE ->
           "";
     };
   }
@@ -238,24 +263,26 @@ public final class ProposedActions {
   /// @param effects what it does, computed from what is known, one sentence each
   /// @param commands the one-shot commands that do it, in order
   /// @param name what has to be typed for it; empty: a `y` is enough
-  /// @param rehearsal whose result is shown with the effects
+  /// @param preview a rehearsal or a dry run, whose result is shown with the effects
+  /// @param isWatched whether the commands run in a window that shows their output
   public record ProposedAction(
       String title,
       List<String> effects,
       List<String> commands,
       String name,
-      Optional<Rehearse> rehearsal) {
+      Optional<Request> preview,
+      boolean isWatched) {
     public ProposedAction {
       effects = List.copyOf(effects);
       commands = List.copyOf(commands);
     }
 
     public ProposedAction(String title, List<String> effects, List<String> commands, String name) {
-      this(title, effects, commands, name, Optional.empty());
+      this(title, effects, commands, name, Optional.empty(), false);
     }
 
-    ProposedAction rehearsing(Rehearse request) {
-      return new ProposedAction(title, effects, commands, name, Optional.of(request));
+    ProposedAction previewing(Request request) {
+      return new ProposedAction(title, effects, commands, name, Optional.of(request), isWatched);
     }
 
     public boolean isSevere() {

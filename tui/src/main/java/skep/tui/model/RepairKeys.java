@@ -79,11 +79,7 @@ public final class RepairKeys {
           confirming(
               started,
               new ProposedAction(step.title(), effects, commands, Texts.nameOf(model, about)));
-      case ROLL_BACK ->
-          confirming(
-              started,
-              new ProposedActions(model)
-                  .proposal(Verb.ROLL_BACK, step.service().stream().toList(), ""));
+      case ROLL_BACK -> DashStep.of(Keys.rollBack(started, step.service().orElseThrow(), ""));
     };
   }
 

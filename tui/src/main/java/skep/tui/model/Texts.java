@@ -1,9 +1,12 @@
 package skep.tui.model;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import skep.model.ClusterObject;
+import skep.tui.keys.Action;
 import skep.tui.lists.Describe;
+import skep.tui.lists.Fetched;
 import skep.tui.lists.Ref;
 import skep.tui.model.LogBook.LogEntry;
 import skep.view.ServiceHealth;
@@ -23,9 +26,20 @@ public final class Texts {
               ? here.about().map(ref -> Describe.why(model.sight(), ref)).orElse(List.of())
               : here.text().lines();
       case OUTPUT -> here.text().lines();
+      case VARIABLES -> variables(model);
       case LOGS -> model.logs().entries().stream().map(LogEntry::line).toList();
       default -> List.of();
     };
+  }
+
+  private static List<String> variables(DashModel model) {
+    var lines = new ArrayList<String>();
+    model.here().request().map(model.fetched()::to).map(Fetched::printed).ifPresent(lines::addAll);
+    lines.add("");
+    lines.add(
+        "Values are not shown. The key %s sets or removes a variable."
+            .formatted(model.keys().key(Action.Do.ACTIONS)));
+    return lines;
   }
 
   /// A name for a file with them.
@@ -47,7 +61,7 @@ public final class Texts {
               swarm.object(ref.kind().name(), ref.id()).map(ClusterObject::name);
           case IMAGE -> Optional.of(ServiceHealth.image(ref.id()));
           case CHANGE -> Optional.of("change");
-          case REVISION -> Optional.of("revision " + ref.id());
+          case REVISION -> Optional.of("release " + ref.id());
           case SEARCH -> Optional.of("of all tasks: " + ref.id());
           default -> Optional.of(ref.id());
         };

@@ -32,7 +32,11 @@ public enum View {
   NODES("nodes", "no node nodes", Pane.NODES),
   SERVICES("services", "svc service services", Pane.SERVICES),
   TASKS("tasks", "ta task tasks ps", Pane.tasks((health, _) -> health.tasks())),
-  INGRESS("ingress", "in ingress ports", Pane.of("Published ports", IngressTables::ports)),
+  INGRESS(
+      "ingress",
+      "in ingress ports",
+      Pane.of("Published ports", IngressTables::ports),
+      Pane.of("HTTP routes", RouteTables::routes)),
   EVENTS("events", "ev events", Pane.EVENTS),
   MANAGERS("managers", "raft managers", Pane.of("Managers", ManagerTable::of)),
   OPERATIONS("operations", "ops operations", Pane.of("Operations", OperationTable::of)),
@@ -99,7 +103,7 @@ public enum View {
       Pane.about("Services", (rows, ref) -> ServiceTable.of(rows, rows.servicesOfStack(ref.id())))
           .inThePast(
               (rows, place) -> AppTable.ofStack(rows, place.about().map(Ref::id).orElse(""))),
-      Pane.about("Revisions", RevisionTable::of).fetching(Request.Revisions::new)),
+      Pane.about("Releases", RevisionTable::of).fetching(Request.Revisions::new)),
   PORT(
       "port",
       "",
@@ -111,6 +115,8 @@ public enum View {
   WHY("why", "", Pane.TEXT),
   /// What a command printed.
   OUTPUT("output", "", Pane.TEXT),
+  /// The names of a project's variables.
+  VARIABLES("variables", "", Pane.TEXT),
   LOGS("logs", "", Pane.LOGS);
 
   private final String title;

@@ -14,11 +14,13 @@ import skep.tui.cells.Area.Size;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
+import skep.tui.keys.Action;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
 import skep.tui.model.DashModel;
 import skep.tui.model.LogBook;
 import skep.tui.model.LogBook.LogEntry;
+import skep.tui.model.LogPreview;
 import skep.tui.model.Pane;
 import skep.tui.model.Place;
 import skep.tui.model.RecoveryAdvice;
@@ -50,7 +52,11 @@ public final class DashView {
     frame.box(whole);
     Header.draw(frame, model, sight);
     var content = new Area(0, 1, size.width(), size.height() - 1 - FOOT);
-    content(frame, content, model, sight);
+    int logRows = LogPreview.hasPane(model) ? content.height() / 4 + 1 : 0;
+    content(frame, content.above(logRows), model, sight);
+    if (logRows > 0) {
+      LogPane.preview(frame, content.below(content.height() - logRows), model, sight);
+    }
     Footer.draw(frame, whole, model, sight);
     Popups.draw(frame, content, model);
     return frame;
@@ -297,6 +303,29 @@ public final class DashView {
       int last = book.isFollowing() ? count - 1 : Math.min(count - 1, model.here().list().index());
       entries(frame, text, last, model.here().list().filter().highlight(), model, sight);
       foot(frame, area, model, last);
+    }
+
+    /// The newest lines of the row under the cursor, with the line above them.
+    static void preview(Frame frame, Area area, DashModel model, DashRows sight) {
+      var book = model.logs();
+      var key = model.keys().key(Action.ListAct.LOG_PANE);
+      frame.horizontal(0, area.width() - 1, area.y());
+      Line.of(
+              " Log " + book.about().map(ref -> "of " + Texts.nameOf(model, ref) + " ").orElse(""),
+              Style.HEADING)
+          .plus(key.isEmpty() ? "" : "(" + key + " hides it) ", Style.DIM)
+          .plus(book.state().isEmpty() ? "" : " " + book.state() + " ", Style.WARN)
+          .draw(frame, 2, area.y(), area.right() - 2);
+      var inner = new Area(1, area.y() + 1, area.width() - 2, area.height() - 1);
+      if (book.entries().isEmpty()) {
+        var text =
+            book.about().isPresent()
+                ? "no lines yet"
+                : "Select a project, service or task with at most %d tasks."
+                    .formatted(LogBook.TASKS_ON_PAGE);
+        frame.put(2, inner.y(), inner.right(), text, Style.DIM);
+      }
+      entries(frame, inner, book.entries().size() - 1, Optional.empty(), model, sight);
     }
 
     /// Draws the entries that fit, up to the one at index `last`.

@@ -11,6 +11,7 @@ import skep.tui.keys.Action;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
 import skep.tui.model.DashModel;
+import skep.tui.model.DashUpdate;
 import skep.tui.model.DemoKeys;
 import skep.tui.model.DemoMode;
 import skep.tui.model.Pane;
@@ -93,7 +94,7 @@ final class Footer {
     var echo = model.echo();
     int x = 2;
     int end = limit;
-    if (!echo.command().isEmpty()) {
+    if (!echo.command().isEmpty() && !echo.text().isEmpty()) {
       int lines = echo.output().lines().size();
       var keys = Line.EMPTY;
       if (lines > 0 && model.here().view() != View.OUTPUT) {
@@ -151,6 +152,10 @@ final class Footer {
 
   private static List<Hint> hints(DashModel model, DashRows sight) {
     return switch (model.popup()) {
+      case Popup.Command prompt when prompt.line().text().startsWith("env set ") ->
+          List.of(
+              new Hint("NAME, Enter", "asks for the value without showing it"),
+              new Hint("Esc", "cancel"));
       case Popup.Command _ ->
           List.of(
               new Hint("Enter", "run"),
@@ -216,11 +221,28 @@ final class Footer {
                   row.repair().steps().stream().anyMatch(it -> sight.rights().toTake(it).isEmpty()))
           .ifPresent(_ -> add(hints, model, Action.Do.REPAIR, "repair"));
     }
+    var chosen = Panes.chosen(sight, here);
+    var project =
+        chosen
+            .filter(ref -> ref.kind() == Ref.Kind.STACK)
+            .or(here::project)
+            .filter(ref -> sight.rights().toChange(ref).isEmpty());
+    boolean isOnRelease = chosen.filter(ref -> ref.kind() == Ref.Kind.REVISION).isPresent();
     if (!isText && here.view() != View.PLOTS) {
-      add(hints, model, Action.Go.OPEN, "open");
+      boolean rollsBack = isOnRelease && project.isPresent() && DashUpdate.isWritable(model);
+      add(hints, model, Action.Go.OPEN, rollsBack ? "roll back to this release" : "open");
     }
     if (!model.trail().isTop()) {
       add(hints, model, Action.Go.BACK, "back");
+    }
+    if (project.isPresent()) {
+      add(hints, model, Action.Do.ACTIONS, "actions");
+      if (!isOnRelease && !isText) {
+        add(hints, model, Action.Do.ROLL_BACK, "roll back");
+      }
+    }
+    if (here.view() == View.STACK) {
+      add(hints, model, Action.Move.PANE, here.focus() == 0 ? "releases" : "services");
     }
     if (isText) {
       add(hints, model, Action.ListAct.FILTER, "search");
@@ -245,7 +267,7 @@ final class Footer {
         add(hints, model, Action.Inspect.SHELL, "shell");
       }
       add(hints, model, Action.Inspect.WHY, "why");
-      if (mayChange) {
+      if (mayChange && project.isEmpty()) {
         add(hints, model, Action.Do.ACTIONS, "actions");
       }
       if (List.of(View.OVERVIEW, View.STACK, View.SERVICE, View.NODE).contains(here.view())) {
@@ -255,7 +277,7 @@ final class Footer {
       add(hints, model, Action.ListAct.FILTER, "filter");
     }
     add(hints, model, Action.Do.COMMAND, "command");
-    if (here.view().panes().size() > 1) {
+    if (here.view().panes().size() > 1 && here.view() != View.STACK) {
       add(hints, model, Action.Move.PANE, "pane");
     }
     var views = model.keys().key(Action.Go.VIEWS);
@@ -266,7 +288,7 @@ final class Footer {
     if (!help.isEmpty()) {
       hints.add(new Hint(help, "help", true));
     }
-    add(hints, model, Action.Do.QUIT, model.trail().isTop() ? "quit" : "back");
+    add(hints, model, Action.Do.QUIT, model.isAtStart() ? "quit" : "back");
     return hints;
   }
 

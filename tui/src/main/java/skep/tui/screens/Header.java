@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import skep.client.RouteInfo;
 import skep.client.SwarmStatus;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
@@ -43,7 +44,10 @@ final class Header {
     long running =
         sight.services().stream().mapToLong(row -> row.running() - row.completed()).sum();
     return Line.of(state.text(), state.style())
-        .plus("  " + quorum(sight) + "  %d tasks run".formatted(running));
+        .plus(
+            "  "
+                + sight.swarm().status().map(status -> quorum(status).getFirst().text()).orElse("")
+                + "  %d tasks run".formatted(running));
   }
 
   private static List<Part> parts(DashModel model, DashRows sight) {
@@ -61,10 +65,15 @@ final class Header {
     // A paused screen holds an old view on purpose.
     boolean isSilent = model.swarm().isSilent(model.now());
     parts.add(isSilent ? SILENT : state(model.withHeld(Optional.empty()).sight()));
-    var quorum = quorum(sight);
-    if (!quorum.isEmpty()) {
-      parts.add(new Part(quorum, Style.PLAIN, 1));
-    }
+    boolean isCurrent = !isSilent && swarm.connection() instanceof DaemonConnection.Live;
+    swarm
+        .status()
+        .ifPresent(
+            status ->
+                parts.addAll(
+                    isCurrent
+                        ? quorum(status)
+                        : List.of(new Part("quorum unknown", Style.WARN, 1))));
     boolean isKnown = asOf(sight).isAfter(Instant.EPOCH);
     if (isKnown
         && (isSilent
@@ -76,7 +85,10 @@ final class Header {
               Style.WARN,
               0));
     } else {
-      swarm.status().ifPresent(status -> parts.add(new Part(leader(status), Style.PLAIN, 3)));
+      swarm
+          .status()
+          .filter(Header::isAtRisk)
+          .ifPresent(status -> parts.add(new Part(leader(status), Style.PLAIN, 3)));
     }
     if (model.settings().isReadOnly() || swarm.isWithoutQuorum()) {
       parts.add(new Part("READ-ONLY", Style.WARN, 1));
@@ -150,7 +162,8 @@ final class Header {
     };
   }
 
-  /// Green only if the managers are healthy and the list of problems is empty.
+  /// Green only if the managers are healthy and the list of problems is empty, and no route is in
+  /// maintenance.
   private static Part state(SwarmStatus status, DashRows sight) {
     var problems = sight.swarm().problemList(sight.now());
     var quorum = status.quorumState();
@@ -165,21 +178,38 @@ final class Header {
       text = quorum == QuorumState.HEALTHY ? count : text + ", " + count;
       tone = Problem.worst(problems);
     }
+    if (tone == Tone.GOOD && sight.swarm().routes().stream().anyMatch(RouteInfo::isInMaintenance)) {
+      text = "MAINTENANCE";
+      tone = Tone.WARNING;
+    }
     return new Part(tone.mark() + " " + text, tone == Tone.BAD ? Style.ALARM : Style.of(tone), 0);
   }
 
-  private static String quorum(DashRows sight) {
-    return sight
-        .swarm()
-        .status()
-        .map(
-            status ->
-                status.reachable() >= status.quorum()
-                    ? "quorum %d/%d, can lose %d"
-                        .formatted(status.reachable(), status.voters(), status.tolerance())
-                    : "%d of %d managers answer, %d needed"
-                        .formatted(status.reachable(), status.voters(), status.quorum()))
-        .orElse("");
+  /// A single manager is not at risk, because such a swarm was never meant to survive its loss.
+  private static boolean isAtRisk(SwarmStatus status) {
+    return status.quorumState() != QuorumState.HEALTHY
+        || (status.voters() > 1 && status.tolerance() == 0);
+  }
+
+  /// The quorum's state, and its numbers if it is at risk. The swarm's state says that it is lost.
+  private static List<Part> quorum(SwarmStatus status) {
+    if (status.reachable() < status.quorum()) {
+      return List.of(
+          new Part(
+              "%d of %d managers answer, %d needed"
+                  .formatted(status.reachable(), status.voters(), status.quorum()),
+              Style.PLAIN,
+              1));
+    }
+    var numbers =
+        "managers %d/%d, can lose %d"
+            .formatted(status.reachable(), status.voters(), status.tolerance());
+    if (status.quorumState().tone() == Tone.BAD) {
+      return List.of(new Part(numbers, Style.PLAIN, 1));
+    }
+    return isAtRisk(status)
+        ? List.of(new Part("quorum at risk", Style.WARN, 0), new Part(numbers, Style.PLAIN, 1))
+        : List.of(new Part("quorum ok", Style.PLAIN, 0));
   }
 
   private static String leader(SwarmStatus status) {

@@ -43,6 +43,9 @@ final class PlotBand {
   /// After this time a new node reports whole minutes.
   private static final Duration JOINING = Duration.ofMinutes(2);
 
+  /// How long the title names a step whose sums lack a node.
+  private static final Duration GAP_NAMED = Duration.ofMinutes(5);
+
   private record TitledPlot(String title, Line value, Plot plot) {}
 
   private final DashModel model;
@@ -148,14 +151,16 @@ final class PlotBand {
     return notes.isEmpty() ? line : line.plus(" " + String.join("; ", notes) + " ", Style.WARN);
   }
 
-  /// The last step that has all its minutes and is still incomplete, so its sums may be too low. A
-  /// node's first minutes are always incomplete, and nothing ran there that would be missing.
+  /// The last recent step that has all its minutes and is still incomplete, so its sums may be too
+  /// low. A node's first minutes are always incomplete, and nothing ran there that would be
+  /// missing.
   private Optional<Instant> lastIncomplete(SeriesInRange found) {
     var step = found.history().step();
     var joins = sight.nodes().stream().map(row -> row.node().createdAt()).toList();
     return found.series().points().stream()
         .filter(point -> point.isPartial() && point.minutes() >= step.toMinutes())
         .map(StatsPoint::time)
+        .filter(at -> at.plus(step).plus(GAP_NAMED).isAfter(sight.time().at().orElse(sight.now())))
         .filter(
             at ->
                 joins.stream()

@@ -7,6 +7,7 @@ import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
+import skep.tui.lists.Fetched;
 import skep.tui.model.CommandRuns;
 import skep.tui.model.DashModel;
 import skep.tui.model.DemoMode;
@@ -132,11 +133,19 @@ final class Popups {
     int width = Math.min(WIDE, area.width() - 6);
     // First, since the end of a long dialog is cut.
     proposal
-        .rehearsal()
+        .preview()
         .ifPresent(
             request -> {
-              lines.addAll(RehearsalBand.wrapped(model.fetched().to(request), width));
-              lines.add(Line.EMPTY);
+              var fetched = model.fetched().to(request);
+              if (request instanceof Fetched.Request.Rehearse) {
+                lines.addAll(RehearsalBand.wrapped(fetched, width));
+                lines.add(Line.EMPTY);
+              } else {
+                fetched.printed().stream()
+                    .flatMap(text -> TablePane.wrapped(text, width).stream())
+                    .map(Line::of)
+                    .forEach(lines::add);
+              }
             });
     for (var effect : proposal.effects()) {
       for (var text : TablePane.wrapped(effect, width)) {

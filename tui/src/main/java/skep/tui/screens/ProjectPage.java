@@ -15,7 +15,7 @@ import skep.tui.model.Panes;
 import skep.view.ProjectStatus;
 import skep.view.ProjectStatus.StatusEntry;
 
-/// One project in the present: its status, plots, services and revisions. On a small screen the
+/// One project in the present: its status, plots, services and releases. On a small screen the
 /// plots go first, then the lists shrink, then the lines that are all right go.
 final class ProjectPage {
   /// Rows of a list that are not its entries: the title and the headings.
@@ -31,17 +31,26 @@ final class ProjectPage {
     var about = model.here().about().orElseThrow();
     int count = Math.max(1, Panes.count(rows, model.here(), 0));
     int room = area.height() - 2 * HEAD - 1 - Math.min(count, LEAST_SERVICES);
-    var lines =
-        ProjectFacts.of(rows, about.id())
-            .map(status -> fitted(status, area.width() - 4, Math.max(1, room)))
-            .orElse(List.of());
+    int releases = Math.max(1, Panes.count(rows, model.here(), 1));
+    // The list with the cursor has room to choose from, and for the rest of the chosen row.
+    int chosen = model.here().focus() == 1 ? Math.min(releases + 2, area.height() / 3) : 1;
+    var errors = ProjectFacts.errorLine(rows, about.id()).stream().toList();
+    int left = Math.max(1, room - (chosen - 1) - errors.size());
+    var lines = new ArrayList<Line>();
+    ProjectFacts.of(rows, about.id())
+        .ifPresent(status -> lines.addAll(fitted(status, area.width() - 4, left)));
+    lines.addAll(errors);
     for (int i = 0; i < lines.size(); i++) {
       lines.get(i).draw(frame, 2, area.y() + i, area.right() - 2);
     }
     var rest = area.below(lines.size());
 
     var plots = new PlotBand(model, rows, Optional.of(about));
-    int lists = 2 * HEAD + Math.min(count, SERVICES_BESIDE_PLOTS) + 1 + REVISIONS_BESIDE_PLOTS;
+    int lists =
+        2 * HEAD
+            + Math.min(count, SERVICES_BESIDE_PLOTS)
+            + 1
+            + Math.max(chosen, REVISIONS_BESIDE_PLOTS);
     int band = plots.height(rest.width(), rest.height() - lists);
     if (band > 0) {
       plots.draw(frame, rest.top(band));
@@ -49,8 +58,7 @@ final class ProjectPage {
     }
 
     // With a row for what does not fit of the entry with the cursor.
-    int revisions =
-        HEAD + Math.clamp(rest.height() / 5, 1, Math.max(1, Panes.count(rows, model.here(), 1)));
+    int revisions = HEAD + Math.max(chosen, Math.clamp(rest.height() / 5, 1, releases));
     int services = Math.max(HEAD + Math.min(count, LEAST_SERVICES), rest.height() - revisions);
     rest = OverviewScreen.list(frame, rest, Math.min(HEAD + count + 1, services), model, rows, 0);
     OverviewScreen.list(frame, rest, rest.height(), model, rows, 1);

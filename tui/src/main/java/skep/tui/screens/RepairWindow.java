@@ -48,6 +48,12 @@ final class RepairWindow {
         break;
       }
     }
+    // The effects get the room that the steps leave.
+    for (var row : troubles) {
+      row.problem()
+          .effects()
+          .forEach(effect -> lines.add(Line.of(" └ " + effect.text(), Style.DIM)));
+    }
     lines.subList(Math.clamp((long) room - steps.size(), 0, lines.size()), lines.size()).clear();
     lines.addAll(steps);
     lines.replaceAll(line -> line.to(width));

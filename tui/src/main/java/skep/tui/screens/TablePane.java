@@ -2,6 +2,7 @@ package skep.tui.screens;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import skep.tui.cells.Area;
 import skep.tui.cells.ClickTarget;
 import skep.tui.cells.Frame;
@@ -31,6 +32,8 @@ final class TablePane {
 
   /// Rows that count for the width of a list.
   private static final int MEASURED = 60;
+
+  private static final Pattern OLD_VALUE = Pattern.compile("(?<!\\S)\\S{8,}+ -> ");
 
   private TablePane() {}
 
@@ -140,10 +143,15 @@ final class TablePane {
   }
 
   private static void cell(Frame frame, Area area, Cell cell, Table<?> table, int column) {
-    int width = DisplayWidth.of(cell.text());
+    // Of a change that does not fit, the new value matters more.
+    var text =
+        DisplayWidth.of(cell.text()) > area.width()
+            ? OLD_VALUE.matcher(cell.text()).replaceAll("… -> ")
+            : cell.text();
+    int width = DisplayWidth.of(text);
     boolean isNumber = table.columns().get(column).isNumber();
     int x = isNumber && width < area.width() ? area.right() - width : area.x();
-    frame.put(x, area.y(), area.right(), cell.text(), cell.style());
+    frame.put(x, area.y(), area.right(), text, cell.style());
     if (width > area.width() && area.width() > 0) {
       frame.put(area.right() - 1, area.y(), area.right(), "…", Style.DIM);
     }

@@ -38,7 +38,7 @@ final class TranscriptWindow {
     var lines = text(transcript.lines(), window.back(), width, area.height() - 3 - foot.size());
     lines.add(Line.of(" ".repeat(width)));
     lines.addAll(foot);
-    var title = "skep " + transcript.command();
+    var title = "skep " + CommandRuns.shown(transcript.command());
     var inner = Popups.box(frame, area, title, lines);
     question.ifPresent(
         asked ->

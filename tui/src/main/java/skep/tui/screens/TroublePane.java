@@ -1,5 +1,6 @@
 package skep.tui.screens;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import skep.tui.cells.Area;
@@ -31,6 +32,9 @@ final class TroublePane {
 
   private static final int LEAST_ADVICE = 24;
 
+  /// Lines for the effects of one problem.
+  private static final int EFFECTS = 4;
+
   private final List<Trouble> rows;
   private final List<Trouble> offering;
   private final Table<Trouble> table;
@@ -57,7 +61,7 @@ final class TroublePane {
   /// The rows that the list needs when nothing of it is cut off.
   static int height(DashModel model, DashRows sight, int width) {
     var pane = new TroublePane(model, sight);
-    return pane.rows.size() + pane.note(width).size();
+    return pane.rows.stream().mapToInt(row -> 1 + pane.below(row, width).size()).sum();
   }
 
   static void draw(Frame frame, Area area, DashModel model, DashRows sight) {
@@ -66,22 +70,28 @@ final class TroublePane {
       frame.put(area.x() + MARGIN, area.y(), "no row matches", Style.DIM);
       return;
     }
-    var note = pane.note(area.width());
-    var list = area.above(note.size());
+    // Without room for everything, only the row with the cursor has lines below it.
+    boolean hasRoom = height(model, sight, area.width()) <= area.height();
     int position = pane.position();
-    int first = TablePane.first(position, list.height(), pane.rows.size());
-    int last = Math.min(pane.rows.size(), first + list.height());
-    for (int i = first; i < last; i++) {
-      var line = new Area(area.x(), area.y() + i - first, area.width(), 1);
-      pane.row(frame, line, pane.rows.get(i));
-      frame.click(line, new ClickTarget.ListRow(0, pane.rows.get(i).about().text()));
-      if (pane.hasFocus() && i == position) {
+    int extra = pane.hasFocus() ? pane.below(pane.rows.get(position), area.width()).size() : 0;
+    int fitting = hasRoom ? pane.rows.size() : Math.max(1, area.height() - extra);
+    int first = TablePane.first(position, fitting, pane.rows.size());
+    int y = area.y();
+    for (int i = first; i < Math.min(pane.rows.size(), first + fitting); i++) {
+      var row = pane.rows.get(i);
+      var line = new Area(area.x(), y++, area.width(), 1);
+      pane.row(frame, line, row);
+      frame.click(line, new ClickTarget.ListRow(0, row.about().text()));
+      boolean isChosen = pane.hasFocus() && i == position;
+      if (isChosen) {
         frame.put(line.x(), line.y(), ">", Style.KEY);
         frame.choose(line);
       }
-    }
-    for (int i = 0; i < note.size(); i++) {
-      frame.put(area.x() + MARGIN, area.y() + last - first + i, note.get(i), Style.WARN);
+      for (var more : hasRoom || isChosen ? pane.below(row, area.width()) : List.<Line>of()) {
+        if (y < area.bottom()) {
+          more.draw(frame, area.x() + MARGIN, y++, area.right() - 1);
+        }
+      }
     }
   }
 
@@ -101,15 +111,36 @@ final class TroublePane {
     return width - MARGIN - name - GAP - (count == 0 ? 0 : count + GAP) - help - GAP;
   }
 
-  /// The whole cause of the row with the cursor, when its line has no room for it.
-  private List<String> note(int width) {
-    if (!hasFocus() || rows.isEmpty()) {
-      return List.of();
+  /// What follows a row: its whole cause if it has the cursor and that was cut, a route's error
+  /// line that did not fit beside it, and its effects.
+  private List<Line> below(Trouble row, int width) {
+    var lines = new ArrayList<Line>();
+    boolean isChosen = hasFocus() && rows.get(position()).equals(row);
+    if (isChosen && DisplayWidth.of(row.cause()) > room(width)) {
+      TablePane.wrapped(row.cause(), width - MARGIN - 1)
+          .forEach(text -> lines.add(Line.of(text, Style.WARN)));
     }
-    var cause = rows.get(position()).cause();
-    return DisplayWidth.of(cause) <= room(width)
-        ? List.of()
-        : TablePane.wrapped(cause, width - MARGIN - 1);
+    if (isLogBelow(row, width)) {
+      lines.add(Line.of("  \"" + row.log() + "\"", Style.DIM));
+    }
+    var effects = row.problem().effects();
+    int shown = effects.size() > EFFECTS ? EFFECTS - 1 : effects.size();
+    effects.stream()
+        .limit(shown)
+        .forEach(
+            it ->
+                lines.add(
+                    Line.of("  └ ", Style.DIM).plus(it.name() + "  ").plus(it.cause(), Style.DIM)));
+    if (shown < effects.size()) {
+      lines.add(Line.of("  └ and %d more effects".formatted(effects.size() - shown), Style.DIM));
+    }
+    return lines;
+  }
+
+  private boolean isLogBelow(Trouble row, int width) {
+    return row.count().isEmpty()
+        && !row.log().isEmpty()
+        && DisplayWidth.of(row.cause() + row.log()) + GAP + 2 > room(width);
   }
 
   private void row(Frame frame, Area line, Trouble row) {
@@ -126,7 +157,7 @@ final class TroublePane {
     int end = x + room(line.width());
     Line.of(row.cause(), style).draw(frame, x, y, end);
     x += DisplayWidth.of(row.cause()) + GAP;
-    if (!row.log().isEmpty() && end - x >= LEAST_LOG) {
+    if (!row.log().isEmpty() && !isLogBelow(row, line.width()) && end - x >= LEAST_LOG) {
       Line.of("\"" + row.log() + "\"", Style.DIM).draw(frame, x, y, end);
     } else if (row.repair().steps().isEmpty() && end - x >= LEAST_ADVICE) {
       Line.of(row.repair().advice(), Style.DIM).draw(frame, x, y, end);

@@ -117,7 +117,9 @@ public final class RightsTest {
       assertThat(step.calls()).noneMatch(DashCall.OpenLogs.class::isInstance);
       assertThat(screen(step.model())).contains("stack shop is not granted to ann");
     }
-    assertThat(calls(stranger, "2", "Enter")).containsExactly(new DashCall.Poll(Optional.empty()));
+    assertThat(calls(stranger, "2", "Enter"))
+        .filteredOn(DashCall.Poll.class::isInstance)
+        .containsExactly(new DashCall.Poll(Optional.empty()));
     assertThat(screen(pressed(stranger, "2", "Enter"))).contains("only for administrators");
     assertThat(TroubleTable.failedTasks(stranger.sight())).isEmpty();
     assertThat(calls(as("view", "shop"), "3", "/", "w", "e", "b", "Enter", "l"))

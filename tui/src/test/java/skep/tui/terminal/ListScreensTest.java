@@ -199,7 +199,7 @@ final class ListScreensTest {
             DashModel.start(SMALL, full.keys(), full.settings(), SampleSwarm.NOW),
             new SwarmNews.Observed(SampleSwarm.status(), List.of(), List.of(), List.of(), live));
 
-    assertThat(screen(model)).contains("quorum 3/3").doesNotContain("HEALTHY");
+    assertThat(screen(model)).contains("quorum ok").doesNotContain("HEALTHY");
   }
 
   @Test

@@ -94,7 +94,7 @@ final class ProjectPageTest {
 
   /// The page when only the last minutes have numbers.
   private static DashModel recordedFor(int minutes) throws IOException {
-    var model = page("healthy", USUAL);
+    var model = SampleSwarm.pressed(page("healthy", USUAL), "_");
     var data = model.time().data();
     var all = data.histories().getFirst();
     var series =
@@ -144,7 +144,7 @@ final class ProjectPageTest {
   @Test
   void the_smallest_terminal_keeps_the_worst_line_and_the_lists() throws IOException {
     assertThat(screen(page("failing", DashView.SMALLEST)))
-        .contains("FAILING", "more with :status shop", "> shop_db", "Revisions");
+        .contains("FAILING", "more with :status shop", "> shop_db", "Releases");
   }
 
   @Test
@@ -156,7 +156,7 @@ final class ProjectPageTest {
   @Test
   void the_help_of_a_deployed_project_begins_with_actions() throws IOException {
     assertThat(screen(SampleSwarm.pressed(page("healthy", SMALL), "?")))
-        .contains("such as status", "roll back the service")
+        .contains("such as status", "roll back the project")
         .doesNotContain("service create", "one row up");
   }
 }

@@ -81,6 +81,19 @@ final class RepairScreenTest {
         steps(new Size(160, 45), volumes.replace("\"Last\":", hold)));
   }
 
+  @Test
+  void what_follows_from_a_dead_host_stands_below_it() {
+    var volume =
+"""
+[{"Name":"mail","Type":"local","State":"ok","Services":["db"],
+  "Copies":[{"NodeID":"n4","Node":"n4","NodeState":"ready","Role":"home","Exists":true}],
+  "Standby":{"Interval":300000000000,"MaxPause":5000000000,"Volumes":["mail"],"NodeID":"n5",
+    "Node":"n5","NodeState":"down","AsOf":"2026-01-01T12:00:00Z","Since":"2026-01-01T09:00:00Z"}}]
+""";
+
+    Golden.check("effects-80x24", pressed(steps(new Size(80, 24), volume), "Esc"));
+  }
+
   @ParameterizedTest
   @CsvSource({"80, 24", "160, 45"})
   void each_step_says_what_it_loses(int width, int height) {

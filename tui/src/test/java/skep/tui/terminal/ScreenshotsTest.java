@@ -51,7 +51,7 @@ final class ScreenshotsTest {
 
   @Test
   void a_project_page() throws IOException {
-    compare("project", ProjectPageTest.page("gaps", new Size(120, 36)));
+    compare("project", SampleSwarm.pressed(ProjectPageTest.page("gaps", new Size(120, 36)), "_"));
   }
 
   @Test

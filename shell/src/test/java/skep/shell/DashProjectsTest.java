@@ -1,0 +1,142 @@
+package skep.shell;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import skep.cluster.sim.VirtualSwarm;
+import skep.tui.cells.Area.Size;
+import skep.tui.keys.Key;
+import skep.tui.model.DashEvent;
+import skep.watch.SwarmView;
+import skep.watch.SwarmWatch;
+
+/// A project is run with the dashboard's keys alone, from outside of its directory. The commands
+/// that they start run against a virtual swarm.
+final class DashProjectsTest {
+  private final AtomicReference<SwarmView> view = new AtomicReference<>(SwarmView.UNKNOWN);
+  @AutoClose private VirtualSwarm swarm;
+  @AutoClose private SwarmWatch watch;
+  @TempDir private Path home;
+  private DashOperator operator;
+  private DashDriver dash;
+
+  @BeforeEach
+  void start() throws IOException {
+    swarm = VirtualSwarm.likeDemo();
+    watch = SwarmWatch.of(swarm.client(), false, view::set);
+    watch.start();
+    operator = new DashOperator(swarm, view::get, Map.of("HOME", home.toString()));
+    dash = operator.dash;
+  }
+
+  private void up(String flags, String compose) throws IOException {
+    var directory = Files.createDirectories(home.resolve("shop"));
+    Files.writeString(directory.resolve("compose.yaml"), compose);
+    swarm.skep("up --pull never %s --project-directory %s".formatted(flags, directory)).exits(0);
+  }
+
+  private static String web(String image) {
+    return """
+        services:
+          web:
+            image: %s
+            environment: {TOKEN: '${TOKEN:-}'}
+            deploy:
+              update_config: {monitor: 1ms, order: stop-first, failure_action: pause}
+              rollback_config: {monitor: 1ms}
+              restart_policy: {delay: 1s}
+        """
+        .formatted(image);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"80,24", "120,36"})
+  void a_bad_release_is_found_and_rolled_back(int width, int height) throws IOException {
+    dash.handle(new DashEvent.Resized(new Size(width, height)));
+    up("", web("web"));
+    up("--no-wait", web("crash"));
+    operator.awaitScreen("1 PROBLEM");
+    assertThat(dash.screen()).containsPattern("shop_web .* b roll back");
+
+    dash.type("!b");
+
+    assertThat(operator.refresh().screen())
+        .contains("shop_web", "crash", "-> web", "$ skep rollback -p shop");
+    dash.type("n1");
+    dash.type(":stack\n\n").handle(new DashEvent.Pressed(new Key("Tab")));
+    assertThat(operator.refresh().screen())
+        .containsPattern("> +2 ")
+        .contains("Enter roll back to this release");
+
+    dash.type("j\n");
+    assertThat(operator.refresh().screen()).contains("-> web", "$ skep rollback --to 1 -p shop");
+    operator.press("y");
+
+    assertThat(dash.model().transcript().exit()).as(dash.screen()).contains(0);
+    dash.type("\n");
+    operator.awaitScreen("HEALTHY");
+    assertThat(dash.screen()).containsPattern(" 3 +yes .*succeeded");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"80,24", "120,36"})
+  void a_dead_database_host_is_repaired(int width, int height) throws IOException {
+    dash.handle(new DashEvent.Resized(new Size(width, height)));
+    swarm.skep("volume create --node node4 --label skep.standby=1h data").exits(0);
+    up(
+        "",
+        "{services: {db: {image: db, volumes: ['data:/data']}}, volumes: {data: {external: true}}}");
+    var copied = "volume inspect -f '{{if .Standby}}{{if .Standby.AsOf}}whole{{end}}{{end}}' data";
+    swarm.await("a standby copy", () -> swarm.skep(copied).out().contains("whole"));
+
+    swarm.killHost(4);
+
+    operator.awaitScreen("node4  DOWN");
+    swarm.await(
+        dash::screen,
+        () -> operator.refresh().type("i").screen().contains("1  promote the standby copy"));
+    assertThat(operator.press("1", "data")).contains("Type the name");
+    dash.type("\n");
+    operator.awaitScreen("2  remove node4");
+    operator.press("2node4\n");
+    swarm.skep("service wait shop_db").exits(0);
+    operator.awaitScreen("HEALTHY");
+  }
+
+  @Test
+  void the_menu_of_a_project_runs_its_commands() throws IOException {
+    up("", web("web") + "    labels: {skep.route.shop.test: 80/http}\n");
+    dash.type(":route\n");
+    operator.awaitScreen("shop.test");
+    dash.type(":stack\n");
+
+    operator.press("amy");
+    operator.awaitScreen("running   maintenance");
+    assertThat(dash.screen()).doesNotContain("HEALTHY");
+    operator.press("\namy");
+    assertThat(dash.screen()).contains("the maintenance of shop has ended");
+
+    operator.press("\nacy");
+    assertThat(dash.screen()).contains("project shop writes no volume");
+
+    operator.press("\nafy");
+    assertThat(dash.model().transcript().exit()).as(dash.screen()).contains(0);
+
+    assertThat(operator.press("\nasTOKEN\n", "hunter2")).contains("Value of TOKEN");
+    assertThat(dash.type("\nav").screen()).doesNotContain("hunter2");
+    assertThat(operator.refresh().screen()).containsPattern("TOKEN +web").doesNotContain("hunter2");
+
+    operator.press("axTOKEN\n");
+    swarm.skep("env ls -q -p shop").prints("");
+  }
+}
