@@ -89,9 +89,9 @@ final class ComposeArguments {
     if (arguments.isOn("--compatibility")) {
       environment.put(UnderscoreNames.VARIABLE, "true");
     }
-    arguments
-        .parsed("--parallel", text -> text)
-        .ifPresent(it -> environment.put(HostWork.LIMIT, it));
+    arguments.texts("--parallel").stream()
+        .filter(limit -> !limit.startsWith("-"))
+        .forEach(limit -> environment.put(HostWork.LIMIT, limit));
     arguments
         .parsed("--builder", text -> text)
         .ifPresent(it -> environment.put("BUILDX_BUILDER", it));

@@ -10,7 +10,7 @@ import skep.shell.kit.Command.Option;
 /// @param flags may stand before the verb. Every verb has them too, but may use their letters for
 ///   other flags: `compose -f a.yaml logs -f`
 /// @param numberOptional by verb, a flag that takes a number but may stand without one after that
-///   verb: `compose build --parallel`. The number is then 1
+///   verb: `compose build --parallel`. The number is then -1, which sets no limit
 /// @param absent verbs that Docker has here, and for each what to do instead
 public record NounGrammar(
     List<Option> flags, Map<String, String> numberOptional, Map<String, String> absent) {
@@ -57,7 +57,7 @@ public record NounGrammar(
     for (int i = 0; i < words.size(); i++) {
       boolean hasNumber = i + 1 < words.size() && words.get(i + 1).matches("-?\\d+");
       if (words.get(i).equals(flag) && !hasNumber) {
-        filled.set(i, flag + "=1");
+        filled.set(i, flag + "=-1");
       }
     }
     return filled;

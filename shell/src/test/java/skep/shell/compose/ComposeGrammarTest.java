@@ -121,8 +121,8 @@ final class ComposeGrammarTest {
           --env-file a --help | --help --env-file a
           up -f a | up -f a
           --no-ansi --verbose up | up --no-ansi=true --verbose=true
-          build --parallel web | build --parallel=1 web
-          --parallel 2 pull --parallel | pull --parallel 2 --parallel=1
+          build --parallel web | build --parallel=-1 web
+          --parallel 2 pull --parallel | pull --parallel 2 --parallel=-1
           build --parallel 2 web | build --parallel 2 web
           up --parallel web | up --parallel web
           """)
