@@ -352,10 +352,15 @@ public record Task(
         && status.containerStatus().filter(container -> container.pid() > 0).isPresent();
   }
 
-  /// Whether its container was stopped on purpose, while the task lives on. Only tasks that run in
-  /// place do that.
+  /// Whether its container was stopped on purpose or has exited for good, while the task lives on.
+  /// Only tasks that run in place do that.
   public boolean isStopped() {
     return status.isIn(ManualPhase.STOPPED);
+  }
+
+  /// Whether it [#isStopped], and somebody has removed its container.
+  public boolean isRemoved() {
+    return isStopped() && status.containerStatus().orElseThrow().containerId().isEmpty();
   }
 
   /// Whether it [#isStopped], and nobody has asked for its start.
@@ -379,6 +384,15 @@ public record Task(
       return TaskState.READY;
     }
     return status.isIn(ManualPhase.STARTING) ? TaskState.STARTING : state();
+  }
+
+  /// The task as views, verdicts and dependencies judge it: COMPLETE or FAILED if it lives on only
+  /// so that its exited container can be started again, and nobody has asked for that.
+  public Task asEnded() {
+    return status.manual().exit().isEmpty() || isToStart()
+        ? this
+        : withStatus(status.asEnded())
+            .withDesiredState(desiredState.isTerminal() ? desiredState : TaskState.SHUTDOWN);
   }
 
   /// The time between the stop signal and SIGKILL.
@@ -499,6 +513,22 @@ public record Task(
     /// Whether the task has not ended, and its container is in this phase.
     public boolean isIn(ManualPhase phase) {
       return manual().phase() == phase && !state.isTerminal();
+    }
+
+    /// See [Task#asEnded].
+    public TaskStatus asEnded() {
+      return manual()
+          .exit()
+          .map(
+              error ->
+                  error.isEmpty()
+                      ? withState(TaskState.COMPLETE).withMessage("finished").withErr("")
+                      : withState(TaskState.FAILED).withMessage("started").withErr(error))
+          .orElse(this);
+    }
+
+    public TaskStatus withManual(ManualState manual) {
+      return withContainerStatus(containerStatus.map(its -> its.withManual(Optional.of(manual))));
     }
 
     /// See [Task#unhealthy].

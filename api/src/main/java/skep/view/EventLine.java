@@ -59,6 +59,8 @@ public record EventLine(
         switch (object) {
           case Node node -> node(change, node, known.map(Node.class::cast));
           case Service service -> service(change, service, known.map(Service.class::cast));
+          case Task task when !task.asEnded().equals(task) ->
+              task(change, task.asEnded(), known.map(Task.class::cast).map(Task::asEnded));
           case Task task -> task(change, task, known.map(Task.class::cast));
           case Volume volume when !change.isRemoval() ->
               volume(volume, known.map(Volume.class::cast));

@@ -51,7 +51,7 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
       Collection<Task> tasks, Function<String, Optional<Node>> nodes) {
     var rows = new ArrayList<TaskHealth>(tasks.size());
     for (var task : tasks) {
-      rows.add(of(task, nodes));
+      rows.add(of(task.asEnded(), nodes));
     }
     rows.sort(BY_SLOT);
     for (int i = 1; i < rows.size(); i++) {

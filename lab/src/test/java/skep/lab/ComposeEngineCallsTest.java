@@ -37,6 +37,7 @@ final class ComposeEngineCallsTest {
       .*"action":"start".*"service":"web".* | docker compose events --json --since 10m --until 0s web
       tick.*attach 7.*wait 7 | docker compose wait --down-project web >waited & (sleep 8; docker exec $(docker compose ps -q) touch /end) & docker compose attach --no-stdin web; echo attach $?; wait %1; echo wait $?
       | docker compose ps -aq
+      ran 5 ran 5 same | echo "services: {once: {image: $IMAGE, restart: 'no', entrypoint: [sh, -c, 'echo ran; exit 5']}}" >once.yaml; export COMPOSE_FILE=once.yaml; for n in 1 2; do docker compose up --no-log-prefix --exit-code-from once; echo $?; docker compose ps -aq >id$n; done | grep -xE 'ran|[0-9]+' | tr '\\n' ' '; cmp id1 id2 && echo same
       """;
 
   @Test

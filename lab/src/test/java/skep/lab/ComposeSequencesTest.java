@@ -85,6 +85,21 @@ final class ComposeSequencesTest {
           .lines()
           .toList();
 
+  /// Added to every third sequence, with the service of `once.yaml`. `END` makes it exit by itself.
+  private static final List<String> PHRASES_OF_ONCE =
+      """
+      END | docker start $P-once-1
+      END | docker compose start
+      END | docker compose restart once
+      END | docker compose up -d
+      END | docker compose stop
+      END | docker rm $P-once-1
+      END
+      """
+          .replace("END", "docker exec $P-once-1 sh -c 'echo CODE >/notes/exit' && sleep 2")
+          .lines()
+          .toList();
+
   private record Intended(String command, String fact) {}
 
   /// @param name of its project
@@ -105,7 +120,7 @@ final class ComposeSequencesTest {
     }
     DockerCompose.installOn(skep.host(2));
     for (var host : List.of(skep.host(1), skep.host(2))) {
-      for (var file : List.of("compose.yaml", "hooks.yaml", "step")) {
+      for (var file : List.of("compose.yaml", "hooks.yaml", "once.yaml", "step")) {
         host.install(FILES.resolve(file), "/srv/sequences/" + file);
       }
       host.exec("sh", "-ec", "docker pull $0:1; docker pull $0:2", skep.image("nginx")).ok();
@@ -184,10 +199,25 @@ final class ComposeSequencesTest {
               .replace("#", String.valueOf(commands.size()));
       commands.addAll(List.of(filled.split(" \\| ", -1)));
     }
+    if (seed % 3 == 0) {
+      addOnce(commands, random);
+    }
     if (!commands.getLast().equals(UP)) {
       commands.add(UP);
     }
     return new Sequence("seed" + seed, commands, "#three_sequences_agree -Dskep.seeds=" + seed);
+  }
+
+  /// Draws after all other commands, so that those of a seed do not depend on these phrases.
+  private static void addOnce(List<String> commands, Random random) {
+    for (int index : List.of(1 + random.nextInt(commands.size()), 1)) {
+      var phrase =
+          PHRASES_OF_ONCE
+              .get(random.nextInt(PHRASES_OF_ONCE.size()))
+              .replace("CODE", random.nextBoolean() ? "0" : "3");
+      commands.addAll(index, List.of(phrase.split(" \\| ", -1)));
+    }
+    commands.set(0, "cp /srv/sequences/once.yaml compose.override.yaml && " + commands.getFirst());
   }
 
   private void compare(List<Sequence> sequences) {
@@ -221,7 +251,8 @@ final class ComposeSequencesTest {
       script.append("  %s  # exit %s\n".formatted(command, ofCompose.get("exit")));
       var differences = differences(command, ofSkep, ofCompose);
       // Two hosts on which nothing works would agree too.
-      if (command.endsWith(UP) && !"db web".equals(ofCompose.get("running"))) {
+      if (command.endsWith(UP)
+          && !ofCompose.getOrDefault("running", "").matches("db (once )?web")) {
         differences.add("Compose runs only: " + ofCompose.get("running"));
       }
       if (!differences.isEmpty()) {

@@ -323,11 +323,16 @@ final class AssignedTask {
               : early.shown(seen);
       var facts = new NameFacts(nameHolder(all), refusedName, isRenameDue);
       var shown = health.shown(ProbeRunner.withReadiness(own, current));
-      return new ManualSteps(own, current, now)
+      var manual = new ManualSteps(own, current, now);
+      return manual
           .next(wasRemoved)
           .or(() -> health.report(current, now).map(TaskStep::report))
           .or(() -> ComposeSteps.next(own, current, facts, isOfProject))
-          .orElseGet(() -> early.instead(AgentReconciler.next(own, shown, now), own, current));
+          .or(() -> EndedSteps.next(this, all))
+          .orElseGet(
+              () ->
+                  manual.outlivingExit(
+                      early.instead(AgentReconciler.next(own, shown, now), own, current)));
     }
     return mayClear ? AgentReconciler.clear(seen, grace) : TaskStep.WAIT;
   }
@@ -337,7 +342,7 @@ final class AssignedTask {
     var manual = seen.status().manual();
     var status =
         given.manual().equals(ManualState.NONE) && !manual.equals(ManualState.NONE)
-            ? ManualSteps.with(given, manual)
+            ? given.withManual(manual)
             : given;
     return task.isPresent() && seen.container().isPresent()
         ? ComposeSteps.described(status, task.get(), seen.container().get(), refusedName)

@@ -1,12 +1,14 @@
 package skep.cluster.agent;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import skep.cluster.agent.AgentReconciler.TaskStep;
 import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.engine.TaskContainer.Phase;
 import skep.core.orchestrator.ContainerOrders;
+import skep.model.ComposeLabels;
 import skep.model.ContainerOrder;
 import skep.model.ContainerOrder.ContainerAction;
 import skep.model.ManualState;
@@ -15,6 +17,8 @@ import skep.model.Task;
 import skep.model.Task.ContainerStatus;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskCause.CauseKind;
+import skep.model.TaskSpec.RestartCondition;
 
 /// The steps of a task that lives on while its container is stopped: they follow what people do
 /// with the Engine, and carry out a [ContainerOrder]. They come before all others, and are as pure
@@ -22,13 +26,21 @@ import skep.model.Task.TaskStatus;
 record ManualSteps(Task task, Observation seen, Instant now) {
   private static final Optional<TaskStep> WAIT = Optional.of(TaskStep.WAIT);
 
+  /// The failures of a container that has run, and that skep has not given up.
+  private static final List<CauseKind> EXITS =
+      List.of(
+          CauseKind.EXITED,
+          CauseKind.OUT_OF_MEMORY,
+          CauseKind.MAYBE_POWER_CUT,
+          CauseKind.INTERRUPTED);
+
   /// Empty if the usual rules decide.
   ///
   /// @param wasRemoved whether the agent has seen the container vanish while the engine was up
   Optional<TaskStep> next(boolean wasRemoved) {
     var state = seen.status().state();
     if ((!ContainerOrders.outlivesStop(task) && known().equals(ManualState.NONE))
-        || (state != TaskState.STARTING && state != TaskState.RUNNING)
+        || (state != TaskState.STARTING && state != TaskState.RUNNING && !isCreatedAndGone())
         || AgentReconciler.wantsStop(task)
         || seen.running().isPresent()) {
       return Optional.empty();
@@ -37,7 +49,7 @@ record ManualSteps(Task task, Observation seen, Instant now) {
     } else if (!seen.isEngineReachable()) {
       return WAIT;
     } else if (seen.container().isEmpty()) {
-      return wasStopped() || wasRemoved ? removed() : Optional.empty();
+      return wasStopped() || wasRemoved || isCreatedAndGone() ? removed() : Optional.empty();
     }
     var container = seen.container().get();
     if (container.phase() == Phase.RUNNING) {
@@ -46,6 +58,42 @@ record ManualSteps(Task task, Observation seen, Instant now) {
     return wasStopped() && !container.changedAt().isAfter(known().since())
         ? stopped(container)
         : ended(container);
+  }
+
+  /// `step`, unless it ends the task for an exit after which the restart policy gives no new one.
+  /// Then the task lives on, so that its container can be started again.
+  TaskStep outlivingExit(TaskStep step) {
+    var container = seen.container().filter(found -> found.phase() == Phase.EXITED);
+    if (!ContainerOrders.outlivesStop(task)
+        || container.isEmpty()
+        || step.report().filter(this::isLastExit).isEmpty()) {
+      return step;
+    }
+    var end = step.report().orElseThrow();
+    // An update waits for its tasks to have run, and a success may come sooner than that report.
+    var state = end.state() == TaskState.COMPLETE ? TaskState.RUNNING : seen.status().state();
+    var manual = new ManualState(ManualPhase.STOPPED, container.get().changedAt(), done(false), "");
+    return TaskStep.report(
+        end.withState(state)
+            .withMessage("exited")
+            .withErr("")
+            .withManual(manual.withExit(Optional.of(end.err()))));
+  }
+
+  private boolean isLastExit(TaskStatus end) {
+    var condition = task.spec().restartPolicy().condition();
+    return end.state() == TaskState.COMPLETE
+        ? condition != RestartCondition.ANY
+        : end.state() == TaskState.FAILED
+            && condition == RestartCondition.NONE
+            && EXITS.contains(end.cause().kind());
+  }
+
+  /// Whether the container that `compose create` has made is gone before its first start.
+  private boolean isCreatedAndGone() {
+    return seen.status().state() == TaskState.READY
+        && seen.container().isEmpty()
+        && (wasStopped() || ComposeLabels.isCreated(task.serviceLabels()));
   }
 
   /// Whether the container is stopped and is to be started now.
@@ -130,7 +178,9 @@ record ManualSteps(Task task, Observation seen, Instant now) {
             .map("waits for the previous writer of %s to stop"::formatted)
             .or(() -> seen.busyPort().map("waits for the previous task on port %s"::formatted));
     var text = isStartDue() ? problem.orElse(seen.volumeProblem().text()) : "";
-    var wanted = new ManualState(ManualPhase.STOPPED, known().since(), done(!isStartDue()), text);
+    var wanted =
+        new ManualState(
+            ManualPhase.STOPPED, known().since(), done(!isStartDue()), text, known().exit());
     if (!wanted.equals(known())) {
       return report(seen.status(), wanted);
     }
@@ -162,11 +212,6 @@ record ManualSteps(Task task, Observation seen, Instant now) {
   }
 
   private static Optional<TaskStep> report(TaskStatus status, ManualState manual) {
-    return Optional.of(TaskStep.report(with(status, manual)));
-  }
-
-  static TaskStatus with(TaskStatus status, ManualState manual) {
-    return status.withContainerStatus(
-        status.containerStatus().map(container -> container.withManual(Optional.of(manual))));
+    return Optional.of(TaskStep.report(status.withManual(manual)));
   }
 }

@@ -588,6 +588,7 @@ final class TaskRunner {
     }
     advanceWaitingWriters();
     advanceNetworkUsers(task);
+    tasks.values().stream().filter(EndedSteps::isLeft).toList().forEach(this::advance);
     while (lane.hasRoomForWaiting()) {
       advance(lane.nextWaiting());
     }

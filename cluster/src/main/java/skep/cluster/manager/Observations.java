@@ -15,7 +15,6 @@ import skep.cluster.session.AgentMessage.Observed;
 import skep.core.canary.Canaries;
 import skep.core.canary.Trials;
 import skep.core.orchestrator.ContainerOrders;
-import skep.core.orchestrator.LostContact;
 import skep.core.store.Draft;
 import skep.core.volumes.CopyJobs;
 import skep.core.volumes.VolumeReports;
@@ -84,8 +83,7 @@ final class Observations {
         .ifPresent(
             task ->
                 draft.put(
-                    ContainerOrders.reported(LostContact.reported(draft.state(), task, status))
-                        .withUpdatedAt(now)));
+                    ContainerOrders.reported(draft.state(), task, status).withUpdatedAt(now)));
   }
 
   private static final int ADDRESSES_MAX = 100;
@@ -155,7 +153,9 @@ final class Observations {
                                 it.phase(),
                                 isTime(it.since()) ? it.since() : Instant.EPOCH,
                                 it.order(),
-                                Limits.shortened(it.problem(), Limits.TASK_TEXT_MAX))))
+                                Limits.shortened(it.problem(), Limits.TASK_TEXT_MAX),
+                                it.exit()
+                                    .map(text -> Limits.shortened(text, Limits.TASK_TEXT_MAX)))))
             .withNames(
                 hasNames ? given.name().map(Limits::shortened) : Optional.empty(),
                 hasNames ? given.takenName().map(Limits::shortened) : Optional.empty())

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,9 +82,9 @@ class ReplacedVolumesTest {
     }
   }
 
-  private void byHand(ManualPhase phase) {
+  private void byHand(ManualPhase phase, String... exit) {
     var task = swarm.live("app_db").getFirst();
-    var manual = new ManualState(phase, world.now(), 0, "");
+    var manual = new ManualState(phase, world.now(), 0, "", Stream.of(exit).findFirst());
     var container = new ContainerStatus("c", 0, 0).withManual(Optional.of(manual));
     world.put(task.withStatus(task.status().withContainerStatus(Optional.of(container))));
   }
@@ -97,6 +98,7 @@ class ReplacedVolumesTest {
         case "stop" -> set(DB.withMode(ServiceMode.replicated(0)));
         case "docker-stop" -> byHand(ManualPhase.STOPPED);
         case "docker-start" -> byHand(ManualPhase.RUNNING);
+        case "exit" -> byHand(ManualPhase.STOPPED, "task: non-zero exit (255)");
         case "down" -> swarm.deploy();
         case "crash" -> swarm.observe("app_db", TaskState.FAILED, "exit 1");
         case "off" -> swarm.set("n2", NodeState.DOWN);
@@ -142,6 +144,7 @@ class ReplacedVolumesTest {
     "down lose-root up down create up, true",
     "create, false",
     "crash create, false",
+    "exit untar docker-start, false",
     "off create on, false",
     "off create on down up, false",
     "stop up off create on, false",

@@ -73,7 +73,7 @@ public final class FailureRecorder {
   private void record() {
     for (var action : draft.batch().actions()) {
       switch (action) {
-        case StoreAction.Put(Task task) -> task(task);
+        case StoreAction.Put(Task task) -> task(task.asEnded());
         case StoreAction.Put(Node node) -> before.node(node.id()).ifPresent(old -> node(old, node));
         case StoreAction.Put(Service service) ->
             before.service(service.id()).ifPresent(old -> service(old, service));
@@ -93,7 +93,7 @@ public final class FailureRecorder {
   }
 
   private void task(Task task) {
-    var old = before.task(task.id());
+    var old = before.task(task.id()).map(Task::asEnded);
     int kills = OomKills.count(task.oomKills()) - OomKills.count(old.flatMap(Task::oomKills));
     if (kills > 0 && !OomText.isFatal(task)) {
       after

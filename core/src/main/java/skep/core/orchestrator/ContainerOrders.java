@@ -16,8 +16,11 @@ import skep.model.ContainerOrder.ContainerAction;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Service;
+import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.Task.TaskStatus;
+import skep.model.TaskSpec.RestartCondition;
 
 /// Owns [Task#order], and tells nodes which containers outlive their stop. As a reconciler, it
 /// releases an order that waits for dependencies, or drops it if one of them fails.
@@ -39,15 +42,19 @@ public final class ContainerOrders implements Reconciler {
   /// The same, if all managers and the nodes of its tasks are new enough.
   public static boolean appliesTo(Service service, Collection<Task> tasks, Collection<Node> nodes) {
     var hosts = tasks.stream().filter(Task::isLive).flatMap(it -> it.nodeId().stream()).toList();
-    return appliesTo(service)
-        && nodes.stream()
-            .filter(node -> node.isManagerOrToBe() || hosts.contains(node.id()))
-            .allMatch(node -> node.description().level() >= Feature.STOPPED_CONTAINERS.level());
+    return appliesTo(service) && areKnown(hosts, nodes);
   }
 
-  /// Whether the task can take an order: it was let go, and is to stay.
+  /// Whether all managers and the nodes with these ids know stopped containers.
+  public static boolean areKnown(Collection<String> hosts, Collection<Node> nodes) {
+    return nodes.stream()
+        .filter(node -> node.isManagerOrToBe() || hosts.contains(node.id()))
+        .allMatch(node -> node.description().level() >= Feature.STOPPED_CONTAINERS.level());
+  }
+
+  /// Whether the task can take an order: it was let go or has lost its container, and is to stay.
   public static boolean takesOrders(Task task) {
-    return task.isLive() && task.state().compareTo(TaskState.STARTING) >= 0;
+    return task.isLive() && (task.state().compareTo(TaskState.STARTING) >= 0 || task.isStopped());
   }
 
   /// `task` as its node gets it.
@@ -83,9 +90,33 @@ public final class ContainerOrders implements Reconciler {
     tasks.forEach(task -> draft.put(task.withOrder(Optional.of(order)).withUpdatedAt(now)));
   }
 
-  /// `task` without an order that its status reports as done.
-  public static Task reported(Task task) {
-    return task.withOrder(task.order().filter(it -> it.number() > task.status().manual().order()));
+  /// `task` with the status that its agent reports, and without an order that is done.
+  public static Task reported(ClusterState state, Task task, TaskStatus status) {
+    var manual = status.manual();
+    var stored =
+        endsWithExit(state, task, status)
+            ? status.asEnded().withManual(manual.withExit(Optional.empty()))
+            : status;
+    return LostContact.reported(state, task, stored)
+        .withOrder(task.order().filter(it -> it.number() > manual.order()));
+  }
+
+  /// Whether the task ends although its node would keep it for its exited container. An update has
+  /// to see the end of a task that fails or has another beside it, and `on-failure` must not take a
+  /// reboot for a success.
+  private static boolean endsWithExit(ClusterState state, Task task, TaskStatus status) {
+    var exit = status.manual().exit();
+    if (exit.isEmpty() || task.status().manual().exit().isPresent()) {
+      return false;
+    } else if (LostContact.isNoted(task)
+        && task.spec().restartPolicy().condition() == RestartCondition.ON_FAILURE) {
+      return true;
+    }
+    var update = state.service(task.serviceId()).flatMap(Service::updateStatus);
+    return update.filter(UpdateStatus::isActive).isPresent()
+        && (!exit.get().isEmpty()
+            || state.tasksOfService(task.serviceId()).values().stream()
+                .anyMatch(it -> it.isLive() && it.slot() == task.slot() && !it.equals(task)));
   }
 
   @Override

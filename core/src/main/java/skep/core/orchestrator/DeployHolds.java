@@ -18,6 +18,7 @@ import skep.model.DeployHold.Awaited;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceMode;
+import skep.model.Task;
 
 /// Removes each [DeployHold] when the current versions of the service's dependencies are ready, and
 /// until then records which one is awaited.
@@ -136,6 +137,7 @@ public final class DeployHolds implements Reconciler {
       }
       boolean isStoppedByHand =
           state.tasksOfService(other.id()).values().stream()
+              .map(Task::asEnded)
               .anyMatch(
                   task ->
                       task.isLive() && task.staysStopped() && !other.isOutdated(task, state::node));

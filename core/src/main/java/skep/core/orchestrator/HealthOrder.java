@@ -102,7 +102,7 @@ public enum HealthOrder {
   /// A service that has done its work is not missed. A node whose session broke counts as away
   /// before it is Down, because the checks of its clients fail sooner.
   private static boolean isAway(ClusterState state, Service dependency) {
-    var tasks = state.tasksOfService(dependency.id()).values();
+    var tasks = state.tasksOfService(dependency.id()).values().stream().map(Task::asEnded).toList();
     boolean isDone =
         tasks.stream().noneMatch(Task::isLive)
             && tasks.stream()

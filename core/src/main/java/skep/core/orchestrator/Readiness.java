@@ -32,7 +32,7 @@ enum Readiness {
       boolean isDeploy,
       Instant now) {
     var mode = service.spec().mode();
-    var tasks = state.tasksOfService(service.id()).values();
+    var tasks = state.tasksOfService(service.id()).values().stream().map(Task::asEnded).toList();
     var all =
         (mode.isReplicated() ? Slot.byNumber(tasks).values() : Slot.byNode(tasks).values())
             .stream()

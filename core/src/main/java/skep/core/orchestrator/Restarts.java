@@ -43,7 +43,7 @@ final class Restarts {
     boolean allowed =
         switch (policy.condition()) {
           case NONE -> false;
-          case ON_FAILURE -> ended.state() != TaskState.COMPLETE;
+          case ON_FAILURE -> ended.asEnded().state() != TaskState.COMPLETE;
           case ANY -> true;
         };
     if (!allowed || policy.maxAttempts() <= 0 || isInterrupted(ended)) {

@@ -90,7 +90,10 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
             .filter(task -> task.staysStopped() || (task.order().isPresent() && !task.isToStart()))
             .toList();
     var dependencies = ComposeOrder.of(service.spec()).dependencies().keySet();
-    boolean waits = dependencies.stream().anyMatch(names::contains);
+    // A created service only gets new containers for removed ones, which needs no dependency.
+    boolean waits =
+        !ComposeLabels.isCreated(service.labels())
+            && dependencies.stream().anyMatch(names::contains);
     ContainerOrders.give(
         draft, stopped, ContainerAction.START, Optional.empty(), waits, handler.now());
     return !stopped.isEmpty();

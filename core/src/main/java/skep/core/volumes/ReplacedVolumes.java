@@ -213,7 +213,11 @@ public final class ReplacedVolumes {
     return spec.mode().isReplicated() && spec.mode().replicas() == 0;
   }
 
+  /// A container that has exited by itself, as in a reboot, was not stopped on purpose.
   private List<Task> live(Service user) {
-    return facts.state().tasksOfService(user.id()).values().stream().filter(Task::isLive).toList();
+    return facts.state().tasksOfService(user.id()).values().stream()
+        .map(Task::asEnded)
+        .filter(Task::isLive)
+        .toList();
   }
 }

@@ -127,7 +127,19 @@ final class AdjustedServices {
   private boolean lacksContainers(String service) {
     var spec = data.app().specs().services().get(service);
     return (spec == null || !spec.get("Labels").get(JobSchedule.LABEL).isPresent())
-        && deployed(service).map(Rollouts::isStopped).orElse(true);
+        && deployed(service).map(it -> Rollouts.isStopped(it) || isRemoved(it)).orElse(true);
+  }
+
+  /// Whether the service runs in place, and somebody has removed all of its containers.
+  private boolean isRemoved(Service service) {
+    if (!ComposeLabels.isInPlace(service.labels())) {
+      return false;
+    }
+    var live =
+        context.list(Task.class, Stacks.tasksOf(stack)).stream()
+            .filter(task -> task.serviceId().equals(service.id()) && task.isLive())
+            .toList();
+    return !live.isEmpty() && live.stream().allMatch(Task::isRemoved);
   }
 
   /// Whether an earlier build of the service's image will do.
@@ -192,7 +204,7 @@ final class AdjustedServices {
 
   private boolean isRunning(Service service) {
     return context.list(Task.class, Stacks.tasksOf(stack)).stream()
-        .anyMatch(task -> task.serviceId().equals(service.id()) && task.isLive());
+        .anyMatch(task -> task.serviceId().equals(service.id()) && task.asEnded().isLive());
   }
 
   private void scale(Map<String, Value> services, String key, long replicas) {

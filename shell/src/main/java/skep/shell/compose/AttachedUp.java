@@ -165,7 +165,8 @@ final class AttachedUp {
         .sorted(Comparator.comparing(task -> task.status().timestamp()));
   }
 
-  static int code(Task task) {
+  static int code(Task given) {
+    var task = given.asEnded();
     int code = task.status().containerStatus().map(ContainerStatus::exitCode).orElse(0);
     return code == 0 && task.state() != TaskState.COMPLETE && !task.isStopped() ? 1 : code;
   }

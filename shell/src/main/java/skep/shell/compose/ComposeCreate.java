@@ -143,7 +143,8 @@ final class ComposeCreate {
     var mode = service.spec().mode();
     long wanted = mode.isJob() || !mode.isReplicated() ? 1 : mode.replicas();
     if (live.size() >= wanted
-        && live.stream().allMatch(task -> task.state().compareTo(TaskState.READY) >= 0)) {
+        && live.stream()
+            .allMatch(task -> task.state().compareTo(TaskState.READY) >= 0 && !task.isToStart())) {
       live.forEach(task -> NameWarnings.print(stack.context(), task));
       return true;
     }

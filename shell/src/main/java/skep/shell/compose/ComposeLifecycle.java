@@ -374,7 +374,8 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
                     task.state().isTerminal()
                         && (task.desiredState().isTerminal()
                             || (service.spec().mode().isJob()
-                                && task.state() == TaskState.COMPLETE)));
+                                && task.state() == TaskState.COMPLETE)))
+        && !kept().runsByHand(tasks.getFirst());
   }
 
   /// Tasks that somebody else starts meanwhile do not count.

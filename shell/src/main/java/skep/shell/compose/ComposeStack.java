@@ -67,7 +67,13 @@ record ComposeStack(
             project.stack());
     DockerPlugin.requireOwn(stack);
     project.given().services().forEach(stack::require);
-    new KeptContainers(context).awaitReports(stack.deployed());
+    var command = arguments.command();
+    // `down` removes the containers whatever their state, and is the way out of any trouble.
+    if (command.projectUse().writes() && !command.path().getLast().equals("down")) {
+      new KeptContainers(context).requireReports(stack.deployed());
+    } else {
+      new KeptContainers(context).awaitReports(stack.deployed());
+    }
     return stack;
   }
 

@@ -49,7 +49,7 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
                 .thenComparing(Task::createdAt))
         .forEach(task -> byName.put(task.name(), task));
     var rows = new ArrayList<ContainerRow>();
-    byName.values().removeIf(task -> task.isStopped() && !TaskStart.hasContainer(task));
+    byName.values().removeIf(Task::isRemoved);
     byName.values().forEach(task -> rows.add(new ContainerRow(key, service, Optional.of(task))));
     if (rows.isEmpty() && ServiceCommands.wasStopped(service)) {
       rows.add(new ContainerRow(key, service, Optional.empty()));

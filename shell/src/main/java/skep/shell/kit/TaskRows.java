@@ -161,6 +161,7 @@ public final class TaskRows {
       Instant now,
       boolean cuts) {
     var sorted = new ArrayList<>(tasks);
+    sorted.replaceAll(Task::asEnded);
     sorted.sort(
         Comparator.comparing(Task::name, NaturalOrder.ORDER)
             .thenComparing(task -> !(task.isLive() && upIds.contains(task.serviceId())))

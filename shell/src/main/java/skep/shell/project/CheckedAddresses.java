@@ -76,7 +76,7 @@ final class CheckedAddresses {
         context::warn,
         service ->
             context.list(Task.class, ApiPath.of("tasks").filter("service", service.id())).stream()
-                .anyMatch(Task::isLive),
+                .anyMatch(task -> task.asEnded().isLive()),
         (service, port) -> new PublishedPortDialer(context, service.id(), port));
   }
 

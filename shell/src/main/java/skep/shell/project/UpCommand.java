@@ -111,7 +111,7 @@ public final class UpCommand {
     var run = new UpRun(context, flags);
     var target = open(context, arguments);
     new KeptContainers(context)
-        .awaitReports(
+        .requireReports(
             target
                 .context()
                 .list(Service.class, Stacks.servicesOf(CommandProject.of(target).stack())));

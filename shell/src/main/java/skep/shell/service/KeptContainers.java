@@ -1,11 +1,13 @@
 package skep.shell.service;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.ServiceCreated.ServiceUpdated;
@@ -17,10 +19,12 @@ import skep.model.ContainerOrder;
 import skep.model.ContainerOrder.ContainerAction;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.model.Node.NodeState;
 import skep.model.Service;
 import skep.model.Task;
 import skep.project.stack.Stacks;
 import skep.shell.kit.CommandContext;
+import skep.text.Value;
 
 /// Stops and starts the containers of services that run in place, whose tasks live on meanwhile.
 public record KeptContainers(CommandContext context) {
@@ -97,45 +101,92 @@ public record KeptContainers(CommandContext context) {
     }
   }
 
+  /// Whether somebody has started the container of a task that has ended. Only its node knows.
+  public boolean runsByHand(Task ended) {
+    return reportingNode(List.of(ended))
+        .filter(node -> running(node).get(ended.id()).isPresent())
+        .isPresent();
+  }
+
   /// Waits until the swarm knows what plain `docker` commands have just done to the stack's
-  /// containers. Scripts call the next command sooner than the node reports.
+  /// containers, and warns if it does not. Scripts call the next command sooner than the node
+  /// reports.
   ///
   /// @param services of one stack
   public void awaitReports(List<Service> services) {
-    var ids = services.stream().filter(ContainerOrders::appliesTo).map(Service::id).toList();
-    if (ids.isEmpty()) {
-      return;
-    }
-    var path = Stacks.tasksOf(services.getFirst().stack());
-    var _ =
-        await(
-            REPORT_TIMEOUT,
-            () ->
-                areCurrent(
-                    context.list(Task.class, path).stream()
-                        .filter(task -> ids.contains(task.serviceId()) && task.isLive())
-                        // One that waits for its data has no process, and may stay so.
-                        .filter(task -> TaskStart.hasStarted(task) || task.status().err().isEmpty())
-                        .filter(ContainerOrders::takesOrders)
-                        .toList()));
+    doubt(services).ifPresent(text -> context.warn("warning: " + text));
   }
 
-  private boolean areCurrent(List<Task> tasks) {
-    var node = tasks.stream().flatMap(task -> task.nodeId().stream()).findFirst();
-    if (node.isEmpty()) {
-      return true;
+  /// The same before a change, which must not rest on an old report.
+  public void requireReports(List<Service> services) {
+    var doubt = doubt(services);
+    if (doubt.isPresent()) {
+      throw new UserError(
+          Exit.FAILED,
+          doubt.get(),
+          "try again, or check the node with `skep status`; nothing was changed");
     }
+  }
+
+  /// Why the swarm's reports may be out of date; empty once they agree with the Engine.
+  private Optional<String> doubt(List<Service> services) {
+    var ids = services.stream().filter(ContainerOrders::appliesTo).map(Service::id).toList();
+    if (ids.isEmpty()) {
+      return Optional.empty();
+    }
+    var stack = services.getFirst().stack();
+    Supplier<List<Task>> tasks =
+        () ->
+            context.list(Task.class, Stacks.tasksOf(stack)).stream()
+                .filter(task -> ids.contains(task.serviceId()) && ContainerOrders.takesOrders(task))
+                // One that waits for its data has no process, and may stay so.
+                .filter(task -> TaskStart.hasStarted(task) || task.status().err().isEmpty())
+                .toList();
+    var begin = "cannot tell which containers of %s run: ".formatted(stack);
     try {
-      var running = context.get("skep", "nodes", node.get(), "containers");
-      return tasks.stream()
-          .allMatch(
-              task ->
-                  running.get(task.id()).isPresent() != task.isStopped()
-                      && running.get(task.id()).text().equals("paused") == task.isPaused());
-    } catch (ApiException _) {
-      // The node is away or too old, so its last report is all that is known.
-      return true;
+      context.api().prefetch(Stacks.tasksOf(stack), ApiPath.of("nodes"));
+      // The first attempt is outside the wait, which would sit out a missing leader.
+      BooleanSupplier agree = () -> differing(tasks.get()).isEmpty();
+      if (agree.getAsBoolean() || await(REPORT_TIMEOUT, agree)) {
+        return Optional.empty();
+      }
+      // A task may take any time to its first start, as when it waits for a port.
+      return differing(tasks.get()).stream()
+          .filter(task -> task.isStopped() || TaskStart.hasStarted(task))
+          .map(task -> begin + "the node has not reported the state of %s".formatted(task.name()))
+          .min(Comparator.naturalOrder());
+    } catch (ApiException e) {
+      return Optional.of(begin + e.getMessage());
     }
+  }
+
+  /// The tasks whose containers are not as they were last reported.
+  private List<Task> differing(List<Task> tasks) {
+    return reportingNode(tasks).map(this::running).stream()
+        .flatMap(
+            running ->
+                tasks.stream()
+                    .filter(
+                        task ->
+                            running.get(task.id()).isPresent() == task.isStopped()
+                                || running.get(task.id()).text().equals("paused")
+                                    != task.isPaused()))
+        .toList();
+  }
+
+  /// The node of the tasks, unless the swarm knows that it cannot be asked: it is Down, or it or a
+  /// manager has an earlier skep. A project must be able to leave such a node.
+  private Optional<Node> reportingNode(List<Task> tasks) {
+    var id = tasks.stream().flatMap(task -> task.nodeId().stream()).findFirst();
+    var nodes = id.isEmpty() ? List.<Node>of() : context.list(Node.class, ApiPath.of("nodes"));
+    return nodes.stream()
+        .filter(node -> id.get().equals(node.id()) && node.status().state() != NodeState.DOWN)
+        .filter(node -> ContainerOrders.areKnown(List.of(node.id()), nodes))
+        .findFirst();
+  }
+
+  private Value running(Node node) {
+    return context.get("skep", "nodes", node.id(), "containers");
   }
 
   private boolean await(Duration timeout, BooleanSupplier condition) {

@@ -104,12 +104,14 @@ final class ReplicaCommands {
         arguments,
         arguments.positionals(),
         (name, write) -> {
+          new KeptContainers(context).requireReports(List.of(write.service()));
           if (StoppedReplicas.isStopped(write.service())) {
             long replicas = StoppedReplicas.earlier(write.service());
             scale(name, write, replicas);
             context.line(name + " scaled to " + replicas);
           } else if (write.service().labels().containsKey(ComposeLabels.CREATED)) {
             ServiceCommands.start(context, write.service().id());
+            var _ = startStopped(context, write.service());
             context.line(name);
           } else if (startStopped(context, write.service())) {
             context.line(name);
@@ -123,7 +125,6 @@ final class ReplicaCommands {
   /// @return whether the service has a container that was stopped by hand
   private static boolean startStopped(CommandContext context, Service service) {
     var kept = new KeptContainers(context);
-    kept.awaitReports(List.of(service));
     boolean isStopped = kept.has(service, Task::isStopped);
     if (isStopped) {
       kept.order(service, ContainerAction.START);

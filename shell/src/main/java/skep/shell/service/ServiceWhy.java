@@ -125,7 +125,10 @@ public final class ServiceWhy {
     var ended = health.slots().stream().map(List::getFirst).filter(this::keepsSlotEmpty).toList();
     ended.forEach(this::ended);
     if (ended.stream().anyMatch(row -> whyNotRestarted(row.task()).isPresent())) {
-      var command = service.schedule().isPresent() ? "job run" : "service update --force";
+      boolean isKept =
+          ended.stream().allMatch(it -> it.task().status().manual().exit().isPresent());
+      var command =
+          service.schedule().isPresent() ? "job run" : isKept ? "start" : "service update --force";
       line("start it again with: skep %s %s".formatted(command, health.name()));
     }
     long missing = health.desired() - slots.size() - ended.size();

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.cluster.data.copier.InProcessCopier;
+import skep.cluster.engine.TaskContainer;
 import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 
@@ -40,9 +43,13 @@ final class StoppedContainersTest {
   }
 
   private void deploy(String project) throws IOException {
-    name = project;
-    ComposeDirectory.create(directory.toRealPath(), name).compose(SERVICES);
+    write(project, SERVICES);
     skep("up --in-place").exits(0);
+  }
+
+  private void write(String project, String services) throws IOException {
+    name = project;
+    ComposeDirectory.create(directory.toRealPath(), name).compose(services);
   }
 
   private Run skep(String line) throws IOException {
@@ -62,6 +69,19 @@ final class StoppedContainersTest {
   private void dockerKill(String key) {
     var task = swarm.container(name + "_" + key).task();
     swarm.engine(2).streams().kill(task.id(), "KILL").join();
+  }
+
+  /// The ids of the service's containers in the engine, also of those that do not run.
+  private List<String> inEngine(String key) {
+    return swarm.engine(2).containers().join().stream()
+        .filter(container -> container.owner().service().equals(name + "_" + key))
+        .map(TaskContainer::containerId)
+        .toList();
+  }
+
+  private void exit(String key, int code) {
+    swarm.container(name + "_" + key).run("exit " + code);
+    swarm.pass(Duration.ofSeconds(30));
   }
 
   @Test
@@ -161,5 +181,202 @@ final class StoppedContainersTest {
     var killed = swarm.container("crash_web");
     skep("compose kill web").exits(0);
     swarm.awaitContainer("crash_web", List.of(killed));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"compose up -d", "compose create", "start db"})
+  void a_created_container_stays_removed_until(String command) throws IOException {
+    write("made" + command.length(), SERVICES);
+    skep("compose create --in-place").exits(0);
+
+    swarm.engine(2).remove(id("db")).join();
+    swarm.engine(2).remove(id("web")).join();
+    swarm.pass(Duration.ofMinutes(1));
+    assertThat(inEngine("web")).isEmpty();
+    assertThat(states()).isEqualTo("log=created");
+    assertThat(skep("compose start db").exits(0).err()).contains("has no container");
+    assertThat(inEngine("db")).isEmpty();
+
+    skep(command).exits(0);
+    assertThat(states())
+        .isEqualTo(
+            switch (command) {
+              case "compose create" -> "db=created log=created web=created";
+              case "start db" -> "db=running log=created";
+              default -> "db=running log=running web=running";
+            });
+  }
+
+  @Test
+  void create_replaces_a_removed_container_and_starts_nothing() throws IOException {
+    deploy("again");
+    swarm.engine(2).remove(id("db")).join();
+    dockerKill("web");
+
+    skep("compose create").exits(0);
+    swarm.pass(Duration.ofMinutes(1));
+    assertThat(states()).isEqualTo("db=created log=running web=exited");
+    skep("compose start").exits(0);
+    assertThat(states()).isEqualTo("db=running log=running web=running");
+  }
+
+  @Test
+  void a_container_that_has_failed_is_a_failure_and_starts_again() throws IOException {
+    deploy("fail");
+    var id = id("db");
+
+    exit("db", 3);
+    assertThat(skep("compose ps -a db").out()).contains("Exited (3)");
+    assertThat(skep("status").out()).contains("FAILING").doesNotContain("by hand");
+    assertThat(skep("why db").out())
+        .contains("non-zero exit (3)", "its restart condition is none", "skep start fail_db");
+    assertThat(skep("service ps fail_db").out()).contains("Failed", "non-zero exit (3)");
+    assertThat(skep("changes").out()).contains("task failed");
+
+    swarm.engine(2).start(id).join();
+    swarm.pass(Duration.ofMinutes(1));
+    assertThat(states()).contains("db=running");
+    assertThat(skep("status").out()).doesNotContain("FAILING");
+    for (var start : List.of("compose start", "compose restart db", "start db", "up")) {
+      exit("db", 3);
+      skep(start).exits(0);
+      assertThat(skep("compose ps -q db").out().strip()).as(start).isEqualTo(id);
+    }
+  }
+
+  @Test
+  void a_container_that_ends_at_once_runs_again_with_each_up() throws IOException {
+    var services =
+        """
+        services:
+          once: {<<: *base, restart: on-failure, command: exit 0, environment: {V: "%d"}}
+          web: {<<: *base, depends_on: [once]}
+        """;
+    for (int version = 1; version <= 2; version++) {
+      write("once", services.formatted(version));
+      skep("up --in-place").exits(0);
+      swarm.pass(Duration.ofMinutes(1));
+      var id = id("once");
+      var end = swarm.engine(2).inspect(id).join().changedAt();
+      assertThat(states()).isEqualTo("once=exited web=running");
+      assertThat(skep("status").out()).doesNotContain("by hand", "UPDATING", "FAILING");
+
+      skep("up").exits(0);
+      assertThat(inEngine("once")).containsExactly(id);
+      assertThat(swarm.engine(2).inspect(id).join().changedAt()).isAfter(end);
+    }
+  }
+
+  @Test
+  void a_container_that_fails_at_once_fails_each_deployment() throws IOException {
+    var services =
+        """
+        services:
+          db: {<<: *base, restart: "no", command: %s, healthcheck: {test: [CMD, check]}}
+          web: {<<: *base, depends_on: {db: {condition: service_healthy}}}
+        """;
+    write("bad", services.formatted("exit 3"));
+    assertThat(skep("up --in-place").exits(1).err()).contains("failed: bad_db, bad_web");
+    var id = id("db");
+    assertThat(skep("compose up -d --wait").exits(1).err()).contains("failed: bad_db");
+    assertThat(inEngine("db")).containsExactly(id);
+    assertThat(swarm.running("bad_web")).isEmpty();
+
+    write("bad", services.formatted("healthy"));
+    skep("up").exits(0);
+    write("bad", services.formatted("exit 4"));
+    assertThat(skep("up").exits(1).err()).contains("bad_db");
+  }
+
+  @Test
+  void an_exit_while_the_node_is_down_is_no_success() throws IOException {
+    write(
+        "away",
+        """
+        services:
+          db: {<<: *base, restart: "no"}
+          done: {<<: *base, restart: on-failure, command: exit 0}
+          web: {<<: *base, restart: on-failure}
+        """);
+    skep("up --in-place").exits(0);
+    var db = id("db");
+    var done = id("done");
+
+    swarm.killDaemon(2);
+    swarm.pass(Duration.ofMinutes(2));
+    exit("db", 255);
+    exit("web", 0);
+    swarm.startDaemon(2);
+    swarm.pass(Duration.ofMinutes(1));
+    assertThat(states()).isEqualTo("db=exited done=exited web=running");
+    assertThat(inEngine("done")).containsExactly(done);
+    skep("compose start db").exits(0);
+    assertThat(inEngine("db")).containsExactly(db);
+  }
+
+  @Test
+  void a_one_shot_that_was_started_by_hand_runs_until_it_is_stopped_or_replaced()
+      throws IOException {
+    write(
+        "shot",
+        """
+        services:
+          init: *base
+          web: {<<: *base, depends_on: {init: {condition: service_completed_successfully}}}
+        """);
+    skep("up --in-place --no-wait").exits(0);
+    swarm.awaitContainer("shot_init", List.of());
+    exit("init", 0);
+
+    for (var command : List.of("up --no-wait", "compose stop init")) {
+      var id = id("init");
+      swarm.engine(2).start(id).join();
+      swarm.pass(Duration.ofMinutes(1));
+      assertThat(swarm.running("shot_init")).hasSize(1);
+
+      skep(command).exits(0);
+      swarm.pass(Duration.ofSeconds(10));
+      assertThat(inEngine("init")).as(command).doesNotContain(id);
+      swarm.running("shot_init").forEach(container -> container.run("exit 0"));
+      swarm.pass(Duration.ofSeconds(10));
+    }
+  }
+
+  @Test
+  void the_containers_of_earlier_tasks_are_removed() throws IOException {
+    deploy("old");
+    var crashed = swarm.container("old_web");
+    crashed.run("exit 1");
+    swarm.awaitContainer("old_web", List.of(crashed));
+    skep("restart db").exits(0);
+    swarm.pass(Duration.ofSeconds(1));
+
+    assertThat(inEngine("web")).containsExactly(id("web"));
+    assertThat(inEngine("db")).containsExactly(id("db"));
+  }
+
+  @Test
+  void a_command_changes_nothing_while_the_swarm_lags_behind_the_engine() throws IOException {
+    deploy("lag");
+    swarm.engine(2).refuseInspections(true);
+    dockerKill("web");
+    try {
+      for (var command : List.of("compose stop", "compose up -d", "up", "start web")) {
+        assertThat(skep(command).exits(1).err()).contains("cannot tell", "nothing was changed");
+      }
+      assertThat(skep("compose ps").exits(0).err()).contains("warning: cannot tell");
+      assertThat(swarm.running("lag_db")).hasSize(1);
+      skep("compose down --dry-run").exits(0);
+    } finally {
+      swarm.engine(2).refuseInspections(false);
+    }
+
+    // The swarm knows that a node is Down, and the project must be able to leave it.
+    swarm.killDaemon(2);
+    swarm.pass(Duration.ofMinutes(2));
+    var run = swarm.skep(swarm.client(1), "compose -p lag stop --dry-run");
+    swarm.startDaemon(2);
+    swarm.pass(Duration.ofMinutes(1));
+    run.exits(0);
   }
 }

@@ -151,8 +151,12 @@ final class LogStream implements LineSource {
       var task = source.task().get();
       var before = earlier.getOrDefault(task.id(), task);
       followed.put(task.id(), task);
-      if (pid(task) > 0 && (before.isStopped() || (pid(before) > 0 && pid(before) != pid(task)))) {
-        var since = Map.of("since", task.status().manual().since().toString());
+      var stoppedAt = before.status().manual().since();
+      // A short run may begin and end between two polls.
+      boolean hasRun = before.isStopped() && task.status().manual().since().isAfter(stoppedAt);
+      if (hasRun || (pid(task) > 0 && pid(before) > 0 && pid(before) != pid(task))) {
+        var from = pid(task) > 0 ? task.status().manual().since() : stoppedAt.plusNanos(1);
+        var since = Map.of("since", from.toString());
         open(
             state,
             source.nodeId(),

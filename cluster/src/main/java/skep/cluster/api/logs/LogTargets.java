@@ -63,6 +63,7 @@ final class LogTargets {
     return service.schedule().isEmpty()
         && state.tasksOfService(service.id()).values().stream()
             .max(Comparator.comparing(Task::createdAt))
+            .map(Task::asEnded)
             .filter(task -> task.state() == TaskState.COMPLETE || task.state() == TaskState.FAILED)
             .isPresent();
   }

@@ -37,6 +37,7 @@ public final class ScriptedEngine extends EmbeddedEngine {
   private final Map<String, ScriptedContainer> scripted = new ConcurrentHashMap<>();
 
   private volatile Optional<String> fullDisk = Optional.empty();
+  private volatile boolean refusesInspections;
 
   public ScriptedEngine(String node, Path dataRoot, Timing timing) {
     super(node, "test", new ConcurrentHashMap<>(), timing);
@@ -63,6 +64,11 @@ public final class ScriptedEngine extends EmbeddedEngine {
   /// The action gets each image that is inspected, and may block as a busy Engine does.
   public void beforeInspection(Consumer<String> action) {
     volumes.beforeInspection(action);
+  }
+
+  /// While the agent cannot inspect containers, it reports no change of them.
+  public void refuseInspections(boolean refuses) {
+    refusesInspections = refuses;
   }
 
   public void fillDisk(boolean isFull) {
@@ -164,7 +170,9 @@ public final class ScriptedEngine extends EmbeddedEngine {
 
   @Override
   public CompletableFuture<TaskContainer> inspect(String containerId) {
-    return super.inspect(containerId).thenApply(this::described);
+    return refusesInspections
+        ? CompletableFuture.failedFuture(EngineException.refused("the engine is busy"))
+        : super.inspect(containerId).thenApply(this::described);
   }
 
   @Override
