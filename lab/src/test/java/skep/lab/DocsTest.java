@@ -28,22 +28,22 @@ final class DocsTest {
   /// What the reader of a page has already.
   private static final Map<String, String> GIVEN =
       Map.of(
-          "stacks.md",
+          "deploy/stacks.md",
           "echo 'services: {web: {image: nginx}}' | tee stack.yml a.yml b.yml",
-          "secrets.md",
+          "deploy/secrets.md",
           "echo new >site.conf; echo old | skep config create site -",
-          "images.md",
+          "deploy/images.md",
           "docker tag nginx app:1",
-          "route-access.md",
+          "network/route-access.md",
           "skep service create --name admin nginx",
-          "traefik.md",
+          "start/traefik.md",
           """
           mkdir -p traefik/rules
           echo 'http: {middlewares: {lan: {ipAllowList: {sourceRange: [10.0.0.0/8]}}}}' >traefik/rules/a.yml
           """,
-          "networks.md",
+          "network/networks.md",
           "docker run -d --name old-database postgres",
-          "routes.md",
+          "network/routes.md",
           "skep service create --name api nginx");
 
   @Test
@@ -55,7 +55,8 @@ final class DocsTest {
         .ok();
     var typed = new ArrayList<String>();
     for (var page : pages()) {
-      skep.shell(1, "cd /tmp; " + GIVEN.getOrDefault(page.getFileName().toString(), "")).ok();
+      var name = Path.of("../docs").relativize(page).toString();
+      skep.shell(1, "cd /tmp; " + GIVEN.getOrDefault(name, "")).ok();
       for (var command : commands(page)) {
         var result = skep.shell(1, "cd /tmp; " + command.replace("IMAGE", "nginx"));
         if (command.contains("--webhook https://hooks.example.com")) {

@@ -117,7 +117,8 @@ public record ImageBuild(
         }
       }
       order.forEach(build -> platforms(build, pusher.swarm().usable()));
-      // The classic store holds one platform under a name. This machine's comes last, and stays.
+      // The classic store holds one platform under a tag. The local platform is built last, so
+      // that the tag keeps it.
       var ofNodes =
           BuildPlatforms.ofNodes(pusher.swarm().usable()).stream()
               .sorted(Comparator.comparing(localNames::isOwn))

@@ -60,7 +60,7 @@ public record UpOptions(
 
   /// What the user says about running in place.
   public enum SiteWish {
-    /// As the stack has it. For a new project, a terminal asks.
+    /// Keep the deployed setting. For a new project, `up` asks if it runs on a terminal.
     UNSTATED,
     IN_PLACE,
     NOT_IN_PLACE,

@@ -268,7 +268,7 @@ public final class BootstrapCommands {
       }
     }
 
-    /// Their names begin with the time.
+    /// The directory of the newest run. The names of runs sort by time.
     ///
     /// @param cluster empty: any
     private static Optional<Path> last(Path runs, String cluster) throws IOException {

@@ -103,7 +103,7 @@ final class AttachedUp {
                 () ->
                     new UserError(
                         Exit.FAILED,
-                        arguments.text(CODE_FROM) + " had not exited when all was stopped",
+                        arguments.text(CODE_FROM) + " was still running when the project stopped",
                         ""));
     if (code != 0) {
       throw new PassedOnExit(code);
