@@ -71,7 +71,8 @@ final class DashProjectsTest {
     dash.type("!b");
 
     assertThat(operator.refresh().screen())
-        .contains("shop_web", "crash", "-> web", "$ skep rollback -p shop");
+        .contains("shop_web", "crash", "-> web", "$ skep rollback -p shop")
+        .doesNotContain("WOULD");
     dash.type("n1");
     dash.type(":stack\n\n").handle(new DashEvent.Pressed(new Key("Tab")));
     assertThat(operator.refresh().screen())

@@ -141,7 +141,9 @@ final class Popups {
                 lines.addAll(RehearsalBand.wrapped(fetched, width));
                 lines.add(Line.EMPTY);
               } else {
+                // The table that ends a dry run repeats the changes, task by task.
                 fetched.printed().stream()
+                    .takeWhile(text -> !text.startsWith("WOULD "))
                     .flatMap(text -> TablePane.wrapped(text, width).stream())
                     .map(Line::of)
                     .forEach(lines::add);
