@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.base.Subprocess;
 import skep.cluster.sim.VirtualSwarm;
 import skep.tui.cells.Area.Size;
 import skep.tui.keys.Key;
@@ -63,6 +64,9 @@ final class DashProjectsTest {
   @CsvSource({"80,24", "120,36"})
   void a_bad_release_is_found_and_rolled_back(int width, int height) throws IOException {
     dash.handle(new DashEvent.Resized(new Size(width, height)));
+    var commit =
+        "git init -q shop; git -C shop -c user.name=Ann -c user.email=a@b commit -q --allow-empty -m 'Add tax'";
+    assertThat(Subprocess.of("sh", "-ec", commit).in(home).run().isOk()).isTrue();
     up("", web("web"));
     up("--no-wait", web("crash"));
     operator.awaitScreen("1 PROBLEM");
@@ -77,7 +81,8 @@ final class DashProjectsTest {
     dash.type(":stack\n\n").handle(new DashEvent.Pressed(new Key("Tab")));
     assertThat(operator.refresh().screen())
         .containsPattern("> +2 ")
-        .contains("Enter roll back to this release");
+        .contains("\"Add tax\" ", "Enter roll back to this release");
+    assertThat(swarm.skep("releases -p shop").out()).as("a pipe").doesNotContain("SUBJECT");
 
     dash.type("j\n");
     assertThat(operator.refresh().screen()).contains("-> web", "$ skep rollback --to 1 -p shop");
