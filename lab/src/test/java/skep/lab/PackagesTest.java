@@ -50,7 +50,9 @@ final class PackagesTest {
   @Order(2)
   void the_tarball_needs_no_java_and_leaves_nothing() {
     sh("rm -rf .cache/skep /usr/lib/jvm /usr/bin/java");
-    sh("tar -xzf dist/*.tar.gz; skep-*/skep install; rm -r skep-*");
+    sh("tar -xzf dist/*.tar.gz");
+    assertHasManual("skep-*/share/doc/skep");
+    sh("skep-*/skep install; rm -r skep-*");
     assertBootstraps();
     long logins = sh(KEEPERS).lines().count();
 
@@ -66,8 +68,9 @@ final class PackagesTest {
   @Test
   @Order(3)
   void the_deb_needs_no_java_and_is_left_to_apt() {
-    sh("dpkg -i dist/*.deb");
+    sh("dpkg -x dist/*.deb unpacked; dpkg -i dist/*.deb");
 
+    assertHasManual("unpacked/usr/share/doc/skep");
     sh("skep demo -- service create --name web --update-monitor 1ms -p 18080:80 nginx");
     assertBootstraps();
     assertThat(sh("dpkg -L skep"))
@@ -79,6 +82,22 @@ final class PackagesTest {
             "/usr/share/doc/skep/third-party/LICENSE.txt");
     assertThat(sh("skep uninstall --yes")).contains("sudo apt remove skep");
     sh("dpkg -r skep; test ! -e /usr/lib/skep");
+  }
+
+  /// `DocumentLinksTest` checks the headings that links name, so only their files are checked here.
+  private void assertHasManual(String directory) {
+    var links =
+        sh(
+            """
+            cd %s && grep -rHo --include='*.md' '](.[^):#]*[)#]' . | grep -v '](#' |
+              sed 's/[^/]*:](//; s/.$//' | sort -u |
+              while read -r file; do test -e "$file" && echo "ok $file" || echo "broken $file"; done
+            """
+                .formatted(directory));
+
+    assertThat(links.lines())
+        .contains("ok ./docs/guide.md", "ok ./docs/hosts/../../CHANGELOG.md")
+        .allMatch(line -> line.startsWith("ok "));
   }
 
   private void assertBootstraps() {

@@ -31,7 +31,7 @@ public final class ProgramHelp {
           "down");
 
   static final String GUIDE =
-      "The guide from a laptop to production is docs/guide.md in skep's source.\n";
+      "The guide is docs/guide.md in skep's source, or in a package's share/doc/skep.\n";
 
   private static final String HEAD =
       """
