@@ -18,7 +18,13 @@ public final class CanaryJudge {
   /// It takes 4 failed visitors against none at a share of 10 %, and 11 at 50 %.
   private static final double PROOF = 500;
 
-  private static final double DOUBT = 5;
+  /// From here on, a version that has not failed has not passed either.
+  private static final double SUSPICION = 5;
+
+  /// Low, because an update has only a few seconds of requests, and failures that both versions
+  /// share dilute their evidence. Versions that fail equally often stay below it.
+  private static final double DOUBT = 0.5;
+
   private static final double DOUBT_END = 0.2;
   private static final int FAILURES_MIN = 3;
 
@@ -64,8 +70,7 @@ public final class CanaryJudge {
     long half = visitors.drawn() / 2;
     boolean areEnough =
         counts.oldRequests() > 0 && fails(new VisitorCounts(0, half, 0, half * percent));
-    return areEnough && !isDoubtful(visitors)
-        ? CanaryOutcome.PASSED
-        : CanaryOutcome.TOO_FEW_REQUESTS;
+    boolean isSuspect = visitors.failed() >= FAILURES_MIN && evidence(visitors) >= SUSPICION;
+    return areEnough && !isSuspect ? CanaryOutcome.PASSED : CanaryOutcome.TOO_FEW_REQUESTS;
   }
 }

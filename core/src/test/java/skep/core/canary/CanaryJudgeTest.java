@@ -76,6 +76,32 @@ final class CanaryJudgeTest {
     }
   }
 
+  /// Five seconds of 20 requests a second, beside a client whose requests fail with both versions.
+  @Test
+  void one_monitor_time_is_enough_to_keep_the_old_tasks_of_a_version_that_fails_half() {
+    var random = new SplittableRandom(3);
+    int runs = 1_000;
+    int missed = 0;
+    for (int i = 0; i < runs; i++) {
+      var visitors = VisitorCounts.NONE;
+      for (int n = 0; n < 125; n++) {
+        boolean isOfNew = random.nextBoolean();
+        if (n % 5 == 0 || random.nextDouble() < (isOfNew ? 0.5 : 0.02)) {
+          visitors = visitors.plus(VisitorCounts.ofFailure(isOfNew, 50));
+        }
+      }
+      missed += CanaryJudge.isDoubtful(visitors) ? 0 : 1;
+    }
+    assertThat(missed).isLessThan(runs / 50);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 0", "3, 3", "3, 2", "30, 30"})
+  void few_or_equal_failures_cause_no_wait(long failed, long oldFailed) {
+    var counts = new CanaryCounts(50, failed, 50, oldFailed);
+    assertThat(CanaryJudge.isDoubtful(counts.visitors(50))).isFalse();
+  }
+
   private interface FailureRate {
     double at(int request, boolean isOfNew);
   }
