@@ -308,6 +308,21 @@ public record Deployment(
                     .min(Instant::compareTo));
   }
 
+  /// Names the release with its commit and author: `release 7 (1a2b3c4 by Ann)`. A rollback, and a
+  /// change without a commit's author, name who has deployed.
+  public String title() {
+    var who =
+        source.isRollback() || source.author().isEmpty()
+            ? author.map(Author::text).orElse("")
+            : source.author();
+    var what = source.shortCommit();
+    if (source.isRollback()) {
+      what = what.isEmpty() ? "rollback" : "rollback to " + what;
+    }
+    var origin = (what + (who.isEmpty() ? "" : " by " + who)).strip();
+    return "release " + revision + (origin.isEmpty() ? "" : " (" + origin + ")");
+  }
+
   /// The verdict and the duration, as every interface shows them: `succeeded in 12s`, `replaced by
   /// revision 4 after 1m3s`.
   public String outcome() {

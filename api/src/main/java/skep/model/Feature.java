@@ -114,6 +114,7 @@ public record Feature(String name, int level) {
   public static final Feature FILE_BACKUPS = new Feature("a backup of a single file", 45);
   public static final Feature REPLACED_VOLUMES = new Feature("a volume that was replaced", 45);
   public static final Feature COMMIT_SUBJECTS = new Feature("the subject of a commit", 45);
+  public static final Feature RELEASE_ENTRIES = new Feature("the start of a past release", 45);
 
   /// The feature level of this version. The first format change after a release raises it by one.
   public static final int LEVEL = 45;

@@ -20,7 +20,9 @@ import skep.model.ClusterObject.Version;
 /// @param nodes names of the nodes on which tasks failed
 /// @param action `create`, `scale`, `task failed`, `down`; the list is open
 /// @param details what differed, or the causes; for people
-/// @param author of a change
+/// @param author of a change, or of the deployment that has this verdict
+/// @param startedAt of the deployment that has this verdict, which is the time of its changes.
+///   Earlier versions drop it without harm, so it does not raise the log's level
 @Json
 @RecordBuilder
 public record HistoryEntry(
@@ -36,11 +38,13 @@ public record HistoryEntry(
     @Json.Property("Nodes") List<String> nodes,
     @Json.Property("Action") String action,
     @Json.Property("Details") List<String> details,
-    @Json.Property("Author") Optional<Author> author)
+    @Json.Property("Author") Optional<Author> author,
+    @Json.Property("StartedAt") Optional<Instant> startedAt)
     implements ClusterObject, HistoryEntryBuilder.With {
   public static final ObjectKind<HistoryEntry> KIND =
       new ObjectKind<>("HistoryEntry", "HISTORY_ENTRY", HistoryEntry.class, Access.HIDDEN);
 
+  @Json.Creator
   public HistoryEntry {
     id = Fields.text(id);
     version = Fields.or(version, Version.NONE);
@@ -54,6 +58,39 @@ public record HistoryEntry(
     action = Fields.text(action);
     details = Fields.list(details);
     author = Fields.option(author);
+    startedAt = Fields.option(startedAt);
+  }
+
+  /// Without the start of a deployment.
+  public HistoryEntry(
+      String id,
+      Version version,
+      Instant time,
+      Instant lastTime,
+      long count,
+      EntryType type,
+      String objectKind,
+      String name,
+      String stack,
+      List<String> nodes,
+      String action,
+      List<String> details,
+      Optional<Author> author) {
+    this(
+        id,
+        version,
+        time,
+        lastTime,
+        count,
+        type,
+        objectKind,
+        name,
+        stack,
+        nodes,
+        action,
+        details,
+        author,
+        Optional.empty());
   }
 
   /// An entry about `object` that is not stored yet.
@@ -153,7 +190,7 @@ public record HistoryEntry(
     }
   }
 
-  /// The author for people; empty unless this is a change.
+  /// The author for people; empty unless this is a change or a verdict.
   public String who() {
     return author.map(Author::text).orElse("");
   }

@@ -136,6 +136,17 @@ class ChangeHistoryTest {
   }
 
   @Test
+  void a_build_that_is_pushed_under_a_second_name_is_not_renamed() {
+    var image = built("1");
+    change("push image", draft -> draft.put(image));
+    change("push image", draft -> draft.put(image.withName("other:1")));
+
+    assertThat(lines().getLast())
+        .contains("the same build as " + image.name())
+        .doesNotContain("->");
+  }
+
+  @Test
   void a_build_that_takes_over_a_name_is_one_entry_and_the_end_of_its_hold_is_none() {
     var first = built("1");
     change("push image", draft -> draft.put(first));

@@ -130,6 +130,12 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
         && !was.run().equals(backup.run())) {
       return Optional.of(entry(current, "update", List.of()));
     }
+    // An image has the name of its last push, and keeps the others as tags.
+    if (old instanceof PushedImage was
+        && current instanceof PushedImage image
+        && !was.name().equals(image.name())) {
+      return Optional.of(entry(image, "update", List.of("the same build as " + was.name())));
+    }
     var details = SafeDifference.of(document(before, old), document(after, current));
     if (old instanceof Service was && current instanceof Service service) {
       boolean isForced =

@@ -15,6 +15,7 @@ import skep.core.store.Draft;
 import skep.core.store.StoreAction;
 import skep.core.volumes.ReplacedVolumes;
 import skep.model.Deployment;
+import skep.model.Feature;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.EntryType;
 import skep.model.Node;
@@ -170,7 +171,7 @@ public final class FailureRecorder {
   /// Viewers of other stacks read the history too, so it has no output of a health check.
   private void ended(Deployment deployment) {
     var details = new ArrayList<String>();
-    details.add("revision %d %s".formatted(deployment.revision(), deployment.outcome()));
+    details.add(deployment.title() + " " + deployment.outcome());
     if (!deployment.reason().isEmpty()) {
       details.add(FailureCause.withoutCheckOutput(deployment.reason()));
     }
@@ -180,8 +181,12 @@ public final class FailureRecorder {
           case RUNNING, SUCCEEDED, REPLACED -> EntryType.INFO;
         };
     var action = deployment.verdict().wire().replace('-', ' ');
-    HistorySeries.DEPLOYMENTS.append(
-        draft, HistoryEntry.of(now, type, deployment, action, details));
+    var entry =
+        HistoryEntry.of(now, type, deployment, action, details).withAuthor(deployment.author());
+    if (after.managersWithout(Feature.RELEASE_ENTRIES).isEmpty()) {
+      entry = entry.withStartedAt(Optional.of(deployment.startedAt()));
+    }
+    HistorySeries.DEPLOYMENTS.append(draft, entry);
   }
 
   private Stream<Task> tasks(Service service) {

@@ -36,7 +36,17 @@ record RevisionSources(ClusterState before, ClusterState after, Predicate<Servic
     return after
         .object(StackOrigin.KIND, service.stack())
         .filter(origin -> !earlier.equals(Optional.of(origin)))
-        .flatMap(StackOrigin::source);
+        .flatMap(StackOrigin::source)
+        .or(() -> ofVariables(service));
+  }
+
+  /// A change of variables has no commit, and its author is who has asked for it.
+  private Optional<RevisionSource> ofVariables(Service service) {
+    return RevisionTrust.deployments(after, service.stack()).stream()
+        .filter(each -> each.revision() == 0 && each.cause() == DeploymentCause.VARIABLES)
+        .flatMap(each -> each.author().stream())
+        .map(author -> new RevisionSource("", false, author.text(), false))
+        .findFirst();
   }
 
   /// The source of the release to which an automatic rollback returns.

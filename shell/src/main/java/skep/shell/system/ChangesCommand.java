@@ -6,9 +6,11 @@ import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
+import skep.client.ApiException;
+import skep.client.ApiPath;
 import skep.client.ChangeHistory;
+import skep.client.Incident;
 import skep.common.Exit;
 import skep.common.NewerManagers;
 import skep.model.HistoryEntry;
@@ -26,6 +28,7 @@ import skep.view.SafeText;
 
 /// `skep changes`: who changed what, and what failed, on one time line.
 public record ChangesCommand(CommandContext context, Arguments arguments) {
+  private static final int NOT_FOUND = 404;
 
   public static Command command() {
     return Command.of("changes", "Show who changed what, and what failed, oldest first")
@@ -34,7 +37,7 @@ public record ChangesCommand(CommandContext context, Arguments arguments) {
             OutputFlags.FORMAT,
             value("--since", "string", "Show entries since a time, or a duration ago (12h, 7d)"),
             value("--tail", "-n", "uint", "Show only this many of the newest entries"))
-        .examples("skep changes --since 12h", "skep changes shop")
+        .examples("skep changes --since 12h", "skep changes shop", "skep changes --format wide")
         .reads()
         .runs((context, arguments) -> new ChangesCommand(context, arguments).run());
   }
@@ -44,15 +47,35 @@ public record ChangesCommand(CommandContext context, Arguments arguments) {
     var since =
         arguments.parsed("--since", text -> TimeFlag.parse(text, pacer.now(), pacer.zone()));
     var tail = arguments.count("--tail");
+    var name = arguments.positionals().stream().findFirst().orElse("");
+    boolean isFolded = List.of("", "table").contains(arguments.text("--format"));
     var path =
-        ChangeHistory.path(
-            arguments.positionals().stream().findFirst().orElse(""),
-            since,
-            (int) Math.min(tail.orElse(0L), 1_000_000));
+        ChangeHistory.path(name, since, isFolded ? 0 : (int) Math.min(tail.orElse(0L), 1_000_000));
     var history = NewerManagers.require("history", () -> context.get(ChangeHistory.class, path));
     reportStart(history, since.orElse(Instant.MIN));
-    show(tail.equals(Optional.of(0L)) ? List.of() : history.entries());
+    var entries = history.entries();
+    if (isFolded) {
+      var routes = since.or(history::changesSince).map(this::incidents).orElse(List.of());
+      entries = ChangeRows.of(entries, routes, name);
+    }
+    long older = Math.max(0, entries.size() - tail.orElse(Long.MAX_VALUE));
+    show(entries.stream().skip(older).toList());
     return Exit.OK;
+  }
+
+  /// Failing routes are not in the history, but among the recorded numbers.
+  private List<Incident> incidents(Instant since) {
+    var path =
+        ApiPath.of("skep", "stats", "incidents")
+            .with("since", "" + Math.max(0, since.getEpochSecond()));
+    try {
+      return context.list(Incident.class, path);
+    } catch (ApiException e) {
+      if (e.status() != NOT_FOUND) {
+        context.warn("Failing routes are left out: " + ApiException.reason(e));
+      }
+      return List.of();
+    }
   }
 
   /// Says where the history begins, unless it covers the time that was asked for.

@@ -61,7 +61,7 @@ final class VerdictsTest {
       assertThat(swarm.skep("stack revisions shop --format {{.Revision}}:{{.Verdict}}").out())
           .isEqualTo("1:succeeded\n2:replaced\n3:succeeded\n4:succeeded\n");
       assertThat(swarm.skep("stack revisions shop").out()).contains(outcome);
-      assertThat(swarm.skep("changes shop").out()).contains("revision 4 " + outcome);
+      assertThat(swarm.skep("changes shop").out()).containsPattern("release 4 .*" + outcome);
     }
   }
 

@@ -35,8 +35,44 @@ class ChangesCommandTest {
             2026-01-01 11:00:00   ann@m1 as root   update        service   web       image a:1 -> a:2; environment PW changed
             2026-01-01 11:00:05                    task failed   service   web       non-zero exit (1); 7 times until 2026-01-01 11:09:00 on w1, w2
             """);
-    assertThat(api.calls.getLast())
-        .isEqualTo("GET /skep/changes?limit=5&name=web&since=1767265200");
+    assertThat(api.calls).contains("GET /skep/changes?limit=0&name=web&since=1767265200");
+  }
+
+  @Test
+  void a_deploy_is_one_row_with_its_pushes_and_a_failing_route_has_one() {
+    var ann = "'Author':{'User':'ann','Node':'m1'}";
+    var history =
+        """
+        {'ChangesSince':'2026-01-01T09:00:00Z','Entries':[
+         {'Time':'2026-01-01T10:58:00Z','Type':'change','Kind':'pushed_image','Name':'tool:1',
+          'Action':'push image',ANN},
+         {'Time':'2026-01-01T10:59:00Z','Type':'change','Kind':'pushed_image','Name':'web:2',
+          'Action':'push image',ANN},
+         {'Time':'2026-01-01T11:00:00Z','Type':'change','Kind':'service','Name':'shop_web',
+          'Stack':'shop','Action':'update','Details':['Image: web:1 -> web:2'],ANN},
+         {'Time':'2026-01-01T11:00:12Z','StartedAt':'2026-01-01T11:00:00Z','Type':'info',
+          'Kind':'deployment','Name':'shop','Stack':'shop','Action':'succeeded',
+          'Details':['release 7 (1a2b3c4 by Ann) succeeded in 12s'],ANN}]}
+        """;
+    var incidents =
+        """
+        [{'Since':'2026-01-01T11:00:00Z','Until':'2026-01-01T11:05:00Z','Problem':
+          {'Kind':'route','Name':'shop.test','Error':true,'Cause':'9 of 10 requests failed',
+           'Services':['shop_web']}}]
+        """;
+    var api =
+        api(history.replace("ANN", ann).replace('\'', '"'))
+            .on("GET /skep/stats/incidents", incidents.replace('\'', '"'));
+
+    assertThat(Run.of(api, "changes").out().replaceAll(" +", " ").lines().skip(1))
+        .containsExactly(
+            "2026-01-01 10:58:00 ann@m1 push image pushed image tool:1 ",
+            "2026-01-01 11:00:00 ann@m1 succeeded release shop release 7 (1a2b3c4 by Ann) succeeded"
+                + " in 12s; shop_web: image web:1 -> web:2",
+            "2026-01-01 11:01:00 failing route shop.test 9 of 10 requests failed; for about 5m");
+    assertThat(Run.of(api, "changes -n 2 blog").out()).hasLineCount(3).doesNotContain("failing");
+    assertThat(Run.of(api, "changes --format {{.Kind}}").out())
+        .isEqualTo("pushed image\npushed image\nservice\ndeployment\n");
   }
 
   @Test
