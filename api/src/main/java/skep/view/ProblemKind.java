@@ -36,6 +36,8 @@ public enum ProblemKind {
   ROUTE_FAILING(Subject.ROUTE),
   /// The route is closed, or not served as its labels ask.
   ROUTE_UNSERVED(Subject.ROUTE),
+  /// Visitors get the maintenance page.
+  MAINTENANCE(Subject.ROUTE),
   CERTIFICATE_FAILING(Subject.CERTIFICATE),
   NETWORK_FAILING(Subject.NETWORK),
   /// The host no longer has the address to which other nodes send its tasks' packets.

@@ -2,6 +2,7 @@ package skep.view;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
@@ -21,6 +22,8 @@ public record ProjectStatus(String name, List<StatusEntry> lines) {
 
   /// What a line is about. Later versions add topics.
   public enum StatusTopic {
+    /// The cause of an incident. The lines that follow from it have the same command.
+    CAUSE,
     URL,
     RELEASE,
     MAINTENANCE,
@@ -28,7 +31,9 @@ public record ProjectStatus(String name, List<StatusEntry> lines) {
     ERRORS,
     CERTIFICATE,
     DATA,
-    ALERTS;
+    ALERTS,
+    /// What is wrong with the hosts and managers, or what the swarm cannot survive.
+    SWARM;
 
     public String word() {
       return name().toLowerCase(Locale.ROOT);
@@ -91,32 +96,55 @@ public record ProjectStatus(String name, List<StatusEntry> lines) {
         .orElse(StatusState.OK);
   }
 
-  /// `all ok`, or `1 failing, 2 gaps`.
+  /// Whether the line follows from an incident, and so stands below that incident's cause.
+  public boolean isConsequence(StatusEntry line) {
+    return lines.stream().anyMatch(cause -> explains(cause, line));
+  }
+
+  private static boolean explains(StatusEntry cause, StatusEntry line) {
+    return cause.topic() == StatusTopic.CAUSE
+        && line.topic() != StatusTopic.CAUSE
+        && line.next().equals(cause.next());
+  }
+
+  /// `all ok`, or `1 failing, 2 gaps`. A cause is counted by its consequences.
   public String summary() {
     var parts = new ArrayList<String>();
     for (var state : List.of(StatusState.FAILING, StatusState.UNKNOWN, StatusState.GAP)) {
-      long count = lines.stream().filter(line -> line.state() == state).count();
+      long count =
+          lines.stream()
+              .filter(line -> line.state() == state && line.topic() != StatusTopic.CAUSE)
+              .count();
       if (count > 0) {
         parts.add(count + " " + state.word() + (state == StatusState.GAP && count > 1 ? "s" : ""));
       }
     }
-    return parts.isEmpty() ? "all ok" : String.join(", ", parts);
+    if (!parts.isEmpty()) {
+      return String.join(", ", parts);
+    }
+    boolean hasAdvice =
+        lines.stream().anyMatch(it -> it.topic() == StatusTopic.SWARM && !it.next().isEmpty());
+    return hasAdvice ? "ok, but see the note on the swarm" : "all ok";
   }
 
   /// The lines in columns. Texts are wrapped and never cut. A command stays whole, so that it can
-  /// be copied, and is shown only once.
+  /// be copied, and is shown only once. The consequences of a cause are indented below it.
   ///
   /// @param width in columns; 0: unlimited
   /// @param isCompact whether a command follows its text in the same row where it fits
   public List<StatusRow> rows(int width, boolean isCompact) {
-    int topics =
-        SPACING + lines.stream().mapToInt(it -> it.topic().word().length()).max().orElse(0);
+    int topics = SPACING + lines.stream().mapToInt(it -> label(it).length()).max().orElse(0);
     int states =
         SPACING + lines.stream().mapToInt(it -> it.state().word().length()).max().orElse(0);
     int room = width == 0 ? Integer.MAX_VALUE : Math.max(NARROWEST, width - topics - states);
     var rows = new ArrayList<StatusRow>();
     var shown = new TreeSet<>(List.of(""));
+    var ordered = new LinkedHashSet<StatusEntry>();
     for (var line : lines) {
+      ordered.add(line);
+      lines.stream().filter(other -> explains(line, other)).forEach(ordered::add);
+    }
+    for (var line : ordered) {
       var texts = wrapped(SafeText.line(line.text()), room);
       var next = shown.add(line.next()) ? "$ " + SafeText.line(line.next()) : "";
       if (!next.isEmpty()) {
@@ -127,7 +155,7 @@ public record ProjectStatus(String name, List<StatusEntry> lines) {
         rows.add(
             new StatusRow(
                 line,
-                padded(i == 0 ? line.topic().word() : "", topics),
+                padded(i == 0 ? label(line) : "", topics),
                 padded(i == 0 ? line.state().shown() : "", states),
                 texts.get(i),
                 i == texts.size() - 1 ? next : ""));
@@ -136,14 +164,19 @@ public record ProjectStatus(String name, List<StatusEntry> lines) {
     return rows;
   }
 
+  private String label(StatusEntry line) {
+    return (isConsequence(line) ? " ".repeat(SPACING) : "") + line.topic().word();
+  }
+
   private static String padded(String word, int width) {
     return word + " ".repeat(width - word.length());
   }
 
-  /// Breaks after a comma or semicolon where it can, so that an age stays beside its word.
+  /// Breaks after a comma, semicolon or full stop where it can, so that an age stays beside its
+  /// word.
   private static List<String> wrapped(String text, int width) {
     var rows = new ArrayList<String>();
-    for (var clause : text.split("(?<=[,;]) ", -1)) {
+    for (var clause : text.split("(?<=[,;.]) ", -1)) {
       for (var piece :
           DisplayWidth.of(clause) > width ? clause.split(" ", -1) : new String[] {clause}) {
         boolean fits = !rows.isEmpty() && DisplayWidth.of(rows.getLast() + " " + piece) <= width;

@@ -112,7 +112,7 @@ public final class StandbyText {
   }
 
   /// The last snapshot of a lost volume's files, if a node can read it.
-  private static Optional<BackupResult> restorable(VolumeInfo volume) {
+  public static Optional<BackupResult> restorable(VolumeInfo volume) {
     return volume
         .backup()
         .flatMap(BackupInfo::last)
@@ -172,7 +172,7 @@ public final class StandbyText {
   }
 
   /// @param node gets the data, unless only one can read the repository
-  private static String restoreCommand(VolumeInfo volume, BackupResult last, String node) {
+  public static String restoreCommand(VolumeInfo volume, BackupResult last, String node) {
     return "skep volume restore --node %s %s%s"
         .formatted(
             last.isOnNode() ? last.node() : node,

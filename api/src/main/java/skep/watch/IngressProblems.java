@@ -58,7 +58,26 @@ record IngressProblems(
     var ofCertificates = certificates.stream().flatMap(each -> certificate(each).stream()).toList();
     reports.routes().forEach(route -> route(route, ofCertificates).ifPresent(problems::add));
     problems.addAll(ofCertificates);
+    var closed = new TreeMap<String, List<RouteInfo>>();
+    reports.routes().stream()
+        .filter(RouteInfo::isInMaintenance)
+        .forEach(it -> closed.computeIfAbsent(it.maintenance(), _ -> new ArrayList<>()).add(it));
+    closed.forEach((name, routes) -> problems.add(maintenance(name, routes)));
     return problems;
+  }
+
+  /// One warning for all routes that the same `maintenance on` has closed.
+  private static Problem maintenance(String name, List<RouteInfo> routes) {
+    return new Problem(
+        ProblemKind.MAINTENANCE,
+        routes.getFirst().route(),
+        name,
+        Tone.WARNING,
+        "shows its maintenance page",
+        name + " shows its maintenance page",
+        "skep maintenance off " + name,
+        routes.stream().map(RouteInfo::service).distinct().toList(),
+        List.of());
   }
 
   private boolean isAbsent(String nodeId) {
@@ -185,9 +204,12 @@ record IngressProblems(
     boolean isBlamed =
         isFailing && health.filter(row -> UpdateBlame.isRecent(row.service(), now)).isPresent();
     if (health.isPresent() && notes.stream().anyMatch(StatusTexts::isAfterRelease)) {
-      fix = "skep rollback -p " + health.get().service().stack();
+      fix = ProblemList.rollbackOf(health.get().service().stack());
     } else if (isFailing) {
-      fix = isBlamed ? Problem.rollbackOf(route.service()) : "skep service logs " + route.service();
+      fix =
+          isBlamed
+              ? ProblemList.rollbackOf(health.orElseThrow(), services)
+              : "skep service logs " + route.service();
     }
     return Optional.of(
         new Problem(

@@ -4,9 +4,11 @@ import static java.util.stream.Collectors.joining;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -157,16 +159,48 @@ public final class ProblemList {
     causes.forEach(node -> effects.computeIfAbsent(node.id(), _ -> new ArrayList<>()).add(problem));
   }
 
-  /// The absent nodes that a dependency of a failing route's service waits for.
+  /// Returns the names of all services that those in `names` depend on, also indirectly.
+  static List<String> dependencies(List<String> names, List<ServiceHealth> services) {
+    var found = new LinkedHashSet<String>();
+    var open = new ArrayDeque<>(names);
+    while (!open.isEmpty()) {
+      var name = open.remove();
+      services.stream()
+          .filter(row -> row.name().equals(name))
+          .flatMap(row -> ComposeOrder.of(row.service().spec()).dependencies().keySet().stream())
+          .filter(found::add)
+          .forEach(open::add);
+    }
+    return List.copyOf(found);
+  }
+
+  static String rollbackOf(String project) {
+    return "skep rollback -p " + project;
+  }
+
+  /// Returns the command that takes back the last update of a service. That is the rollback of its
+  /// project, unless another service of the project was updated later.
+  static String rollbackOf(ServiceHealth blamed, List<ServiceHealth> services) {
+    var own = blamed.service();
+    boolean isLatest =
+        services.stream()
+            .map(ServiceHealth::service)
+            .filter(other -> other.stack().equals(own.stack()))
+            .noneMatch(other -> other.specVersion().index() > own.specVersion().index());
+    return own.stack().isEmpty() || !isLatest
+        ? Problem.rollbackOf(blamed.name())
+        : rollbackOf(own.stack());
+  }
+
+  /// The absent nodes that a dependency of a failing service, or of a failing route's service,
+  /// waits for.
   private List<Node> nodesBehind(Problem problem) {
-    if (problem.kind() != ProblemKind.ROUTE_FAILING) {
+    if (absent.isEmpty()
+        || !List.of(ProblemKind.ROUTE_FAILING, ProblemKind.SERVICE_FAILING)
+            .contains(problem.kind())) {
       return List.of();
     }
-    var dependencies =
-        services.stream()
-            .filter(row -> problem.services().contains(row.name()))
-            .flatMap(row -> ComposeOrder.of(row.service().spec()).dependencies().keySet().stream())
-            .toList();
+    var dependencies = dependencies(problem.services().subList(0, 1), services);
     return services.stream()
         .filter(row -> dependencies.contains(row.name()))
         .flatMap(row -> awaitedNodes(row, nodes, reports.data()).stream())
@@ -202,10 +236,21 @@ public final class ProblemList {
             + promotable.stream()
                 .map(volume -> "; " + StandbyText.advice(volume, now))
                 .collect(joining())
+            + names(caused, ProblemKind.SERVICE_FAILING, "; tasks fail in ")
             + names(caused, ProblemKind.ROUTE_FAILING, "; requests fail at ")
             + names(caused, ProblemKind.BACKUP_FAILING, "; no backups of ")
             + names(caused, ProblemKind.VOLUME_COPY, "; it has the standby copy of ")
             + names(caused, ProblemKind.IMAGE_LOST, "; no other node can supply the image ");
+    var lost = reports.data().volumes().stream().filter(it -> hasHomeOn(it, node)).toList();
+    var fix =
+        VolumeCure.first(lost, services, nodes, now)
+            .map(
+                cure ->
+                    "start %s if you can; otherwise %s: %s"
+                        .formatted(node.name(), cure.text(), cure.command()))
+            .orElse(
+                "check that %s is on and reachable, then run skep doctor there"
+                    .formatted(node.name()));
     return new Problem(
         Subject.NODE,
         node.id(),
@@ -213,7 +258,7 @@ public final class ProblemList {
         state == NodeState.DOWN ? Tone.BAD : Tone.WARNING,
         state.wire().toUpperCase(Locale.ROOT) + rest,
         node.name() + " is " + state.wire() + rest,
-        "check that %s is on and reachable, then run skep doctor there".formatted(node.name()),
+        fix,
         waiting,
         state == NodeState.DOWN ? ProblemKind.NODE_DOWN : ProblemKind.NODE_SILENT,
         state == NodeState.DOWN ? stepsWithout(node, waiting, caused) : List.of(),
@@ -244,7 +289,7 @@ public final class ProblemList {
     return steps;
   }
 
-  private static boolean hasHomeOn(VolumeInfo volume, Node node) {
+  static boolean hasHomeOn(VolumeInfo volume, Node node) {
     return volume.copies(CopyRole.HOME).stream().anyMatch(home -> home.nodeId().equals(node.id()));
   }
 
@@ -292,7 +337,7 @@ public final class ProblemList {
     services.stream()
         .filter(other -> awaitedServices(other).contains(name))
         .forEach(other -> affected.add(other.name()));
-    problems.add(
+    var problem =
         new Problem(
             health.state() == ServiceState.PAUSED
                 ? ProblemKind.UPDATE_PAUSED
@@ -303,7 +348,7 @@ public final class ProblemList {
             cause,
             "%s %s: %s (%s)".formatted(name, verb, cause, count),
             UpdateBlame.explains(health)
-                ? Problem.rollbackOf(name)
+                ? rollbackOf(health, services)
                 : health
                     .trouble()
                     .map(TaskHealth::task)
@@ -311,7 +356,8 @@ public final class ProblemList {
                     .map(OomText::fix)
                     .orElse((isFailing ? "skep service logs " : "skep service why ") + name),
             affected,
-            ServiceSteps.of(health, reports.data())));
+            ServiceSteps.of(health, reports.data()));
+    add(problem, nodesBehind(problem));
   }
 
   private void skippedRuns(ServiceHealth health, ScheduleStatus status) {
@@ -365,7 +411,7 @@ public final class ProblemList {
         || (health.state() == ServiceState.PENDING && awaitedServices(health).isEmpty());
   }
 
-  private static List<String> awaitedServices(ServiceHealth health) {
+  static List<String> awaitedServices(ServiceHealth health) {
     return health
         .trouble()
         .filter(_ -> health.state() == ServiceState.PENDING)

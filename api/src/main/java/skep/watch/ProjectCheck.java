@@ -16,6 +16,7 @@ import skep.client.RevisionInfo;
 import skep.client.SwarmStatus;
 import skep.model.ComposeLabels;
 import skep.model.Deployment;
+import skep.model.Node;
 import skep.model.Service;
 import skep.model.ServiceMode;
 import skep.spec.DataMounts;
@@ -37,6 +38,8 @@ import skep.watch.SwarmView.DaemonConnection;
 /// protection. Its commands name the project, so they are right in any directory.
 public final class ProjectCheck {
   private static final String SET_WEBHOOK = "skep swarm update --webhook URL";
+
+  private static final int MANAGERS_TO_LOSE_ONE = 3;
 
   private final StackHealth project;
   private final SwarmView swarm;
@@ -60,6 +63,7 @@ public final class ProjectCheck {
     check.health();
     check.data();
     check.alerts();
+    check.swarm();
     return check.sheet.status();
   }
 
@@ -92,9 +96,11 @@ public final class ProjectCheck {
     // A rollback helps only if the failed release has left something broken.
     boolean isBroken =
         sheet.hasFailedRelease()
-            && (project.state() == ServiceState.FAILING
-                || project.state() == ServiceState.PAUSED
-                || deployment.hasFailedVisitors());
+            && (!sheet.hasIncident()
+                ? project.state() == ServiceState.FAILING
+                    || project.state() == ServiceState.PAUSED
+                    || deployment.hasFailedVisitors()
+                : sheet.isCuredByRollback());
     switch (deployment.verdict()) {
       case SUCCEEDED -> sheet.add(StatusTopic.RELEASE, OK, text);
       case RUNNING, REPLACED -> sheet.add(StatusTopic.RELEASE, NOTE, text);
@@ -247,7 +253,8 @@ public final class ProjectCheck {
       if (item.volume().isEmpty()) {
         paths.line(item).ifPresent(lines::add);
       } else if (item.volume().get().services().stream().anyMatch(sheet::hasService)) {
-        lines.add(VolumeProtection.of(item, paths, swarm.objects().nodes().size(), now));
+        lines.add(
+            sheet.explained(VolumeProtection.of(item, paths, swarm.objects().nodes().size(), now)));
       }
     }
     lines.forEach(sheet::add);
@@ -256,6 +263,35 @@ public final class ProjectCheck {
       sheet.unknown(StatusTopic.DATA, "the volumes could not be read", "skep volume ls");
     } else if (!sheet.addProblems(StatusTopic.DATA) && lines.isEmpty()) {
       sheet.add(StatusTopic.DATA, NOTE, "no volumes");
+    }
+  }
+
+  /// Adds nothing for a swarm that has no problem and can lose a manager.
+  private void swarm() {
+    if (staleness(swarm).isPresent()) {
+      return;
+    }
+    sheet.addSwarmProblems();
+    var status = swarm.status().orElseThrow();
+    var nodes = swarm.objects().nodes();
+    if (status.reachable() < status.voters() && status.tolerance() == 0) {
+      var text =
+          "only %d of %d managers answer, so the swarm cannot lose another one"
+              .formatted(status.reachable(), status.voters());
+      var managers =
+          nodes.values().stream()
+              .filter(it -> it.managerStatus().isPresent())
+              .map(Node::id)
+              .toList();
+      var cure = sheet.cure(it -> it.kind() == ProblemKind.NODE_DOWN && managers.contains(it.id()));
+      sheet.add(StatusTopic.SWARM, "", GAP, text, cure.orElse("skep swarm status"));
+    } else if (status.tolerance() == 0 && nodes.size() < MANAGERS_TO_LOSE_ONE) {
+      sheet.add(
+          StatusTopic.SWARM, NOTE, "the swarm needs three hosts to survive the loss of a manager");
+    } else if (status.tolerance() == 0) {
+      var text =
+          "the swarm needs three managers to survive the loss of one, and has " + status.voters();
+      sheet.add(StatusTopic.SWARM, "", NOTE, text, "skep node promote NODE");
     }
   }
 

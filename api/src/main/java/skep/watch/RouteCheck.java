@@ -22,6 +22,7 @@ import skep.model.RouteLabels;
 import skep.model.SeriesKind;
 import skep.text.ShellWords;
 import skep.view.PlotUnit;
+import skep.view.Problem.Subject;
 import skep.view.ProjectStatus.StatusTopic;
 import skep.view.QuorumText;
 import skep.view.StackHealth;
@@ -73,18 +74,7 @@ final class RouteCheck {
     urls();
     errors();
     certificates();
-    routes.stream()
-        .filter(RouteInfo::isInMaintenance)
-        .map(RouteInfo::maintenance)
-        .distinct()
-        .forEach(
-            name ->
-                sheet.add(
-                    StatusTopic.MAINTENANCE,
-                    name,
-                    FAILING,
-                    name + " shows its maintenance page",
-                    "skep maintenance off " + name));
+    sheet.addProblems(StatusTopic.MAINTENANCE);
   }
 
   private void urls() {
@@ -94,10 +84,10 @@ final class RouteCheck {
       var cause = route.notes().isEmpty() ? route.state() : String.join("; ", route.notes());
       var problem = sheet.problemOf(route);
       if (problem.isPresent() || route.refusesClients() || isFailing(route)) {
-        var next = problem.map(sheet::command).orElse(inspection(route));
+        var next = next(route, inspection(route));
         sheet.add(StatusTopic.URL, route.route(), FAILING, url + ": " + cause, next);
       } else if (route.notes().contains(RouteInfo.NO_TASK)) {
-        var next = "skep why " + route.service();
+        var next = next(route, "skep why " + route.service());
         sheet.add(StatusTopic.URL, route.route(), FAILING, url + ": " + cause, next);
       } else if (route.state().equals(RouteInfo.SERVING) && route.notes().isEmpty()) {
         served.add(url);
@@ -119,6 +109,18 @@ final class RouteCheck {
     }
   }
 
+  /// Returns the command of the route's own problem, or of an incident that stops its service.
+  private String next(RouteInfo route, String otherwise) {
+    return sheet
+        .problemOf(route)
+        .map(sheet::command)
+        .or(
+            () ->
+                sheet.cure(
+                    it -> it.subject() == Subject.SERVICE && it.name().equals(route.service())))
+        .orElse(otherwise);
+  }
+
   private static boolean isFailing(RouteInfo route) {
     return route.state().equals(RouteInfo.FAILING);
   }
@@ -135,10 +137,12 @@ final class RouteCheck {
     double failures = routes.stream().mapToDouble(RouteInfo::errorsPerSecond).sum();
     if (rate > 0 || failures > 0) {
       traffic.add(
-          "now %s/s%s"
-              .formatted(
-                  PlotUnit.RATE.format(Math.max(rate, failures)),
-                  failures > 0 ? ", %s/s fail".formatted(PlotUnit.RATE.format(failures)) : ""));
+          failures > 0
+              ? "now %s of %s requests/s fail"
+                  .formatted(
+                      PlotUnit.RATE.format(failures),
+                      PlotUnit.RATE.format(Math.max(rate, failures)))
+              : "now %s requests/s".formatted(PlotUnit.RATE.format(rate)));
     }
     var points =
         records.numbers().flatMap(all -> all.find(SeriesKind.STACK, project.name())).stream()
@@ -147,15 +151,17 @@ final class RouteCheck {
             .toList();
     long requests = points.stream().mapToLong(point -> point.requests().orElse(0L)).sum();
     long errors = points.stream().mapToLong(point -> point.errors().orElse(0L)).sum();
-    records.numbers().ifPresent(all -> traffic.addFirst(recorded(all, requests, errors)));
+    // Requests are recorded a minute or two after they came.
+    if (requests > 0 || errors > 0 || traffic.isEmpty()) {
+      records.numbers().ifPresent(all -> traffic.addFirst(recorded(all, requests, errors)));
+    }
     var text = String.join("; ", traffic);
     var missing = records.numbers().map(StatsHistory::notes).orElse(List.of());
 
     if (routes.isEmpty() && requests == 0) {
       sheet.add(StatusTopic.ERRORS, NOTE, "not counted without a route" + connections());
     } else if (failing.isPresent()) {
-      var next =
-          sheet.problemOf(failing.get()).map(sheet::command).orElse(inspection(failing.get()));
+      var next = next(failing.get(), inspection(failing.get()));
       sheet.add(StatusTopic.ERRORS, "", FAILING, text.isEmpty() ? "requests fail" : text, next);
     } else if (records.numbers().isEmpty()) {
       sheet.unknown(

@@ -2,6 +2,7 @@ package skep.watch;
 
 import static skep.view.ProjectStatus.StatusState.FAILING;
 import static skep.view.ProjectStatus.StatusState.GAP;
+import static skep.view.ProjectStatus.StatusState.NOTE;
 import static skep.view.ProjectStatus.StatusState.UNKNOWN;
 
 import java.time.Instant;
@@ -9,11 +10,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.client.NetworkProblem;
 import skep.client.RouteInfo;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
+import skep.model.VolumeBackup;
 import skep.view.NetworkHealth;
 import skep.view.Problem;
 import skep.view.Problem.Subject;
@@ -39,7 +42,9 @@ final class StatusSheet {
   private final ProjectRecords records;
   private final List<String> services;
   private final List<RouteInfo> routes;
+  private final List<Diagnosis> diagnoses;
   private final List<Problem> problems;
+  private final List<Problem> swarmProblems;
   private final List<StatusEntry> lines = new ArrayList<>();
 
   StatusSheet(StackHealth project, SwarmView swarm, ProjectRecords records, Instant now) {
@@ -52,17 +57,90 @@ final class StatusSheet {
             .filter(route -> services.contains(route.service()) && !route.route().isEmpty())
             .sorted(BEST_FIRST)
             .toList();
+    var all = swarm.problemList(now);
+    // Without a working leader no command can cure anything.
+    this.diagnoses =
+        ProjectCheck.staleness(swarm).isPresent()
+            ? List.of()
+            : Diagnosis.of(
+                project.services(),
+                services,
+                all,
+                swarm.objects().nodes().values(),
+                swarm.data(),
+                records.revisions(),
+                now);
     this.problems =
-        swarm.problemList(now).stream()
-            .flatMap(problem -> Stream.concat(Stream.of(problem), problem.effects().stream()))
-            .filter(this::concerns)
+        Stream.concat(
+                diagnoses.stream().flatMap(diagnosis -> diagnosis.consequences().stream()),
+                all.stream()
+                    .filter(it -> diagnoses.stream().noneMatch(one -> one.explains(it)))
+                    .flatMap(it -> Stream.concat(Stream.of(it), it.effects().stream()))
+                    .filter(this::concerns))
             .distinct()
             .toList();
+    this.swarmProblems = all.stream().filter(it -> isOfSwarm(it) && !concerns(it)).toList();
+    for (var diagnosis : diagnoses) {
+      var text =
+          diagnosis.cause() + (diagnosis.remedy().isEmpty() ? "" : ". " + diagnosis.remedy());
+      var subject = diagnosis.node().map(Problem::name).orElse("");
+      add(StatusTopic.CAUSE, subject, FAILING, text, diagnosis.command());
+    }
   }
 
+  /// During an incident, a note offers no command.
   ProjectStatus status() {
-    var sorted = lines.stream().sorted(Comparator.comparing(StatusEntry::topic)).toList();
+    var sorted =
+        lines.stream()
+            .map(it -> it.state() == NOTE && hasIncident() ? withNext(it, "") : it)
+            .sorted(Comparator.comparing(StatusEntry::topic))
+            .toList();
     return new ProjectStatus(project.name(), sorted);
+  }
+
+  private static StatusEntry withNext(StatusEntry line, String next) {
+    return new StatusEntry(line.topic(), line.subject(), line.state(), line.text(), next);
+  }
+
+  /// The webhook has a topic of its own, and a failing network matters only to its users.
+  private static boolean isOfSwarm(Problem problem) {
+    return switch (problem.subject()) {
+      case NODE, MANAGER, DISK, RESOURCE -> true;
+      case SWARM -> problem.kind() != ProblemKind.WEBHOOK_FAILING;
+      case NETWORK -> problem.kind() != ProblemKind.NETWORK_FAILING;
+      case BACKUP -> problem.id().equals(VolumeBackup.OF_SWARM);
+      case SERVICE, PROXY, PORT, ROUTE, CERTIFICATE, VOLUME, DATA, IMAGE -> false;
+    };
+  }
+
+  /// Adds the problems of the hosts and managers that do not stop this project. What fails `doctor`
+  /// is a gap here.
+  void addSwarmProblems() {
+    for (var problem : swarmProblems) {
+      if (diagnoses.stream().noneMatch(diagnosis -> diagnosis.explains(problem))) {
+        var state = problem.isError() ? GAP : NOTE;
+        add(StatusTopic.SWARM, problem.name(), state, problem.text(), command(problem, services));
+      }
+    }
+  }
+
+  /// Returns the command of the incident that has a consequence like this.
+  Optional<String> cure(Predicate<Problem> isConsequence) {
+    return diagnoses.stream()
+        .filter(
+            it ->
+                Stream.concat(it.node().stream(), it.consequences().stream())
+                    .anyMatch(isConsequence))
+        .map(Diagnosis::command)
+        .findFirst();
+  }
+
+  /// Returns the line of a volume, under the incident that explains its trouble.
+  StatusEntry explained(StatusEntry volume) {
+    var subjects = List.of(Subject.VOLUME, Subject.BACKUP);
+    return cure(it -> subjects.contains(it.subject()) && it.name().equals(volume.subject()))
+        .map(next -> withNext(volume, next))
+        .orElse(volume);
   }
 
   boolean hasService(String name) {
@@ -77,6 +155,7 @@ final class StatusSheet {
   Optional<Problem> problemOf(RouteInfo route) {
     return problems.stream()
         .filter(problem -> problem.subject() == Subject.ROUTE && problem.id().equals(route.route()))
+        .filter(problem -> problem.kind() != ProblemKind.MAINTENANCE)
         .findFirst();
   }
 
@@ -103,6 +182,9 @@ final class StatusSheet {
 
   /// Empty for a problem that the line of its route or volume shows.
   private Optional<StatusTopic> topic(Problem problem) {
+    if (problem.kind() == ProblemKind.MAINTENANCE) {
+      return Optional.of(StatusTopic.MAINTENANCE);
+    }
     return switch (problem.subject()) {
       case VOLUME, BACKUP -> Optional.empty();
       case ROUTE ->
@@ -128,11 +210,12 @@ final class StatusSheet {
     return !found.isEmpty();
   }
 
-  /// Some fixes are advice in prose. A failed release is taken back as a whole.
   String command(Problem problem) {
-    if (problem.isFixedByRollback() && hasFailedRelease()) {
-      return rollback();
-    }
+    return cure(problem::equals).orElseGet(() -> command(problem, services));
+  }
+
+  /// Returns the problem's fix, or a command that tells more if the fix is advice in prose.
+  static String command(Problem problem, List<String> services) {
     if (problem.fix().matches("skep [^;,`]*")) {
       return problem.fix();
     }
@@ -142,6 +225,14 @@ final class StatusSheet {
         .filter(_ -> problem.subject() != Subject.PROXY)
         .map(service -> "skep why " + service)
         .orElse("skep doctor");
+  }
+
+  boolean hasIncident() {
+    return !diagnoses.isEmpty();
+  }
+
+  boolean isCuredByRollback() {
+    return diagnoses.stream().anyMatch(diagnosis -> diagnosis.command().equals(rollback()));
   }
 
   boolean hasFailedRelease() {
@@ -155,7 +246,7 @@ final class StatusSheet {
   }
 
   String rollback() {
-    return "skep rollback -p " + project.name();
+    return ProblemList.rollbackOf(project.name());
   }
 
   /// A stale view knows nothing to be all right.

@@ -129,6 +129,14 @@ final class VolumeProtection {
       found(GAP, "", hasPlan || isCovered ? "skep backup -p " + project : setup);
       return;
     }
+    // `backup --setup` leaves a snapshot without a plan, and only a plan records verifications.
+    if (!hasPlan && !last.get().snapshot().isEmpty() && paths.data().settings().isEmpty()) {
+      found(
+          GAP,
+          "no schedule until the Compose file's %s is deployed".formatted(ProjectBackup.KEY),
+          "skep up");
+      return;
+    }
     if (backup.flatMap(BackupInfo::plan).flatMap(BackupPlan::schedule).isEmpty()) {
       found(GAP, "no schedule", setup);
     } else if (isOverdue(backup.flatMap(BackupInfo::nextRun))) {

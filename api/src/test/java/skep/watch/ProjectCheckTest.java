@@ -126,6 +126,7 @@ final class ProjectCheckTest {
           'Backup' => 'X' & 'Standby' => 'Y'                       | GAP     | no standby, no backup; on              | backup --setup --write -p shop
           'Last' => 'X'                                     | GAP     | no backup yet                          | backup -p shop
           'Backup' => 'X' & 'Labels':\\{ => $0'skep.compose.backup.repo':'r', | GAP | no backup            | backup -p shop
+          'Plan' => 'X' & 'NextRun' => 'Y' & 'Verification' => 'Z' | GAP | backup 35m; on docker-node01; no schedule until | up
           'Schedule' => 'X' & 'NextRun' => 'Y'              | GAP     | no schedule                            | backup --setup --write -p shop
           T14:28 => T13:30                                  | GAP     | backup 35m LATE                        | backup -p shop shop_db
           'NextRun' => 'Failure':'denied','NextRun'         | FAILING | the backup failed: denied              | backup -p shop shop_db
@@ -187,9 +188,15 @@ final class ProjectCheckTest {
           'State':'running' => 'State':'starting'           | HEALTH      | FAILING | shop_db is starting     | why shop_db
           ('ID':'web1'.*'State':)'running' => $1'starting'  | HEALTH      | NOTE    | shop_web is starting    | -
           ('ID':'web.'.*'State':)'running' => $1'starting' & 'serving' => $0,'Notes':['no task runs'] | URL | FAILING | no task runs | why shop_web
-          (node01'},'Status':\\{'State':)'ready' => $1'down' & ('Image':'postgres:17'.*?]}) => $1,'Placement':{'Constraints':['node.id==n1']} & ('ID':'db1'.*'State':)'running' => $1'pending','Err':'no suitable node' & 'NodeID':'n1','Spec' => 'Spec' | HEALTH | FAILING | docker-node01 is down | why shop_db
+          (node01'},'Status':\\{'State':)'ready' => $1'down' & ('Image':'postgres:17'.*?]}) => $1,'Placement':{'Constraints':['node.id==n1']} & ('ID':'db1'.*'State':)'running' => $1'pending','Err':'no suitable node' & 'NodeID':'n1','Spec' => 'Spec' | CAUSE | FAILING | docker-node01 is down, and shop_db waits for it | node wait docker-node01
           'TaskTemplate':\\{ => $0'Networks':[{'Target':'net1'}], & problems': \\[ => $0{'NodeID':'n1','Node':'docker-node01','Network':'shop_default','Text':'no link'} | HEALTH | FAILING | no link | doctor
           'TaskTemplate':\\{ => $0'Networks':[{'Target':'net1'}], & problems': \\[ => $0{'NodeID':'n1','Node':'docker-node01','Network':'other','Text':'no link'} | HEALTH | OK | 4/4 tasks run | -
+          'Reachable':3 => 'Reachable':2 & 'Tolerance':1 => 'Tolerance':0 | SWARM | GAP | only 2 of 3 managers | swarm status
+          'Voters':3,'Reachable':3 => 'Voters':1,'Reachable':1 & 'Tolerance':1 => 'Tolerance':0 | SWARM | NOTE | three managers | node promote NODE
+          'Voters':3,'Reachable':3 => 'Voters':1,'Reachable':1 & 'Tolerance':1 => 'Tolerance':0 & ,\\s+\\{'ID':'n[23]'.*} => | SWARM | NOTE | three hosts | -
+          'WaitingNotices' => 'Problems':[{'Kind':'clock-skew','Error':true,'Text':'a clock is ahead'}],$0 | SWARM | GAP | a clock is ahead | doctor
+          'WaitingNotices' => 'Problems':[{'Kind':'capacity-low','Text':'nearly full'}],$0 | SWARM | NOTE | nearly full | doctor
+          'Series' => 'X'                                   | ERRORS      | OK      | now 42 requests/s | -
           'WaitingNotices' => 'X'                           | ALERTS      | GAP     | no webhook              | swarm update --webhook URL
           'WaitingNotices':0 => 'WaitingNotices':2          | ALERTS      | NOTE    | on their way            | -
           'WaitingNotices' => 'Problems':[{'Kind':'webhook-failing','Text':'refused'}],$0 | ALERTS | FAILING | refused | swarm update --webhook URL
@@ -199,6 +206,43 @@ final class ProjectCheckTest {
       String edits, StatusTopic topic, StatusState state, String text, String next)
       throws IOException {
     check(edits, topic, state, text, next);
+  }
+
+  /// The route of `web` fails, and `web` needs `db` through `worker`.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          ('ID':'db1'.*'State':)'running' => $1'failed' | shop_db fails, and shop_web depends on it | service logs shop_db
+          DEAD                                          | standby copy on docker-node03, which is 52s old | volume promote shop_db
+          DEAD & 'Standby' => 'X'                       | restore the last backup, which is 35m old | volume restore --node docker-node02 shop_db
+          """)
+  void a_failing_route_points_to_the_cause_behind_it(String edits, String text, String next)
+      throws IOException {
+    var dead =
+        "(node01'},'Status':\\{'State':)'ready' => $1'down'"
+            + " & (node01','NodeState':)'ready' => $1'down'"
+            + " & ('Image':'postgres:17'.*?]}) => $1,'Placement':{'Constraints':['node.id==n1']}"
+            + " & ('ID':'db1'.*'State':)'running' => $1'pending','Err':'no suitable node'"
+            + " & 'NodeID':'n1','Spec' => 'Spec'";
+    var needs =
+        "'Name':'shop_%s','Labels':\\{ => $0'skep.compose':'true','skep.compose.after':'shop_%s',";
+    var all =
+        String.join(
+            " & ",
+            "'serving' => 'failing'",
+            needs.formatted("web", "worker"),
+            needs.formatted("worker", "db"),
+            edits.replace("DEAD", dead));
+
+    check(all, StatusTopic.CAUSE, StatusState.FAILING, text, next);
+    var status = status(all, Map.of());
+    assertThat(status.lines())
+        .filteredOn(line -> List.of(StatusTopic.URL, StatusTopic.ERRORS).contains(line.topic()))
+        .hasSize(2)
+        .allMatch(status::isConsequence);
   }
 
   /// The worker has no task, and the edits say why.

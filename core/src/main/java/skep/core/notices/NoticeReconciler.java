@@ -137,8 +137,8 @@ public final class NoticeReconciler {
         add(
             About.of(deployment),
             "deployment-" + deployment.verdict().wire(),
-            "deployment of %s, revision %d: %s%s"
-                .formatted(deployment.stack(), deployment.revision(), deployment.outcome(), why));
+            "%s: %s %s%s"
+                .formatted(deployment.stack(), deployment.title(), deployment.outcome(), why));
         notifiedRevision = state.revision();
       }
     }
@@ -169,6 +169,8 @@ public final class NoticeReconciler {
           case RUNS_SKIPPED -> Optional.of("runs-skipped");
           // This notice could only arrive when it is no longer true.
           case WEBHOOK_FAILING -> Optional.empty();
+          // Somebody has asked for it.
+          case MAINTENANCE -> Optional.empty();
           case OOM_KILL -> Optional.of("out-of-memory");
           // A silent node is soon ready or down, and a paused update has a notice of its own.
           case NODE_SILENT, ROLE_CHANGE_STUCK, UPDATE_PAUSED -> Optional.empty();

@@ -24,6 +24,7 @@ import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.EntryType;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.RevisionSource;
 import skep.model.Service;
 import skep.model.ServiceMode;
 import skep.model.ServiceSpec.DependencyCondition;
@@ -104,6 +105,7 @@ class NoticeReconcilerTest {
             .id("shop.1")
             .stack("shop")
             .revision(3)
+            .source(new RevisionSource("1a2b3c4d5e", false, "Ann", false))
             .startedAt(world.now())
             .cause(DeploymentCause.FILES)
             .verdict(DeploymentVerdict.RUNNING)
@@ -118,7 +120,7 @@ class NoticeReconcilerTest {
             .withReason("shop_web: exit 1"));
 
     assertThat(during(MOMENT))
-        .isEqualTo("deployment of shop, revision 3: failed after 5s: shop_web: exit 1");
+        .isEqualTo("shop: release 3 (1a2b3c4 by Ann) failed after 5s: shop_web: exit 1");
     assertThat(webhook().waiting().getLast().event()).isEqualTo("deployment-failed");
   }
 

@@ -1,6 +1,7 @@
 package skep.shell.project;
 
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -86,22 +87,25 @@ public final class StatusCommand {
     return names.stream().findFirst().map(Stacks::checked);
   }
 
-  /// Of each project its URL and what needs attention. Alerts are the same for all.
+  /// Of each project its URL and what needs attention, and then once what all projects share.
   private static String overview(CommandContext context, List<ProjectStatus> all) {
     var text = new StringBuilder();
+    var shared = new LinkedHashSet<StatusEntry>();
     for (var status : all) {
+      Predicate<StatusEntry> isShared =
+          line ->
+              line.topic() == StatusTopic.ALERTS
+                  || (line.topic() == StatusTopic.SWARM && !status.isConsequence(line));
+      status.lines().stream().filter(isShared).forEach(shared::add);
       text.append(
               text(
                   context,
-                  only(status, status.name(), line -> line.topic() != StatusTopic.ALERTS),
-                  line ->
-                      line.state().needsAttention()
-                          || line.topic() == StatusTopic.URL
-                          || line.topic() == StatusTopic.MAINTENANCE))
+                  only(status, status.name(), isShared.negate()),
+                  line -> line.state().needsAttention() || line.topic() == StatusTopic.URL))
           .append('\n');
     }
-    var alerts = only(all.getFirst(), "all projects", line -> line.topic() == StatusTopic.ALERTS);
-    return text.append(text(context, alerts, _ -> true)).toString();
+    var swarm = new ProjectStatus("the swarm", List.copyOf(shared));
+    return text.append(text(context, swarm, _ -> true)).toString();
   }
 
   private static ProjectStatus only(

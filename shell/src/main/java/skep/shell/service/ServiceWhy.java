@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -40,6 +42,7 @@ import skep.view.DivergedText;
 import skep.view.NetworkHealth;
 import skep.view.NodeHealth;
 import skep.view.OomText;
+import skep.view.Problem;
 import skep.view.ProblemStep.StepKind;
 import skep.view.RunningImages;
 import skep.view.SafeText;
@@ -49,6 +52,7 @@ import skep.view.ServiceHealth.ServiceState;
 import skep.view.StandbyText;
 import skep.view.TaskHealth;
 import skep.view.VolumeText;
+import skep.watch.Diagnosis;
 import skep.watch.ProblemList;
 import skep.watch.SwarmData;
 
@@ -79,23 +83,27 @@ public final class ServiceWhy {
   }
 
   private static Exit run(CommandContext context, Arguments arguments) {
+    var shown = new TreeSet<String>();
     for (var service : StackServices.find(context, arguments.positional(0))) {
-      explain(context, service);
+      explain(context, service, shown);
     }
     return Exit.OK;
   }
 
-  private static Exit explain(CommandContext context, Service service) {
+  /// @param shown the causes that were printed for other services
+  private static Exit explain(CommandContext context, Service service, Set<String> shown) {
     var own = ApiPath.of("tasks").filter("service", service.id());
     context.api().prefetch(own);
     ProblemReader.prefetch(context);
     var nodes = context.api().swarm().nodes();
     var tasks = context.list(Task.class, own);
     var health = ServiceHealth.of(service, tasks, nodes, context.pacer().now());
-    return new ServiceWhy(context, health, nodes).explain();
+    return new ServiceWhy(context, health, nodes).explain(shown);
   }
 
-  private Exit explain() {
+  private Exit explain(Set<String> shown) {
+    var findings = new ProblemReader(context, (_, _) -> {}).of(health, nodes);
+    findings.incidents().stream().filter(it -> shown.add(it.cause())).forEach(this::incident);
     var service = health.service();
     boolean isJob = service.spec().mode().isJob();
     service
@@ -110,7 +118,14 @@ public final class ServiceWhy {
                 .formatted(health.name(), health.completed(), health.desired())
             : "%s: %d of %d tasks run"
                 .formatted(health.name(), health.running(), health.desired()));
-    service.hold().filter(_ -> health.isUpdateStopped()).ifPresent(this::hold);
+    // The incident has said all that the tasks, nodes and volumes could add.
+    if (findings.incidents().stream()
+        .flatMap(incident -> incident.node().stream())
+        .anyMatch(node -> node.services().contains(health.name()))) {
+      return finish(findings.problems());
+    }
+    boolean isExplained = !findings.incidents().isEmpty();
+    service.hold().filter(_ -> health.isUpdateStopped()).ifPresent(it -> hold(it, isExplained));
     service
         .updateStatus()
         .filter(UpdateStatus::isPaused)
@@ -141,13 +156,28 @@ public final class ServiceWhy {
       line("it runs once on each node that fits, and no node does");
       constraints();
     }
-    if (fitsNoNode || health.running() < health.desired()) {
+    if ((fitsNoNode || health.running() < health.desired()) && !isExplained) {
       nodes.forEach(this::absence);
     }
     RunningImages.of(health).lines().forEach(this::line);
     explainData();
-    var problems = new ProblemReader(context, (_, _) -> {}).of(health, nodes);
-    new Names().explain(problems.isEmpty());
+    new Names().explain(findings.problems().isEmpty() && !isExplained);
+    return finish(findings.problems());
+  }
+
+  private void incident(Diagnosis incident) {
+    line("problem: " + incident.cause());
+    if (!incident.remedy().isEmpty()) {
+      line("    " + incident.remedy());
+    }
+    // This very command would be no advice.
+    if (!incident.command().endsWith(" why " + health.name())) {
+      line("    $ " + incident.command());
+    }
+    incident.consequences().forEach(problem -> line("    - " + problem.text()));
+  }
+
+  private Exit finish(List<Problem> problems) {
     for (var problem : problems) {
       line("problem: " + problem.text());
       if (!problem.steps().contains(StepKind.EXPLAIN.of(health.name()))) {
@@ -169,10 +199,14 @@ public final class ServiceWhy {
     }
   }
 
-  private void hold(DeployHold hold) {
+  /// @param isExplained whether an incident has named the next command
+  private void hold(DeployHold hold, boolean isExplained) {
     line(
         health.updateMessage()
             + (health.running() > 0 ? "; the previous version keeps running" : ""));
+    if (isExplained) {
+      return;
+    }
     hold.awaited().ifPresent(awaited -> line("    see: skep service why " + awaited.service()));
     if (hold.hasFailed()) {
       line("    " + RolloutJudge.waysOutOfHold(health.service()));

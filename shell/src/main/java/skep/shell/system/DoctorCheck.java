@@ -55,7 +55,12 @@ public enum DoctorCheck {
       ProblemKind.OOM_KILL,
       ProblemKind.RUNS_SKIPPED),
   INGRESS("ingress", CheckScope.LISTED, ProblemKind.PORT_FAILING, ProblemKind.PROXY_FAILING),
-  ROUTES("routes", CheckScope.LISTED, ProblemKind.ROUTE_FAILING, ProblemKind.ROUTE_UNSERVED),
+  ROUTES(
+      "routes",
+      CheckScope.LISTED,
+      ProblemKind.ROUTE_FAILING,
+      ProblemKind.ROUTE_UNSERVED,
+      ProblemKind.MAINTENANCE),
   VOLUMES(
       "volumes",
       CheckScope.LISTED,

@@ -1,8 +1,9 @@
 package skep.shell.system;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import skep.client.ApiException;
@@ -11,15 +12,20 @@ import skep.client.DataWarning;
 import skep.client.IngressPort;
 import skep.client.NetworkProblem;
 import skep.client.PushedImages.ImageUse;
+import skep.client.RevisionInfo;
 import skep.client.RouteInfo;
 import skep.client.SwarmStatus;
 import skep.model.Certificate;
 import skep.model.Node;
+import skep.model.Service;
+import skep.model.Task;
 import skep.model.VolumeInfo;
+import skep.project.stack.Stacks;
 import skep.project.volume.VolumeClient;
 import skep.shell.kit.CommandContext;
 import skep.view.Problem;
 import skep.view.ServiceHealth;
+import skep.watch.Diagnosis;
 import skep.watch.ProblemList;
 import skep.watch.SwarmData;
 import skep.watch.SwarmReports;
@@ -30,6 +36,7 @@ import skep.watch.SwarmReports;
 ///   earlier version lacks is empty
 public record ProblemReader(CommandContext context, BiConsumer<DoctorCheck, String> refused) {
   private static final int NOT_FOUND = 404;
+  private static final ApiPath STATUS = ApiPath.of("skep", "status");
 
   /// Requests what it reads in one round trip.
   public static void prefetch(CommandContext context) {
@@ -44,20 +51,54 @@ public record ProblemReader(CommandContext context, BiConsumer<DoctorCheck, Stri
     return read(services, nodes, status, volumes());
   }
 
-  /// The problems of one service. They give no advice about the volumes of others.
-  public List<Problem> of(ServiceHealth service, List<Node> nodes) {
-    var volumes = volumes();
-    var own = new TreeSet<String>();
-    for (var volume : volumes) {
-      if (volume.services().contains(service.name())) {
-        own.add(volume.name());
-        volume.standby().ifPresent(standby -> own.addAll(standby.volumes()));
+  /// What is wrong with one service.
+  ///
+  /// @param problems those that no incident explains
+  public record ServiceFindings(List<Diagnosis> incidents, List<Problem> problems) {}
+
+  /// Judges the service together with the rest of its project, as `skep status` does.
+  public ServiceFindings of(ServiceHealth service, List<Node> nodes) {
+    var now = context.pacer().now();
+    var stack = service.service().stack();
+    var project = new ArrayList<>(List.of(service));
+    var status = Optional.<SwarmStatus>empty();
+    if (!stack.isEmpty()) {
+      context.api().prefetch(Stacks.servicesOf(stack), Stacks.tasksOf(stack), STATUS);
+      var tasks = list(DoctorCheck.SERVICES, Task.class, Stacks.tasksOf(stack));
+      for (var other : list(DoctorCheck.SERVICES, Service.class, Stacks.servicesOf(stack))) {
+        if (!other.id().equals(service.service().id())) {
+          var own = tasks.stream().filter(task -> task.serviceId().equals(other.id())).toList();
+          project.add(ServiceHealth.of(other, own, nodes, now));
+        }
       }
+      project.sort(ServiceHealth.BY_NAME);
+      status = status();
     }
-    var used = volumes.stream().filter(volume -> own.contains(volume.name())).toList();
-    return read(List.of(service), nodes, Optional.empty(), used).stream()
-        .filter(problem -> problem.services().contains(service.name()))
-        .toList();
+    var volumes = volumes();
+    var all = read(project, nodes, status, volumes);
+    var names = project.stream().map(ServiceHealth::name).toList();
+    var revisions =
+        stack.isEmpty() || all.stream().allMatch(it -> Collections.disjoint(it.services(), names))
+            ? List.<RevisionInfo>of()
+            : list(DoctorCheck.SERVICES, RevisionInfo.class, "skep", "stacks", stack, "revisions");
+    var data = new SwarmData(volumes, List.of());
+    var incidents =
+        Diagnosis.of(project, List.of(service.name()), all, nodes, data, revisions, now);
+    return new ServiceFindings(
+        incidents.stream().filter(incident -> incident.affects(service.name())).toList(),
+        all.stream()
+            .filter(problem -> problem.services().contains(service.name()))
+            .filter(problem -> incidents.stream().noneMatch(one -> one.explains(problem)))
+            .toList());
+  }
+
+  private Optional<SwarmStatus> status() {
+    try {
+      return Optional.of(context.get(SwarmStatus.class, STATUS));
+    } catch (ApiException e) {
+      refused.accept(DoctorCheck.SERVICES, ApiException.reason(e));
+      return Optional.empty();
+    }
   }
 
   private List<Problem> read(

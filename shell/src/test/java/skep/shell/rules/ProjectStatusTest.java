@@ -76,7 +76,7 @@ final class ProjectStatusTest {
     swarm.skep(in(project), "up").exits(1);
     assertThat(swarm.skep("status blog").exits(1).out())
         .containsPattern("release +FAILING +2.*: failed")
-        .containsOnlyOnce("rollback")
+        .containsOnlyOnce("skep rollback")
         .contains("$ skep rollback -p blog\n");
 
     swarm.skep("stack rollback blog").exits(0);

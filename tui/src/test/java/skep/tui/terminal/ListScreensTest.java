@@ -32,6 +32,7 @@ import skep.tui.model.DemoMode;
 import skep.tui.model.Panes;
 import skep.tui.model.View;
 import skep.tui.screens.DashView;
+import skep.view.ProblemKind;
 import skep.watch.SwarmView.DaemonConnection;
 import skep.watch.SwarmView.SwarmNews;
 
@@ -62,7 +63,7 @@ final class ListScreensTest {
 
   @ParameterizedTest
   @CsvSource({"1", ": r o u t e Enter", ": s t a c k Enter", "3 / w e b Enter Enter"})
-  void maintenance_is_shown_and_is_no_problem(String keys) {
+  void maintenance_is_shown_and_is_a_warning(String keys) {
     var route =
         ModelJson.read(
             RouteInfo.class,
@@ -75,7 +76,8 @@ final class ListScreensTest {
 
     assertThat(screen(before)).doesNotContain("maintenance");
     assertThat(screen(model)).contains("maintenance");
-    assertThat(model.sight().problemList()).noneMatch(it -> it.name().equals("shop.example.com"));
+    assertThat(model.sight().problemList())
+        .anyMatch(it -> it.kind() == ProblemKind.MAINTENANCE && !it.isError());
   }
 
   @Test

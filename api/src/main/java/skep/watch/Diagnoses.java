@@ -1,0 +1,247 @@
+package skep.watch;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import skep.client.RevisionInfo;
+import skep.model.ComposeOrder;
+import skep.model.Deployment;
+import skep.model.Deployment.DeploymentVerdict;
+import skep.model.Node;
+import skep.model.VolumeInfo;
+import skep.view.NodeHealth;
+import skep.view.Problem;
+import skep.view.ProblemKind;
+import skep.view.ProblemStep.StepKind;
+import skep.view.ServiceHealth;
+import skep.view.StandbyText;
+import skep.view.Tone;
+
+/// Finds the incidents for [Diagnosis#of]. A problem belongs to the first cause that explains it.
+record Diagnoses(
+    List<ServiceHealth> project,
+    List<String> subjects,
+    List<Problem> problems,
+    Collection<Node> nodes,
+    SwarmData data,
+    List<RevisionInfo> revisions,
+    Instant now) {
+
+  List<Diagnosis> all() {
+    var found = new ArrayList<Diagnosis>();
+    for (var problem : problems) {
+      nodes.stream()
+          .filter(node -> problem.kind() == ProblemKind.NODE_DOWN && node.id().equals(problem.id()))
+          .forEach(node -> deadNode(node, problem).ifPresent(found::add));
+    }
+    release().ifPresent(found::add);
+    for (var problem : problems) {
+      var open =
+          problems.stream()
+              .filter(it -> found.stream().noneMatch(one -> one.explains(it)))
+              .toList();
+      if (open.contains(problem) && isRoot(problem, open)) {
+        dependency(problem, open).ifPresent(found::add);
+      }
+    }
+    return found;
+  }
+
+  private boolean isOwn(String service) {
+    return project.stream().anyMatch(row -> row.name().equals(service));
+  }
+
+  private boolean isOwn(Problem problem) {
+    return problem.services().stream().anyMatch(this::isOwn);
+  }
+
+  private Optional<Diagnosis> deadNode(Node node, Problem problem) {
+    var waiting = problem.services().stream().filter(this::isOwn).toList();
+    var effects = problem.effects().stream().filter(this::isOwn).toList();
+    if (waiting.isEmpty() && effects.stream().noneMatch(Problem::isError)) {
+      return Optional.empty();
+    }
+    var lost =
+        data.volumes().stream()
+            .filter(volume -> ProblemList.hasHomeOn(volume, node))
+            .filter(volume -> volume.services().stream().anyMatch(this::isOwn))
+            .toList();
+    var consequences = new ArrayList<Problem>();
+    for (var row : project) {
+      if (waiting.contains(row.name())) {
+        consequences.add(waits(row, node.name()));
+      }
+    }
+    consequences.addAll(waiters(waiting));
+    lost.forEach(volume -> consequences.add(unreachable(volume, node)));
+    consequences.addAll(effects);
+
+    var detail = NodeHealth.cause(node.status().message());
+    var cause =
+        "%s is down%s%s"
+            .formatted(
+                node.name(),
+                detail.isEmpty() ? "" : " (" + detail + ")",
+                waiting.isEmpty()
+                    ? ""
+                    : ", and %s %s for it"
+                        .formatted(
+                            String.join(", ", waiting), waiting.size() == 1 ? "waits" : "wait"));
+    var needed = neededBySubjects(lost);
+    var moving = needed.stream().filter(it -> StandbyText.runningMove(it).isPresent()).findFirst();
+    var cure = VolumeCure.first(needed, project, nodes, now);
+    var remedy = "Start %s or restore its network.".formatted(node.name());
+    var command = "skep node wait " + node.name();
+    if (cure.isPresent()) {
+      remedy = "Start %s if you can. Otherwise %s.".formatted(node.name(), cure.get().text());
+      command = cure.get().command();
+    } else if (moving.isPresent()) {
+      remedy = "The data of %s is being put on another node.".formatted(moving.get().name());
+      command = "skep volume inspect --pretty " + moving.get().name();
+    } else if (!needed.isEmpty()) {
+      remedy +=
+          " No standby copy or backup can replace its data now. If the host is lost for good, `skep volume inspect --pretty %s` lists what else you can do."
+              .formatted(needed.getFirst().name());
+    }
+    return Optional.of(new Diagnosis(cause, remedy, command, consequences, Optional.of(problem)));
+  }
+
+  /// Returns the volumes of the subjects, and then those of their dependencies.
+  private List<VolumeInfo> neededBySubjects(List<VolumeInfo> volumes) {
+    return Stream.concat(subjects.stream(), ProblemList.dependencies(subjects, project).stream())
+        .flatMap(name -> volumes.stream().filter(volume -> volume.services().contains(name)))
+        .distinct()
+        .toList();
+  }
+
+  /// Returns the services whose tasks cannot start before one of `awaited` runs.
+  private List<Problem> waiters(List<String> awaited) {
+    return project.stream()
+        .filter(row -> !awaited.contains(row.name()) && !ProblemList.awaitedServices(row).isEmpty())
+        .filter(row -> needs(List.of(row.name()), awaited))
+        .map(row -> waits(row, String.join(", ", ProblemList.awaitedServices(row))))
+        .toList();
+  }
+
+  private boolean needs(List<String> services, List<String> others) {
+    return ProblemList.dependencies(services, project).stream().anyMatch(others::contains);
+  }
+
+  private static Problem waits(ServiceHealth row, String awaited) {
+    var text = "%s waits for %s (%s tasks run)".formatted(row.name(), awaited, row.count());
+    return consequence(ProblemKind.SERVICE_PENDING, row.name(), text, List.of(row.name()));
+  }
+
+  private static Problem unreachable(VolumeInfo volume, Node node) {
+    var text = "the data of volume %s is on %s".formatted(volume.name(), node.name());
+    return consequence(ProblemKind.VOLUME_UNAVAILABLE, volume.name(), text, volume.services());
+  }
+
+  private static Problem consequence(
+      ProblemKind kind, String name, String text, List<String> services) {
+    return new Problem(kind, name, name, Tone.BAD, text, text, "", services, List.of());
+  }
+
+  private Optional<Diagnosis> release() {
+    var stack = project.getFirst().service().stack();
+    var rollback = ProblemList.rollbackOf(stack);
+    // A project's first release has nothing to return to.
+    var failed =
+        revisions.size() < 2
+            ? Optional.<Deployment>empty()
+            : revisions
+                .getLast()
+                .deployment()
+                .filter(deployment -> deployment.verdict() == DeploymentVerdict.FAILED);
+    var caused =
+        problems.stream()
+            .filter(this::isOwn)
+            .filter(
+                it -> it.fix().equals(rollback) || failed.filter(by -> isFrom(by, it)).isPresent())
+            .toList();
+    if (caused.isEmpty()) {
+      return Optional.empty();
+    }
+    var consequences = new ArrayList<>(caused);
+    var broken = caused.stream().map(problem -> problem.services().getFirst()).toList();
+    consequences.addAll(waiters(broken));
+    problems.stream()
+        .filter(problem -> !caused.contains(problem) && failsWithout(problem, broken))
+        .forEach(consequences::add);
+    var release =
+        revisions.isEmpty()
+            ? "the last release"
+            : revisions.getLast().deployment().map(Deployment::title).orElse("the last update");
+    return Optional.of(
+        new Diagnosis(
+            failed.isPresent() ? release + " has failed" : "the trouble began with " + release,
+            "A rollback returns to the last good release. It does not undo changes of data.",
+            rollback,
+            consequences,
+            Optional.empty()));
+  }
+
+  /// Whether the problem is a failure of a service that the deployment has changed. For a kill for
+  /// memory, the limit is the likelier cause.
+  private static boolean isFrom(Deployment deployment, Problem problem) {
+    return problem.isFixedByRollback()
+        || ((isFailure(problem) || problem.kind() == ProblemKind.UPDATE_PAUSED)
+            && problem.steps().stream().noneMatch(step -> step.kind() == StepKind.RAISE_MEMORY)
+            && deployment.services().stream()
+                .anyMatch(rollout -> rollout.name().equals(problem.services().getFirst())));
+  }
+
+  private static boolean isFailure(Problem problem) {
+    return problem.kind() == ProblemKind.SERVICE_FAILING
+        || problem.kind() == ProblemKind.ROUTE_FAILING;
+  }
+
+  /// Whether it is the failure of a service or route that needs one of `broken` while it runs.
+  /// Nothing that runs needs a job or a one-shot.
+  private boolean failsWithout(Problem problem, List<String> broken) {
+    var servers =
+        project.stream()
+            .filter(row -> broken.contains(row.name()) && !row.service().spec().mode().isJob())
+            .filter(row -> !ComposeOrder.of(row.service().spec()).isOneShot())
+            .map(ServiceHealth::name)
+            .toList();
+    return isFailure(problem) && needs(problem.services().subList(0, 1), servers);
+  }
+
+  /// Whether it is the error of a service whose own dependencies have none.
+  private boolean isRoot(Problem problem, List<Problem> open) {
+    var broken =
+        open.stream()
+            .filter(it -> it.isError() && isOwn(it))
+            .filter(
+                it ->
+                    it.kind() == ProblemKind.SERVICE_FAILING
+                        || it.kind() == ProblemKind.SERVICE_PENDING)
+            .toList();
+    return broken.contains(problem)
+        && !failsWithout(problem, broken.stream().map(Problem::name).toList());
+  }
+
+  private Optional<Diagnosis> dependency(Problem root, List<Problem> open) {
+    var broken = List.of(root.name());
+    var dependents = new ArrayList<>(waiters(broken));
+    open.stream().filter(problem -> failsWithout(problem, broken)).forEach(dependents::add);
+    if (dependents.isEmpty()) {
+      return Optional.empty();
+    }
+    var names = dependents.stream().map(it -> it.services().getFirst()).distinct().toList();
+    var cause =
+        "%s %s, and %s %s on it"
+            .formatted(
+                root.name(),
+                root.kind() == ProblemKind.SERVICE_FAILING ? "fails" : "cannot start",
+                String.join(", ", names),
+                names.size() == 1 ? "depends" : "depend");
+    dependents.addFirst(root);
+    return Optional.of(
+        new Diagnosis(cause, "", StatusSheet.command(root, broken), dependents, Optional.empty()));
+  }
+}
