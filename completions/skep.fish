@@ -878,7 +878,7 @@ complete -c skep -n '__skep_typed compose run' -l in-place -d 'Bind the project\
 complete -c skep -n '__skep_typed compose run' -s i -l interactive -d 'Send standard input to the command (default true)'
 complete -c skep -n '__skep_typed compose run' -l keep-data -d 'After a rename, go on with the data that a path had'
 complete -c skep -n '__skep_typed compose run' -s l -l label -x -d 'Set a label of the container'
-complete -c skep -n '__skep_typed compose run' -l name -x -d 'Name of the job'
+complete -c skep -n '__skep_typed compose run' -l name -x -d 'Name of the job; in place, also of its container'
 complete -c skep -n '__skep_typed compose run' -l no-TTY -d 'The same as --no-tty'
 complete -c skep -n '__skep_typed compose run' -l no-ansi -d 'The same as --ansi never'
 complete -c skep -n '__skep_typed compose run' -l no-backups -d 'Deploy a copy, such as a preview, without the files\' backup settings'

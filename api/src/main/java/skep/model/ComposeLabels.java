@@ -51,6 +51,9 @@ public final class ComposeLabels {
   /// `compose create` has made the service: its tasks get containers, and are not started.
   public static final String CREATED = MARK + ".created";
 
+  /// Of a job of `compose run --detach --rm`: the leader removes it when it has ended.
+  public static final String AUTO_REMOVE = MARK + ".auto-remove";
+
   /// Of a network: the fixed addresses in its project's files, separated by commas. They are kept
   /// free for services that are deployed later.
   public static final String RESERVED = MARK + ".reserved";

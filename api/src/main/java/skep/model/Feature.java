@@ -107,6 +107,7 @@ public record Feature(String name, int level) {
   public static final Feature HOST_IMAGES = new Feature("an image of the host", 45);
   public static final Feature HELD_IMAGES = new Feature("a pushed image without a name", 45);
   public static final Feature TRIALS = new Feature("the trial of a version", 45);
+  public static final Feature REMOVED_RUNS = new Feature("removing a job at its end", 45);
   public static final Feature WAVES = new Feature("starting replicas together", 45);
   public static final Feature CLOSED_VOLUMES = new Feature("comparing a closed volume", 45);
   public static final Feature STOPPED_CONTAINERS = new Feature("a stopped container", 45);

@@ -192,6 +192,7 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       compose.mem-reservation  soft memory limit  MEMORY
       compose.devices-not-on  nodes without its devices
       compose.container-name  container name
+      compose.auto-remove  removal after its end
       compose.created  wait for the first start  OPAQUE
       compose.attachable  attachable
       compose.reserved  reserved addresses

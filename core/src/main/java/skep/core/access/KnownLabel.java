@@ -67,6 +67,7 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
           new KnownLabel("skep.compose.replaces-image", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.run.service", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.container-name", HARMLESS, SetBy.SKEP),
+          new KnownLabel("skep.compose.auto-remove", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.created", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.no-backup", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.attachable", HARMLESS, SetBy.SKEP),

@@ -46,6 +46,9 @@ public final class ContainerNames {
 
   /// Empty if two containers of the service may run at once.
   static Optional<String> of(ClusterState state, Service service, Task task) {
+    if (isNamedRun(service)) {
+      return given(service).filter(ContainerNames::isAllowed);
+    }
     if (!Handover.appliesTo(service)
         || !isInProject(service)
         || !hasOneReplica(service)
@@ -55,9 +58,21 @@ public final class ContainerNames {
       return Optional.empty();
     }
     return given(service)
-        .filter(name -> VALID.matcher(name).matches() && !RESERVED.matcher(name).matches())
+        .filter(ContainerNames::isAllowed)
         .filter(name -> !isForeign(state, service, name))
         .or(() -> Optional.of(prefix(service) + 1));
+  }
+
+  /// Whether it is the job of a `compose run --name` in place. Other jobs of `run` have the
+  /// `container_name` of their service, which is not theirs to take.
+  private static boolean isNamedRun(Service service) {
+    return service.spec().mode().isJob()
+        && ComposeLabels.isInPlace(service.labels())
+        && given(service).equals(Optional.of(service.name()));
+  }
+
+  private static boolean isAllowed(String name) {
+    return VALID.matcher(name).matches() && !RESERVED.matcher(name).matches();
   }
 
   public static boolean hasOneReplica(Service service) {

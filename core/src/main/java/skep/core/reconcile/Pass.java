@@ -15,6 +15,7 @@ import skep.core.orchestrator.ContainerOrders;
 import skep.core.orchestrator.Dependencies;
 import skep.core.orchestrator.DeployHolds;
 import skep.core.orchestrator.Dirty;
+import skep.core.orchestrator.EndedRuns;
 import skep.core.orchestrator.FileVersionReaper;
 import skep.core.orchestrator.GlobalReconciler;
 import skep.core.orchestrator.HostnameReconciler;
@@ -55,6 +56,7 @@ public final class Pass {
       List.of(
           new AbandonedJoins(),
           new RootRotationReconciler(),
+          new EndedRuns(),
           new RemovalReconciler(),
           new VolumeReconciler(),
           new MoveReconciler(Scheduler::refusal),

@@ -11,9 +11,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.model.ComposeLabels;
+import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.ServiceSpec.DependencyCondition;
+import skep.project.stack.SpecJson;
 import skep.project.up.UpOptions.OneOffRun;
 import skep.project.up.UpOptions.ServiceOverrides;
 import skep.shell.kit.Arguments;
@@ -48,7 +51,7 @@ final class ComposeRun {
             ServiceRun.ENTRYPOINT,
             many("--env-from-file", "Set environment variables from a file"),
             many("--label", "-l", "Set a label of the container"),
-            value("--name", "string", "Name of the job"),
+            value("--name", "string", "Name of the job; in place, also of its container"),
             UpFlags.NO_BACKUPS,
             flag("--no-deps", "", "Do not start the dependencies"),
             many("--publish", "-p", "Publish a port while the command runs"),
@@ -104,12 +107,23 @@ final class ComposeRun {
         (stack.name().equals(deploy.stack().name()) ? oneOff : new OneOffSpec(stack, key))
             .job(specs);
     if (isDetached && arguments.isOn("--rm")) {
-      context.warn("note: with -d the job stays until `skep compose down`, also with --rm");
+      job = removedAtEnd(context, job);
     }
     return isDetached
         ? ServiceRun.detached(context, job, START_LIMIT)
         : ServiceRun.attached(
             context, job, START_LIMIT, hasInput && !isSimulated, isTty && !isSimulated);
+  }
+
+  private static Value removedAtEnd(CommandContext context, Value job) {
+    if (context.api().swarm().nodes().stream()
+        .filter(Node::isManagerOrToBe)
+        .allMatch(node -> node.description().level() >= Feature.REMOVED_RUNS.level())) {
+      return SpecJson.withLabel(job, ComposeLabels.AUTO_REMOVE, "true");
+    }
+    context.warn(
+        "note: a manager has an older skep, so the job stays until `skep compose down` despite --rm");
+    return job;
   }
 
   /// False for the demo, whose containers have no process.

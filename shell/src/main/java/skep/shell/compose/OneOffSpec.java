@@ -18,6 +18,7 @@ import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.StackSpecs;
 import skep.model.ClusterObject;
+import skep.model.ComposeLabels;
 import skep.model.Constraint;
 import skep.model.Task;
 import skep.model.VolumeInfo;
@@ -136,6 +137,9 @@ final class OneOffSpec {
     var labels = new TreeMap<>(job.get("Labels").fields());
     labels.put(OneOffs.STACK, Value.of(specs.stack()));
     labels.put(OneOffs.SERVICE, Value.of(name));
+    if (arguments.has("--name") && labels.containsKey(ComposeLabels.IN_PLACE)) {
+      labels.put(ComposeLabels.CONTAINER_NAME, Value.of(arguments.text("--name")));
+    }
     var ofContainer = new TreeMap<>(job.at(CONTAINER + "Labels").fields());
     Environment.toMap(arguments.texts("--label"))
         .forEach((label, text) -> ofContainer.put(label, Value.of(text)));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.cluster.data.copier.InProcessCopier;
 import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
+import skep.shell.project.OneOffs;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -274,6 +276,26 @@ final class ComposeCallsTest {
     assertThat(docker(ask, "port --index 2 web 80").exits(1).err()).contains("container #2");
     assertThat(docker(ask, "--dry-run commit -p=false -m 'a b' web mine:1").exits(0).err())
         .containsPattern("docker commit '--message=a b' '?--pause=false'? \\S+ mine:1");
+  }
+
+  @Test
+  void a_detached_run_has_its_name_and_goes_at_its_end_only_with_rm() throws IOException {
+    var runs = project("runs", "services: {db: {<<: *base, container_name: base}}");
+    docker(runs, "run -d --rm --name import db").exits(0);
+    docker(runs, "run -d --name export db").exits(0);
+    swarm.pass(Duration.ofMinutes(1));
+    var jobs = "service ls --format {{.Name}} --filter label=" + OneOffs.STACK + "=runs";
+    swarm.skep(jobs).prints("export\nimport\n");
+    var task = swarm.client().tasksOfService("import").getFirst();
+    assertThat(task.status().containerStatus().orElseThrow().name()).hasValue("import");
+
+    swarm.container("import").run("exit 0");
+    swarm.container("export").run("exit 0");
+    swarm.pass(Duration.ofSeconds(10));
+
+    swarm.skep(jobs).prints("export\n");
+    docker(runs, "run -d --rm --name import db").exits(0);
+    docker(runs, "down").exits(0);
   }
 
   @Test
