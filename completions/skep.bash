@@ -46,6 +46,9 @@ _skep_live() {
     if [[ ${COMPREPLY[0]} == *= ]] && type compopt >/dev/null 2>&1; then
       compopt -o nospace 2>/dev/null
     fi
+  elif [[ " ${words[*]}" == *' --to'* ]] && type compopt >/dev/null 2>&1; then
+    # releases come newest first
+    compopt -o nosort 2>/dev/null
   fi
   return 0
 }
@@ -606,7 +609,7 @@ _skep() {
     takes=' --format -f '
     ;;
   'service logs')
-    flags='--details --follow -f --format --grep --no-resolve --no-task-ids --no-trunc --pretty --raw --since --tail -n --timestamps -t --until --help'
+    flags='--all --details --follow -f --format --grep --no-resolve --no-task-ids --no-trunc --pretty --raw --since --tail -n --timestamps -t --until --help'
     takes=' --format --grep --since --tail -n --until '
     ;;
   'service ls')
@@ -875,11 +878,11 @@ _skep() {
     takes=' --prefix --jar '
     ;;
   'logs')
-    flags='--details --follow -f --format --grep --no-resolve --no-task-ids --no-trunc --pretty --raw --since --tail -n --timestamps -t --until --help'
+    flags='--all --details --follow -f --format --grep --no-resolve --no-task-ids --no-trunc --pretty --raw --since --tail -n --timestamps -t --until --help'
     takes=' --format --grep --since --tail -n --until '
     ;;
   'ps')
-    flags='--filter -f --format --no-resolve --no-trunc --quiet -q --time --help'
+    flags='--all --filter -f --format --no-resolve --no-trunc --quiet -q --time --help'
     takes=' --filter -f --format --time '
     ;;
   'rehearse')

@@ -37,7 +37,7 @@ function __skep_typed
 end
 
 complete -c skep -f
-complete -c skep -n '__skep_live' -a '(string match -v -- :files $__skep_answer)'
+complete -c skep -n '__skep_live' -k -a '(string match -v -- :files $__skep_answer)'
 complete -c skep -n '__skep_wants_files' -F
 complete -c skep -n 'not __skep_live' -s h -l help -d 'Show help'
 complete -c skep -n '__skep_typed --only' -l context -x -d 'Swarm to ask (see skep context ls)'
@@ -188,7 +188,7 @@ complete -c skep -n '__skep_typed --only service' -a create -d 'Create a new ser
 complete -c skep -n '__skep_typed --only service' -a edit -d 'Edit a service in $EDITOR; shows what changes and asks'
 complete -c skep -n '__skep_typed --only service' -a exec -d 'Run a command in a task of a service'
 complete -c skep -n '__skep_typed --only service' -a inspect -d 'Display detailed information on one or more services'
-complete -c skep -n '__skep_typed --only service' -a logs -d 'Fetch the logs of services and tasks, or of all'
+complete -c skep -n '__skep_typed --only service' -a logs -d 'Fetch the logs of the project or swarm, or of some services and tasks'
 complete -c skep -n '__skep_typed --only service' -a ls -d 'List services'
 complete -c skep -n '__skep_typed --only service' -a ps -d 'List the tasks of one or more services'
 complete -c skep -n '__skep_typed --only service' -a purge-logs -d 'Delete the saved logs of removed tasks'
@@ -257,8 +257,8 @@ complete -c skep -n '__skep_typed --only' -a exec -d 'Run a command in a task of
 complete -c skep -n '__skep_typed --only' -a forward -d 'Reach a port of a service from this machine, until Ctrl-C'
 complete -c skep -n '__skep_typed --only' -a info -d 'Display system-wide information'
 complete -c skep -n '__skep_typed --only' -a install -d 'Install this program, its completions and manual pages'
-complete -c skep -n '__skep_typed --only' -a logs -d 'Fetch the logs of services and tasks, or of all'
-complete -c skep -n '__skep_typed --only' -a ps -d 'List the running tasks of all services, or the tasks of some'
+complete -c skep -n '__skep_typed --only' -a logs -d 'Fetch the logs of the project or swarm, or of some services and tasks'
+complete -c skep -n '__skep_typed --only' -a ps -d 'List the running tasks of the project or swarm, or those of some services'
 complete -c skep -n '__skep_typed --only' -a rehearse -d 'Show what the failure of hosts would cost; changes nothing'
 complete -c skep -n '__skep_typed --only' -a releases -d 'List the project\'s revisions, with commit, author and outcome'
 complete -c skep -n '__skep_typed --only' -a restart -d 'Replace the tasks of one or more services by new ones'
@@ -1406,6 +1406,7 @@ complete -c skep -n '__skep_typed service exec' -s u -l user -x -d 'Username or 
 complete -c skep -n '__skep_typed service exec' -s w -l workdir -x -d 'Working directory inside the container'
 complete -c skep -n '__skep_typed service inspect' -s f -l format -x -d 'Format output: json, yaml or \'TEMPLATE\''
 complete -c skep -n '__skep_typed service inspect' -l pretty -d 'Print the information in a human friendly format'
+complete -c skep -n '__skep_typed service logs' -l all -d 'Leave nothing out, also on a terminal in a project\'s directory'
 complete -c skep -n '__skep_typed service logs' -l details -d 'Show extra details provided to logs'
 complete -c skep -n '__skep_typed service logs' -s f -l follow -d 'Follow log output'
 complete -c skep -n '__skep_typed service logs' -l format -x -d 'Format output: \'json\', one object per line'
@@ -1907,6 +1908,7 @@ complete -c skep -n '__skep_typed install' -l jar -x -d 'The jar to install (def
 complete -c skep -n '__skep_typed install' -l service -d 'Start this host\'s daemon, now and at boot (systemd)'
 complete -c skep -n '__skep_typed install' -l with-java -d 'Also install a Java runtime, made from this one'
 complete -c skep -n '__skep_typed install' -l dry-run -d 'Print what would be written and stop'
+complete -c skep -n '__skep_typed logs' -l all -d 'Leave nothing out, also on a terminal in a project\'s directory'
 complete -c skep -n '__skep_typed logs' -l details -d 'Show extra details provided to logs'
 complete -c skep -n '__skep_typed logs' -s f -l follow -d 'Follow log output'
 complete -c skep -n '__skep_typed logs' -l format -x -d 'Format output: \'json\', one object per line'
@@ -1920,6 +1922,7 @@ complete -c skep -n '__skep_typed logs' -l since -x -d 'Show logs since a time, 
 complete -c skep -n '__skep_typed logs' -s n -l tail -x -d 'Number of lines from the end of each task\'s logs'
 complete -c skep -n '__skep_typed logs' -s t -l timestamps -d 'Show timestamps'
 complete -c skep -n '__skep_typed logs' -l until -x -d 'Show logs before a time, or a duration ago (42m)'
+complete -c skep -n '__skep_typed ps' -l all -d 'Leave nothing out, also on a terminal in a project\'s directory'
 complete -c skep -n '__skep_typed ps' -s f -l filter -x -d 'Filter output based on conditions'
 complete -c skep -n '__skep_typed ps' -l format -x -d 'Format output: table, wide, json, yaml, name, \'table TEMPLATE\' or \'TEMPLATE\''
 complete -c skep -n '__skep_typed ps' -l no-resolve -d 'Do not map IDs to Names'

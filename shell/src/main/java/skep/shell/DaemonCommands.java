@@ -147,11 +147,12 @@ final class DaemonCommands implements CommandHandler {
             NOBODY_HERE,
             (to, command) -> onScreen(output, to, command));
     var words = call.words();
-    if (words.getFirst().equals(Program.COMPLETE)) {
-      return new ShellCompletion(table(), console, () -> names(swarm, call.project()))
-          .run(words.subList(1, words.size()));
-    }
     try (var api = new DaemonReads(swarm, console::warn, () -> follow(permit), output)) {
+      if (words.getFirst().equals(Program.COMPLETE)) {
+        Supplier<Names> names =
+            () -> names(swarm, call.project()).withStored(wanted -> wanted.read(api::get));
+        return new ShellCompletion(table(), console, names).run(words.subList(1, words.size()));
+      }
       var context =
           new CommandContext(
               console,

@@ -107,26 +107,35 @@ final class ShellCompletion {
 
     /// Live names, or none when the daemon takes too long or does not answer.
     Names get() {
-      var reading = new CompletableFuture<Names>();
+      return inTime(() -> names(client, DaemonEndpoint.known(environment)))
+          .map(
+              names ->
+                  names.withStored(
+                      wanted -> inTime(() -> wanted.read(client)).orElseGet(LinkedHashMap::new)))
+          .orElseGet(this::contextsOnly);
+    }
+
+    private <T> Optional<T> inTime(Supplier<T> request) {
+      var reading = new CompletableFuture<Optional<T>>();
       Thread.ofPlatform()
           .daemon(true)
           .name("skep-names")
           .start(
               () -> {
                 try {
-                  reading.complete(names(client, DaemonEndpoint.known(environment)));
+                  reading.complete(Optional.of(request.get()));
                 } catch (ApiException | UnreachableException _) {
                   // what the command table says is offered all the same
-                  reading.complete(contextsOnly());
+                  reading.complete(Optional.empty());
                 }
               });
       try {
         return reading.get(left(), TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        return Names.NONE;
+        return Optional.empty();
       } catch (ExecutionException | TimeoutException _) {
-        return contextsOnly();
+        return Optional.empty();
       }
     }
 
@@ -181,6 +190,7 @@ final class ShellCompletion {
   /// @throws UnreachableException when none answers
   static Names names(ApiClient client, SequencedMap<String, String> contexts) {
     return UserNames.added(
-        LiveNames.of(SwarmWatch.objects(client), contexts), () -> UserNames.read(client));
+            LiveNames.of(SwarmWatch.objects(client), contexts), () -> UserNames.read(client))
+        .withStored(wanted -> wanted.read(client));
   }
 }

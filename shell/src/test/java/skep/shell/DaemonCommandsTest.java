@@ -68,6 +68,16 @@ class DaemonCommandsTest {
   }
 
   @Test
+  void ps_on_a_terminal_means_the_project_that_the_launcher_names() throws Exception {
+    var limited = printed("ps -q", Map.of("project", "shop", "terminal", "1"));
+
+    assertThat(limited.out).isEmpty();
+    assertThat(limited.err).contains("2 tasks outside project shop");
+    assertThat(printed("ps -q", Map.of("project", "shop")).out).hasLineCount(2);
+    assertThat(printed("ps -q", Map.of("project", "?", "terminal", "1")).isElsewhere).isTrue();
+  }
+
+  @Test
   void tab_offers_no_name_that_is_gone() throws Exception {
     assertThat(ran("__complete -- service rm w").out).isNotEmpty();
 

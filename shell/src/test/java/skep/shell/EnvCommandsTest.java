@@ -141,7 +141,8 @@ final class EnvCommandsTest {
     var shadowed = swarm.skep(Map.of("MODE", "c"), "up --no-wait --project-directory " + directory);
     assertThat(shadowed.exits(0).err()).contains("overrides the swarm's MODE");
     assertThat(here("env ls").out()).containsPattern("MODE +web \\(other value\\)");
-    assertThat(here("env set --no-wait MODE=b").exits(0).err()).contains("from its environment");
+    assertThat(here("env set --no-wait MODE=b").exits(0).err())
+        .contains("from the shell's environment");
     assertThat(env("all_web")).contains("MODE=b");
   }
 
@@ -197,7 +198,7 @@ final class EnvCommandsTest {
         "name: bad\nservices: {web: {image: '${IMAGE:-registry.test/web}', deploy: {update_config: {order: start-first}}}}");
     here("up").exits(0);
 
-    assertThat(here("env set IMAGE=crash").exits(1).err()).contains("stays stored");
+    assertThat(here("env set IMAGE=crash").exits(1).err()).contains("a rollback does not undo");
     assertThat(skep("service ps -f desired-state=running bad_web").out())
         .contains("registry.test/web");
     here("env set IMAGE=crash").exits(1);

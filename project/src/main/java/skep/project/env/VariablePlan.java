@@ -71,7 +71,7 @@ public final class VariablePlan {
       notes.add("%s is not deployed; `skep up` reads its variables".formatted(project.stack()));
     } else if (!unknown.isEmpty()) {
       notes.add(
-          "not applied to %s: the swarm lacks the files of that deployment, as after `stack deploy` or an older skep; `skep up` applies the change"
+          "the change is not applied to %s until `skep up`. The swarm lacks the Compose files, because `stack deploy` or an older skep made that release"
               .formatted(joined(unknown)));
     } else if (!unused.isEmpty()) {
       notes.add(
@@ -94,7 +94,7 @@ public final class VariablePlan {
     }
     if (!fields.isEmpty()) {
       notes.add(
-          "%s is not applied until `skep up`, because it shapes %s"
+          "%s is not applied until `skep up`, because the Compose file uses it in %s"
               .formatted(name, joined(fields)));
     }
     var built = new TreeSet<String>();
@@ -176,11 +176,12 @@ public final class VariablePlan {
   private void noteOtherValue(String name, DeployedPart part, ComposeApp after) {
     if (set.containsKey(name) && part.inputs().isFromEnvironment(name)) {
       notes.add(
-          "the last `skep up` took %s from its environment, which wins again if the next has it"
+          "the last `skep up` took %s from the shell's environment; unset it there, or the next `skep up` overrides the stored value"
               .formatted(name));
     } else if (!set.containsKey(name) && after.variables().value(name).isPresent()) {
       notes.add(
-          "%s falls back to the local value of the `skep up` that deployed it".formatted(name));
+          "the services now get the value that %s had on the machine that ran `skep up`"
+              .formatted(name));
     }
   }
 

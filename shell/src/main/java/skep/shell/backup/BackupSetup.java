@@ -189,7 +189,7 @@ record BackupSetup(CommandContext context, ProjectVolumes project, SetupFile fil
       context.warn("\nAdd these lines to the Compose file, then run `skep up`.");
     } else {
       context.warn(
-          "Printed %s. See that the Compose file has it, then run `skep up`."
+          "Printed %s. Copy these lines into the Compose file, then run `skep up`."
               .formatted(ProjectBackup.KEY));
     }
   }

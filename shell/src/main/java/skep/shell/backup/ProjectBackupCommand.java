@@ -127,7 +127,7 @@ public final class ProjectBackupCommand {
       throw new UserError(
           Exit.FAILED,
           String.valueOf(e.getMessage()),
-          "elsewhere, name the project with -p; `skep swarm backup` backs up the swarm's own state");
+          "outside the project's directory, name the project with -p; `skep swarm backup` backs up the swarm's own state");
     }
   }
 

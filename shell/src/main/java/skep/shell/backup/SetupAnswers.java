@@ -113,7 +113,7 @@ record SetupAnswers(CommandContext context, Arguments arguments) {
       case SSH_KEY, KNOWN_HOSTS -> read(expanded(typed(keyboard().line(prompt))));
       case PASSWORD -> {
         context.warn(
-            "The password encrypts the backups. Choose one, unless the repository exists.");
+            "The password encrypts the backups. Choose a new password, or type that of the existing repository.");
         var password = hidden(prompt);
         if (!password.equals(hidden("Again: "))) {
           throw UserError.usage("the passwords differ; nothing was changed", "");

@@ -59,6 +59,9 @@ public final class BashCompletion {
           if [[ ${COMPREPLY[0]} == *= ]] && type compopt >/dev/null 2>&1; then
             compopt -o nospace 2>/dev/null
           fi
+        elif [[ " ${words[*]}" == *' --to'* ]] && type compopt >/dev/null 2>&1; then
+          # releases come newest first
+          compopt -o nosort 2>/dev/null
         fi
         return 0
       }

@@ -48,7 +48,7 @@ public final class FishCompletion {
       end
 
       complete -c skep -f
-      complete -c skep -n '__skep_live' -a '(string match -v -- :files $__skep_answer)'
+      complete -c skep -n '__skep_live' -k -a '(string match -v -- :files $__skep_answer)'
       complete -c skep -n '__skep_wants_files' -F
       complete -c skep -n 'not __skep_live' -s h -l help -d 'Show help'
       """;

@@ -67,6 +67,11 @@ public final class MergedLog {
       return List.of();
     }
 
+    /// Whether to drop a line that a task wrote, in every format.
+    default boolean leavesOut(LogLine line) {
+      return false;
+    }
+
     void write(LogLine line);
 
     /// Ends a line that is printed in part, before something else is printed.
@@ -105,7 +110,7 @@ public final class MergedLog {
   public static void checkFormat(Arguments arguments) {
     var format = arguments.text("--format");
     if (!format.isEmpty() && !format.equals("json")) {
-      throw UserError.usage("logs have no format \"" + format + "\"", "there is: json");
+      throw UserError.usage("logs have no format \"" + format + "\"", "the only format is json");
     }
     if (!format.isEmpty() && arguments.isOn(PRETTY.name())) {
       throw UserError.usage("--format and --pretty exclude each other", "");
@@ -230,6 +235,9 @@ public final class MergedLog {
         lines.endLine();
         notes.print(false);
       }
+      return;
+    }
+    if (line.isWritten() && lines.leavesOut(line)) {
       return;
     }
     if (arguments.text("--format").equals("json")) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -14,6 +15,7 @@ import skep.shell.kit.CommandRoles;
 import skep.shell.kit.CommandTable;
 import skep.shell.kit.ProgramHelp;
 import skep.shell.line.Completer.Candidate;
+import skep.shell.line.StoredNameList.StoredKind;
 import skep.shell.names.NameSlots.NameForm;
 import skep.view.SafeText;
 
@@ -169,7 +171,7 @@ public final class Completer {
 
   private List<Candidate> inCommand(
       Command command, List<String> words, String current, Names names) {
-    int given = 0;
+    var given = new ArrayList<String>();
     for (int i = 0; i < words.size(); i++) {
       var word = words.get(i);
       if (word.equals("--")) {
@@ -178,30 +180,73 @@ public final class Completer {
       if (word.startsWith("-") && word.length() > 1) {
         if (command.takesValue(word)) {
           if (i + 1 == words.size()) {
-            return flagValues.of(command, longName(command, word), current, names);
+            return values(command, longName(command, word), current, words, given, names);
           }
           i++;
         }
       } else {
-        given++;
+        given.add(word);
       }
     }
-    if (command.positionals().stopsFlags() && given > 0) {
+    if (command.positionals().stopsFlags() && !given.isEmpty()) {
       return List.of();
     }
     int equals = current.indexOf('=');
     if (current.startsWith("--") && equals > 0) {
       var flag = current.substring(0, equals);
-      return flagValues.of(command, flag, current.substring(equals + 1), names).stream()
+      return values(command, flag, current.substring(equals + 1), words, given, names).stream()
           .map(c -> new Candidate(flag + "=" + c.value(), c.description(), c.group(), c.isWhole()))
           .toList();
     }
     if (current.startsWith("-")) {
       return positions.flags(command, words);
     }
+    if (command.fullName().matches("skep env (set|rm)")) {
+      boolean isWhole = command.path().getLast().equals("rm");
+      return stored(StoredKind.VARIABLES, project(command, words, names), names).keySet().stream()
+          .filter(name -> given.stream().noneMatch(word -> word.split("=", 2)[0].equals(name)))
+          .map(name -> new Candidate(isWhole ? name : name + "=", "", "variables", isWhole))
+          .toList();
+    }
     var own = CommandRoles.isScoped(command) ? UserNames.granted(names) : names;
     var offered = ProjectNames.offered(own, NameForm.of(command), !current.isEmpty());
-    return positions.positional(command, given, words, offered);
+    return positions.positional(command, given.size(), words, offered);
+  }
+
+  /// @param given the positional ones of `words`
+  private List<Candidate> values(
+      Command command,
+      String flag,
+      String current,
+      List<String> words,
+      List<String> given,
+      Names names) {
+    if (!flag.equals("--to") || !command.fullName().matches("skep (stack )?rollback")) {
+      return flagValues.of(command, flag, current, names);
+    }
+    var stack =
+        command.path().size() == 1 ? project(command, words, names) : given.stream().findFirst();
+    return all(stored(StoredKind.RELEASES, stack, names), "releases");
+  }
+
+  private static SequencedMap<String, String> stored(
+      StoredKind kind, Optional<String> stack, Names names) {
+    return stack
+        .map(name -> names.stored().apply(new StoredNameList(name, kind)))
+        .orElseGet(LinkedHashMap::new);
+  }
+
+  /// The project of `-p`, or else of the directory. Empty if other flags select its files.
+  private static Optional<String> project(Command command, List<String> words, Names names) {
+    var flags = words.stream().map(word -> longName(command, word.split("=", 2)[0])).toList();
+    int at = flags.lastIndexOf("--project-name");
+    if (at >= 0) {
+      var parts = words.get(at).split("=", 2);
+      return parts.length == 2 ? Optional.of(parts[1]) : words.stream().skip(at + 1L).findFirst();
+    }
+    return flags.contains("--file") || flags.contains("--project-directory")
+        ? Optional.empty()
+        : names.project().get();
   }
 
   private static String longName(Command command, String word) {

@@ -15,14 +15,16 @@ import skep.model.User;
 ///   only for kinds that can stand at the cursor
 /// @param project tells the stack whose objects have short names; called only where one may stand
 /// @param user is offered only what their role and grants allow
+/// @param stored reads a project's variables or releases; called only where one may stand
 public record Names(
     Function<Kind, SequencedMap<String, String>> source,
     Supplier<Optional<String>> project,
-    User user) {
+    User user,
+    Function<StoredNameList, SequencedMap<String, String>> stored) {
   public static final Names NONE = new Names(Map.of());
 
   public Names(Function<Kind, SequencedMap<String, String>> source) {
-    this(source, Optional::empty, UserRequests.OPERATOR);
+    this(source, Optional::empty, UserRequests.OPERATOR, _ -> new LinkedHashMap<>());
   }
 
   public Names(Map<Kind, SequencedMap<String, String>> byKind) {
@@ -62,11 +64,15 @@ public record Names(
   }
 
   public Names withProject(Supplier<Optional<String>> stack) {
-    return new Names(source, stack, user);
+    return new Names(source, stack, user, stored);
   }
 
   public Names withUser(User caller) {
-    return new Names(source, project, caller);
+    return new Names(source, project, caller, stored);
+  }
+
+  public Names withStored(Function<StoredNameList, SequencedMap<String, String>> reader) {
+    return new Names(source, project, user, reader);
   }
 
   public SequencedMap<String, String> of(Kind kind) {

@@ -25,7 +25,8 @@ public final class UserNames {
     return new Names(
         kind -> kind == Names.Kind.USER ? users.get() : names.of(kind),
         names.project(),
-        names.user());
+        names.user(),
+        names.stored());
   }
 
   /// None if the daemon does not tell them.
@@ -68,6 +69,7 @@ public final class UserNames {
           return own;
         },
         names.project(),
-        user);
+        user,
+        names.stored());
   }
 }

@@ -21,6 +21,7 @@ import skep.shell.kit.Confirmation;
 import skep.shell.kit.NameResolver;
 import skep.shell.kit.NameResolver.Resolved;
 import skep.shell.kit.NamedContainer;
+import skep.shell.kit.ProjectScope;
 import skep.shell.kit.ProjectUse;
 import skep.shell.kit.SavedLogClient;
 import skep.view.NaturalOrder;
@@ -63,6 +64,9 @@ public final class ShortNames {
   /// project. If it takes `[PROJECT]` and nothing else selects one, it gets that project here.
   private Arguments withProject(Arguments resolved) {
     var command = resolved.command();
+    if (command.options().contains(ProjectScope.ALL)) {
+      return scoped(resolved);
+    }
     boolean isOpen =
         command.isReading()
             && command.positionals().usage().equals("[PROJECT]")
@@ -77,6 +81,20 @@ public final class ShortNames {
       return resolved;
     }
     return new Arguments(command, resolved.values(), finder.stack(context).stream().toList());
+  }
+
+  private Arguments scoped(Arguments resolved) {
+    if (!context.console().isTerminal()
+        || resolved.isOn(ProjectScope.ALL.name())
+        || !finder.mayExist(context)) {
+      return resolved;
+    }
+    try {
+      boolean isBare = resolved.positionals().isEmpty();
+      return ProjectScope.limit(resolved, isBare ? finder.stack(context).orElse("") : "");
+    } catch (ApiException _) {
+      return resolved; // A worker cannot tell the project, but may still list its own tasks.
+    }
   }
 
   /// Some commands have `--confirm` for an object's name, and then take the flag twice.

@@ -61,7 +61,7 @@ public final class DownCommand {
     if (arguments.isOn("--volumes")) {
       throw UserError.usage(
           "skep down never deletes data",
-          "run it without --volumes; it names the volumes for `skep volume rm`");
+          "run `skep down` without --volumes, then delete the volumes that it lists with `skep volume rm`");
     }
     var timed = StopTimeout.of(arguments, STOP_TIMEOUT.name()).map(it -> it.appliedTo(context));
     try {

@@ -89,7 +89,9 @@ public final class EnvCommands {
       project = CommandProject.open(context, arguments, List.of());
     } catch (ComposeException e) {
       throw new UserError(
-          Exit.FAILED, String.valueOf(e.getMessage()), "elsewhere, name the project with -p");
+          Exit.FAILED,
+          String.valueOf(e.getMessage()),
+          "outside the project's directory, name the project with -p");
     }
     checkProject(project.stack());
     project.name().noteEarlierName();
@@ -100,7 +102,7 @@ public final class EnvCommands {
     if (!name.equals(ComposeApp.normalized(name))) {
       throw UserError.usage(
           "invalid project name \"%s\"".formatted(name),
-          "it has lower-case letters, digits, - and _");
+          "a project's name has only lower-case letters, digits, - and _");
     }
   }
 
@@ -128,7 +130,7 @@ public final class EnvCommands {
     }
     if (ProjectVariables.isSetting(name)) {
       throw UserError.usage(
-          name + " is a setting of Compose, and the swarm stores only data",
+          name + " is a setting of Compose itself, and the swarm does not store such settings",
           "keep it in .env or in the environment");
     }
   }
@@ -174,7 +176,7 @@ public final class EnvCommands {
     var settings = values.keySet().stream().filter(ProjectVariables::isSetting).toList();
     if (!settings.isEmpty()) {
       context.warn(
-          "warning: settings of Compose are not stored, so other machines need them too: "
+          "warning: the swarm does not store Compose's own settings, so set these on each machine that deploys: "
               + String.join(", ", settings));
       values.keySet().removeIf(ProjectVariables::isSetting);
     }
@@ -204,7 +206,7 @@ public final class EnvCommands {
     }
     if (!values.isEmpty() && !project.withoutSource().isEmpty()) {
       context.warn(
-          "note: which variables %s would use is known after `skep up`"
+          "note: the swarm does not know which variables are used by %s; the next `skep up` records that"
               .formatted(String.join(", ", project.withoutSource())));
     }
     return Exit.OK;

@@ -50,7 +50,7 @@ record EnvUpdate(CommandContext context, Arguments arguments, String stack) {
           WaitGoal.verdict());
     } catch (UserError e) {
       context.warn(
-          "note: the change of %s stays stored, also after a rollback; `skep env set` corrects it"
+          "note: a rollback does not undo the change of %s; use `skep env set` to undo it"
               .formatted(names));
       throw e;
     }

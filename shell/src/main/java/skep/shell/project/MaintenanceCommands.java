@@ -143,7 +143,9 @@ public final class MaintenanceCommands {
       return project.stack();
     } catch (ComposeException e) {
       throw new UserError(
-          Exit.FAILED, String.valueOf(e.getMessage()), "elsewhere, name the project or host");
+          Exit.FAILED,
+          String.valueOf(e.getMessage()),
+          "outside the project's directory, name the project or host");
     }
   }
 
@@ -169,7 +171,7 @@ public final class MaintenanceCommands {
                 });
     for (var node : last.get().down()) {
       context.warn(
-          "warning: %s is down; if clients still reach it, it responds as before until it is back"
+          "warning: node %s is down and has not received this change; clients that still reach the node get the old response"
               .formatted(node));
     }
     return exit;

@@ -33,7 +33,7 @@ public final class ReleaseCommands {
                 .readsProject()),
         over(
             rollback,
-            "--to N selects the revision and -p NAME the project;"
+            "--to N selects the release and -p NAME the project;"
                 + " `skep service rollback SERVICE` returns one service",
             Command.of("rollback", "Return the project to its last good release, or to another one")
                 .examples("skep rollback", "skep rollback -p shop --to 3")
@@ -70,7 +70,9 @@ public final class ReleaseCommands {
       return project.stack();
     } catch (ComposeException e) {
       throw new UserError(
-          Exit.FAILED, String.valueOf(e.getMessage()), "elsewhere, name the project with -p");
+          Exit.FAILED,
+          String.valueOf(e.getMessage()),
+          "outside the project's directory, name the project with -p");
     }
   }
 }

@@ -10,12 +10,15 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jline.terminal.Terminal;
 import org.jline.utils.AttributedString;
@@ -32,6 +35,8 @@ import skep.shell.line.LastKnown;
 import skep.shell.line.LineShell.CommandRunner;
 import skep.shell.line.LiveNames;
 import skep.shell.line.Names;
+import skep.shell.line.StoredNameList;
+import skep.shell.line.StoredNameList.StoredKind;
 import skep.shell.line.UserNames;
 import skep.shell.prompt.Repl.ReplParts;
 import skep.shell.user.UserCommands;
@@ -50,6 +55,7 @@ final class PromptScreen implements AutoCloseable {
   private static final Duration FIRST_NAMES = Duration.ofMillis(1500);
   private static final Duration WORTH_TELLING = Duration.ofSeconds(1);
   private static final Duration USER_KNOWN = Duration.ofSeconds(15);
+  private static final Duration RELEASES_TIMEOUT = Duration.ofSeconds(2);
   private static final int MOST_WAITING = 200;
 
   private final Editor editor;
@@ -63,6 +69,10 @@ final class PromptScreen implements AutoCloseable {
   /// The watch may report once more after it was closed, when the terminal is closed too.
   private final Object terminalLock = new Object();
 
+  /// The variables and releases of a distant swarm.
+  private final Map<StoredNameList, LastKnown<SequencedMap<String, String>>> stored =
+      new HashMap<>();
+
   private boolean isClosed;
   private SwarmConnection reach;
   private SwarmWatch watch;
@@ -74,7 +84,7 @@ final class PromptScreen implements AutoCloseable {
   private boolean hasWelcomed;
   private int lastExit;
 
-  /// `:shop`; empty outside a project.
+  /// Empty outside a project.
   private String project = "";
 
   private Duration lastTook = Duration.ZERO;
@@ -101,8 +111,53 @@ final class PromptScreen implements AutoCloseable {
     }
   }
 
+  /// The same for the variables and releases of the directory's project.
+  private synchronized void refreshStored() {
+    if (userReadAt.isAfter(Instant.MIN) && !project.isEmpty()) {
+      for (var kind : StoredKind.values()) {
+        var _ = lastKnown(new StoredNameList(project, kind));
+      }
+    }
+  }
+
   private SwarmWatch watch(SwarmConnection of) {
-    return SwarmWatch.of(of.client(), false, now -> changed(of, now));
+    var client = of.client().withTimeout(RELEASES_TIMEOUT);
+    var news =
+        new ProjectNews(
+            Instant.now(),
+            stack -> StoredNameList.releases(stack, path -> client.get(path.toString()).body()));
+    return SwarmWatch.of(
+        of.client(),
+        false,
+        now -> {
+          changed(of, now);
+          if (now.connection() instanceof DaemonConnection.Live && !now.isSilent(Instant.now())) {
+            news.after(now, Instant.now()).forEach(sentence -> announce(of, sentence));
+          }
+        });
+  }
+
+  private void announce(SwarmConnection of, String sentence) {
+    synchronized (terminalLock) {
+      if (!isClosed && isFollowing(of)) {
+        tell(
+            CLOCK.format(Instant.now().atZone(ZoneId.systemDefault()))
+                + " "
+                + SafeText.line(sentence));
+      }
+    }
+  }
+
+  private synchronized boolean isFollowing(SwarmConnection of) {
+    return reach.equals(of);
+  }
+
+  /// Returns the last known names at once, and reads them again in the background.
+  private synchronized SequencedMap<String, String> lastKnown(StoredNameList wanted) {
+    var client = reach.client();
+    return stored
+        .computeIfAbsent(wanted, _ -> new LastKnown<>(new TreeMap<>(), () -> wanted.read(client)))
+        .get();
   }
 
   boolean isAscii() {
@@ -121,6 +176,7 @@ final class PromptScreen implements AutoCloseable {
       user = UserRequests.OPERATOR;
       userReadAt = Instant.MIN;
       users = users(now);
+      stored.clear();
       view = SwarmView.UNKNOWN;
       watch = watch(now);
       watch.start();
@@ -202,6 +258,7 @@ final class PromptScreen implements AutoCloseable {
     }
     parts.swarms().noteRole(of, found.role());
     refreshUsers();
+    refreshStored();
     if (isNews) {
       tell("You are %s: %s.".formatted(found.name(), UserCommands.rights(found)));
     }
@@ -222,6 +279,7 @@ final class PromptScreen implements AutoCloseable {
   Names names() {
     SwarmView now;
     Supplier<SequencedMap<String, String>> userNames;
+    Function<StoredNameList, SequencedMap<String, String>> storedNames;
     User caller;
     synchronized (this) {
       long deadline = System.nanoTime() + FIRST_NAMES.toNanos();
@@ -237,10 +295,13 @@ final class PromptScreen implements AutoCloseable {
       now = view;
       var client = reach.client();
       userNames = reach.isLocal() ? () -> UserNames.read(client) : users;
+      storedNames = reach.isLocal() ? wanted -> wanted.read(client) : this::lastKnown;
       caller = user;
     }
     var live = LiveNames.of(now.objects(), parts.swarms().contexts());
-    return parts.swarms().inProject(UserNames.added(live, userNames).withUser(caller));
+    return parts
+        .swarms()
+        .inProject(UserNames.added(live, userNames).withUser(caller).withStored(storedNames));
   }
 
   private static boolean isUnread(SwarmView view) {
@@ -263,7 +324,8 @@ final class PromptScreen implements AutoCloseable {
   String prompt() {
     PromptText prompt;
     synchronized (this) {
-      prompt = PromptText.of(view, reach.name() + project, Instant.now(), isAscii);
+      var place = reach.name() + (project.isEmpty() ? "" : ":" + project);
+      prompt = PromptText.of(view, place, Instant.now(), isAscii);
     }
     var style =
         switch (prompt.tone()) {
@@ -332,7 +394,8 @@ final class PromptScreen implements AutoCloseable {
     var name = parts.swarms().project();
     refreshUsers();
     synchronized (this) {
-      project = name.map(it -> ":" + it).orElse("");
+      project = name.orElse("");
+      refreshStored();
       lastExit = exit;
       lines = List.copyOf(waiting);
       waiting.clear();

@@ -3,8 +3,10 @@ package skep.shell.prompt;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import skep.client.RouteInfo;
 import skep.client.SwarmStatus;
 import skep.view.Problem;
+import skep.view.ProblemKind;
 import skep.view.QuorumState;
 import skep.view.QuorumText;
 import skep.view.Tone;
@@ -34,7 +36,8 @@ public record PromptText(String text, Tone tone) {
               isAscii);
       case DaemonConnection.Live _ ->
           view.status()
-              .map(status -> online(context, status, view.problemList(now), isAscii))
+              .map(
+                  status -> online(context, status, counted(view, now), maintenance(view), isAscii))
               .orElseGet(() -> framed(context, waiting, Tone.WARNING, isAscii));
     };
   }
@@ -48,8 +51,33 @@ public record PromptText(String text, Tone tone) {
     return isAscii ? "OFFLINE " + age : "…  reconnecting " + age;
   }
 
+  /// Maintenance is named, so it is not counted too.
+  private static List<Problem> counted(SwarmView view, Instant now) {
+    return view.problemList(now).stream()
+        .filter(it -> it.kind() != ProblemKind.MAINTENANCE)
+        .toList();
+  }
+
+  /// `, shop in maintenance`; empty if no route shows the maintenance page.
+  private static String maintenance(SwarmView view) {
+    var names =
+        view.routes().stream()
+            .filter(RouteInfo::isInMaintenance)
+            .map(RouteInfo::maintenance)
+            .distinct()
+            .toList();
+    return names.isEmpty()
+        ? ""
+        : ", %s in maintenance"
+            .formatted(names.size() == 1 ? names.getFirst() : names.size() + " sites");
+  }
+
   private static PromptText online(
-      String context, SwarmStatus status, List<Problem> problems, boolean isAscii) {
+      String context,
+      SwarmStatus status,
+      List<Problem> problems,
+      String maintenance,
+      boolean isAscii) {
     var state = status.quorumState();
     var tone = state == QuorumState.HEALTHY ? Problem.worst(problems) : state.tone();
     var count = status.reachable() + "/" + status.voters() + " managers";
@@ -67,7 +95,8 @@ public record PromptText(String text, Tone tone) {
           case NOT_RUNNING -> isAscii ? "NOT-RUNNING" : mark + " NOT RUNNING";
           case UNREACHABLE -> isAscii ? "UNREACHABLE" : mark + " UNREACHABLE";
         };
-    return framed(context, text, tone, isAscii);
+    boolean isOnlyMaintenance = tone == Tone.GOOD && !maintenance.isEmpty();
+    return framed(context, text + maintenance, isOnlyMaintenance ? Tone.WARNING : tone, isAscii);
   }
 
   private static PromptText framed(String context, String text, Tone tone, boolean isAscii) {

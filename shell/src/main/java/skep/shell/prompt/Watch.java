@@ -17,6 +17,7 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.shell.kit.Console;
 import skep.shell.kit.Console.Keyboard;
+import skep.shell.line.InputLine;
 import skep.shell.line.LineShell;
 import skep.text.ShellWords;
 import skep.view.SafeText;
@@ -86,7 +87,10 @@ final class Watch {
   private int draw(String line, Console console, int before) throws InterruptedException {
     var bytes = new ByteArrayOutputStream();
     var out = new PrintStream(bytes, false, UTF_8);
-    shell.runUnrecorded(line, new Console(out, out, false, console.environment(), Keyboard.NOBODY));
+    // For a terminal, tables fit the width. But a program behind `|` or `!` would write to it.
+    boolean isTerminal = InputLine.parse(line, 1).stream().allMatch(it -> it.shell().isEmpty());
+    shell.runUnrecorded(
+        line, new Console(out, out, isTerminal, console.environment(), Keyboard.NOBODY));
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
@@ -98,7 +102,7 @@ final class Watch {
     var shown = rows.size() > most ? rows.subList(0, most) : rows;
     var text = new StringBuilder(before > 0 ? "\033[" + before + "A" : "");
     for (var row : shown) {
-      text.append("\033[2K").append(cut(SafeText.line(row))).append('\n');
+      text.append("\033[2K").append(cut(SafeText.quoted(row))).append('\n');
     }
     Console.raw(console.out(), text.append("\033[J").toString());
     console.out().flush();

@@ -171,8 +171,8 @@ public record RevisionCommands(String noun) {
     if (revisions.size() < 2) {
       throw new UserError(
           Exit.FAILED,
-          "stack %s has no earlier revision".formatted(stack),
-          "deploy the earlier version of its files instead");
+          "project %s has no earlier release".formatted(stack),
+          "deploy an earlier version of the project's files instead");
     }
     var target =
         revisions.getLast().release().isPresent()
@@ -186,9 +186,9 @@ public record RevisionCommands(String noun) {
             () ->
                 new UserError(
                     Exit.FAILED,
-                    "stack %s has no other release that has succeeded; nothing was changed"
+                    "project %s has no other release that has succeeded; nothing was changed"
                         .formatted(stack),
-                    "see `skep releases -p %s`, and choose a revision with --to".formatted(stack)));
+                    "see `skep releases -p %s`, and choose a release with --to".formatted(stack)));
   }
 
   /// For managers of earlier versions. Before verdicts were kept, a hold named what serves.

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.NetworkRequests.NetworkResource;
@@ -32,6 +33,7 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.Failure;
 import skep.shell.kit.ForEachName;
 import skep.shell.kit.OutputFlags;
+import skep.shell.kit.ProjectScope;
 import skep.shell.kit.TaskRows;
 import skep.spec.PortSpec;
 import skep.spec.RouteFlag;
@@ -157,10 +159,11 @@ public final class ServiceCommands {
   public static List<Command> shortcuts() {
     var shortcuts = new ArrayList<Command>();
     shortcuts.add(
-        Command.of("ps", "List the running tasks of all services, or the tasks of some")
+        Command.of(
+                "ps", "List the running tasks of the project or swarm, or those of some services")
             .takes(Positionals.any("[SERVICE|STACK...]"))
-            .flags(TaskRows.FLAGS)
-            .examples("skep ps", "skep ps web")
+            .flags(Stream.concat(Stream.of(ProjectScope.ALL), TaskRows.FLAGS.stream()).toList())
+            .examples("skep ps", "skep ps --all", "skep ps web")
             .reads()
             .runs(ServiceCommands::runPs));
     for (var command : all()) {
@@ -306,7 +309,13 @@ public final class ServiceCommands {
       var all = OutputFlags.filtered(ApiPath.of("tasks"), arguments, TaskRows.SERVICE_FILTERS);
       TaskRows.prefetch(context);
       var tasks = context.list(Task.class, all.filter("desired-state", "running"));
-      TaskRows.print(context, arguments, tasks);
+      var stack = ProjectScope.stack(arguments).orElse("");
+      var own =
+          tasks.stream().filter(task -> stack.isEmpty() || task.stack().equals(stack)).toList();
+      TaskRows.print(context, arguments, own);
+      ProjectScope.noteLeftOut(
+          context.console(),
+          ProjectScope.counted(tasks.size() - own.size(), "task", " outside project " + stack));
       return Exit.OK;
     }
     return TaskRows.printAll(

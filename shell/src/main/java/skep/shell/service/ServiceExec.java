@@ -182,8 +182,8 @@ public final class ServiceExec {
   static UserError lost(String why) {
     return new UserError(
         Exit.FAILED,
-        "the command was lost: " + why,
-        "it may still run; look with `skep service ps`");
+        "the connection to the command was lost: " + why,
+        "the command may still run; `skep ps` shows whether its task runs");
   }
 
   private static void write(PrintStream to, ExecLine line) {

@@ -1,12 +1,16 @@
 package skep.shell.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.groupingBy;
 import static skep.shell.kit.Command.Option.flag;
 import static skep.shell.kit.Command.Option.value;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.LogLine;
@@ -14,7 +18,9 @@ import skep.client.LogPattern;
 import skep.client.SavedLogs;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.model.Service;
 import skep.model.Task;
+import skep.model.Task.TaskState;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
@@ -22,6 +28,7 @@ import skep.shell.kit.CommandContext;
 import skep.shell.kit.Failure;
 import skep.shell.kit.MergedLog;
 import skep.shell.kit.OutputFlags;
+import skep.shell.kit.ProjectScope;
 import skep.shell.kit.SavedLogClient;
 import skep.shell.kit.TaskRows.TaskNames;
 import skep.shell.kit.Terminals;
@@ -41,6 +48,12 @@ public final class ServiceLogs implements MergedLog.Lines {
   private final Optional<LogPattern> pattern;
   private final int widest;
 
+  /// Ids of the ended tasks whose lines `--tail` leaves out.
+  private final Set<String> hidden;
+
+  /// Those of them that had lines.
+  private final Set<String> dropped = new TreeSet<>();
+
   /// The line that is printed in part.
   private Optional<LogLine> open = Optional.empty();
 
@@ -57,12 +70,15 @@ public final class ServiceLogs implements MergedLog.Lines {
     this.sources = sources;
     this.pattern = arguments.parsed(PATTERN, LogPattern::of);
     this.widest = sources.stream().mapToInt(LogSource::widest).max().orElse(1);
+    this.hidden = hiddenTasks(context, arguments, sources);
   }
 
   public static Command command() {
-    return Command.of("service logs", "Fetch the logs of services and tasks, or of all")
+    return Command.of(
+            "service logs", "Fetch the logs of the project or swarm, or of some services and tasks")
         .takes(Positionals.any("[SERVICE|STACK|TASK...]"))
         .flags(
+            ProjectScope.ALL,
             flag("--details", "", "Show extra details provided to logs"),
             MergedLog.FOLLOW,
             MergedLog.FORMAT,
@@ -93,7 +109,13 @@ public final class ServiceLogs implements MergedLog.Lines {
   private static Exit print(CommandContext context, Arguments arguments, List<LogSource> sources) {
     var logs = new ServiceLogs(context, arguments, sources);
     try {
-      return MergedLog.print(context, arguments, logs);
+      if (arguments.isOn("--follow")) {
+        logs.noteLeftOut(logs.hidden); // A followed log has no last line.
+        return MergedLog.print(context, arguments, logs);
+      }
+      var exit = MergedLog.print(context, arguments, logs);
+      logs.noteLeftOut(logs.dropped);
+      return exit;
     } catch (ApiException e) {
       // Something was removed since its lookup. Only a followed log may have printed lines by now.
       if (e.status() == NOT_FOUND && !arguments.isOn("--follow")) {
@@ -118,7 +140,88 @@ public final class ServiceLogs implements MergedLog.Lines {
     }
   }
 
+  /// The ended tasks of the services, except for the last failed one of each. A service without a
+  /// running task, such as a migration, also keeps the task that ended last.
+  private static Set<String> hiddenTasks(
+      CommandContext context, Arguments arguments, List<LogSource> sources) {
+    var hidden = new TreeSet<String>();
+    var services =
+        sources.stream().filter(it -> it.path().equals("services")).map(LogSource::id).toList();
+    if (!ProjectScope.isLimited(arguments)
+        || !arguments.text("--tail").matches("0*[1-9]\\d*")
+        || MergedLog.isSearch(arguments)
+        || services.isEmpty()) {
+      return hidden;
+    }
+    var path = ApiPath.of("tasks").filter("service", services.toArray(String[]::new));
+    var all = context.list(Task.class, path).stream();
+    for (var tasks : all.collect(groupingBy(Task::serviceId)).values()) {
+      var ended =
+          tasks.stream()
+              .filter(task -> task.state().isTerminal())
+              .sorted(Comparator.comparing((Task task) -> task.status().timestamp()).reversed())
+              .toList();
+      boolean runs = tasks.stream().anyMatch(task -> task.state() == TaskState.RUNNING);
+      ended.stream().skip(runs ? 0 : 1).forEach(task -> hidden.add(task.id()));
+      ended.stream()
+          .filter(task -> task.state() == TaskState.FAILED)
+          .limit(1)
+          .forEach(task -> hidden.remove(task.id()));
+    }
+    sources.forEach(named -> hidden.remove(named.id()));
+    return hidden;
+  }
+
+  private void noteLeftOut(Set<String> tasks) {
+    var parts = new ArrayList<>(ProjectScope.counted(tasks.size(), "ended task", ""));
+    var stack = ProjectScope.stack(arguments);
+    if (stack.isPresent()) {
+      long others =
+          context.list(Service.class, ApiPath.of("services")).stream()
+              .filter(service -> !service.stack().equals(stack.get()))
+              .count();
+      parts.addAll(ProjectScope.counted(others, "service", " outside project " + stack.get()));
+    }
+    ProjectScope.noteLeftOut(context.console(), parts);
+  }
+
+  @Override
+  public boolean leavesOut(LogLine line) {
+    boolean isHidden = hidden.contains(line.taskId());
+    if (isHidden) {
+      dropped.add(line.taskId());
+    }
+    return isHidden;
+  }
+
+  private static List<LogSource> ofProject(
+      CommandContext context, Arguments arguments, String stack) {
+    var services = StackServices.of(context, stack);
+    if (!services.isEmpty()) {
+      return services.stream().map(it -> source(it, stack, "stack:" + stack)).toList();
+    }
+    var absent =
+        new UserError(
+            Exit.NOT_FOUND,
+            "project %s is not deployed".formatted(stack),
+            "`skep logs --all` shows the logs of the whole swarm");
+    if (!MergedLog.isSearch(arguments)) {
+      throw absent;
+    }
+    return List.of(removed(context, arguments, stack, absent));
+  }
+
+  private static LogSource source(Service service, String saved, String followed) {
+    var mode = service.spec().mode();
+    int widest = mode.replicated().isPresent() ? Long.toString(mode.replicas()).length() : 0;
+    return new LogSource("services", service.id(), saved, followed, widest);
+  }
+
   private static List<LogSource> found(CommandContext context, Arguments arguments) {
+    var stack = ProjectScope.stack(arguments);
+    if (stack.isPresent()) {
+      return ofProject(context, arguments, stack.get());
+    }
     return arguments.positionals().stream()
         .flatMap(name -> found(context, arguments, name).stream())
         .toList();
@@ -128,14 +231,11 @@ public final class ServiceLogs implements MergedLog.Lines {
     try {
       var sources = new ArrayList<LogSource>();
       for (var service : StackServices.find(context, name)) {
-        var mode = service.spec().mode();
-        int widest = mode.replicated().isPresent() ? Long.toString(mode.replicas()).length() : 0;
         boolean isByName = service.name().equals(name);
         boolean isByStack = !isByName && service.stack().equals(name);
         var saved = isByStack ? name : SavedLogs.service(service.name());
-        var id = service.id();
-        var followed = isByStack ? "stack:" + name : isByName ? saved : id;
-        sources.add(new LogSource("services", id, saved, followed, widest));
+        var followed = isByStack ? "stack:" + name : isByName ? saved : service.id();
+        sources.add(source(service, saved, followed));
       }
       return sources;
     } catch (ApiException e) {

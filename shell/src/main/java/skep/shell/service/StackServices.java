@@ -29,7 +29,7 @@ final class StackServices {
     }
   }
 
-  private static List<Service> of(CommandContext context, String stack) {
+  static List<Service> of(CommandContext context, String stack) {
     return context.api().swarm().servicesOfStack(stack).stream()
         .filter(service -> service.stack().equals(stack))
         .sorted(Comparator.comparing(Service::name, NaturalOrder.ORDER))

@@ -183,8 +183,8 @@ class ServiceToolsTest {
         .exits(1)
         .complains(
             """
-            error: the command was lost: the daemon ended the stream
-            hint:  it may still run; look with `skep service ps`
+            error: the connection to the command was lost: the daemon ended the stream
+            hint:  the command may still run; `skep ps` shows whether its task runs
             """);
     Run.of(exec(""), "service exec -it web sh")
         .exits(2)
