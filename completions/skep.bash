@@ -935,8 +935,8 @@ _skep() {
     takes=' --prefix '
     ;;
   'up')
-    flags='--build --canary --canary-share --confirm --detach -d --dry-run --env-file --file -f --force-recreate --images-from --in-place --interrupt --keep-data --movable --no-backups --no-build --no-deps --no-in-place --no-wait --profile --project-directory --project-name -p --pull --quiet -q --remove-orphans --reset --restore --restore-at --restore-from --restore-skip --send --share-data --start-empty --timeout --use-directory --wait --with-registry-auth --yes -y --help'
-    takes=' --canary --canary-share --confirm --env-file --file -f --images-from --profile --project-directory --project-name -p --pull --restore-at --restore-from --restore-skip --send --timeout --scale '
+    flags='--build --canary --canary-share --confirm --detach -d --dry-run --env-file --file -f --force-recreate --images-from --in-place --interrupt --keep-data --movable --no-backups --no-build --no-deps --no-in-place --no-wait --profile --progress --project-directory --project-name -p --pull --quiet -q --remove-orphans --reset --restore --restore-at --restore-from --restore-skip --send --share-data --start-empty --timeout --use-directory --wait --with-registry-auth --yes -y --help'
+    takes=' --canary --canary-share --confirm --env-file --file -f --images-from --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-skip --send --timeout --scale '
     ;;
   'version')
     flags='--format -f --help'

@@ -2006,6 +2006,7 @@ complete -c skep -n '__skep_typed up' -l no-deps -d 'Leave out the dependencies 
 complete -c skep -n '__skep_typed up' -l no-in-place -d 'Send copies of the project\'s files, and do not ask'
 complete -c skep -n '__skep_typed up' -l no-wait -d 'Exit without waiting for the services'
 complete -c skep -n '__skep_typed up' -l profile -x -d 'Services with this profile, too (default $COMPOSE_PROFILES)'
+complete -c skep -n '__skep_typed up' -l progress -x -d 'auto: a live table on a terminal; plain: a line for each change, and all output of builds'
 complete -c skep -n '__skep_typed up' -l project-directory -x -d 'Where relative paths start (default: beside the first file)'
 complete -c skep -n '__skep_typed up' -s p -l project-name -x -d 'Name of the stack (default: name: or the directory)'
 complete -c skep -n '__skep_typed up' -l pull -x -d 'Ask registries for newer images (always, missing, never; default missing)'

@@ -16,6 +16,16 @@ public interface UserInterface {
   /// Whether the user watches a terminal, which the builder may then use too.
   boolean isTerminal();
 
+  /// Whether the output of a build that succeeds is shown.
+  boolean showsBuilds();
+
+  /// Whether the user watches a table with a row for each service. No other program may then write
+  /// to the terminal.
+  boolean hasTable();
+
+  /// Shows in the table what is being done for a service. Without a table, it does nothing.
+  void step(String service, String step, String detail);
+
   /// Writes what is buffered, before another program prints.
   void flush();
 

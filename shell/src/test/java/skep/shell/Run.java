@@ -3,6 +3,7 @@ package skep.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -87,6 +88,14 @@ public final class Run implements Pacer, NodeEntry {
         .execute(CommandsForTests.table(), api, pacer, line, false, keyboard, environment);
   }
 
+  /// The same with both streams on a terminal, which gets all output.
+  public static Run paced(
+      Pacer pacer, Api api, Map<String, String> environment, String line, OutputStream terminal) {
+    var both = new PrintStream(terminal, false, StandardCharsets.UTF_8);
+    var console = new Console(both, both, true, environment, FakeKeyboard.NOBODY);
+    return new Run().execute(CommandsForTests.table(), api, pacer, line, console);
+  }
+
   private static Run of(FakeApi api, String line, boolean isTerminal, FakeKeyboard keyboard) {
     return of(api, line, isTerminal, keyboard, Map.of("HOME", "/nowhere"));
   }
@@ -127,6 +136,10 @@ public final class Run implements Pacer, NodeEntry {
       FakeKeyboard keyboard,
       Map<String, String> environment) {
     var console = new Console(stream(out), stream(err), isTerminal, environment, keyboard);
+    return execute(table, api, pacer, line, console);
+  }
+
+  private Run execute(CommandTable table, Api api, Pacer pacer, String line, Console console) {
     var context =
         new CommandContext(console, api, pacer, () -> started.add("daemon"), this, () -> "1.2.3");
     exit =

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import skep.core.canary.Trials;
 import skep.core.orchestrator.EarlierRuns;
 import skep.model.CanaryProgress.CanaryOutcome;
@@ -39,6 +40,14 @@ public final class RolloutJudge {
 
   /// The update of a global service never completes while a node is paused.
   private static final Duration HANDOVER_MARGIN = Duration.ofSeconds(10);
+
+  /// How reasons begin that only repeat the phase. Leaders of all versions write these texts.
+  private static final Pattern PHASE_IN_REASON =
+      Pattern.compile(
+          "^(?:the service is what it was before: )?(?:"
+              + StatusTexts.ROLLED_BACK
+              + "(?:: | due to |$))?"
+              + "(?:the job failed: |service (?:update|rollback) paused: )?");
 
   /// What counts as a success.
   public enum RolloutGoal {
@@ -115,6 +124,11 @@ public final class RolloutJudge {
                 ? "see `skep service logs %s`".formatted(service.name())
                 : "see why: skep service ps --no-trunc " + service.id())
         : next.withPhase(RolloutPhase.ROLLING_BACK).withReason(rollout.reason());
+  }
+
+  /// The reason of a failure, for a sentence that already says what has become of the service.
+  public static String cause(ServiceRollout rollout) {
+    return PHASE_IN_REASON.matcher(rollout.reason()).replaceFirst("");
   }
 
   private static boolean hasFailedVisitors(ServiceRollout rollout) {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import skep.base.Directories;
 import skep.base.ProcessResult;
@@ -66,16 +67,28 @@ public final class DockerCli implements AutoCloseable {
   /// Prints each line of its output at once, and returns the last. Several may run at a time.
   DockerResult follow(List<String> arguments, Map<String, String> variables, String prefix)
       throws IOException {
+    return follow(
+        arguments,
+        variables,
+        line -> {
+          synchronized (this) {
+            context.ui().line(prefix + line);
+            context.ui().flush();
+          }
+        });
+  }
+
+  /// Passes each line of its output to `reader`, and returns the last.
+  DockerResult follow(
+      List<String> arguments, Map<String, String> variables, Consumer<String> reader)
+      throws IOException {
     var process =
         docker(arguments).environment(variables).stdin(Subprocess.NO_INPUT).mergeStderr().start();
     try (var lines = process.inputReader(UTF_8)) {
       var last = "";
       for (var line = lines.readLine(); line != null; line = lines.readLine()) {
         last = line.isBlank() ? last : line;
-        synchronized (this) {
-          context.ui().line(prefix + line);
-          context.ui().flush();
-        }
+        reader.accept(line);
       }
       return new DockerResult(process.waitFor() == 0, last);
     } catch (InterruptedException e) {

@@ -69,7 +69,7 @@ public record ImageBuild(
       return buildAndPush(context, naming);
     }
     try (var docker = new DockerCli(context)) {
-      var pusher = new ImagePusher(context, docker);
+      var pusher = new ImagePusher(context, docker).reportingFor(app);
       var references = new TreeMap<String, String>();
       for (var name : names) {
         var variants = pusher.usable(name, pusher.fromEngine(name, true));
@@ -100,10 +100,10 @@ public record ImageBuild(
     var name = "the images";
     try (var docker = new DockerCli(context);
         var localNames = new LocalNames(docker)) {
-      var pusher = new ImagePusher(context, docker);
+      var pusher = new ImagePusher(context, docker).reportingFor(app);
       var builder =
           new ImageBuilder(
-              context, docker, localNames, graph, context.ui().isTerminal() && !isQuiet, false);
+              context, docker, localNames, graph, context.ui().showsBuilds() && !isQuiet, false);
       var built = new LinkedHashMap<String, List<LocalVariant>>();
       var order = new ArrayList<ComposeBuild>();
       for (var build : graph.byDependsOn()) {

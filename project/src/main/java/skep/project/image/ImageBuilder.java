@@ -25,6 +25,7 @@ final class ImageBuilder {
   private final DockerCli docker;
   private final LocalNames names;
   private final BuildGraph graph;
+  private final ImageSteps steps;
   private final boolean isShown;
   private final boolean isForHost;
 
@@ -52,6 +53,7 @@ final class ImageBuilder {
     this.docker = docker;
     this.names = names;
     this.graph = graph;
+    this.steps = new ImageSteps(context.ui(), graph.app());
     this.isShown = isShown;
     this.isForHost = isForHost;
     // Each of the two calls starts the plugin buildx, which is slow, so they run side by side.
@@ -94,11 +96,16 @@ final class ImageBuilder {
     }
     run(build, platform, inputs);
     built.put(build, platform);
+    steps.show(build.image(), "built", "");
   }
 
   private void run(ComposeBuild build, String platform, BuildInputs inputs) throws IOException {
-    context.line("building %s for %s".formatted(build.image(), platform));
-    context.ui().flush();
+    if (context.ui().hasTable()) {
+      steps.show(build.image(), "building", "for " + platform);
+    } else {
+      context.line("building %s for %s".formatted(build.image(), platform));
+      context.ui().flush();
+    }
     boolean isOutside = inputs.hasBuilt() && outsideBuilder.isPresent();
     var contexts = new TreeMap<>(build.additionalContexts());
     var named = new TreeMap<>(inputs.contexts());
@@ -128,6 +135,7 @@ final class ImageBuilder {
       for (var source : inputs.external()) {
         var wanted = source.platform().isEmpty() ? platform : source.platform();
         require(
+            build,
             List.of("pull", "--platform=" + wanted, "--", source.name()),
             Map.of(),
             "pulling %s for %s".formatted(source.name(), build.image()));
@@ -144,22 +152,32 @@ final class ImageBuilder {
       // In the containerd store, an attestation gives each build of the same image another id.
       variables.put("BUILDX_NO_DEFAULT_ATTESTATIONS", "1");
     }
-    require(arguments, variables, "building %s for %s".formatted(build.image(), platform));
+    require(build, arguments, variables, "building %s for %s".formatted(build.image(), platform));
   }
 
-  private void require(List<String> arguments, Map<String, String> variables, String what)
+  private void require(
+      ComposeBuild build, List<String> arguments, Map<String, String> variables, String what)
+      throws IOException {
+    boolean isOk =
+        context.ui().hasTable()
+            ? steps.fold(build.image(), docker, arguments, variables)
+            : succeeds(arguments, variables);
+    if (!isOk) {
+      throw new UserError(
+          Exit.FAILED, what + " failed", "see the builder's output above; nothing was changed");
+    }
+  }
+
+  private boolean succeeds(List<String> arguments, Map<String, String> variables)
       throws IOException {
     var result =
         isShown && !context.ui().isTerminal()
             ? docker.follow(arguments, variables, "")
             : docker.run(arguments, variables, isShown);
-    if (!result.isOk()) {
-      if (!isShown) {
-        result.output().lines().forEach(context::warn);
-      }
-      throw new UserError(
-          Exit.FAILED, what + " failed", "see the builder's output above; nothing was changed");
+    if (!result.isOk() && !isShown) {
+      result.output().lines().forEach(context::warn);
     }
+    return result.isOk();
   }
 
   /// `docker buildx inspect` describes the builder in `BUILDX_BUILDER`, or else the selected one.

@@ -15,6 +15,7 @@ import skep.client.TransferStream;
 import skep.common.Exit;
 import skep.common.ProjectContext;
 import skep.common.UserError;
+import skep.compose.ComposeApp;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.PushedImage;
@@ -38,6 +39,8 @@ public final class ImagePusher {
   private volatile SwarmImages swarm;
 
   private Optional<String> entrance = Optional.empty();
+  private Optional<ImageSteps> steps = Optional.empty();
+  private String sending = "";
   private int sentLayers;
   private long sentBytes;
   private long progressNanos;
@@ -64,6 +67,16 @@ public final class ImagePusher {
     this.docker = docker;
     this.swarm = SwarmImages.read(context);
     swarm.requireManagersUpgraded();
+  }
+
+  /// Pushes are shown in the table rows of this project's services from now on.
+  ImagePusher reportingFor(ComposeApp app) {
+    steps = Optional.of(new ImageSteps(context.ui(), app));
+    return this;
+  }
+
+  private void show(String step, String detail) {
+    steps.ifPresent(table -> table.show(sending, step, detail));
   }
 
   SwarmImages swarm() {
@@ -154,6 +167,8 @@ public final class ImagePusher {
       throws IOException {
     boolean isBuilt = naming != Naming.LASTING;
     swarm = SwarmImages.read(context);
+    sending = name;
+    show("sending", "");
     sentLayers = 0;
     sentBytes = 0;
     progressNanos = System.nanoTime();
@@ -176,6 +191,7 @@ public final class ImagePusher {
     var summary =
         "pushed %s (%s): %d of %d layers new, %s sent"
             .formatted(complete, pushed.id(), sentLayers, layers, ByteSize.format(sentBytes));
+    show("sent", "");
     lines.print(() -> context.line(summary));
     return pushed;
   }
@@ -255,7 +271,9 @@ public final class ImagePusher {
 
   private void sent(long bytes) {
     sentBytes += bytes;
-    if (!lines.isHeld()
+    if (context.ui().hasTable()) {
+      show("sending", ByteSize.format(sentBytes));
+    } else if (!lines.isHeld()
         && context.ui().isTerminal()
         && System.nanoTime() - progressNanos > PROGRESS_PERIOD_NANOS) {
       progressNanos = System.nanoTime();

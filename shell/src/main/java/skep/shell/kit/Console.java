@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.PrintStream;
 import java.util.Map;
+import java.util.Optional;
 import skep.view.SafeText;
 
 /// Input and output of a command. What is *printed* to `out` and `err` cannot change the terminal
@@ -13,17 +14,32 @@ import skep.view.SafeText;
 /// @param environment of the process
 /// @param keyboard the one to ask
 /// @param pager for long output of commands that read
+/// @param table present while a rollout is shown as a table, see [LiveTable#around]
+/// @param showsBuilds whether the output of a build that succeeds is shown
 public record Console(
     PrintStream out,
     PrintStream err,
     boolean isTerminal,
     Map<String, String> environment,
     Keyboard keyboard,
-    Pager pager) {
+    Pager pager,
+    Optional<LiveTable> table,
+    boolean showsBuilds) {
 
   public Console {
     out = SafePrintStream.of(out);
     err = SafePrintStream.of(err);
+  }
+
+  /// Without a table.
+  public Console(
+      PrintStream out,
+      PrintStream err,
+      boolean isTerminal,
+      Map<String, String> environment,
+      Keyboard keyboard,
+      Pager pager) {
+    this(out, err, isTerminal, environment, keyboard, pager, Optional.empty(), isTerminal);
   }
 
   /// Without a pager.
@@ -37,7 +53,17 @@ public record Console(
   }
 
   public Console with(Pager pager) {
-    return new Console(out, err, isTerminal, environment, keyboard, pager);
+    return new Console(out, err, isTerminal, environment, keyboard, pager, table, showsBuilds);
+  }
+
+  Console with(LiveTable live, PrintStream outAbove, PrintStream errAbove) {
+    return new Console(
+        outAbove, errAbove, true, environment, keyboard, pager, Optional.of(live), true);
+  }
+
+  /// The same console with a line for each change and all output of builds. Nothing is redrawn.
+  public Console plain() {
+    return new Console(out, err, false, environment, keyboard, pager, Optional.empty(), true);
   }
 
   /// Prints what a program may read, such as the output of a template: unchanged, unless a person

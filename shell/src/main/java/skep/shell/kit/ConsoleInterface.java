@@ -27,6 +27,21 @@ public record ConsoleInterface(Console console) implements UserInterface {
   }
 
   @Override
+  public boolean showsBuilds() {
+    return console.showsBuilds();
+  }
+
+  @Override
+  public boolean hasTable() {
+    return console.table().isPresent();
+  }
+
+  @Override
+  public void step(String service, String step, String detail) {
+    console.table().ifPresent(table -> table.put(new LiveTable.TableRow(service, step, detail)));
+  }
+
+  @Override
   public void flush() {
     console.out().flush();
   }
@@ -92,6 +107,7 @@ public record ConsoleInterface(Console console) implements UserInterface {
 
   /// Empty without a user to ask.
   private String word(String prompt) {
+    console.table().ifPresent(LiveTable::erase);
     return canAsk() ? console.keyboard().line(prompt).strip().toLowerCase(Locale.ROOT) : "";
   }
 }

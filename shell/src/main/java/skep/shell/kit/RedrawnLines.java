@@ -21,6 +21,14 @@ public final class RedrawnLines {
     drawn = List.of();
   }
 
+  /// Removes what is drawn. The echo of Ctrl-C may have moved the cursor to the right.
+  void erase() {
+    if (!drawn.isEmpty()) {
+      Console.raw(console.out(), "\r\033[" + rows(drawn) + "A\033[J");
+      drawn = List.of();
+    }
+  }
+
   /// Replaces the lines that were drawn last.
   public void redraw(List<String> lines) {
     if (lines.equals(drawn)) {

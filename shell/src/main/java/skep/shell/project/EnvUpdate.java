@@ -8,6 +8,7 @@ import skep.common.UserError;
 import skep.project.env.VariableUpdate;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
+import skep.shell.kit.LiveTable;
 import skep.shell.stack.StackDeploy;
 import skep.shell.stack.WaitGoal;
 
@@ -40,14 +41,21 @@ record EnvUpdate(CommandContext context, Arguments arguments, String stack) {
       return Exit.OK;
     }
     try {
-      return StackDeploy.await(
+      return LiveTable.around(
           context,
-          UpRun.withTimeout(arguments, arguments.duration("--timeout")),
-          sent.specs(),
-          sent.changes(),
-          new TreeMap<>(),
-          !arguments.has("--timeout"),
-          WaitGoal.verdict());
+          arguments,
+          live ->
+              LiveTable.conclude(
+                  live,
+                  StackDeploy.await(
+                      live,
+                      UpRun.withTimeout(arguments, arguments.duration("--timeout")),
+                      sent.specs(),
+                      sent.changes(),
+                      new TreeMap<>(),
+                      !arguments.has("--timeout"),
+                      WaitGoal.verdict()),
+                  stack + " was updated"));
     } catch (UserError e) {
       context.warn(
           "note: a rollback does not undo the change of %s; use `skep env set` to undo it"

@@ -59,7 +59,11 @@ final class ProjectUrls {
     if (!addresses.isEmpty() && nodes.stream().filter(ProjectUrls::isReady).count() > 1) {
       otherHosts(ports, addresses.getLast()).ifPresent(context::warn);
     }
-    show(context, specs.stack(), addresses);
+    show(
+        context,
+        specs.stack(),
+        addresses,
+        wait.routes().stream().noneMatch(RouteInfo::refusesClients));
     wait.requireServed();
     return Exit.OK;
   }
@@ -88,7 +92,8 @@ final class ProjectUrls {
     return node.status().state() == Node.NodeState.READY;
   }
 
-  private static void show(CommandContext context, String stack, List<ProjectAddress> addresses) {
+  private static void show(
+      CommandContext context, String stack, List<ProjectAddress> addresses, boolean isServed) {
     boolean hasUrl = !addresses.isEmpty() && addresses.getLast().isUrl();
     if (addresses.size() > (hasUrl ? 1 : 0)) {
       var table = new TextTable("SERVICE  ADDRESS");
@@ -100,7 +105,13 @@ final class ProjectUrls {
         context.line("and %d more; see `skep ingress ls`".formatted(addresses.size() - SHOWN_MAX));
       }
     }
-    context.line(hasUrl ? addresses.getLast().address() : stack + " is up");
+    var live = context.console().table();
+    if (live.isPresent() && isServed) {
+      var url = hasUrl ? ": " + addresses.getLast().address() : "";
+      context.line("%s is up in %s%s".formatted(stack, live.get().elapsed(), url));
+    } else {
+      context.line(hasUrl ? addresses.getLast().address() : stack + " is up");
+    }
   }
 
   private static boolean isServed(RouteInfo route) {

@@ -2,9 +2,11 @@ package skep.shell.project;
 
 import static skep.shell.kit.Command.Option.flag;
 
+import java.util.List;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
+import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.model.Service;
@@ -17,6 +19,7 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
+import skep.shell.kit.LiveTable;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.service.KeptContainers;
 import skep.shell.stack.ComposeFlags;
@@ -51,6 +54,10 @@ public final class UpCommand {
             UpFlags.NO_IN_PLACE,
             flag("--no-wait", "", "Exit without waiting for the services"),
             ComposeFlags.PROFILE,
+            Option.value(
+                "--progress",
+                "string",
+                "auto: a live table on a terminal; plain: a line for each change, and all output of builds"),
             ProjectFlags.DIRECTORY,
             ProjectFlags.NAME,
             Option.value(
@@ -98,6 +105,17 @@ public final class UpCommand {
   }
 
   private static Exit run(CommandContext context, Arguments arguments) {
+    var style = arguments.text("--progress");
+    return switch (style) {
+      case "", "auto" -> LiveTable.around(context, arguments, live -> deploy(live, arguments));
+      case "plain" -> deploy(context.with(context.console().plain()), arguments);
+      default ->
+          throw UserError.usage(
+              "invalid value \"%s\" for --progress".formatted(style), "use auto or plain");
+    };
+  }
+
+  private static Exit deploy(CommandContext context, Arguments arguments) {
     var flags =
         new UpFlags(
             arguments, context.pacer(), arguments.duration("--timeout"), arguments.isOn("--quiet"));
@@ -116,6 +134,8 @@ public final class UpCommand {
                 .context()
                 .list(Service.class, Stacks.servicesOf(CommandProject.of(target).stack())));
     var result = run.deploy(target, options);
+    // The rows of the builds end here. The rollout has rows only for services that change.
+    context.console().table().ifPresent(table -> table.show(List.of()));
     if (result.isEmpty() || arguments.isOn("--no-wait")) {
       return Exit.OK;
     }

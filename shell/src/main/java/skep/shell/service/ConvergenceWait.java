@@ -50,7 +50,9 @@ public final class ConvergenceWait {
     this.context = context;
     this.name = name;
     this.watch = watch;
-    this.screen = new ProgressScreen(context.console(), arguments.isOn("--quiet"));
+    this.screen =
+        new ProgressScreen(
+            context.console(), arguments.isOn("--quiet") || context.console().table().isPresent());
     this.text = new RolloutText(context, screen);
   }
 
@@ -109,6 +111,8 @@ public final class ConvergenceWait {
     }
     var row = watch.rows().getFirst();
     var rollout = row.rollout();
+    var table = context.console().table();
+    table.ifPresent(live -> live.put(RolloutSteps.row(row)));
     if (rollout.phase() == RolloutPhase.REPLACED) {
       throw new UserError(
           Exit.FAILED,
@@ -126,7 +130,8 @@ public final class ConvergenceWait {
     text.warnOfOrder(health);
     if (rollout.phase().isFailure()) {
       text.explainFailure(row);
-      throw new UserError(Exit.FAILED, rollout.reason(), rollout.hint());
+      var message = table.isPresent() ? RolloutSteps.failure(row) : rollout.reason();
+      throw new UserError(Exit.FAILED, message, rollout.hint());
     }
     RolloutText.line(row).ifPresentOrElse(this::sayOnce, () -> show(rollout, health));
     if (rollout.phase().isOver()

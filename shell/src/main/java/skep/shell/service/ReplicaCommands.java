@@ -18,6 +18,7 @@ import skep.project.rollout.AwaitedService;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.ForEachName;
+import skep.shell.kit.LiveTable;
 import skep.shell.kit.NamedContainer;
 import skep.shell.kit.TaskRows.TaskNames;
 
@@ -44,6 +45,21 @@ final class ReplicaCommands {
   }
 
   static Exit runRestart(CommandContext context, Arguments arguments) {
+    var names = arguments.positionals();
+    var result = String.join(", ", names) + (names.size() == 1 ? " was" : " were") + " restarted";
+    return LiveTable.around(
+        context,
+        arguments,
+        live -> {
+          try {
+            return LiveTable.conclude(live, restart(live, arguments), result);
+          } finally {
+            live.console().table().ifPresent(LiveTable::keep);
+          }
+        });
+  }
+
+  private static Exit restart(CommandContext context, Arguments arguments) {
     return changeEach(
         context,
         arguments,

@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import skep.core.deployments.RolloutJudge;
 import skep.model.CanaryProgress;
 import skep.model.Deployment.RolloutPhase;
+import skep.model.Deployment.ServiceRollout;
 import skep.model.Service.UpdateStatus;
 import skep.model.StatusTexts;
 import skep.project.rollout.RolloutWatch;
@@ -84,6 +85,30 @@ public final class RolloutText {
             .findFirst()
             .or(() -> judge.oneShotProgress().failed().map(TaskHealth::error));
     return Optional.of("waiting for it to complete" + error.map(text -> "  " + text).orElse(""));
+  }
+
+  /// The progress of an image's download, while the service waits for one.
+  public static Optional<String> download(RolloutRow row) {
+    if (row.rollout().phase().isOver()) {
+      return Optional.empty();
+    }
+    return row.health().stream()
+        .flatMap(health -> health.tasks().stream())
+        .filter(task -> task.task().isLive() && !task.isLost() && !task.download().isEmpty())
+        .findFirst()
+        .map(task -> SafeText.line(task.node() + ": " + task.download()));
+  }
+
+  /// Why the old tasks stay although the new ones run.
+  public static Optional<String> doubt(ServiceRollout rollout) {
+    return rollout
+        .comparison()
+        .filter(_ -> !rollout.phase().isOver())
+        .flatMap(
+            comparison ->
+                comparison.doubtedUntil().isPresent()
+                    ? Optional.of("it seems to fail more requests than the old tasks, which stay")
+                    : comparison.urlDeadline().map(_ -> comparison.reason()));
   }
 
   /// What is wrong with tasks, one line each.

@@ -27,6 +27,7 @@ import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
 import skep.shell.kit.ForEachName;
+import skep.shell.kit.LiveTable;
 import skep.shell.kit.OutputFlags;
 import skep.shell.kit.TaskRows;
 import skep.shell.service.ConvergenceWait;
@@ -193,6 +194,12 @@ public final class StackCommands {
   }
 
   private static Exit runRollback(CommandContext context, Arguments arguments) {
+    var result = arguments.positional(0) + " was rolled back";
+    return LiveTable.around(
+        context, arguments, live -> LiveTable.conclude(live, rollBack(live, arguments), result));
+  }
+
+  private static Exit rollBack(CommandContext context, Arguments arguments) {
     var stack = Stacks.checked(arguments.positional(0));
     var changes = new RevisionCommands("stack").rollBack(context, arguments);
     if (arguments.isOn("--detach")) {

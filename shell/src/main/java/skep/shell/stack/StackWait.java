@@ -3,6 +3,7 @@ package skep.shell.stack;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import skep.client.StackDocument.StackChanges;
 import skep.common.Exit;
 import skep.common.UserError;
@@ -30,18 +32,19 @@ import skep.project.rollout.RolloutWatch.RolloutRow;
 import skep.project.volume.VolumeClient;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
+import skep.shell.kit.LiveTable;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.service.ProgressScreen;
+import skep.shell.service.RolloutSteps;
 import skep.shell.service.RolloutText;
 import skep.shell.service.TaskStart;
 import skep.text.GoDuration;
-import skep.view.SafeText;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 import skep.view.TaskHealth;
 
-/// Waits for several services of a stack at once, with one line for each: redrawn in place on a
-/// terminal, else printed when it changes. Not thread-safe.
+/// Waits for several services of a stack at once, with one line for each: a row of the console's
+/// table, redrawn in place on a terminal, or else printed when it changes. Not thread-safe.
 public final class StackWait {
   /// What is shown of one service. It stays as it is once the wait for the service has ended.
   private record ShownRow(RolloutRow row, String state, boolean isDone, boolean hasFailed) {}
@@ -136,6 +139,7 @@ public final class StackWait {
                             : ""),
                 this::poll,
                 this::late);
+    context.console().table().ifPresent(LiveTable::keep);
     rows.values().forEach(shown -> text.showFailedRun(shown.row()));
     if (exit == Exit.OK && watch.verdict() == DeploymentVerdict.REPLACED && !isFarEnough()) {
       throw replaced();
@@ -158,7 +162,7 @@ public final class StackWait {
               .toList();
       throw new UserError(
           Exit.FAILED,
-          "failed: " + String.join(", ", failed),
+          failure(failed),
           hints.isEmpty() ? "see " + psCommand() : String.join("; ", hints));
     }
     if (exit == Exit.OK) {
@@ -171,7 +175,20 @@ public final class StackWait {
     return "`skep stack ps " + stack + "`";
   }
 
+  /// Below a table, the error explains the first failure that does not follow from another one.
+  private String failure(List<String> failed) {
+    var cause =
+        rows.values().stream()
+            .filter(ShownRow::hasFailed)
+            .map(ShownRow::row)
+            .min(Comparator.comparing(row -> row.rollout().phase() == RolloutPhase.BLOCKED));
+    return cause.isPresent() && context.console().table().isPresent()
+        ? RolloutSteps.failure(cause.get())
+        : "failed: " + String.join(", ", failed);
+  }
+
   private Exit late() {
+    context.console().table().ifPresent(LiveTable::keep);
     rows.values().forEach(shown -> text.showFailedRun(shown.row()));
     var open = names(shown -> !shown.isDone());
     throw new UserError(
@@ -224,7 +241,7 @@ public final class StackWait {
       }
     }
     if (!isQuiet) {
-      draw();
+      context.console().table().ifPresentOrElse(this::draw, this::draw);
     }
     boolean isEnough = watch.deployment().filter(visitors::observe).isPresent();
     return watch.verdict() != DeploymentVerdict.RUNNING || isFarEnough() || isEnough;
@@ -305,14 +322,7 @@ public final class StackWait {
   }
 
   private static Optional<String> download(ShownRow shown) {
-    if (shown.isDone()) {
-      return Optional.empty();
-    }
-    return shown.row().health().stream()
-        .flatMap(health -> health.tasks().stream())
-        .filter(row -> row.task().isLive() && !row.isLost() && !row.download().isEmpty())
-        .findFirst()
-        .map(row -> SafeText.line(row.node() + ": " + row.download()));
+    return shown.isDone() ? Optional.empty() : RolloutText.download(shown.row());
   }
 
   private boolean takeDownloadTurn(String name) {
@@ -322,6 +332,12 @@ public final class StackWait {
     }
     downloadsDue.put(name, now.plus(DOWNLOAD_PERIOD));
     return true;
+  }
+
+  private void draw(LiveTable table) {
+    var services = rows.values().stream().map(shown -> RolloutSteps.row(shown.row()));
+    table.show(
+        Stream.concat(services, watch.deployment().flatMap(visitors::row).stream()).toList());
   }
 
   private void draw() {

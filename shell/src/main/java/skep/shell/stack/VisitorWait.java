@@ -14,6 +14,8 @@ import skep.model.Deployment.DeploymentCause;
 import skep.model.Deployment.ServiceRollout;
 import skep.model.UrlCheck;
 import skep.shell.kit.CommandContext;
+import skep.shell.kit.LiveTable.TableRow;
+import skep.shell.service.RolloutText;
 import skep.view.SafeText;
 
 /// The part of a [StackWait] that concerns the visitors: the leader's comparisons and its check of
@@ -71,16 +73,7 @@ final class VisitorWait {
 
   /// What the line of a service says about its comparison and its deadline.
   String note(ServiceRollout rollout) {
-    var why =
-        rollout
-            .comparison()
-            .filter(_ -> !rollout.phase().isOver())
-            .map(
-                comparison ->
-                    comparison.doubtedUntil().isPresent()
-                        ? "  it seems to fail more requests than the old tasks, which stay"
-                        : comparison.urlDeadline().isPresent() ? "  " + comparison.reason() : "")
-            .orElse("");
+    var why = RolloutText.doubt(rollout).map("  "::concat).orElse("");
     return SafeText.line(why) + rollout.waitsUntil().map(this::until).orElse("");
   }
 
@@ -90,6 +83,17 @@ final class VisitorWait {
         .urlCheck()
         .filter(check -> isNeeded && check.isRunning() && !check.reason().isEmpty())
         .map(check -> SafeText.line(check.reason()) + until(check.deadline().orElseThrow()));
+  }
+
+  /// The table's row for the check of the project's URL.
+  Optional<TableRow> row(Deployment deployment) {
+    return deployment
+        .urlCheck()
+        .filter(check -> check.isRunning() && !check.reason().isEmpty())
+        .map(
+            check ->
+                new TableRow(
+                    deployment.stack(), "checking", check.reason(), check.deadline(), false));
   }
 
   private String until(Instant deadline) {

@@ -1,6 +1,7 @@
 package skep.cluster.sim;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +31,7 @@ import skep.common.Api;
 import skep.core.store.ClusterState;
 import skep.model.ClusterSpec.CaConfig;
 import skep.model.Node.NodeState;
+import skep.shell.ClientApi;
 import skep.shell.Run;
 
 /// A swarm in virtual time, for tests of rules: the real commands, API, leader, agents and node
@@ -165,6 +167,14 @@ public final class VirtualSwarm extends ScriptedSwarm {
   @Override
   public Run skep(Map<String, String> environment, Api api, String line, String... typed) {
     var run = Run.paced(test, new VirtualApi(api, this::leader), environment, line, typed);
+    pass(AFTER_COMMAND);
+    return run;
+  }
+
+  /// Runs a command whose output goes to `terminal`.
+  public Run onTerminal(Map<String, String> environment, String line, OutputStream terminal) {
+    var api = new VirtualApi(new ClientApi(client()), this::leader);
+    var run = Run.paced(test, api, environment, line, terminal);
     pass(AFTER_COMMAND);
     return run;
   }

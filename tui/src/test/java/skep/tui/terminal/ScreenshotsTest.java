@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import skep.model.Task.TaskState;
@@ -12,6 +14,8 @@ import skep.tui.BadUpdate;
 import skep.tui.SampleShop;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
+import skep.tui.cells.Frame;
+import skep.tui.cells.Style;
 import skep.tui.keys.Key;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
@@ -92,6 +96,25 @@ final class ScreenshotsTest {
         "bad-update",
         Svg.moving(
             BadUpdate.screens(SIZE).stream().map(model -> DashView.draw(model, false)).toList()));
+  }
+
+  /// `LiveTableTest` of the shell records these frames of a real `up`.
+  @Test
+  void a_project_is_deployed() throws IOException {
+    var recorded = Files.readString(Path.of("src", "test", "resources", "up-frames.txt"));
+    var screens =
+        Stream.of(recorded.split("---\n", -1)).map(text -> text.lines().toList()).toList();
+    var size = new Size(100, screens.stream().mapToInt(List::size).max().orElseThrow());
+    var frames = new ArrayList<Frame>();
+    for (var lines : screens) {
+      var frame = new Frame(size, false);
+      for (int y = 0; y < lines.size(); y++) {
+        frame.put(0, y, lines.get(y), Style.PLAIN);
+      }
+      frames.add(frame);
+    }
+
+    compare("up", Svg.moving(frames));
   }
 
   private static void compare(String name, DashModel model) throws IOException {

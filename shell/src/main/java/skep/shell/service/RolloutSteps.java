@@ -1,0 +1,115 @@
+package skep.shell.service;
+
+import skep.core.deployments.RolloutJudge;
+import skep.model.CanaryProgress;
+import skep.model.Deployment.RolloutPhase;
+import skep.model.Deployment.ServiceRollout;
+import skep.model.Service.UpdateStatus;
+import skep.project.rollout.RolloutWatch.RolloutRow;
+import skep.shell.kit.LiveTable.TableRow;
+import skep.view.ServiceHealth;
+import skep.view.ServiceHealth.ServiceState;
+
+/// Words the rollout of a service for the live table, and its failure as one sentence.
+public final class RolloutSteps {
+  private RolloutSteps() {}
+
+  public static TableRow row(RolloutRow row) {
+    var rollout = row.rollout();
+    var step =
+        switch (rollout.phase()) {
+          case WAITING -> "waiting";
+          case STARTING ->
+              row.health()
+                  .filter(health -> rollout.isUpdate() && RolloutText.line(row).isEmpty())
+                  .map(health -> health.count() + " updated")
+                  .orElse("starting");
+          case CANARY -> "canary";
+          case VERIFYING -> "observing";
+          case ROLLING_BACK -> "rolling back";
+          case SUCCEEDED -> "done";
+          case FAILED -> "failed";
+          case BLOCKED -> "blocked";
+          case ROLLED_BACK -> "rolled back";
+          case REPLACED -> "replaced";
+        };
+    return new TableRow(
+        rollout.name(),
+        step,
+        detail(row),
+        rollout.waitsUntil(),
+        rollout.phase() == RolloutPhase.SUCCEEDED);
+  }
+
+  private static String detail(RolloutRow row) {
+    var rollout = row.rollout();
+    if (rollout.phase().isFailure() || rollout.phase() == RolloutPhase.ROLLING_BACK) {
+      return (rollout.isOptional() ? "(not required) " : "") + cause(row);
+    }
+    var score =
+        rollout
+            .canary()
+            .filter(it -> rollout.phase() == RolloutPhase.CANARY && it.startedAt().isPresent())
+            .map(CanaryProgress::counts)
+            .map(
+                counts ->
+                    "%d of %d failed, old tasks %d of %d"
+                        .formatted(
+                            counts.failed(),
+                            counts.requests(),
+                            counts.oldFailed(),
+                            counts.oldRequests()));
+    return score
+        .or(() -> RolloutText.download(row))
+        .or(() -> RolloutText.line(row))
+        .or(() -> RolloutText.doubt(rollout))
+        .orElseGet(() -> tasks(rollout, row.health().orElseThrow()));
+  }
+
+  private static String tasks(ServiceRollout rollout, ServiceHealth health) {
+    if (health.state() == ServiceState.COMPLETE) {
+      return "complete";
+    }
+    var error = RolloutText.errors(health).stream().findFirst().orElse(health.reason());
+    if (!error.isEmpty()) {
+      return error;
+    } else if (health.service().spec().mode().isJob()) {
+      return "%d/%d complete".formatted(health.completed(), health.desired());
+    }
+    boolean isInStep = rollout.isUpdate() && rollout.phase() == RolloutPhase.STARTING;
+    return isInStep ? "" : health.count() + " running";
+  }
+
+  /// For example `shop_web was rolled back: the canary failed 5 of 7 requests`.
+  public static String failure(RolloutRow row) {
+    var name = row.rollout().name();
+    var paused =
+        row.health().flatMap(it -> it.service().updateStatus()).filter(UpdateStatus::isPaused);
+    var what =
+        switch (row.rollout().phase()) {
+          case ROLLED_BACK -> name + " was rolled back";
+          case BLOCKED -> name + " is blocked";
+          case REPLACED -> name + " was changed by another command";
+          default ->
+              paused
+                  .map(
+                      it ->
+                          "the %s of %s is paused"
+                              .formatted(it.isRollback() ? "rollback" : "update", name))
+                  .orElse(name + " failed");
+        };
+    var cause = cause(row);
+    return cause.isEmpty() ? what : what + ": " + cause;
+  }
+
+  /// Docker's reason for a rollback names only the id of a task, whose error says more.
+  private static String cause(RolloutRow row) {
+    var cause = RolloutJudge.cause(row.rollout());
+    return row.judge().stream()
+        .flatMap(judge -> judge.tasks().stream())
+        .filter(task -> cause.endsWith(task.id()) && !task.status().err().isEmpty())
+        .findFirst()
+        .map(task -> "a new task failed: " + task.status().err().replaceFirst("^task: ", ""))
+        .orElse(cause);
+  }
+}
