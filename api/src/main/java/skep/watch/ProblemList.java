@@ -178,18 +178,22 @@ public final class ProblemList {
     return "skep rollback -p " + project;
   }
 
-  /// Returns the command that takes back the last update of a service. That is the rollback of its
-  /// project, unless another service of the project was updated later.
+  /// Returns the command that takes back the last update of a service.
   static String rollbackOf(ServiceHealth blamed, List<ServiceHealth> services) {
+    return isLastUpdateOfProject(blamed, services)
+        ? rollbackOf(blamed.service().stack())
+        : Problem.rollbackOf(blamed.name());
+  }
+
+  /// Whether the rollback of the service's project would take back the service's last update. It
+  /// would not if another service of the project was updated later.
+  public static boolean isLastUpdateOfProject(ServiceHealth blamed, List<ServiceHealth> services) {
     var own = blamed.service();
-    boolean isLatest =
-        services.stream()
+    return !own.stack().isEmpty()
+        && services.stream()
             .map(ServiceHealth::service)
             .filter(other -> other.stack().equals(own.stack()))
             .noneMatch(other -> other.specVersion().index() > own.specVersion().index());
-    return own.stack().isEmpty() || !isLatest
-        ? Problem.rollbackOf(blamed.name())
-        : rollbackOf(own.stack());
   }
 
   /// The absent nodes that a dependency of a failing service, or of a failing route's service,

@@ -25,6 +25,7 @@ import skep.view.ServiceHealth;
 import skep.view.StackHealth;
 import skep.view.SwarmHealth;
 import skep.view.TaskHealth;
+import skep.watch.ProblemList;
 import skep.watch.SwarmView;
 
 /// Rows of all lists, made of one state of the swarm.
@@ -130,12 +131,9 @@ public record DashRows(
   /// What to roll back when a service's last update has caused a problem: its project, unless
   /// another of the project's services was updated later.
   public Ref toRollBack(ServiceHealth blamed) {
-    var own = blamed.service();
-    boolean isLatest =
-        !own.stack().isEmpty()
-            && servicesOfStack(own.stack()).stream()
-                .noneMatch(row -> row.service().specVersion().index() > own.specVersion().index());
-    return isLatest ? Ref.stack(own.stack()) : Ref.of(blamed);
+    return ProblemList.isLastUpdateOfProject(blamed, services())
+        ? Ref.stack(blamed.service().stack())
+        : Ref.of(blamed);
   }
 
   /// By name.

@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import skep.client.RouteInfo;
 import skep.client.SwarmStatus;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
@@ -162,8 +161,7 @@ final class Header {
     };
   }
 
-  /// Green only if the managers are healthy and the list of problems is empty, and no route is in
-  /// maintenance.
+  /// Green only if the managers are healthy and the list of problems is empty.
   private static Part state(SwarmStatus status, DashRows sight) {
     var problems = sight.swarm().problemList(sight.now());
     var quorum = status.quorumState();
@@ -177,10 +175,6 @@ final class Header {
       var count = Problem.count(problems).toUpperCase(Locale.ROOT);
       text = quorum == QuorumState.HEALTHY ? count : text + ", " + count;
       tone = Problem.worst(problems);
-    }
-    if (tone == Tone.GOOD && sight.swarm().routes().stream().anyMatch(RouteInfo::isInMaintenance)) {
-      text = "MAINTENANCE";
-      tone = Tone.WARNING;
     }
     return new Part(tone.mark() + " " + text, tone == Tone.BAD ? Style.ALARM : Style.of(tone), 0);
   }
