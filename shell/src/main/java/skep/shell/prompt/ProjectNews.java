@@ -13,8 +13,10 @@ import skep.client.ApiException;
 import skep.client.RevisionInfo;
 import skep.client.RouteInfo;
 import skep.client.UnreachableException;
+import skep.core.deployments.RolloutJudge;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
+import skep.model.Deployment.RolloutPhase;
 import skep.watch.SwarmView;
 
 /// Finds the news that cause no event: a route begins to fail or recovers, or a release gets its
@@ -119,7 +121,17 @@ final class ProjectNews {
                 commit.isEmpty() ? "" : " (" + commit + ")",
                 ended.stack(),
                 verdict),
-        ended.reason());
+        reason(ended));
+  }
+
+  /// The failed service with its cause, or else the verdict's own reason, as after a URL check.
+  private static String reason(Deployment ended) {
+    return ended.services().stream()
+        .filter(it -> it.phase().isFailure() && it.phase() != RolloutPhase.BLOCKED)
+        .filter(it -> !it.isOptional() && !RolloutJudge.cause(it).isEmpty())
+        .findFirst()
+        .map(it -> it.name() + ": " + RolloutJudge.cause(it))
+        .orElse(ended.reason());
   }
 
   private static String because(String what, String reason) {

@@ -114,11 +114,9 @@ final class ProjectNewsTest {
       assertThat(heard(swarm, news)).containsExactly("release 2 of shop succeeded");
 
       up(swarm, "exit 3", 1);
-      var told = heard(swarm, news);
-      assertThat(told)
-          .singleElement()
-          .asString()
-          .matches("release 3 of shop (failed|was rolled back): .*shop_web.*");
+      assertThat(heard(swarm, news))
+          .containsExactly(
+              "release 3 of shop failed: shop_web: shop_web.1 failed: non-zero exit (3)");
 
       swarm.skep("env set -p shop LEVEL=secret MODE=secret").exits(0);
       var names = Names.NONE.withStored(wanted -> wanted.read(swarm.client()));
