@@ -204,7 +204,7 @@ public final class ProjectCheck {
       boolean isByHand = !row.stoppedByHand().isEmpty();
       var text =
           isByHand
-              ? "%s was stopped by hand (%s run)".formatted(row.name(), row.count())
+              ? "%s was stopped by hand (%s tasks run)".formatted(row.name(), row.count())
               : "%s is %s".formatted(row.name(), row.word());
       boolean canStart =
           isByHand || (row.desired() == 0 && row.service().spec().mode().isReplicated());

@@ -159,7 +159,7 @@ final class KeptChangesTest {
         .exits(0);
 
     assertThat(skep("down -p gone").exits(0).err())
-        .contains("set by command in gone_web: route gone.test, variable K")
+        .contains("settings of gone_web, which came from commands", "route gone.test, variable K")
         .doesNotContain("hunter2", "gone_api");
   }
 }

@@ -70,7 +70,7 @@ public record KeptChanges(
               .collect(joining(", "));
       if (!lost.isEmpty()) {
         context.warn(
-            "warning: the next `skep up` does not bring back what was set by command in %s: %s"
+            "warning: the next `skep up` will not bring back these settings of %s, which came from commands and are not in the Compose file: %s"
                 .formatted(service.name(), lost));
       }
     }

@@ -98,7 +98,7 @@ record NameClashes(ProjectCopies copies, List<Network> networks, ClashReport rep
     for (var other : copies.services()) {
       if (runs(other, image)) {
         report.warnings.add(
-            "builds of both copies are named %s, so `up --no-build` in %s gets the latest of either; give this one another image:"
+            "builds of both copies are named %s, so `up --no-build` in %s gets the latest of either; give this copy another name under `image:`"
                 .formatted(image, other.stack()));
         report.patch.put(
             path(List.of("services", key), "image"),

@@ -137,7 +137,7 @@ public final class ProjectUp {
     }
     return new UserError(
         e.exit(),
-        "%s was removed, and its data is kept. After that: %s"
+        "%s was removed, and its data is kept. Then the next step failed: %s"
             .formatted(String.join(", ", executor.removed()), e.getMessage()),
         e.hint().replace("nothing was changed", "nothing else was changed"));
   }

@@ -49,7 +49,7 @@ record SiteChange(String stack, Optional<InPlaceSite> before, Optional<InPlaceSi
     if (isChange() && !missing.isEmpty()) {
       throw new UserError(
           Exit.CONFLICT,
-          "this changes where all of %s runs, and this run leaves out %s"
+          "changing where %s runs needs all of its services, but the command leaves out %s"
               .formatted(stack, String.join(", ", missing)),
           "use `skep up` without names of services, with --profile or --remove-orphans; nothing was changed");
     }

@@ -49,7 +49,7 @@ public final class UpCommand {
             UpFlags.KEEP_DATA,
             UpFlags.MOVABLE,
             UpFlags.NO_BACKUPS,
-            flag("--no-build", "", "Use the images that were built or pulled before"),
+            flag("--no-build", "", "Build nothing, and use the existing images"),
             flag("--no-deps", "", "Leave out the dependencies of the named services"),
             UpFlags.NO_IN_PLACE,
             flag("--no-wait", "", "Exit without waiting for the services"),

@@ -153,7 +153,7 @@ public final class ServiceWhy {
     boolean fitsNoNode =
         health.desired() == 0 && ended.isEmpty() && !service.spec().mode().isReplicated();
     if (fitsNoNode) {
-      line("it runs once on each node that fits, and no node does");
+      line("the service is global, and no node meets its constraints");
       constraints();
     }
     if ((fitsNoNode || health.running() < health.desired()) && !isExplained) {

@@ -91,7 +91,7 @@ final class ServiceWhyTest {
           replicated | twice | failed>shutdown:boom, failed>shutdown:bang | web.1  failed 5 minutes ago on one: bang / not restarted: it has used its 1 restart attempts / start it again with: skep service update --force web
           replicated | any | shutdown>remove | 1 tasks are not made yet; the leader makes them
           global | on-failure | complete>shutdown | web.one  completed 5 minutes ago on one / not restarted: its restart condition is on-failure / start it again with: skep service update --force web
-          global | any | running>shutdown:lost | it runs once on each node that fits, and no node does
+          global | any | running>shutdown:lost | the service is global, and no node meets its constraints
           job | on-failure | complete>shutdown | ~~
           job | none | failed>shutdown:boom | web.1  failed 5 minutes ago on one: boom / not restarted: its restart condition is none / start it again with: skep service update --force web
           """)
