@@ -47,6 +47,8 @@ class ModelJsonTest {
     for (var entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
       path.add(Path.of(entry).toUri().toURL());
     }
+    var thread = Thread.currentThread();
+    var own = thread.getContextClassLoader();
     try (var loader =
         new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()) {
           @Override
@@ -61,7 +63,11 @@ class ModelJsonTest {
             return Collections.emptyEnumeration();
           }
         }) {
+      // The library looks for its extensions with this loader.
+      thread.setContextClassLoader(loader);
       Class.forName(ModelJson.class.getName(), true, loader);
+    } finally {
+      thread.setContextClassLoader(own);
     }
 
     assertThat(loaded)
