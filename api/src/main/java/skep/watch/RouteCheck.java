@@ -152,7 +152,7 @@ final class RouteCheck {
     long requests = points.stream().mapToLong(point -> point.requests().orElse(0L)).sum();
     long errors = points.stream().mapToLong(point -> point.errors().orElse(0L)).sum();
     // Requests are recorded a minute or two after they came.
-    if (requests > 0 || errors > 0 || traffic.isEmpty()) {
+    if (errors > 0 || (requests > 0 && failures == 0) || traffic.isEmpty()) {
       records.numbers().ifPresent(all -> traffic.addFirst(recorded(all, requests, errors)));
     }
     var text = String.join("; ", traffic);

@@ -173,7 +173,19 @@ public record RouteView(ClusterState state, IngressFacts facts) {
         .filter(deployment -> deployment.revision() == Deployments.revision(state, service.stack()))
         .filter(deployment -> deployment.plannedOn() > 0)
         .filter(deployment -> deployment.verdict() != DeploymentVerdict.ROLLED_BACK)
-        .filter(deployment -> deployment.updatedAt().plus(PROBATION).isAfter(now));
+        .filter(deployment -> deployment.updatedAt().plus(PROBATION).isAfter(now))
+        .filter(deployment -> !hasLostTaskSince(deployment));
+  }
+
+  /// A dead host is the likelier cause, also when its tasks have just been started elsewhere.
+  private boolean hasLostTaskSince(Deployment deployment) {
+    var since = deployment.endedAt().orElse(deployment.startedAt());
+    return state.nodes().values().stream()
+        .filter(node -> node.status().state() == Node.NodeState.DOWN)
+        .flatMap(node -> state.tasksOfNode(node.id()).values().stream())
+        .filter(task -> task.state() == Task.TaskState.RUNNING && task.updatedAt().isAfter(since))
+        .flatMap(task -> state.service(task.serviceId()).stream())
+        .anyMatch(service -> service.stack().equals(deployment.stack()));
   }
 
   /// Requests from before the route's newest task started say nothing about its tasks.

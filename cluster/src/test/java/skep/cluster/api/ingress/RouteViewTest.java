@@ -31,6 +31,7 @@ import skep.ingress.table.RouteOutcomes;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.ClusterObject;
+import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.OomKills;
 import skep.model.PortConfig;
@@ -114,8 +115,9 @@ class RouteViewTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, true", "16, false"})
-  void a_route_that_fails_soon_after_a_release_names_it(int minutes, boolean isNamed) {
+  @CsvSource({"1, false, true", "16, false, false", "1, true, false"})
+  void a_route_that_fails_soon_after_a_release_names_it_unless_a_host_has_died_since(
+      int minutes, boolean hasDied, boolean isNamed) {
     var world = new World().nodes("n1");
     world.put(StoredObjects.cluster());
     var labels = Map.of(ClusterObject.STACK_LABEL, "shop", "skep.route.a.test", "80/http");
@@ -125,6 +127,11 @@ class RouteViewTest {
       world.ask(
           new ControlRequest.DeployStack("shop", List.of(), List.of(), List.of(), specs, false));
       world.run().pass(Duration.ofSeconds(10));
+      world.run();
+    }
+    if (hasDied) {
+      world.nodes("n2").pass(Duration.ofSeconds(10));
+      world.nodeState("n1", Node.NodeState.DOWN);
       world.run();
     }
     var now = world.now().plus(Duration.ofMinutes(minutes));
