@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
 
 /// Types generated sequences of `docker compose` and plain `docker` commands on two hosts: skep is
 /// the plugin on one, and Docker Compose on the other. After each command both must print the same
@@ -141,6 +143,7 @@ final class ComposeSequencesTest {
 
   @Test
   @Tag("long")
+  @Timeout(value = 40, unit = TimeUnit.MINUTES)
   void thirty_sequences_agree() {
     compare(generated(4, 30));
   }

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 import skep.cluster.engine.TaskContainer;
 import skep.core.store.TaskReason;
+import skep.model.ComposeLabels;
 import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -55,7 +56,17 @@ final class FirstHealth {
         reason.cause().equals(status.cause())
             ? !reason.text().equals(status.err()) && !isPausing(seen.reportedAt(), age, now)
             : !reason.equals(TaskReason.NONE) || isReportedIn(status);
-    return isNews ? Optional.of(reason) : Optional.empty();
+    return isNews || isStartUnknown(task, status, container)
+        ? Optional.of(reason)
+        : Optional.empty();
+  }
+
+  /// In place, `compose up -d` ends when it learns that the container runs, as under Compose. The
+  /// first check may be half a minute away.
+  private static boolean isStartUnknown(Task task, TaskStatus status, TaskContainer container) {
+    return ComposeLabels.isInPlace(task.serviceLabels())
+        && container.pid() > 0
+        && status.containerStatus().filter(known -> known.pid() > 0).isEmpty();
   }
 
   private static TaskReason reason(

@@ -71,7 +71,7 @@ public final class ContainerNames {
         && given(service).equals(Optional.of(service.name()));
   }
 
-  private static boolean isAllowed(String name) {
+  public static boolean isAllowed(String name) {
     return VALID.matcher(name).matches() && !RESERVED.matcher(name).matches();
   }
 

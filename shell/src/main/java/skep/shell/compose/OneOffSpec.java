@@ -17,6 +17,7 @@ import skep.common.WorkingDirectory;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.StackSpecs;
+import skep.core.orchestrator.ContainerNames;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.Constraint;
@@ -139,6 +140,9 @@ final class OneOffSpec {
     labels.put(OneOffs.SERVICE, Value.of(name));
     if (arguments.has("--name") && labels.containsKey(ComposeLabels.IN_PLACE)) {
       labels.put(ComposeLabels.CONTAINER_NAME, Value.of(arguments.text("--name")));
+      if (!ContainerNames.isAllowed(arguments.text("--name"))) {
+        stack.context().warn("warning: Docker takes no such container name; it names only the job");
+      }
     }
     var ofContainer = new TreeMap<>(job.at(CONTAINER + "Labels").fields());
     Environment.toMap(arguments.texts("--label"))

@@ -181,6 +181,15 @@ final class EarlyChecksTest {
   }
 
   @Test
+  void in_place_a_detached_first_start_does_not_wait_for_a_check() throws IOException {
+    write("web: *web");
+
+    skep("compose up -d --in-place").exits(0);
+
+    assertThat(engineHealth()).isEqualTo(Health.STARTING);
+  }
+
+  @Test
   void in_place_only_wait_waits_for_the_engine() throws IOException {
     write("web: *web\napp: {<<: *base, depends_on: {web: {condition: service_healthy}}}");
     skep("up --start-empty --in-place").exits(0);
