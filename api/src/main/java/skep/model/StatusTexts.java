@@ -32,7 +32,7 @@ public final class StatusTexts {
   public static final String OUT_OF_MEMORY = "out of memory";
 
   private static final String CANARY = "a canary gets ";
-  private static final String AFTER_RELEASE = "after the release of revision ";
+  private static final String AFTER_RELEASE = "after release ";
   private static final String STOPS_FIRST = " stops before its successor starts: ";
 
   private static final Pattern VOLUMES =

@@ -68,7 +68,7 @@ final class DashBenchmark {
       long began = System.nanoTime();
       try (var dash = dash(directory.resolve("s"), 100, 30)) {
         dash.await("HEALTHY");
-        dash.await("Applications");
+        dash.await("Projects");
         long first = System.nanoTime() - began;
         print("start to first full frame", first);
         settle(daemon);

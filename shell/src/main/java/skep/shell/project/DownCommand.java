@@ -50,7 +50,7 @@ public final class DownCommand {
             STOP_TIMEOUT,
             ConvergenceWait.TIMEOUT,
             flag("--volumes", "-v", "Refused: only `skep volume rm` deletes data"),
-            flag("--yes", "-y", "Do not ask, unless the stack came from another repository"))
+            flag("--yes", "-y", "Do not ask, unless the project came from another repository"))
         .lacks("--rmi")
         .examples("skep down", "skep down -p shop")
         .deploysProject()

@@ -9,7 +9,10 @@ public final class ProjectFlags {
           "--file", "-f", "Compose file (default: the nearest compose.yaml, and its override)");
   public static final Option NAME =
       Option.value(
-          "--project-name", "-p", "string", "Name of the stack (default: name: or the directory)");
+          "--project-name",
+          "-p",
+          "string",
+          "Name of the project (default: name: or the directory)");
   public static final Option DIRECTORY =
       Option.value(
           "--project-directory",

@@ -28,7 +28,7 @@ public final class ReleaseCommands {
         over(
             revisions,
             "-p NAME selects the project",
-            Command.of("releases", "List the project's revisions, with commit, author and outcome")
+            Command.of("releases", "List the project's releases, with commit, author and outcome")
                 .examples("skep releases", "skep releases -p shop-staging")
                 .readsProject()),
         over(

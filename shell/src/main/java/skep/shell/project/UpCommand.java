@@ -43,7 +43,9 @@ public final class UpCommand {
             ProjectFlags.FILE,
             flag("--force-recreate", "", "Replace the tasks of unchanged services too"),
             Option.value(
-                "--images-from", "stack", "Release the images that this stack runs; build nothing"),
+                "--images-from",
+                "project",
+                "Release the images that this project runs; build nothing"),
             UpFlags.IN_PLACE,
             StackDeploy.INTERRUPT,
             UpFlags.KEEP_DATA,

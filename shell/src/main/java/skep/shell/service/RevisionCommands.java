@@ -144,11 +144,13 @@ public record RevisionCommands(String noun) {
     var path = path(name, "rollback").with("to", Long.toString(number));
     var preview = NewerManagers.require("revisions", () -> context.get(StackChanges.class, path));
     preview.warnings().forEach(warning -> context.warn("warning: " + warning));
+    // A pipe gets the word of earlier versions.
+    var word = noun.equals("stack") && context.console().isTerminal() ? "release" : "revision";
     if (preview.changes().isEmpty()) {
-      context.line("nothing to change for revision %d of %s".formatted(number, name));
+      context.line("nothing to change for %s %d of %s".formatted(word, number, name));
       return preview.settled();
     }
-    context.line("Returning %s to revision %d:".formatted(name, number));
+    context.line("Returning %s to %s %d:".formatted(name, word, number));
     for (var change : preview.changes()) {
       DifferenceText.of(change.details())
           .forEach(detail -> context.line("  " + change.name() + "  " + detail));

@@ -23,7 +23,7 @@ import skep.view.TaskHealth;
 /// constant here only if code outside of [View] refers to it.
 public final class Pane {
   public static final Pane TROUBLES = of("Problems", TroubleTable::of).alsoInThePast();
-  public static final Pane APPS = of("Applications", AppTable::of).alsoInThePast();
+  public static final Pane APPS = of("Projects", AppTable::of).alsoInThePast();
   public static final Pane NODES =
       of("Nodes", NodeTable::of).inThePast((rows, _) -> PastNodeTable.of(rows));
   public static final Pane BRIEF_NODES =

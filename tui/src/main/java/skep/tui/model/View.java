@@ -98,7 +98,7 @@ public enum View {
       Pane.about("Services, as they are found by name", DashRows::network, NetworkTables::services),
       Pane.about("Tasks and their addresses", DashRows::network, NetworkTables::tasks)),
   STACK(
-      "stack",
+      "project",
       "",
       Pane.about("Services", (rows, ref) -> ServiceTable.of(rows, rows.servicesOfStack(ref.id())))
           .inThePast(

@@ -141,7 +141,7 @@ class RouteViewTest {
     var route = new RouteView(world.state(), facts).routes(now).getFirst();
 
     assertThat(route.state()).isEqualTo(RouteInfo.FAILING);
-    assertThat(route.notes().contains("after the release of revision 2")).isEqualTo(isNamed);
+    assertThat(route.notes().contains("after release 2")).isEqualTo(isNamed);
   }
 
   @Test
