@@ -57,7 +57,7 @@ class ModelJsonTest {
             return super.findClass(name);
           }
 
-          /// Hides the library's list of adapters, which the jar leaves out too.
+          // Hides the library's list of adapters, which the jar leaves out too.
           @Override
           public Enumeration<URL> findResources(String name) {
             return Collections.emptyEnumeration();
