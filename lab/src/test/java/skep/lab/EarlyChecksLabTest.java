@@ -29,14 +29,6 @@ final class EarlyChecksLabTest {
           deploy: {placement: {constraints: [node.hostname == docker-node02]}}
       """;
 
-  private static final String PUSH_IMAGE_WITH_CHECK =
-      """
-      set -e
-      docker create --name checked %s
-      docker commit -c 'HEALTHCHECK CMD ["wget", "-qO-", "127.0.0.1"]' checked %2$s
-      docker push -q %2$s
-      """;
-
   /// Writes the status and the seconds of each response.
   private static final String VISIT =
       """
@@ -60,7 +52,15 @@ final class EarlyChecksLabTest {
   @Test
   void sites_are_back_before_the_engines_first_check() {
     skep.form("worker");
-    skep.shell(1, PUSH_IMAGE_WITH_CHECK.formatted(skep.image("nginx"), skep.image("checked"))).ok();
+    var push =
+        """
+        set -e
+        docker create --name checked %s
+        docker commit -c 'HEALTHCHECK CMD ["wget", "-qO-", "127.0.0.1"]' checked %2$s
+        docker push -q %2$s
+        """
+            .formatted(skep.image("nginx"), skep.image("checked"));
+    skep.shell(1, push).ok();
     var project = Project.create(skep.lab(), "sites", SITES);
     project.type("skep up").ok();
     project.type(VISIT).ok();

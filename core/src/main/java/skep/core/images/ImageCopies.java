@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -66,7 +67,7 @@ public final class ImageCopies {
 
   /// The nodes that run an earlier image of the same name, while this one is the latest build and
   /// waits for its deployment. They are likely to get its tasks, so they fetch it meanwhile.
-  private static SortedSet<String> expecting(ClusterState state, PushedImage image) {
+  private static Set<String> expecting(ClusterState state, PushedImage image) {
     var nodes = new TreeSet<String>();
     if (image.heldUntil().isEmpty() || isSuperseded(state, image)) {
       return nodes;

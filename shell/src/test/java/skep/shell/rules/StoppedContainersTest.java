@@ -249,11 +249,11 @@ final class StoppedContainersTest {
     var services =
         """
         services:
-          once: {<<: *base, restart: on-failure, command: exit 0, environment: {V: "%d"}}
+          once: {<<: *base, restart: on-failure, command: exit 0, environment: {V: "VERSION"}}
           web: {<<: *base, depends_on: [once]}
         """;
     for (int version = 1; version <= 2; version++) {
-      write("once", services.formatted(version));
+      write("once", services.replace("VERSION", "" + version));
       skep("up --in-place").exits(0);
       swarm.pass(Duration.ofMinutes(1));
       var id = id("once");

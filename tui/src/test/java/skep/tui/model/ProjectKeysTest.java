@@ -35,7 +35,8 @@ final class ProjectKeysTest {
 
   private static DashModel typed(DashModel model, String text) {
     var after = model;
-    for (char c : text.toCharArray()) {
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
       after = SampleSwarm.after(after, new DashEvent.Pressed(c == '\n' ? Key.ENTER : Key.of(c)));
     }
     return after;
