@@ -95,6 +95,7 @@ public final class ServiceWhy {
     var own = ApiPath.of("tasks").filter("service", service.id());
     context.api().prefetch(own);
     ProblemReader.prefetch(context);
+    ProblemReader.prefetchProject(context, service.stack());
     var nodes = context.api().swarm().nodes();
     var tasks = context.list(Task.class, own);
     var health = ServiceHealth.of(service, tasks, nodes, context.pacer().now());

@@ -51,11 +51,18 @@ public record ChangesCommand(CommandContext context, Arguments arguments) {
     boolean isFolded = List.of("", "table").contains(arguments.text("--format"));
     var path =
         ChangeHistory.path(name, since, isFolded ? 0 : (int) Math.min(tail.orElse(0L), 1_000_000));
+    var incidents =
+        ApiPath.of("skep", "stats", "incidents")
+            .with("since", "" + Math.max(0, since.map(Instant::getEpochSecond).orElse(0L)));
+    if (isFolded) {
+      context.api().prefetch(incidents);
+    }
     var history = NewerManagers.require("history", () -> context.get(ChangeHistory.class, path));
     reportStart(history, since.orElse(Instant.MIN));
     var entries = history.entries();
     if (isFolded) {
-      var routes = since.or(history::changesSince).map(this::incidents).orElse(List.of());
+      var start = since.or(history::changesSince).orElse(Instant.MAX);
+      var routes = incidents(incidents).stream().filter(it -> it.until().isAfter(start)).toList();
       entries = ChangeRows.of(entries, routes, name);
     }
     long older = Math.max(0, entries.size() - tail.orElse(Long.MAX_VALUE));
@@ -64,10 +71,7 @@ public record ChangesCommand(CommandContext context, Arguments arguments) {
   }
 
   /// Failing routes are not in the history, but among the recorded numbers.
-  private List<Incident> incidents(Instant since) {
-    var path =
-        ApiPath.of("skep", "stats", "incidents")
-            .with("since", "" + Math.max(0, since.getEpochSecond()));
+  private List<Incident> incidents(ApiPath path) {
     try {
       return context.list(Incident.class, path);
     } catch (ApiException e) {

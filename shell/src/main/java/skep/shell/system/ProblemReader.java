@@ -46,6 +46,13 @@ public record ProblemReader(CommandContext context, BiConsumer<DoctorCheck, Stri
     context.api().prefetch(ApiPath.of("skep", "networks", "problems"), ApiPath.of("certificates"));
   }
 
+  /// The same for what [#of] also reads for a service of this project.
+  public static void prefetchProject(CommandContext context, String stack) {
+    if (!stack.isEmpty()) {
+      context.api().prefetch(Stacks.servicesOf(stack), Stacks.tasksOf(stack), STATUS);
+    }
+  }
+
   public List<Problem> read(
       List<ServiceHealth> services, List<Node> nodes, Optional<SwarmStatus> status) {
     return read(services, nodes, status, volumes());
@@ -63,7 +70,6 @@ public record ProblemReader(CommandContext context, BiConsumer<DoctorCheck, Stri
     var project = new ArrayList<>(List.of(service));
     var status = Optional.<SwarmStatus>empty();
     if (!stack.isEmpty()) {
-      context.api().prefetch(Stacks.servicesOf(stack), Stacks.tasksOf(stack), STATUS);
       var tasks = list(DoctorCheck.SERVICES, Task.class, Stacks.tasksOf(stack));
       for (var other : list(DoctorCheck.SERVICES, Service.class, Stacks.servicesOf(stack))) {
         if (!other.id().equals(service.service().id())) {
