@@ -25,7 +25,7 @@ public final class CanaryJudge {
   /// share dilute their evidence. Versions that fail equally often stay below it.
   private static final double DOUBT = 0.5;
 
-  private static final double DOUBT_END = 0.2;
+  private static final double DOUBT_END = 0.05;
   private static final int FAILURES_MIN = 3;
 
   private CanaryJudge() {}
