@@ -131,6 +131,8 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
       var serving = new ServingVersion(state, service, slot);
       var old = serving.hasLoneCanary() ? serving.ofLoneCanary() : Optional.<Blueprint>empty();
       if (chosen.filter(slot::equals).isPresent()) {
+        // In the same pass, or the canary before it would get a full share of the requests.
+        keeper.stopOlder(slot, slot.newest().orElseThrow());
         keeper.replace(slot, "canary");
       } else if (old.isPresent()) {
         keeper.restore(slot, old.get());

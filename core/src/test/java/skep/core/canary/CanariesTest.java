@@ -312,6 +312,11 @@ final class CanariesTest {
   @Test
   void a_later_canary_takes_the_place_of_an_earlier_one() {
     canary();
+    world.onCommit(
+        (_, _, _) -> {
+          var images = images("web");
+          assertThat(images.contains("web:2") && images.contains("web:3")).isFalse();
+        });
     up("5m", web(3));
     assertThat(images("web")).containsExactly("web:1", "web:1", "web:3");
 
