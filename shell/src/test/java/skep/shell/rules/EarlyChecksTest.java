@@ -184,7 +184,7 @@ final class EarlyChecksTest {
   void in_place_a_detached_first_start_does_not_wait_for_a_check() throws IOException {
     write("web: *web");
 
-    skep("compose up -d --in-place").exits(0);
+    skep("compose up -d --in-place --start-empty").exits(0);
 
     assertThat(engineHealth()).isEqualTo(Health.STARTING);
   }
