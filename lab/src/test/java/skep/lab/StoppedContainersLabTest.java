@@ -25,11 +25,11 @@ final class StoppedContainersLabTest {
   private static final String FILE =
       """
       x-app: &app
-        image: %s:1
+        image: IMAGE:1
         entrypoint: [sh, -c, 'trap "exit 0" TERM USR1 HUP; sleep 999 & wait']
         deploy: {restart_policy: {delay: 100ms}}
       services:
-        web: {image: "%1$s:1", ports: ["8080:80"], stop_grace_period: 1s}
+        web: {image: "IMAGE:1", ports: ["8080:80"], stop_grace_period: 1s}
         db: {<<: *app, stop_signal: SIGUSR1}
         app: *app
       """;
@@ -59,7 +59,7 @@ final class StoppedContainersLabTest {
   @Test
   void only_a_stop_through_the_engine_keeps_a_container_stopped() {
     skep.form();
-    check("cat >compose.yaml <<'END'\n" + FILE.formatted(skep.image("nginx")) + "END");
+    check("cat >compose.yaml <<'END'\n" + FILE.replace("IMAGE", skep.image("nginx")) + "END");
     check(
         "skep compose up -d --in-place && for s in web db app; do docker exec p-$s-1 touch /kept; done");
     check("docker stop p-web-1 p-db-1 && sleep 3 && ! runs web && ! runs db && ! serves");
