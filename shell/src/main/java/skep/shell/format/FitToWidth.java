@@ -1,6 +1,7 @@
 package skep.shell.format;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -11,10 +12,12 @@ import skep.view.SafeText;
 /// Makes a table fit a terminal: with less space between the columns, then by cutting what can be
 /// looked up elsewhere. An image loses its registry and keeps its tag; the rest of an id is not
 /// needed in commands. Nothing else is cut, least of all errors. If that is not enough, long texts
-/// move below their rows, and columns that `--format wide` still has are left out.
+/// move below their rows, and columns that `--format wide` still has are left out. The details of a
+/// plan go on in further lines of their column.
 final class FitToWidth {
   private static final String IMAGE = "IMAGE";
   private static final String ID = "ID";
+  private static final String DETAIL = "DETAIL";
   private static final List<String> CUT_FIRST = List.of(IMAGE, "PORTS", ID, "ENGINE VERSION");
   private static final Pattern LONG_ID = Pattern.compile("^(\\w{12})\\w+");
   private static final int MIN = 10;
@@ -53,10 +56,34 @@ final class FitToWidth {
     if (columns == 0 || TextTable.width(lines, Spacing.DOCKER) <= columns) {
       return TextTable.render(lines, Spacing.DOCKER, isColoured);
     }
+    if (lines.getFirst().getLast().equals(DETAIL)) {
+      return TextTable.render(withDetailsWrapped(lines, columns), Spacing.NARROW, isColoured);
+    }
     var fitted = shortened(lines, columns);
     return fits(fitted, columns)
         ? TextTable.render(fitted, Spacing.NARROW, isColoured)
         : folded(lines, columns, isColoured);
+  }
+
+  private static List<List<String>> withDetailsWrapped(List<List<String>> lines, int columns) {
+    int last = lines.getFirst().size() - 1;
+    var others = lines.stream().map(line -> withDetail(line, "")).toList();
+    int room = Math.max(2 * MIN, columns - TextTable.width(others, Spacing.NARROW));
+    var rows = new ArrayList<List<String>>();
+    for (var line : lines) {
+      var parts = wrapped(SafeText.line(line.get(last)), room);
+      rows.add(withDetail(line, parts.isEmpty() ? "" : parts.getFirst()));
+      parts.stream()
+          .skip(1)
+          .forEach(part -> rows.add(withDetail(Collections.nCopies(last + 1, ""), part)));
+    }
+    return rows;
+  }
+
+  private static List<String> withDetail(List<String> line, String detail) {
+    var cells = new ArrayList<>(line);
+    cells.set(cells.size() - 1, detail);
+    return cells;
   }
 
   private static boolean fits(List<List<String>> lines, int columns) {

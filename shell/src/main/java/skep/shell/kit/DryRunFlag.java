@@ -106,7 +106,7 @@ public final class DryRunFlag {
           change.name().isEmpty() ? change.id() : change.name(),
           DifferenceText.ofJoined(change.detail()));
     }
-    context.console().out().print(lines);
+    context.console().out().print(lines.fitted(OutputFlags.width(context.console())));
   }
 
   /// The daemon, asked to change nothing. The first change ends the command: what would come after

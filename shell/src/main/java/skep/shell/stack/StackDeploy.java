@@ -24,6 +24,7 @@ import skep.shell.ingress.FirewallWarnings;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
+import skep.shell.kit.OutputFlags;
 import skep.view.DifferenceText;
 import skep.view.ServiceHealth.ServiceState;
 
@@ -210,6 +211,6 @@ public final class StackDeploy {
       lines.row(change.action().toLowerCase(Locale.ROOT), change.kind(), change.name(), first);
       details.stream().skip(1).forEach(more -> lines.row("", "", "", more));
     }
-    context.console().out().print(lines.toString());
+    context.console().out().print(lines.fitted(OutputFlags.width(context.console())));
   }
 }

@@ -39,6 +39,21 @@ class LayoutTest {
   }
 
   @Test
+  void the_details_of_a_plan_break_between_words_and_stay_in_their_column() {
+    var plan = new TextTable("PLAN  NAME  DETAIL");
+    plan.row("update", "shop_web", "image shop-web:1 -> shop-web:2, because it was built again");
+    plan.row("create", "shop_db", "");
+
+    assertThat(plan.fitted(50).lines().map(String::stripTrailing))
+        .containsExactly(
+            "PLAN    NAME      DETAIL",
+            "update  shop_web  image shop-web:1 -> shop-web:2,",
+            "                  because it was built again",
+            "create  shop_db");
+    assertThat(plan.fitted(0)).isEqualTo(plan.toString());
+  }
+
+  @Test
   void wide_characters_take_two_columns() {
     assertThat(DisplayWidth.of("蜂巢")).isEqualTo(4);
     assertThat(DisplayWidth.of("e\u0301")).isEqualTo(1);
