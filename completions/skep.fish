@@ -896,7 +896,7 @@ complete -c skep -n '__skep_typed compose run' -s q -l quiet -d 'Print no progre
 complete -c skep -n '__skep_typed compose run' -l quiet-build -d 'Show the builder\'s output only if it fails'
 complete -c skep -n '__skep_typed compose run' -l quiet-pull -d 'Show no progress of pulls'
 complete -c skep -n '__skep_typed compose run' -l remove-orphans -d 'Remove services that are no longer in the files'
-complete -c skep -n '__skep_typed compose run' -l rm -d 'Remove the container afterwards (the default, except with -d)'
+complete -c skep -n '__skep_typed compose run' -l rm -d 'Remove the container afterwards (the default, except with -d, or in place with --name)'
 complete -c skep -n '__skep_typed compose run' -l send -x -d 'Also send the files at this path that git does not track'
 complete -c skep -n '__skep_typed compose run' -s P -l service-ports -d 'Publish the service\'s ports while the command runs'
 complete -c skep -n '__skep_typed compose run' -l start-empty -d 'After a rename, start with new volumes; the old ones stay'

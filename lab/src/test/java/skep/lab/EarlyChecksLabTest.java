@@ -82,6 +82,16 @@ final class EarlyChecksLabTest {
           assertThat(project.type("curl -sf -m 5 -H 'Host: site2.test' 127.0.0.1").exit()).isZero();
         });
     assertUnchecked(project, 2);
+
+    skep.host(2).sync();
+    skep.host(2).kill();
+    skep.host(2).start();
+    skep.startDaemon(2);
+    eventually(
+        () ->
+            assertThat(project.type("curl -sf -m 5 -H 'Host: site2.test' 127.0.0.1").exit())
+                .isZero());
+    assertUnchecked(project, 2);
   }
 
   private void assertUnchecked(Project project) {

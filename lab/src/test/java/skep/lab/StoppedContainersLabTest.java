@@ -81,6 +81,15 @@ final class StoppedContainersLabTest {
     check("within 'runs app && runs web' && ! runs db");
     check("skep compose start db && same db");
     check("docker rm -f p-app-1 && sleep 3 && ! runs app && skep compose up -d && runs app");
+
+    var run = "skep compose run -T --name build --entrypoint sh app -c 'echo %s >/out; exit %d'";
+    check(run.formatted("one", 0) + " && docker cp build:/out . && grep one out");
+    check("! " + run.formatted("two", 0) + " && docker cp build:/out . && grep one out");
+    check("docker rm build; " + run.formatted("three", 3) + "; [ $? = 3 ] && skep status");
+    check("docker cp build:/out . && grep three out && docker rm build");
+    check("skep compose run -d --name build app && docker exec build true && docker rm -f build");
+    check("skep compose run -T --rm --name build --entrypoint true app");
+    check("within '! docker inspect build' && ! skep service inspect build");
     softly.assertAll();
   }
 }

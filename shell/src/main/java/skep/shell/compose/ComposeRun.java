@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import skep.client.ApiPath;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.ComposeLabels;
@@ -60,7 +61,10 @@ final class ComposeRun {
             flag("--quiet-build", "", "Show the builder's output only if it fails"),
             flag("--quiet-pull", "", "Show no progress of pulls"),
             flag("--remove-orphans", "", "Remove services that are no longer in the files"),
-            flag("--rm", "", "Remove the container afterwards (the default, except with -d)"),
+            flag(
+                "--rm",
+                "",
+                "Remove the container afterwards (the default, except with -d, or in place with --name)"),
             many("--send", "Also send the files at this path that git does not track"),
             flag("--service-ports", "-P", "Publish the service's ports while the command runs"),
             flag("--use-aliases", "", "Let the service's names lead to the container"),
@@ -83,6 +87,7 @@ final class ComposeRun {
     var deploy = ComposeDeploy.open(context, arguments, List.of(key));
     boolean isSimulated = (hasInput || isTty) && !takesInput(context);
     var oneOff = new OneOffSpec(deploy.stack(), key);
+    var earlier = NamedRuns.removedByHand(deploy.stack(), arguments.text("--name"));
     var overrides =
         new ServiceOverrides(
             new TreeMap<>(),
@@ -109,10 +114,15 @@ final class ComposeRun {
     if (isDetached && arguments.isOn("--rm")) {
       job = removedAtEnd(context, job);
     }
+    earlier.ifPresent(id -> context.api().delete(ApiPath.of("services", id)));
+    boolean keeps =
+        arguments.has("--name")
+            && !arguments.isOn("--rm")
+            && job.get("Labels").get(ComposeLabels.IN_PLACE).isPresent();
     return isDetached
         ? ServiceRun.detached(context, job, START_LIMIT)
         : ServiceRun.attached(
-            context, job, START_LIMIT, hasInput && !isSimulated, isTty && !isSimulated);
+            context, job, START_LIMIT, hasInput && !isSimulated, isTty && !isSimulated, keeps);
   }
 
   private static Value removedAtEnd(CommandContext context, Value job) {

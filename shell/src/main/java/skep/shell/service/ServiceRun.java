@@ -78,7 +78,9 @@ public final class ServiceRun {
   /// Whether its command waits for input that cannot reach it.
   private boolean isWithoutInput;
 
-  private boolean isDetached;
+  /// Whether the job outlasts this command.
+  private boolean isKept;
+
   private volatile boolean isRemoved;
 
   private ServiceRun(CommandContext context, String id) {
@@ -134,7 +136,7 @@ public final class ServiceRun {
     var limit = ConvergenceWait.timeout(arguments);
     var older = isAttached ? nodesWithoutInput(context) : List.<Node>of();
     if (older.isEmpty()) {
-      return attached(context, spec, limit, hasInput, isTty);
+      return attached(context, spec, limit, hasInput, isTty, false);
     }
     if (!older.stream().allMatch(ServiceRun::isSimulated)) {
       context.warn(
@@ -194,17 +196,30 @@ public final class ServiceRun {
     return node.description().engine().engineVersion().startsWith("embedded-");
   }
 
-  /// Runs a job of [#spec] with the caller's streams, and removes it.
+  /// Runs a job of [#spec] with the caller's streams.
   ///
   /// @param limit for the start of the container
+  /// @param keeps whether a job whose command has started stays afterwards; Ctrl-C still removes it
   /// @throws PassedOnExit with the exit code of the process, unless that is 0
   public static Exit attached(
-      CommandContext context, Value job, Duration limit, boolean hasInput, boolean isTty) {
+      CommandContext context,
+      Value job,
+      Duration limit,
+      boolean hasInput,
+      boolean isTty,
+      boolean keeps) {
     var spec =
         withAttachLabel(job, hasInput ? Value.of(TaskTransfers.WITH_INPUT) : Value.of("true"))
             .with(CONTAINER + ".OpenStdin", hasInput)
             .with(CONTAINER + ".TTY", isTty);
-    return inJob(context, spec, limit, (run, task) -> run.print(task, hasInput, isTty));
+    return inJob(
+        context,
+        spec,
+        limit,
+        (run, task) -> {
+          run.isKept = keeps && TaskStart.hasStarted(task);
+          return run.print(task, hasInput, isTty);
+        });
   }
 
   /// Starts a job of [#spec], leaves it to itself, and prints the id of its task.
@@ -219,7 +234,7 @@ public final class ServiceRun {
           if (!TaskStart.hasStarted(task)) {
             throw new UserError(Exit.FAILED, "the command did not run: " + task.reason(), "");
           }
-          run.isDetached = true;
+          run.isKept = true;
           context.line(task.id());
           return Exit.OK;
         });
@@ -239,6 +254,7 @@ public final class ServiceRun {
         LeftJobs.removeEnded(context, job.get("Name").text());
         return run.follow(run.started(limit), use);
       } catch (InterruptedException _) {
+        run.isKept = false;
         return Exit.INTERRUPTED;
       } finally {
         run.finish();
@@ -250,6 +266,7 @@ public final class ServiceRun {
   private Exit follow(Task task, JobUse use) throws InterruptedException {
     try {
       var exit = use.run(this, task);
+      isKept &= exit != Exit.INTERRUPTED;
       isAbandoned = exit != Exit.INTERRUPTED && context.console().out().checkError();
       return exit;
     } catch (UserError | ApiException | UnreachableException e) {
@@ -259,11 +276,10 @@ public final class ServiceRun {
   }
 
   private void finish() {
-    if (isDetached) {
-      return;
-    }
     if (!isAbandoned || hasEnded()) {
-      remove();
+      if (!isKept) {
+        remove();
+      }
     } else if (!isRemoved) {
       context.warn(
           "the command goes on as job %1$s; `skep logs %1$s` shows its output, and `skep service rm %1$s` ends it"
@@ -389,6 +405,7 @@ public final class ServiceRun {
             : Optional.<Exit>empty();
     if (exit.isEmpty() && hasInput && TaskStart.hasStarted(started)) {
       isWithoutInput = true;
+      isKept = false;
       throw ServiceExec.lost("its node could not give it the input");
     }
     if (exit.isEmpty()) {
