@@ -20,6 +20,7 @@ import skep.cluster.sim.SimProject.Quality;
 import skep.cluster.sim.UserCommand.Kind;
 import skep.cluster.sim.UserInvariants.Check;
 import skep.cluster.sim.UserScript.Situation;
+import skep.core.canary.Canaries;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.store.StoreAction;
@@ -140,7 +141,11 @@ final class ReleaseOracle {
   }
 
   private void noteSituations(UserCommand command, ClusterState before, ClusterState after) {
-    var old = service(before, WEB).filter(web -> doomed.contains(code(web).image()));
+    var old =
+        service(before, WEB)
+            .filter(web -> doomed.contains(code(web).image()))
+            .filter(web -> Canaries.open(before, web.id(), web.specVersion()).isPresent())
+            .filter(web -> web.hold().isEmpty());
     var now = service(after, WEB);
     if (old.isPresent() && now.isPresent() && !old.get().spec().equals(now.get().spec())) {
       switch (command.kind) {
