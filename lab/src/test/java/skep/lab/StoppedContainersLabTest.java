@@ -85,7 +85,8 @@ final class StoppedContainersLabTest {
     var run = "skep compose run -T --name build --entrypoint sh app -c 'echo %s >/out; exit %d'";
     check(run.formatted("one", 0) + " && docker cp build:/out . && grep one out");
     check("! " + run.formatted("two", 0) + " && docker cp build:/out . && grep one out");
-    check("docker rm build; " + run.formatted("three", 3) + "; [ $? = 3 ] && skep status");
+    check("docker rm build; " + run.formatted("three", 3) + "; [ $? = 3 ]");
+    check("skep status | grep 'health *ok'");
     check("docker cp build:/out . && grep three out && docker rm build");
     check("skep compose run -d --name build app && docker exec build true && docker rm -f build");
     check("skep compose run -T --rm --name build --entrypoint true app");
