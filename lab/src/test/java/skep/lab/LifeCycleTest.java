@@ -76,7 +76,7 @@ final class LifeCycleTest {
         create(
             "loopback",
             "  web: {<<: *base, command: [httpd, -f, -p, '127.0.0.1:80'], ports: ['8003:80']}\n");
-    project.type("skep up --no-wait; skep service wait loopback_web").ok();
+    project.type("skep up --no-wait --timeout 5s; skep service wait loopback_web").ok();
 
     var failed = project.type("skep up --timeout 5s");
 

@@ -58,6 +58,7 @@ public final class StackWait {
   private final RolloutWatch watch;
   private final WaitGoal goal;
   private final VisitorWait visitors;
+  private final boolean awaitsStarts;
   private final boolean isQuiet;
   private final ProgressScreen screen;
   private final RolloutText text;
@@ -74,13 +75,16 @@ public final class StackWait {
       Arguments arguments,
       String stack,
       RolloutWatch watch,
+      boolean awaitsStarts,
       WaitGoal goal) {
     this.context = context;
     this.arguments = arguments;
     this.stack = stack;
     this.watch = watch;
     this.goal = goal;
-    this.visitors = new VisitorWait(context, goal.needsVisitors());
+    this.awaitsStarts = awaitsStarts;
+    var limit = Optional.of(ConvergenceWait.timeout(arguments)).filter(_ -> !awaitsStarts);
+    this.visitors = new VisitorWait(context, goal.needsVisitors(), limit);
     this.isQuiet = arguments.isOn("--quiet");
     this.starts = new StartDeadline(context.pacer().now(), ConvergenceWait.timeout(arguments));
     this.graces = new GracePeriods(context.pacer(), ConvergenceWait.timeout(arguments));
@@ -117,11 +121,11 @@ public final class StackWait {
       boolean awaitsStarts,
       WaitGoal goal) {
     try (watch) {
-      return new StackWait(context, arguments, stack, watch, goal).run(awaitsStarts);
+      return new StackWait(context, arguments, stack, watch, awaitsStarts, goal).run();
     }
   }
 
-  private Exit run(boolean awaitsStarts) {
+  private Exit run() {
     var exit =
         ConvergenceWait.asLongAs(context, arguments)
             .extendedWhile(
@@ -196,7 +200,9 @@ public final class StackWait {
         "not converged within %s: %s"
             .formatted(
                 GoDuration.format(ConvergenceWait.timeout(arguments)),
-                open.isEmpty() ? stack : String.join(", ", open)),
+                open.isEmpty()
+                    ? watch.deployment().flatMap(visitors::line).orElse(stack)
+                    : String.join(", ", open)),
         "they continue in background; see why: " + psCommand());
   }
 

@@ -31,6 +31,7 @@ final class VisitorWait {
 
   private final CommandContext context;
   private final boolean isNeeded;
+  private final Optional<Duration> limit;
 
   /// The leader's deadlines that were seen. Its clock may differ from this machine's.
   private final Set<Instant> deadlines = new HashSet<>();
@@ -38,19 +39,28 @@ final class VisitorWait {
   private Instant waitsUntil = Instant.EPOCH;
 
   /// @param isNeeded whether the command's exit code depends on the visitors
-  VisitorWait(CommandContext context, boolean isNeeded) {
+  /// @param limit the command's timeout, if it is binding
+  VisitorWait(CommandContext context, boolean isNeeded, Optional<Duration> limit) {
     this.context = context;
     this.isNeeded = isNeeded;
+    this.limit = limit;
   }
 
   /// @return whether the command has waited enough, although there is no verdict
   boolean observe(Deployment deployment) {
     for (var rollout : deployment.services()) {
-      rollout.comparison().ifPresent(this::observe);
+      rollout.comparison().filter(it -> isAwaited(it.urlTimeout())).ifPresent(this::observe);
     }
     var check = deployment.urlCheck().filter(UrlCheck::isRunning);
-    check.ifPresent(it -> extend(it.deadline(), isNeeded ? it.timeout().plus(MARGIN) : COURTESY));
+    check
+        .filter(it -> isAwaited(it.timeout()))
+        .ifPresent(it -> extend(it.deadline(), isNeeded ? it.timeout().plus(MARGIN) : COURTESY));
     return !isNeeded && check.filter(it -> !it.reason().isEmpty() || !isAhead()).isPresent();
+  }
+
+  /// A check that may take longer than this command's timeout was asked for by another command.
+  private boolean isAwaited(Duration checkTimeout) {
+    return !isNeeded || limit.filter(own -> own.compareTo(checkTimeout) < 0).isEmpty();
   }
 
   private void observe(Comparison comparison) {

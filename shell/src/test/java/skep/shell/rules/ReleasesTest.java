@@ -260,6 +260,19 @@ final class ReleasesTest {
   }
 
   @Test
+  void a_timeout_holds_while_the_longer_check_of_another_command_runs() throws IOException {
+    name = "joins";
+    var broken = project(1, "500", -1, "");
+    swarm.skep(broken.line("up --no-wait")).exits(0);
+
+    for (var line : List.of(broken.line("up --timeout 20s"), "stack wait --timeout 20s joins")) {
+      assertThat(swarm.skep(line).exits(5).err()).contains("within 20s", "status 500");
+    }
+
+    swarm.skep(broken.line("up")).exits(1);
+  }
+
+  @Test
   void stack_wait_does_not_succeed_for_a_removed_stack() throws IOException {
     name = "gone";
     up(1, "200").exits(0);
