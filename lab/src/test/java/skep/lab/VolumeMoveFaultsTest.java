@@ -26,8 +26,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(OrderAnnotation.class)
 final class VolumeMoveFaultsTest {
   private static final String BALLAST = "12M";
-  private static final String STOP_RSYNC =
-      "until rsync=$(pgrep -x rsync) && kill -STOP $rsync; do sleep 0.02; done";
   private static final String CONTINUE_RSYNC = "kill -CONT $(pgrep -x rsync) || true";
 
   private final DataSwarm swarm = DataSwarm.formed("manager", "manager");
@@ -210,8 +208,9 @@ final class VolumeMoveFaultsTest {
 
   /// Returns the command, while the target's rsync is stopped.
   private CompletableFuture<Result> moveUntilCopying(int target) {
+    var stop = stopNextRsync(target);
     var command = move(target);
-    swarm.sh(target, STOP_RSYNC).ok();
+    swarm.sh(target, stop).ok();
     assertThat(phase()).isEqualTo("copying");
     return command;
   }
@@ -221,12 +220,19 @@ final class VolumeMoveFaultsTest {
     swarm.sh(source, "touch " + SqliteService.HOLD).ok();
     var command = move(target);
     awaitPhase("stopping");
-    var stopped = swarm.inBackground(target, STOP_RSYNC);
+    var stopped = swarm.inBackground(target, stopNextRsync(target));
     sqlite.writeBallast(source, BALLAST);
     swarm.sh(source, "rm %s && sync -f /".formatted(SqliteService.HOLD)).ok();
     stopped.join().ok();
     assertThat(phase()).isEqualTo("finishing");
     return command;
+  }
+
+  /// A script that passes over the processes of an earlier round, which may not have ended yet.
+  private String stopNextRsync(int target) {
+    var earlier = swarm.sh(target, "pgrep -d '|' -x rsync || echo 0").ok().strip();
+    return "until rsync=$(pgrep -x rsync | grep -vxE '%s') && kill -STOP $rsync; do sleep 0.02; done"
+        .formatted(earlier);
   }
 
   private String phase() {
