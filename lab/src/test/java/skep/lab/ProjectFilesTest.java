@@ -217,9 +217,11 @@ final class ProjectFilesTest {
     assertThat(project.type(UP).stderr()).contains("/home/db/disk was not found on any node");
     skep.shell(1, "mkdir -p /home/db/disk; echo real >/home/db/disk/rows").ok();
 
+    // In place, `docker kill` would be a stop by hand, after which nothing starts.
+    var crash = "kill -9 $(docker inspect -f '{{.State.Pid}}' $(docker ps -q))";
     for (var flags : List.of("", " --in-place")) {
       project.type(UP + flags).ok();
-      skep.shell(1, "mv /home/db/disk /home/db/away; docker kill $(docker ps -q)").ok();
+      skep.shell(1, "mv /home/db/disk /home/db/away; " + crash).ok();
       for (var service : services) {
         eventually(
             () ->

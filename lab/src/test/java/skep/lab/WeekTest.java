@@ -134,18 +134,20 @@ final class WeekTest {
 
   @Test
   @Order(2)
-  void a_crashing_version_is_explained_and_rolled_back_past_a_scaling() {
+  void a_crashing_version_is_explained_and_its_rollback_keeps_a_scaling() {
     var deploy =
         type("sed s/nginx:2/crash/ shop.yaml >bad.yaml; skep stack deploy -c bad.yaml shop");
     assertThat(deploy.exit()).isOne();
     assertThat(deploy.stdout() + deploy.stderr()).contains("about to crash", "rollback");
     ok("skep scale -d shop_web=1");
 
-    assertThat(ok("skep stack rollback --to 2 shop")).contains("test/crash", "replicas");
+    assertThat(ok("skep stack rollback --to 2 shop"))
+        .contains("test/crash")
+        .doesNotContain("replicas");
 
     awaitOutput(
-        "skep service ls --format '{{.Replicas}} {{.Image}}.'", "2/2 " + skep.image("nginx:2."));
-    assertThat(ok("shop /banner")).isEqualTo("second");
+        "skep service ls --format '{{.Replicas}} {{.Image}}.'", "1/1 " + skep.image("nginx:2."));
+    awaitOutput("shop /banner", "second");
   }
 
   @Test
@@ -175,7 +177,7 @@ final class WeekTest {
     onWorker(scale).ok();
 
     assertThat(ok("skep changes shop_web --format '{{.Who}}: {{.Details}}'"))
-        .contains("ann@docker-node02 as root: Replicas: 2 -> 3");
+        .contains("ann@docker-node02 as root: Replicas: 1 -> 3");
   }
 
   @Test
