@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import skep.client.ApiPath;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.ComposeLabels;
@@ -24,6 +23,7 @@ import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
+import skep.shell.project.OneOffs;
 import skep.shell.project.UpFlags;
 import skep.shell.service.ServiceRun;
 import skep.shell.stack.StackDeploy;
@@ -114,7 +114,7 @@ final class ComposeRun {
     if (isDetached && arguments.isOn("--rm")) {
       job = removedAtEnd(context, job);
     }
-    earlier.ifPresent(id -> context.api().delete(ApiPath.of("services", id)));
+    earlier.ifPresent(id -> OneOffs.delete(context, id));
     boolean keeps =
         arguments.has("--name")
             && !arguments.isOn("--rm")

@@ -36,15 +36,19 @@ public final class OneOffs {
     var jobs = withOthers(context, stack);
     for (var job : jobs) {
       context.line("Removing service " + job.name());
-      try {
-        context.api().delete(ApiPath.of("services", job.id()));
-      } catch (ApiException e) {
-        // Its own command removes it when it ends.
-        if (e.status() != 404) {
-          throw e;
-        }
-      }
+      delete(context, job.id());
     }
     return !jobs.isEmpty();
+  }
+
+  /// A job that is gone is no error, because its own command or `--rm` removes it when it ends.
+  public static void delete(CommandContext context, String jobId) {
+    try {
+      context.api().delete(ApiPath.of("services", jobId));
+    } catch (ApiException e) {
+      if (e.status() != 404) {
+        throw e;
+      }
+    }
   }
 }
