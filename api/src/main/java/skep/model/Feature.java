@@ -94,7 +94,7 @@ public record Feature(String name, int level) {
   public static final Feature TIME_LIMITS = new Feature("a job's time limit", 44);
   public static final Feature CLAIMED_NAMES = new Feature("the name that a client claims", 44);
 
-  // The changes of the next release all have level 45.
+  // These were released together in 0.6.0.
   public static final Feature NESTED_RESTORES = new Feature("restoring nested directories", 45);
   public static final Feature GUARDED_BINDS = new Feature("`create_host_path: false`", 45);
   public static final Feature STOP_TIMEOUTS = new Feature("a stop with its own timeout", 45);
@@ -117,8 +117,10 @@ public record Feature(String name, int level) {
   public static final Feature COMMIT_SUBJECTS = new Feature("the subject of a commit", 45);
   public static final Feature RELEASE_ENTRIES = new Feature("the start of a past release", 45);
 
+  // The changes of the next release all have level 46.
+
   /// The feature level of this version. The first format change after a release raises it by one.
-  public static final int LEVEL = 45;
+  public static final int LEVEL = 46;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {
