@@ -15,6 +15,7 @@ import skep.compose.StackSpecs.Document;
 import skep.model.ComposeLabels;
 import skep.model.ContainerOption;
 import skep.model.JobSchedule;
+import skep.model.ServiceRules;
 import skep.spec.SelinuxRelabel;
 import skep.spec.ServiceLinks;
 import skep.spec.ServiceParts;
@@ -100,8 +101,7 @@ final class ServiceConverter {
     if (!otherScheduler.isEmpty()) {
       reader.faults().warn(reader.place("labels"), reader.path("labels"), otherScheduler);
     }
-    if (serviceLabels.containsKey(ComposeLabels.MARK)
-        && !service.text("container_name").isEmpty()) {
+    if (ServiceRules.areStated(serviceLabels) && !service.text("container_name").isEmpty()) {
       serviceLabels.put(ComposeLabels.CONTAINER_NAME, Value.of(service.text("container_name")));
     }
     serviceLabels.put(IMAGE_LABEL, Value.of(image));

@@ -18,6 +18,7 @@ import skep.compose.ComposeFaults.Fault;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.Network;
+import skep.model.ServiceRules;
 import skep.text.Value;
 
 /// The documents of Docker's API that a stack is made of, as `docker stack deploy` sends them. A
@@ -127,7 +128,7 @@ public record StackSpecs(
       var networks = new TreeMap<String, Value>();
       boolean isProject =
           services.values().stream()
-              .anyMatch(spec -> spec.get("Labels").get(ComposeLabels.MARK).isPresent());
+              .anyMatch(spec -> ServiceRules.areStated(spec.get("Labels").fields()));
       for (var name : used) {
         var network =
             file.fields("networks")

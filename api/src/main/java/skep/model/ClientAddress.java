@@ -29,7 +29,7 @@ public enum ClientAddress {
     if (isLegacy(service, task)) {
       return GATEWAY;
     }
-    return asked(service.spec()).orElse(ComposeLabels.isMarked(service.labels()) ? KEEP : NODE);
+    return asked(service.spec()).orElse(service.rules().keepsClientAddress() ? KEEP : NODE);
   }
 
   /// Whether `task` sees the gateway only because its service has not changed since the upgrade.

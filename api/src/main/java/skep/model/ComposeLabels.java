@@ -7,7 +7,7 @@ import java.util.TreeMap;
 
 /// The service label by which `skep up` asks for Docker Compose's rules in place of Swarm's. It is
 /// a label because Docker's clients drop unknown fields, earlier versions store it, and adding it
-/// replaces no task.
+/// replaces no task. [ServiceRules] reads it.
 public final class ComposeLabels {
   /// Also the prefix of the settings of such services.
   public static final String MARK = "skep.compose";
@@ -75,7 +75,8 @@ public final class ComposeLabels {
   /// @param labels of a service
   public static boolean keepsUnhealthy(Map<String, String> labels) {
     var value = labels.get(UNHEALTHY);
-    return "keep".equals(value) || (isInPlace(labels) && !"replace".equals(value));
+    return "keep".equals(value)
+        || (ServiceRules.of(labels).keepsUnhealthyByDefault() && !"replace".equals(value));
   }
 
   /// What is wrong with the label [#UNHEALTHY], if there is one.
@@ -90,7 +91,7 @@ public final class ComposeLabels {
 
   /// @param labels of a service
   public static boolean isCreated(Map<String, String> labels) {
-    return labels.containsKey(CREATED) && isMarked(labels);
+    return labels.containsKey(CREATED) && ServiceRules.of(labels).deploysInOrder();
   }
 
   /// The spec of a service that may start.
@@ -103,13 +104,17 @@ public final class ComposeLabels {
     return spec.withLabels(labels);
   }
 
+  /// For other programs; skep's own code asks [ServiceRules] for a behaviour.
+  ///
   /// @param labels of a service
   public static boolean isMarked(Map<String, String> labels) {
-    return "true".equals(labels.get(MARK));
+    return ServiceRules.of(labels).usesProjectFiles();
   }
 
+  /// For other programs; skep's own code asks [ServiceRules] for a behaviour.
+  ///
   /// @param labels of a service
   public static boolean isInPlace(Map<String, String> labels) {
-    return isMarked(labels) && labels.containsKey(IN_PLACE);
+    return ServiceRules.of(labels).bindsDirectory();
   }
 }

@@ -42,8 +42,7 @@ public record ComposeOrder(SortedMap<String, Dependency> dependencies, OrderRole
   }
 
   public static ComposeOrder of(ServiceSpec spec) {
-    Map<String, String> labels =
-        ComposeLabels.isMarked(spec.labels()) ? spec.labels() : Fields.map(null);
+    Map<String, String> labels = spec.rules().deploysInOrder() ? spec.labels() : Fields.map(null);
     var conditions = new TreeMap<>(spec.dependsOn());
     names(labels, AFTER)
         .forEach(name -> conditions.putIfAbsent(name, DependencyCondition.SERVICE_STARTED));
@@ -67,7 +66,7 @@ public record ComposeOrder(SortedMap<String, Dependency> dependencies, OrderRole
   /// The same as a test of [#dependencies], without reading them.
   public static boolean hasDependencies(ServiceSpec spec) {
     return !spec.dependsOn().isEmpty()
-        || (ComposeLabels.isMarked(spec.labels()) && spec.labels().containsKey(AFTER));
+        || (spec.rules().deploysInOrder() && spec.labels().containsKey(AFTER));
   }
 
   public static boolean isLabel(String label) {

@@ -389,6 +389,10 @@ public record Service(
     return spec.labels();
   }
 
+  public ServiceRules rules() {
+    return spec.rules();
+  }
+
   /// Without registry credentials.
   @Override
   public Service redacted() {

@@ -106,6 +106,15 @@ public record ServiceSpec(
     }
   }
 
+  public ServiceRules rules() {
+    return ServiceRules.of(labels);
+  }
+
+  /// Whether this is a job or a one-shot, so that somebody waits for the end of its tasks.
+  public boolean runsToEnd() {
+    return mode.isJob() || ComposeOrder.of(this).isOneShot();
+  }
+
   /// Without registry credentials.
   public ServiceSpec redacted() {
     return withTaskTemplate(taskTemplate.redacted());

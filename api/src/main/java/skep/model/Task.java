@@ -425,6 +425,12 @@ public record Task(
     return spec.containerSpec().labels();
   }
 
+  /// The rules of its service, for a task as its node gets it. A stored task has no labels of its
+  /// service, so ask the service there.
+  public ServiceRules rules() {
+    return ServiceRules.of(serviceLabels);
+  }
+
   /// Ids of its networks, as long as its container may be in them.
   @Override
   public List<String> uses() {

@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
-import skep.model.ComposeLabels;
 import skep.model.ModelJson;
 import skep.model.ServiceSpec;
 import skep.spec.ServiceSetting.SettingKind;
@@ -42,7 +41,7 @@ public record CommandChanges(Value spec, List<ServiceSetting> kept, List<Overrul
   /// @param networkNames the name of a network by its id or name
   public static ServiceSpec recorded(
       ServiceSpec before, ServiceSpec after, UnaryOperator<String> networkNames) {
-    if (ComposeLabels.isMarked(before.labels()) && !ComposeLabels.isMarked(after.labels())) {
+    if (before.rules().usesProjectFiles() && !after.rules().usesProjectFiles()) {
       // `docker stack deploy` replaces whole specs by the same request.
       return after.withSetByCommand(List.of());
     }

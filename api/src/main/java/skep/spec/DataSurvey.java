@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import skep.model.BackupInfo;
-import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ProjectMount;
+import skep.model.ServiceRules;
 import skep.model.ServiceSpec;
 import skep.model.Volume.Storage;
 import skep.model.VolumeInfo;
@@ -49,7 +49,7 @@ final class DataSurvey {
 
     /// The directory of a project that runs in place.
     Optional<String> site() {
-      return Optional.ofNullable(service.labels().get(ComposeLabels.IN_PLACE));
+      return ServiceRules.directory(service.labels());
     }
 
     /// A volume's own backup labels override the exclusion.

@@ -3,8 +3,8 @@ package skep.spec;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import skep.model.ComposeLabels;
 import skep.model.Service;
+import skep.model.ServiceRules;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
@@ -27,7 +27,7 @@ public final class StartTimeout {
   /// Empty for a service that follows Swarm's rules. An invalid value, which only an earlier
   /// version of skep accepts, counts as the default.
   public static Optional<Duration> of(Map<String, String> serviceLabels) {
-    return ComposeLabels.isMarked(serviceLabels)
+    return ServiceRules.of(serviceLabels).waitsForHealth()
         ? Optional.of(parse(serviceLabels.getOrDefault(LABEL, "")).orElse(DEFAULT))
         : Optional.empty();
   }
@@ -65,7 +65,7 @@ public final class StartTimeout {
   public static boolean protects(Service service, Task task) {
     return task.state() == TaskState.STARTING
         && task.isLive()
-        && ComposeLabels.isMarked(service.labels())
+        && service.rules().waitsForHealth()
         && hasData(task.spec());
   }
 

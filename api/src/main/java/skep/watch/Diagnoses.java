@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import skep.client.RevisionInfo;
-import skep.model.ComposeOrder;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Node;
@@ -204,8 +203,7 @@ record Diagnoses(
   private boolean failsWithout(Problem problem, List<String> broken) {
     var servers =
         project.stream()
-            .filter(row -> broken.contains(row.name()) && !row.service().spec().mode().isJob())
-            .filter(row -> !ComposeOrder.of(row.service().spec()).isOneShot())
+            .filter(row -> broken.contains(row.name()) && !row.service().spec().runsToEnd())
             .map(ServiceHealth::name)
             .toList();
     return isFailure(problem) && needs(problem.services().subList(0, 1), servers);

@@ -19,7 +19,6 @@ import skep.cluster.engine.TaskMounts;
 import skep.cluster.loop.EventLoop;
 import skep.core.orchestrator.StopOrder;
 import skep.model.ClusterObject;
-import skep.model.ComposeLabels;
 import skep.model.ContainerSpec;
 import skep.model.ManualState;
 import skep.model.ManualState.ManualPhase;
@@ -56,7 +55,7 @@ final class AssignedTask {
   private Optional<String> stack = Optional.empty();
   private TaskMounts mounts = TaskMounts.NONE;
 
-  private boolean isOfProject;
+  private boolean goesWithService;
 
   /// The name that the engine has last refused its container.
   private Optional<String> refusedName = Optional.empty();
@@ -226,7 +225,7 @@ final class AssignedTask {
     if (assigned.desiredState() != TaskState.REMOVE && !hasLostLabels) {
       stack = Optional.of(stackOf(assigned));
     }
-    isOfProject |= ComposeLabels.isMarked(assigned.serviceLabels());
+    goesWithService |= assigned.rules().acceptsDeletedVolumes();
     mounts = TaskMounts.of(assigned, node);
     health.assigned(assigned);
     hooks.assigned(assigned);
@@ -327,7 +326,7 @@ final class AssignedTask {
       return manual
           .next(wasRemoved)
           .or(() -> health.report(current, now).map(TaskStep::report))
-          .or(() -> ComposeSteps.next(own, current, facts, isOfProject))
+          .or(() -> ComposeSteps.next(own, current, facts, goesWithService))
           .or(() -> EndedSteps.next(this, all))
           .orElseGet(
               () ->

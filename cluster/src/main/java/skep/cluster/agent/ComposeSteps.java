@@ -35,8 +35,9 @@ final class ComposeSteps {
 
   /// Empty if [AgentReconciler] decides.
   ///
-  /// @param isOfProject whether `skep up` has made its service, which may be gone
-  static Optional<TaskStep> next(Task task, Observation seen, NameFacts name, boolean isOfProject) {
+  /// @param goesWithService whether the container is removed as soon as its service is gone
+  static Optional<TaskStep> next(
+      Task task, Observation seen, NameFacts name, boolean goesWithService) {
     var status = seen.status();
     if (seen.container().isEmpty()
         || seen.running().isPresent()
@@ -49,7 +50,7 @@ final class ComposeSteps {
       // `down` returns when the tasks have ended, and `docker volume rm` may follow at once.
       boolean isServiceGone =
           task.desiredState() == TaskState.REMOVE && task.serviceLabels().isEmpty();
-      return isOfProject && isServiceGone && container.phase() != Phase.RUNNING
+      return goesWithService && isServiceGone && container.phase() != Phase.RUNNING
           ? Optional.of(TaskStep.run(new EngineOperation.Remove(container.containerId())))
           : Optional.empty();
     }

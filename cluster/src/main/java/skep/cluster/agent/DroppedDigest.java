@@ -1,7 +1,6 @@
 package skep.cluster.agent;
 
 import skep.core.images.HostPins;
-import skep.model.ComposeLabels;
 import skep.model.PushedImage;
 import skep.text.ImageName;
 
@@ -11,8 +10,7 @@ final class DroppedDigest {
 
   /// The Engine's error, with the way out if it is about such a digest.
   static String explained(EngineOperation operation, String error) {
-    if (!(operation instanceof EngineOperation.Pull(var task))
-        || !ComposeLabels.isMarked(task.serviceLabels())) {
+    if (!(operation instanceof EngineOperation.Pull(var task)) || !task.rules().keepsDigest()) {
       return error;
     }
     var image = task.spec().containerSpec().image();
@@ -20,7 +18,7 @@ final class DroppedDigest {
         ImageName.digest(image).isPresent()
             && ImageName.tag(image).isPresent()
             && PushedImage.idIn(image).isEmpty();
-    if (isPinnedTag && ComposeLabels.isInPlace(task.serviceLabels())) {
+    if (isPinnedTag && task.rules().usesHostImages()) {
       return HostPins.isOne(image)
           ? error
           : error + "; this host no longer has the image, and `skep up` pulls it with your login";

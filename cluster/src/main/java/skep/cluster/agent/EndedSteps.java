@@ -45,7 +45,7 @@ final class EndedSteps {
   static boolean isLeft(AssignedTask task) {
     return task.seen().status().state().isTerminal()
         && task.seen().container().isPresent()
-        && task.assigned().filter(it -> ComposeLabels.isInPlace(it.serviceLabels())).isPresent();
+        && task.assigned().filter(it -> it.rules().keepsContainer()).isPresent();
   }
 
   /// An older task replaces a newer one that has failed in an update.

@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.Optional;
 import skep.cluster.engine.TaskContainer;
 import skep.core.store.TaskReason;
-import skep.model.ComposeLabels;
 import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -28,8 +27,7 @@ final class FirstHealth {
 
   /// Whether failed health checks do not stop the task: it has never been healthy.
   static boolean isAwaited(Task task, TaskStatus status) {
-    return status.state() == TaskState.STARTING
-        && StartTimeout.of(task.serviceLabels()).isPresent();
+    return status.state() == TaskState.STARTING && task.rules().waitsForHealth();
   }
 
   /// Whether the status's error comes from [#report].
@@ -64,7 +62,7 @@ final class FirstHealth {
   /// In place, `compose up -d` ends when it learns that the container runs, as under Compose. The
   /// first check may be half a minute away.
   private static boolean isStartUnknown(Task task, TaskStatus status, TaskContainer container) {
-    return ComposeLabels.isInPlace(task.serviceLabels())
+    return task.rules().keepsContainer()
         && container.pid() > 0
         && status.containerStatus().filter(known -> known.pid() > 0).isEmpty();
   }

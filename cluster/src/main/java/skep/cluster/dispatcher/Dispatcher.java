@@ -33,7 +33,6 @@ import skep.core.volumes.VolumeReports;
 import skep.ingress.table.IngressFacts;
 import skep.model.Cluster;
 import skep.model.ClusterSpec.DispatcherConfig;
-import skep.model.ComposeLabels;
 import skep.model.Epoch;
 import skep.model.Feature;
 import skep.model.Node;
@@ -439,7 +438,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     return before.service(service.id()).stream()
         .allMatch(
             old ->
-                ComposeLabels.isMarked(service.labels())
+                service.rules().hasComposeLabels()
                     ? old.spec().equals(service.spec())
                     : old.labels().equals(service.labels()));
   }

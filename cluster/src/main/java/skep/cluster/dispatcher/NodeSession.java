@@ -15,7 +15,6 @@ import skep.cluster.session.AgentMessage;
 import skep.cluster.session.SessionLink;
 import skep.core.orchestrator.StopOrder;
 import skep.core.routing.SourceAddresses;
-import skep.model.ComposeLabels;
 import skep.model.ContainerOrder;
 import skep.model.CopyJob;
 import skep.model.Feature;
@@ -62,14 +61,13 @@ final class NodeSession {
       SortedMap<String, String> composeLabels,
       List<PortConfig> maskedPorts) {
     static Sent of(Task task) {
-      var labels = task.serviceLabels();
       return new Sent(
           task.desiredState(),
           task.stopTimeout(),
           task.order(),
           StopOrder.isMarked(task),
           task.spec().containerSpec().hostname(),
-          ComposeLabels.isMarked(labels) ? labels : Collections.emptySortedMap(),
+          task.rules().hasComposeLabels() ? task.serviceLabels() : Collections.emptySortedMap(),
           SourceAddresses.maskedPorts(task));
     }
   }

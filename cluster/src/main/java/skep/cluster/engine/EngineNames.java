@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import skep.core.orchestrator.ContainerNames;
 import skep.model.ClusterObject;
-import skep.model.ComposeLabels;
 import skep.model.Task;
 
 /// The names by which the Engine's own resolver finds a task's container. Pure.
@@ -29,7 +28,7 @@ public final class EngineNames {
   /// Only the one container of a service in place has any. For other services, the Engine would
   /// bypass the virtual address and the health of the tasks.
   public static List<String> inSwarmNetwork(Task task, String networkId) {
-    return ComposeLabels.isInPlace(task.serviceLabels()) && ContainerNames.wanted(task).isPresent()
+    return task.rules().usesEngineNetworks() && ContainerNames.wanted(task).isPresent()
         ? of(task, networkId)
         : List.of();
   }

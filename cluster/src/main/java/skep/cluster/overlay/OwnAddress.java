@@ -1,7 +1,6 @@
 package skep.cluster.overlay;
 
 import java.util.List;
-import skep.model.ComposeLabels;
 import skep.model.IpRange;
 import skep.model.Task;
 import skep.model.TaskSpec.NetworkTarget;
@@ -16,7 +15,7 @@ public final class OwnAddress {
   ///
   /// @param task with its service's labels
   public static String of(Task task) {
-    if (!ComposeLabels.isMarked(task.serviceLabels()) || task.networks().size() < 2) {
+    if (!task.rules().hasStableNames() || task.networks().size() < 2) {
       return "";
     }
     var first = task.networks().getFirst();

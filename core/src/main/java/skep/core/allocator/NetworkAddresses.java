@@ -206,7 +206,7 @@ public final class NetworkAddresses {
   /// whose Engine would refuse to start a second container with the same address.
   private static boolean isSingle(Service service) {
     var mode = service.spec().mode();
-    return ComposeLabels.isInPlace(service.labels())
+    return service.rules().usesEngineNetworks()
         && !service.labels().containsKey(ComposeLabels.ASKS_VIP)
         && mode.isReplicated()
         && !mode.isJob()

@@ -10,7 +10,6 @@ import skep.model.CanaryCounts;
 import skep.model.CanaryProgress.CanaryOutcome;
 import skep.model.ClusterObject.Version;
 import skep.model.Comparison;
-import skep.model.ComposeLabels;
 import skep.model.Feature;
 import skep.model.Service;
 import skep.model.ServiceSpec;
@@ -54,7 +53,7 @@ public final class Trials {
   }
 
   private static boolean runs(ClusterState state, Service service, ServiceSpec previous) {
-    return ComposeLabels.isMarked(service.labels())
+    return service.rules().triesNewVersions()
         && !service.spec().mode().isJob()
         && oldTasks(state, service).stream()
             .filter(task -> task.containerState() == TaskState.RUNNING)

@@ -82,10 +82,9 @@ public final class Deployments {
   }
 
   public static boolean isSettled(Service service, ServiceState state) {
-    boolean isToEnd = service.spec().mode().isJob() || ComposeOrder.of(service.spec()).isOneShot();
     return service.hold().isEmpty()
         && state.isSettled()
-        && (state != ServiceState.RUNNING || !isToEnd);
+        && (state != ServiceState.RUNNING || !service.spec().runsToEnd());
   }
 
   /// Whether `service` is a one-shot that the others await only with `required: false`.

@@ -195,7 +195,7 @@ public final class RolloutJudge {
 
   /// Whether the service's replicas get the old version: during a canary, or in a paused update.
   private boolean keepsOldVersion() {
-    return ComposeLabels.isMarked(service.labels())
+    return service.rules().triesNewVersions()
         && service.updateStatus().stream()
             .anyMatch(update -> update.isPaused() || StatusTexts.isCanary(update.message()))
         && (Rollouts.isStopped(service)
@@ -342,7 +342,7 @@ public final class RolloutJudge {
     boolean isCompared =
         rollout.comparison().filter(it -> Trials.keepsOldTasks(it, now)).isPresent();
     boolean isHandingOver =
-        ComposeLabels.isMarked(service.labels())
+        service.rules().handsOver()
             && isUpdating()
             && (isCompared || now.isBefore(handedOver(since)));
     return now.isBefore(since.plus(monitor(service))) || isHandingOver

@@ -2,7 +2,6 @@ package skep.core.devices;
 
 import java.util.ArrayList;
 import java.util.List;
-import skep.model.ComposeLabels;
 import skep.model.DevicePaths;
 import skep.model.Node;
 import skep.model.Service;
@@ -29,7 +28,7 @@ public record DeviceNeeds(List<String> required, List<String> wanted, List<Strin
   /// @param spec of one of the service's tasks
   public static DeviceNeeds of(Service service, TaskSpec spec) {
     var options = spec.containerSpec().options();
-    if (!options.isPresent() || !ComposeLabels.isMarked(service.labels())) {
+    if (!options.isPresent() || !service.rules().staysTogether()) {
       return NONE;
     }
     var wanted = new ArrayList<>(DevicePaths.of(options));

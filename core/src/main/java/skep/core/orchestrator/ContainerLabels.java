@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
+import skep.model.ServiceRules;
 import skep.model.StackOrigin;
 import skep.model.Task;
 
@@ -34,7 +35,7 @@ public final class ContainerLabels {
 
   /// `task`, which has the labels of its service, with what only its stack's origin tells.
   public static Task applied(Task task, Optional<StackOrigin> origin) {
-    if (origin.isEmpty() || !ComposeLabels.isInPlace(task.serviceLabels())) {
+    if (origin.isEmpty() || !task.rules().bindsDirectory()) {
       return task;
     }
     var labels = new TreeMap<>(task.serviceLabels());
@@ -74,7 +75,7 @@ public final class ContainerLabels {
     boolean isOneOff = service.containsKey(RUN_STACK);
     var project = service.get(isOneOff ? RUN_STACK : ClusterObject.STACK_LABEL);
     var labels = new TreeMap<String, String>();
-    if (project != null && ComposeLabels.isMarked(service)) {
+    if (project != null && task.rules().hasComposeLabels()) {
       var name = isOneOff ? service.getOrDefault(RUN_SERVICE, "") : task.serviceName();
       labels.put(PROJECT, project);
       labels.put(SERVICE, name.replaceFirst("^" + Pattern.quote(project + "_"), ""));
@@ -83,8 +84,8 @@ public final class ContainerLabels {
       if (!isOneOff) {
         labels.put(PREFIX + "container-number", String.valueOf(Math.max(1, task.number())));
       }
-      if (ComposeLabels.isInPlace(service)) {
-        labels.put(PROJECT + ".working_dir", service.getOrDefault(ComposeLabels.IN_PLACE, ""));
+      if (task.rules().bindsDirectory()) {
+        labels.put(PROJECT + ".working_dir", ServiceRules.directory(service).orElse(""));
         labels.put(FILES, service.getOrDefault(FILES, ""));
         labels.put(ENV_FILES, service.getOrDefault(ENV_FILES, ""));
       }

@@ -67,7 +67,7 @@ public final class ContainerNames {
   /// `container_name` of their service, which is not theirs to take.
   private static boolean isNamedRun(Service service) {
     return service.spec().mode().isJob()
-        && ComposeLabels.isInPlace(service.labels())
+        && service.rules().keepsContainer()
         && given(service).equals(Optional.of(service.name()));
   }
 

@@ -9,8 +9,6 @@ import java.util.TreeMap;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
-import skep.model.ComposeLabels;
-import skep.model.ComposeOrder;
 import skep.model.ContainerOrder;
 import skep.model.ContainerOrder.ContainerAction;
 import skep.model.Feature;
@@ -34,9 +32,7 @@ public final class ContainerOrders implements Reconciler {
   /// Whether the service's tasks live on when their containers are stopped. Whoever waits for a job
   /// or a one-shot needs its end.
   public static boolean appliesTo(Service service) {
-    return ComposeLabels.isInPlace(service.labels())
-        && !service.spec().mode().isJob()
-        && !ComposeOrder.of(service.spec()).isOneShot();
+    return service.rules().keepsContainer() && !service.spec().runsToEnd();
   }
 
   /// The same, if all managers and the nodes of its tasks are new enough.

@@ -37,7 +37,7 @@ public final class Dependencies implements Reconciler {
 
   private static void release(Inputs inputs, Service service, PlanBuilder plan) {
     var state = inputs.state();
-    boolean isAboutToStart = ComposeLabels.isMarked(service.labels()) && !hasRun(state, service);
+    boolean isAboutToStart = service.rules().deploysInOrder() && !hasRun(state, service);
     if (service.isReleased() && (isAboutToStart || runs(state, service.stack()))) {
       return;
     }
@@ -97,8 +97,8 @@ public final class Dependencies implements Reconciler {
     if (!ComposeOrder.hasDependencies(service.spec())) {
       return Optional.empty();
     }
-    boolean isCompose = ComposeLabels.isMarked(service.labels());
-    if (isCompose && service.servingSpec().isEmpty() && !hasRun(state, service)) {
+    boolean isOrdered = service.rules().deploysInOrder();
+    if (isOrdered && service.servingSpec().isEmpty() && !hasRun(state, service)) {
       return DeployHolds.awaited(state, service, inputs.now())
           .map(first -> reason(first.service(), first.message()));
     }
@@ -108,7 +108,7 @@ public final class Dependencies implements Reconciler {
       if (find(state, name)
           .filter(
               other ->
-                  isCompose ? isComing(inputs, other, condition) : !isMet(state, other, condition))
+                  isOrdered ? isComing(inputs, other, condition) : !isMet(state, other, condition))
           .isPresent()) {
         return Optional.of(reason(name, text(name, condition)));
       }

@@ -10,7 +10,6 @@ import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
 import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
-import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.ComposeOrder.Dependency;
 import skep.model.DeployHold;
@@ -34,7 +33,7 @@ public final class DeployHolds implements Reconciler {
 
   private static void check(Inputs inputs, Service service, DeployHold hold, PlanBuilder plan) {
     var awaited =
-        ComposeLabels.isMarked(service.labels()) && !isTakenBack(service, hold)
+        service.rules().deploysInOrder() && !isTakenBack(service, hold)
             ? awaited(inputs.state(), service, inputs.now())
             : Optional.<Awaited>empty();
     var changed = service.withUpdatedAt(inputs.now());

@@ -10,7 +10,6 @@ import skep.core.store.ClusterState;
 import skep.core.volumes.ServiceTie;
 import skep.model.Canary;
 import skep.model.Cluster;
-import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.Deployment;
 import skep.model.Network;
@@ -184,10 +183,7 @@ public record Dirty(
   /// has changed.
   private static boolean isAwaitedStep(ClusterState before, ClusterState after, Task task) {
     return task.state() == TaskState.STARTING
-        && after
-            .service(task.serviceId())
-            .filter(own -> ComposeLabels.isMarked(own.labels()))
-            .isPresent()
+        && after.service(task.serviceId()).filter(own -> own.rules().deploysInOrder()).isPresent()
         && before
             .task(task.id())
             .filter(

@@ -54,7 +54,7 @@ final class DirtyVolumes {
       case Node node -> addNode(node);
       case Service service -> {
         before.service(service.id()).ifPresent(this::addStandbys);
-        if (ComposeLabels.isInPlace(service.labels()) && after.service(service.id()).isEmpty()) {
+        if (service.rules().acceptsReplacedVolumes() && after.service(service.id()).isEmpty()) {
           new VolumeFacts(before).mounts(service).forEach(user -> volumes.add(user.volume()));
         }
         concernsWaiting |=

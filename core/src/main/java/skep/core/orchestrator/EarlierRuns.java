@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.function.Function;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
-import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.JobSchedule;
 import skep.model.Node;
@@ -54,7 +53,7 @@ public final class EarlierRuns {
 
   private static boolean runsToEnd(ServiceSpec spec) {
     return spec.mode().isJob()
-        ? ComposeLabels.isMarked(spec.labels()) && JobSchedule.of(spec.labels()).isEmpty()
+        ? spec.rules().deploysInOrder() && JobSchedule.of(spec.labels()).isEmpty()
         : ComposeOrder.of(spec).isOneShot();
   }
 }

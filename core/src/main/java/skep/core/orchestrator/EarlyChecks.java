@@ -4,7 +4,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import skep.core.store.ClusterState;
-import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.HealthConfig;
 import skep.model.DiscoveryRole;
 import skep.model.Network;
@@ -98,7 +97,7 @@ public final class EarlyChecks {
 
   /// A watcher that is no service is unknown to the swarm.
   private static boolean admitsPlainContainers(ClusterState state, Service service, Task task) {
-    return ComposeLabels.isInPlace(service.labels())
+    return service.rules().usesEngineNetworks()
         || task.spec().networkIds().stream()
             .flatMap(id -> state.object(Network.KIND, id).stream())
             .anyMatch(network -> network.spec().isOnAllNodes());

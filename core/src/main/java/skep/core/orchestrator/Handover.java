@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import skep.core.store.ClusterState;
 import skep.core.volumes.VolumeFacts;
-import skep.model.ComposeLabels;
 import skep.model.Feature;
 import skep.model.Service;
 import skep.model.Task;
@@ -28,9 +27,9 @@ public record Handover(ClusterState state, Service service, Task old, Task succe
   /// How long a successor may report the same obstacle to its preparation.
   private static final Duration OBSTACLE_TIMEOUT = Duration.ofMinutes(1);
 
-  /// Whether the service's tasks are replaced in this way.
-  static boolean appliesTo(Service service) {
-    return ComposeLabels.isMarked(service.labels()) && !service.spec().mode().isJob();
+  /// Whether the service's tasks are replaced in this way. Those of a job never are.
+  public static boolean appliesTo(Service service) {
+    return service.rules().handsOver() && !service.spec().mode().isJob();
   }
 
   /// All handovers of a service.

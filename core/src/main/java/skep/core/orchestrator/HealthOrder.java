@@ -77,7 +77,7 @@ public enum HealthOrder {
   }
 
   private static Optional<HealthOrder> ofService(ClusterState state, Service service) {
-    if (!ComposeLabels.isMarked(service.labels())
+    if (!service.rules().waitsForHealth()
         || !state.managersWithout(Feature.UNHEALTHY_TASKS).isEmpty()) {
       return Optional.empty();
     }

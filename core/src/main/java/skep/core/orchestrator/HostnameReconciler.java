@@ -8,7 +8,6 @@ import skep.core.orchestrator.Reconciler.Inputs;
 import skep.core.store.ClusterState;
 import skep.core.store.TaskHostnames;
 import skep.model.ClusterObject.Version;
-import skep.model.ComposeLabels;
 import skep.model.Feature;
 import skep.model.Service;
 import skep.model.SlotHostnames;
@@ -46,7 +45,7 @@ public final class HostnameReconciler implements Reconciler {
       return;
     }
     // The runs of a job may overlap, and continue nothing.
-    if (!ComposeLabels.isMarked(service.labels()) || service.spec().mode().isJob()) {
+    if (!service.rules().hasStableNames() || service.spec().mode().isJob()) {
       stored.ifPresent(names -> forget(names, plan));
     } else if (state.managersWithout(Feature.SLOT_HOSTNAMES).isEmpty()) {
       var adopted = new TreeMap<String, String>();

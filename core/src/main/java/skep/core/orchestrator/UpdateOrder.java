@@ -165,9 +165,7 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
   private static UpdateOrder byClients(Service service) {
     var spec = service.spec();
     boolean isOneInPlace =
-        ComposeLabels.isInPlace(spec.labels())
-            && spec.mode().isReplicated()
-            && spec.mode().replicas() <= 1;
+        spec.rules().keepsContainer() && spec.mode().isReplicated() && spec.mode().replicas() <= 1;
     if (isOneInPlace && spec.labels().containsKey(ComposeLabels.CONTAINER_NAME)) {
       return stopFirst("it has a container_name");
     }

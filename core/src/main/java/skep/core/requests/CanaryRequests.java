@@ -15,8 +15,6 @@ import skep.core.store.Draft;
 import skep.core.urls.UrlTargets;
 import skep.model.Canary;
 import skep.model.CanaryRule;
-import skep.model.ComposeLabels;
-import skep.model.ComposeOrder;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.NodeState;
@@ -174,10 +172,10 @@ final class CanaryRequests {
 
   private Optional<String> obstacle(Service service, Optional<Task> old) {
     var state = draft.state();
-    if (!ComposeLabels.isMarked(service.labels())) {
+    if (!service.rules().triesNewVersions()) {
       return Optional.of("it is not a service of `skep up`");
     }
-    if (service.spec().mode().isJob() || ComposeOrder.of(service.spec()).isOneShot()) {
+    if (service.spec().runsToEnd()) {
       return Optional.of("it runs to completion");
     }
     if (!UrlTargets.hasRoute(state, service)) {

@@ -58,7 +58,7 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
       ControlRequest request, Draft draft, Function<Draft, ControlHandler> handlers) {
     boolean isUp =
         request instanceof DeployStack deploy
-            && deploy.services().stream().anyMatch(spec -> ComposeLabels.isMarked(spec.labels()));
+            && deploy.services().stream().anyMatch(spec -> spec.rules().usesProjectFiles());
     return handle(request, draft, handlers, isUp);
   }
 

@@ -167,7 +167,7 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
   private void keepPause(Service service) {
     before
         .service(service.id())
-        .filter(old -> !ComposeLabels.isMarked(old.labels()) && !isChanged(service))
+        .filter(old -> !old.rules().deploysInOrder() && !isChanged(service))
         .flatMap(Service::updateStatus)
         .filter(UpdateStatus::isPaused)
         .ifPresent(paused -> draft.put(service.withUpdateStatus(Optional.of(paused))));
@@ -178,7 +178,7 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
     return stack.isEmpty() || !before.managersWithout(Feature.ORDERED_DEPLOYS).isEmpty()
         ? List.of()
         : Revisions.servicesOf(draft.state(), stack).stream()
-            .filter(service -> ComposeLabels.isMarked(service.labels()))
+            .filter(service -> service.rules().deploysInOrder())
             .toList();
   }
 

@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import skep.core.requests.ControlException.Kind;
 import skep.core.store.ClusterState;
-import skep.model.ComposeLabels;
 import skep.model.IpRange;
 import skep.model.Limits;
 import skep.model.Network;
@@ -23,7 +22,7 @@ record InPlaceNetworkRules(ClusterState state, Service service) {
     if (!template.hasFixedAddress() && template.localNetworks().isEmpty()) {
       return;
     }
-    if (!ComposeLabels.isInPlace(service.labels())) {
+    if (!service.rules().usesEngineNetworks()) {
       throw refusal(
           "only a project in place can have a fixed address or a network of a node's Engine",
           "deploy it on a node with `skep up --in-place`");

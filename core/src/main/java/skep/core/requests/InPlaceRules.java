@@ -9,8 +9,8 @@ import skep.core.requests.ControlRequest.DeployStack;
 import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
 import skep.core.store.StoreAction;
-import skep.model.ComposeLabels;
 import skep.model.Service;
+import skep.model.ServiceRules;
 import skep.model.StackOrigin;
 import skep.model.StackOrigin.InPlaceSite;
 import skep.text.ImageName;
@@ -58,9 +58,9 @@ final class InPlaceRules {
 
   private static void check(ClusterState state, Service service) {
     var site = site(state, service.stack());
-    var label = service.labels().get(ComposeLabels.IN_PLACE);
+    var directory = ServiceRules.directory(service.labels());
     var image = service.spec().taskTemplate().containerSpec().image();
-    if (label == null && HostPins.isOne(image)) {
+    if (directory.isEmpty() && HostPins.isOne(image)) {
       throw new ControlException(
           Kind.PRECONDITION,
           "service %s does not run in place, and its image is that of one host"
@@ -70,14 +70,14 @@ final class InPlaceRules {
     }
     if (site.isEmpty()) {
       // The jobs of `run` have the label of their service, and are in no stack.
-      if (label != null && !service.stack().isEmpty()) {
+      if (directory.isPresent() && !service.stack().isEmpty()) {
         throw new ControlException(
             Kind.PRECONDITION,
             "service %s would run in place, and stack %s does not"
                 .formatted(service.name(), service.stack()),
             "deploy the whole project with `skep up`; nothing was changed");
       }
-    } else if (!site.get().directory().equals(label)
+    } else if (!directory.equals(site.map(InPlaceSite::directory))
         || !service.taskSpec().placement().constraints().contains(site.get().constraint())) {
       throw new ControlException(
           Kind.PRECONDITION,

@@ -38,7 +38,7 @@ record KeptImageRules(Draft draft, Instant now) {
       image = pulled;
     }
     var images = without(service.stack(), List.of(service.name()));
-    if (ComposeLabels.isMarked(labels)
+    if (service.rules().keepsDigest()
         && ImageName.digest(image).isPresent()
         && !HostPins.isOne(image)
         && PushedImage.idIn(image).isEmpty()) {

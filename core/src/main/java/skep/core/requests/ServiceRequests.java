@@ -105,7 +105,7 @@ final class ServiceRequests {
         update.isRollback() ? service : ScheduleRules.requested(service, given),
         given,
         update.isRollback());
-    if (!isInDeployment && ComposeLabels.isMarked(service.labels())) {
+    if (!isInDeployment && service.rules().deploysInOrder()) {
       new DeployOrder(before, draft, handler).updated(service.stack());
       boolean isRestart =
           given.taskTemplate().forceUpdate() > service.spec().taskTemplate().forceUpdate();
@@ -201,7 +201,7 @@ final class ServiceRequests {
     var image = known.taskTemplate().containerSpec().image();
     var template = spec.taskTemplate();
     return ImageName.isPinned(image, template.containerSpec().image())
-            && (!HostPins.isOne(image) || ComposeLabels.isInPlace(spec.labels()))
+            && (!HostPins.isOne(image) || spec.rules().usesHostImages())
         ? spec.withTaskTemplate(
             template
                 .withContainerSpec(template.containerSpec().withImage(image))

@@ -24,7 +24,6 @@ import skep.core.volumes.VolumeFacts;
 import skep.core.volumes.VolumeWarnings;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
-import skep.model.ComposeLabels;
 import skep.model.Limits;
 import skep.model.ModelJson;
 import skep.model.Network;
@@ -322,7 +321,7 @@ final class StackDeployment {
     var old = known.get();
     var template = spec.taskTemplate();
     // `skep up` restarts services by a higher count, in order with the rest of the deployment.
-    long restarts = ComposeLabels.isMarked(spec.labels()) ? template.forceUpdate() : 0;
+    long restarts = spec.rules().deploysInOrder() ? template.forceUpdate() : 0;
     var next =
         spec.withTaskTemplate(
             template.withForceUpdate(Math.max(restarts, old.spec().taskTemplate().forceUpdate())));
@@ -335,7 +334,7 @@ final class StackDeployment {
       details = List.of("");
     }
     boolean isRetry =
-        ComposeLabels.isMarked(spec.labels()) && UpdatePlan.isUnfinished(draft.state(), old);
+        spec.rules().triesNewVersions() && UpdatePlan.isUnfinished(draft.state(), old);
     if (details.isEmpty() && !spec.setByCommand().containsAll(old.spec().setByCommand())) {
       // The files now say what a command had set, so it goes when its line does.
       var names = old.spec().setByCommand().stream().filter(spec.setByCommand()::contains).toList();

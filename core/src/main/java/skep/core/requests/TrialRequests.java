@@ -14,8 +14,6 @@ import skep.core.urls.UrlTargets;
 import skep.model.Canary;
 import skep.model.ClusterObject.Version;
 import skep.model.Comparison;
-import skep.model.ComposeLabels;
-import skep.model.ComposeOrder;
 import skep.model.RolloutLabels;
 import skep.model.Service;
 import skep.model.ServiceSpec;
@@ -45,16 +43,12 @@ record TrialRequests(Draft draft, Instant now) {
 
   /// For a held service of which nothing runs. One that has never run gets `given` itself.
   private static Optional<ServiceSpec> beforeHold(Service service, ServiceSpec given) {
-    return runsToEnd(service)
+    return service.spec().runsToEnd()
         ? Optional.empty()
         : service
             .hold()
             .flatMap(
                 hold -> hold.released().index() == 0 ? Optional.of(given) : service.previousSpec());
-  }
-
-  private static boolean runsToEnd(Service service) {
-    return service.spec().mode().isJob() || ComposeOrder.of(service.spec()).isOneShot();
   }
 
   /// Begins the trial of the version that `next` has. An edit of a version on trial begins its
@@ -71,7 +65,7 @@ record TrialRequests(Draft draft, Instant now) {
     }
     Canaries.of(before, old)
         .ifPresent(canary -> draft.put(Canary.begun(next, canary.progress().rule(), now)));
-    if (next.stack().isEmpty() || runsToEnd(next) || !Trials.canStore(before)) {
+    if (next.stack().isEmpty() || next.spec().runsToEnd() || !Trials.canStore(before)) {
       return;
     }
     boolean oldRuns =
@@ -96,7 +90,7 @@ record TrialRequests(Draft draft, Instant now) {
             now,
             next.stack(),
             next.specVersion(),
-            ComposeLabels.isMarked(next.labels()) && (serving.isPresent() || oldRuns),
+            next.rules().triesNewVersions() && (serving.isPresent() || oldRuns),
             comparison));
   }
 
@@ -120,18 +114,17 @@ record TrialRequests(Draft draft, Instant now) {
 
   private static Optional<Comparison> comparison(
       ClusterState state, Service service, VisitorTerms terms) {
-    boolean isMarked = ComposeLabels.isMarked(service.labels());
     boolean hasCanary = Canaries.of(state, service).isPresent();
     boolean overlaps =
         Trials.oldTasks(state, service).stream()
             .anyMatch(
                 old ->
-                    isMarked
+                    service.rules().handsOver()
                         ? UpdateOrder.planned(state, service, old).isStartFirst()
                         : service.updateRules().isStartFirst());
     boolean hasRoute = UrlTargets.hasRoute(state, service);
-    var comparison =
-        Comparison.begun(terms.takesBack() && isMarked, hasCanary, terms.urlTimeout(), hasRoute);
+    boolean takesBack = terms.takesBack() && service.rules().triesNewVersions();
+    var comparison = Comparison.begun(takesBack, hasCanary, terms.urlTimeout(), hasRoute);
     boolean canTell = hasRoute || (comparison.awaitsUrl() && UrlTargets.hasWebPort(service));
     return overlaps && canTell && RolloutLabels.compares(service.labels())
         ? Optional.of(comparison)

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.Optional;
 import skep.client.StackDocument.StackChange;
 import skep.core.canary.Trials;
+import skep.core.orchestrator.Handover;
 import skep.core.orchestrator.UpdateOrder;
 import skep.core.store.ClusterState;
-import skep.model.ComposeLabels;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.Task;
@@ -37,7 +37,7 @@ final class UpdatePlan {
   }
 
   private static Optional<Task> replaced(ClusterState state, Service service) {
-    if (!ComposeLabels.isMarked(service.labels()) || service.spec().mode().isJob()) {
+    if (!Handover.appliesTo(service)) {
       return Optional.empty();
     }
     return state.tasksOfService(service.id()).values().stream()

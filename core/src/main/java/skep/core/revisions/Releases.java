@@ -91,7 +91,7 @@ public final class Releases {
   /// The revision that a service runs, if a later one was to change it and has not succeeded.
   private Optional<Long> serving(List<ServiceRevision> member) {
     var service = serviceOf(member);
-    if (service.spec().mode().isJob() || ComposeOrder.of(service.spec()).isOneShot()) {
+    if (service.spec().runsToEnd()) {
       return Optional.empty();
     }
     var spec = Trials.servingSpec(state, service).orElse(service.spec());

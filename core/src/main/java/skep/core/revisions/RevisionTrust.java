@@ -4,7 +4,6 @@ import java.util.List;
 import skep.core.canary.Trials;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
-import skep.model.ComposeOrder;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Service;
@@ -60,7 +59,7 @@ public final class RevisionTrust {
         .filter(earlier -> earlier.spec().taskTemplate().isEquivalent(template))
         .findFirst()
         .map(ServiceRevision::isTrusted)
-        .orElse(service.spec().mode().isJob() || ComposeOrder.of(service.spec()).isOneShot());
+        .orElse(service.spec().runsToEnd());
   }
 
   /// Trusts a version whose update has just completed, unless a deployment judges it. An automatic

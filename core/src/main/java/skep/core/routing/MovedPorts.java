@@ -3,7 +3,6 @@ package skep.core.routing;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
-import skep.model.ComposeLabels;
 import skep.model.PortConfig;
 import skep.model.RouteLabels;
 import skep.model.RouteSpec;
@@ -29,7 +28,7 @@ final class MovedPorts {
 
   private static Optional<PortConfig> published(Service service, Task task, PortConfig port) {
     return task.endpoint().ports().stream()
-        .filter(_ -> ComposeLabels.isMarked(service.labels()))
+        .filter(_ -> service.rules().handsOver())
         .filter(own -> !own.isHostMode() && own.published().equals(port.published()))
         .findFirst();
   }
@@ -37,7 +36,7 @@ final class MovedPorts {
   /// The target that the same route had in the previous spec.
   static Optional<PortConfig> ofRoute(
       Service service, RouteSpec route, SortedMap<String, String> shared) {
-    return service.previousSpec().filter(_ -> ComposeLabels.isMarked(service.labels())).stream()
+    return service.previousSpec().filter(_ -> service.rules().handsOver()).stream()
         .flatMap(spec -> RouteLabels.read(spec.labels(), shared).routes().stream())
         .filter(old -> old.match().equals(route.match()))
         .map(old -> PortConfig.of("tcp", old.targetPort(), 0, "ingress"))

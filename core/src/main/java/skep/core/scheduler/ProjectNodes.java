@@ -13,7 +13,6 @@ import skep.core.store.ClusterState;
 import skep.core.volumes.HomeSearch;
 import skep.core.volumes.TiedGroup;
 import skep.core.volumes.VolumeFacts;
-import skep.model.ComposeLabels;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.TaskSpec.ResourceLimits;
@@ -70,7 +69,7 @@ final class ProjectNodes {
   /// Whether the service belongs to a project and has no replicas to spread.
   static boolean staysTogether(VolumeFacts facts, Service service) {
     var mode = service.spec().mode();
-    return ComposeLabels.isMarked(service.labels())
+    return service.rules().staysTogether()
         && mode.isReplicated()
         && (mode.replicas() <= 1
             || facts.mounts(service, 1).stream()

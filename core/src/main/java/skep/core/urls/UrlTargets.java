@@ -69,7 +69,7 @@ public final class UrlTargets {
 
   /// Only the ports of `skep up`'s services are taken for URLs.
   public static boolean hasWebPort(Service service) {
-    return ComposeLabels.isMarked(service.labels())
+    return service.rules().checksWebPorts()
         && service.spec().endpointSpec().ports().stream().anyMatch(UrlTargets::mayBeUrl);
   }
 

@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import skep.model.ComposeLabels;
 import skep.model.NodeVolumes;
 import skep.model.Service;
 import skep.model.Volume;
@@ -95,7 +94,7 @@ public final class DeletedVolumes {
   /// Whether a project's service was deployed after the deletion. One that was only stopped expects
   /// its data.
   private static boolean cameAfter(VolumeFacts facts, Service service, Instant deletedAt) {
-    return ComposeLabels.isMarked(service.labels())
+    return service.rules().acceptsDeletedVolumes()
         && service.createdAt().isAfter(deletedAt.minus(REPORT_DELAY))
         && facts.state().tasksOfService(service.id()).values().stream()
             .noneMatch(task -> task.status().containerStatus().isPresent());

@@ -40,13 +40,10 @@ public final class NodeOrders {
     }
     var container = task.spec().containerSpec();
     var mounts = new ArrayList<Mount>();
-    boolean isOfProject =
-        state
-            .service(task.serviceId())
-            .filter(it -> ComposeLabels.isMarked(it.labels()))
-            .isPresent();
+    boolean hasLabels =
+        state.service(task.serviceId()).filter(it -> it.rules().hasComposeLabels()).isPresent();
     for (var given : container.mounts()) {
-      var mount = isOfProject ? withComposeLabels(given) : given;
+      var mount = hasLabels ? withComposeLabels(given) : given;
       mounts.add(
           Optional.of(mount)
               .filter(DataMounts::isNamedVolume)

@@ -4,8 +4,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import skep.model.ComposeLabels;
-import skep.model.ComposeOrder;
 import skep.model.Feature;
 import skep.model.NodeVolumes;
 import skep.model.Service;
@@ -78,7 +76,7 @@ public final class ReplacedVolumes {
 
   /// The warning for a request that starts `spec`. It is the same for all services of the volume.
   static Optional<String> warning(VolumeFacts facts, String name, ServiceSpec spec) {
-    if (!ComposeLabels.isInPlace(spec.labels()) || hasNoReplicas(spec)) {
+    if (!spec.rules().acceptsReplacedVolumes() || hasNoReplicas(spec)) {
       return Optional.empty();
     }
     return of(facts, name)
@@ -189,18 +187,14 @@ public final class ReplacedVolumes {
   }
 
   private boolean areUsersInPlace() {
-    return users.stream().allMatch(user -> ComposeLabels.isInPlace(user.labels()));
+    return users.stream().allMatch(user -> user.rules().acceptsReplacedVolumes());
   }
 
   /// Whether a service is meant to run on the volume. A job or one-shot that has ended is not.
   private boolean isWanted() {
     return users.stream()
         .filter(user -> !isStopped(user))
-        .anyMatch(user -> !endsByItself(user.spec()) || !live(user).isEmpty());
-  }
-
-  private static boolean endsByItself(ServiceSpec spec) {
-    return spec.mode().isJob() || ComposeOrder.of(spec).isOneShot();
+        .anyMatch(user -> !user.spec().runsToEnd() || !live(user).isEmpty());
   }
 
   private boolean isStopped(Service user) {

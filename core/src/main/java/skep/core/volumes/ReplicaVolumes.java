@@ -2,7 +2,6 @@ package skep.core.volumes;
 
 import java.util.SortedSet;
 import java.util.TreeSet;
-import skep.model.ComposeLabels;
 import skep.model.Service;
 import skep.model.SlotNodes;
 import skep.model.SlotNodes.SlotNode;
@@ -20,7 +19,7 @@ final class ReplicaVolumes {
   /// Whether `use`, which the spec alone makes a volume on each node, is one volume with a home.
   static boolean isOne(VolumeFacts facts, Service service, VolumeUse use) {
     if (use.scope() != Scope.NODE
-        || !ComposeLabels.isMarked(service.labels())
+        || !service.rules().staysTogether()
         || !service.spec().mode().isReplicated()
         || use.name().contains("{{")
         || needsSeveralNodes(service)) {

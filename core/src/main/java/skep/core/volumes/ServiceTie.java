@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import skep.core.store.ClusterState;
-import skep.model.ComposeLabels;
 import skep.model.DiscoveryRole;
 import skep.model.Service;
 import skep.model.SharedNetwork;
@@ -32,7 +31,7 @@ public record ServiceTie(TieKind kind, Service hub, Service member) {
           .flatMap(state::service)
           .ifPresent(owner -> ties.add(new ServiceTie(TieKind.NETWORK, owner, service)));
       var mode = service.spec().mode();
-      if (ComposeLabels.isMarked(service.labels())
+      if (service.rules().staysTogether()
           && mode.isReplicated()
           && !mode.isJob()
           && mode.replicas() > 0) {

@@ -13,7 +13,6 @@ import skep.core.devices.DeviceNeeds;
 import skep.core.store.ClusterState;
 import skep.core.volumes.ServiceTie.TieKind;
 import skep.core.volumes.VolumeGroup.Located;
-import skep.model.ComposeLabels;
 import skep.model.Constraint;
 import skep.model.Node;
 import skep.model.Node.Availability;
@@ -40,7 +39,7 @@ public record TiedGroup(
   /// Empty if the service has no tie that can be met.
   public static Optional<TiedGroup> of(VolumeFacts facts, Service service) {
     boolean mayBeTied =
-        ComposeLabels.isMarked(service.labels())
+        service.rules().staysTogether()
             || SharedNetwork.owner(service.spec().taskTemplate().containerSpec()).isPresent();
     return mayBeTied
         ? Optional.ofNullable(facts.tiedGroups().get(service.id()))

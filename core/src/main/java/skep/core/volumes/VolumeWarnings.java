@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import skep.core.store.ClusterState;
 import skep.model.ClusterObject.Version;
-import skep.model.ComposeLabels;
 import skep.model.Feature;
 import skep.model.Service;
 import skep.model.ServiceSpec;
@@ -66,7 +65,7 @@ public final class VolumeWarnings {
   private static String perNode(VolumeFacts facts, VolumeUser user) {
     var service = user.service();
     var nodes = ReplicaVolumes.nodesWithData(facts, service, user.volume());
-    if (ComposeLabels.isMarked(service.labels())
+    if (service.rules().staysTogether()
         && !ReplicaVolumes.needsSeveralNodes(service)
         && nodes.size() > 1) {
       return "volume %1$s has separate data on %2$s, so the replicas of %3$s do not share it; to keep one node's data for all: `skep service scale %3$s=1`, `skep volume home %1$s NODE`, `skep up`"

@@ -7,7 +7,6 @@ import skep.core.volumes.InPlaceVolumes;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
-import skep.spec.ProjectVolume;
 import skep.tree.Utf8Paths;
 
 /// Finds the nodes that have the data of a host directory by its path, because its volume has one
@@ -34,7 +33,8 @@ record DirectoryHomes(SwarmFacts facts) {
     return facts.volumes().stream()
         .flatMap(
             volume ->
-                root(volume.name())
+                InPlaceVolumes.hostDirectory(volume.name())
+                    .map(Utf8Paths::of)
                     .filter(root -> root.startsWith(directory) || directory.startsWith(root))
                     .stream()
                     .flatMap(root -> homes(volume, root, directory).stream()))
@@ -55,15 +55,5 @@ record DirectoryHomes(SwarmFacts facts) {
         .flatMap(sources -> sources.at(Utf8Paths.text(path)))
         .map(found -> found.exists() && !found.isEmpty())
         .orElse(true);
-  }
-
-  private Optional<Path> root(String volume) {
-    return InPlaceVolumes.directory(volume)
-        .or(
-            () ->
-                ProjectVolume.parse(facts.stack(), volume)
-                    .filter(ProjectVolume::isOnHost)
-                    .map(ProjectVolume::path))
-        .map(Utf8Paths::of);
   }
 }

@@ -30,8 +30,7 @@ final class EarlierForms {
 
   /// In a service that this version has made, each difference comes from the project.
   private static boolean mayBeEarlier(Service service) {
-    var labels = service.spec().labels();
-    return !ComposeLabels.isMarked(labels) || labels.containsKey(LABEL);
+    return !service.rules().usesProjectFiles() || service.labels().containsKey(LABEL);
   }
 
   /// Asks the leader, which alone knows whether a secret has new data.

@@ -3,7 +3,6 @@ package skep.project.image;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import skep.model.ComposeOrder;
 import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.TaskImage;
@@ -27,14 +26,14 @@ public record TestedImage(ServiceHealth health) {
               .formatted(service.name()));
     }
     boolean isJob = service.spec().mode().isJob();
-    boolean isToEnd = isJob || ComposeOrder.of(service.spec()).isOneShot();
     if (service.hold().isPresent()
         || (!isJob
             && health.updated() < health.running()
             && health.state() != ServiceState.COMPLETE)) {
       return Optional.of("has not finished its update");
     }
-    if (!health.state().isSettled() || (isToEnd && health.state() == ServiceState.RUNNING)) {
+    if (!health.state().isSettled()
+        || (service.spec().runsToEnd() && health.state() == ServiceState.RUNNING)) {
       return Optional.of("is " + health.state().word().toLowerCase(Locale.ROOT));
     }
     return !reference().contains("@")

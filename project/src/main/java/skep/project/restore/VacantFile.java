@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import skep.base.Directories;
 import skep.core.volumes.InPlaceVolumes;
-import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ProjectMount;
+import skep.model.ServiceRules;
 import skep.model.ServiceSpec;
 import skep.model.Task;
 import skep.project.restore.RestorePlan.FoundSnapshot;
@@ -39,9 +39,9 @@ record VacantFile(String path, DataUse use, Optional<String> directory) {
       Map<String, ServiceSpec> written, Collection<ServiceSpec> located, ProjectData data) {
     var all = new ArrayList<VacantFile>();
     for (var service : located) {
-      var site = service.labels().get(ComposeLabels.IN_PLACE);
+      var site = ServiceRules.directory(service.labels());
       var original = written.get(service.name());
-      if (site == null || original == null || data.settings().isEmpty()) {
+      if (site.isEmpty() || original == null || data.settings().isEmpty()) {
         continue;
       }
       for (var mount : mounts(service)) {
@@ -52,7 +52,8 @@ record VacantFile(String path, DataUse use, Optional<String> directory) {
               ProjectMount.of(mount).filter(it -> it.subpath().isEmpty()).map(_ -> mount.source());
           mounts(original).stream()
               .filter(bind -> Utf8Paths.of(bind.target()).equals(Utf8Paths.of(mount.target())))
-              .map(bind -> Utf8Paths.of(site).resolve(Utf8Paths.of(bind.source())).normalize())
+              .map(
+                  bind -> Utf8Paths.of(site.get()).resolve(Utf8Paths.of(bind.source())).normalize())
               .filter(VacantFile::isMissingOrEmptyDirectory)
               .forEach(it -> all.add(of(service, mount, Utf8Paths.text(it), directory)));
         }

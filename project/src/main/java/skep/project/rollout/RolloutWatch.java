@@ -15,7 +15,6 @@ import skep.core.deployments.RolloutJudge;
 import skep.core.deployments.RolloutJudge.RolloutGoal;
 import skep.core.deployments.Rollouts;
 import skep.model.ClusterObject.Version;
-import skep.model.ComposeLabels;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Deployment.RolloutPhase;
@@ -212,7 +211,7 @@ public final class RolloutWatch implements AutoCloseable {
 
   private static boolean awaitsDependency(RolloutRow row) {
     return row.health()
-        .filter(health -> ComposeLabels.isMarked(health.service().labels()))
+        .filter(health -> health.service().rules().deploysInOrder())
         .filter(health -> health.service().hold().isEmpty())
         .flatMap(ServiceHealth::trouble)
         .filter(task -> task.task().status().cause().kind() == CauseKind.DEPENDENCY)

@@ -12,7 +12,6 @@ import skep.compose.ComposeApp;
 import skep.compose.ComposeConfig;
 import skep.compose.StackSpecs;
 import skep.core.deployments.Rollouts;
-import skep.model.ComposeLabels;
 import skep.model.JobSchedule;
 import skep.model.Service;
 import skep.model.Task;
@@ -98,7 +97,7 @@ final class AdjustedServices {
   boolean mayBeOutdated(Service service) {
     return overrides.onlyCreates()
         && !overrides.keepsDeployed()
-        && ComposeLabels.isInPlace(service.labels())
+        && service.rules().keepsContainer()
         && data.app().specs().services().containsKey(service.name())
         && service.schedule().isEmpty()
         && withholds(service.name());
@@ -132,7 +131,7 @@ final class AdjustedServices {
 
   /// Whether the service runs in place, and somebody has removed all of its containers.
   private boolean isRemoved(Service service) {
-    if (!ComposeLabels.isInPlace(service.labels())) {
+    if (!service.rules().keepsContainer()) {
       return false;
     }
     var live =

@@ -21,7 +21,6 @@ import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
 import skep.core.deployments.StackRead;
 import skep.core.deployments.VisitorTerms;
-import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ProjectMount;
 import skep.model.Service;
@@ -70,8 +69,8 @@ public final class EditedFiles {
   /// Needs no request.
   public static boolean mayHaveCopies(Service service) {
     var container = service.taskSpec().containerSpec();
-    return ComposeLabels.isMarked(service.labels())
-        && !ComposeLabels.isInPlace(service.labels())
+    return service.rules().usesProjectFiles()
+        && !service.rules().bindsDirectory()
         && (container.files().stream()
                 .anyMatch(file -> file.name().startsWith(service.stack() + "_"))
             || container.mounts().stream().anyMatch(EditedFiles::isCopy));

@@ -21,7 +21,7 @@ public record PlannedChanges(StackChanges changes, List<Service> deployed) {
   private boolean onlyAddsLabels(StackChange change) {
     return change.action().equals(StackChange.UPDATE)
         && deployed.stream()
-            .anyMatch(old -> old.id().equals(change.id()) && !ComposeLabels.isMarked(old.labels()))
+            .anyMatch(old -> old.id().equals(change.id()) && !old.rules().usesProjectFiles())
         && change.details().stream()
             .allMatch(field -> field.startsWith("Labels." + ComposeLabels.MARK));
   }

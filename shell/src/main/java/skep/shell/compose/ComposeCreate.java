@@ -10,7 +10,6 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.core.deployments.Rollouts;
-import skep.model.ComposeLabels;
 import skep.model.Service;
 import skep.model.SharedNetwork;
 import skep.model.Task;
@@ -61,7 +60,7 @@ final class ComposeCreate {
     for (var service : deploy.stack().selected()) {
       if (arguments.isOn("--force-recreate")
           && !Rollouts.isStopped(service)
-          && !ComposeLabels.isInPlace(service.labels())) {
+          && !service.rules().keepsContainer()) {
         throw new UserError(
             Exit.FAILED,
             "--force-recreate cannot replace %s without starting it".formatted(service.name()),

@@ -82,7 +82,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
   private static void requireDependencies(ComposeStack stack, Service service) {
     var present = stack.dependencies(service).stream().map(Service::name).toList();
     for (var need : ComposeOrder.of(service.spec()).dependencies().entrySet()) {
-      if (ComposeLabels.isInPlace(service.labels())
+      if (service.rules().keepsContainer()
           && need.getValue().isRequired()
           && need.getValue().condition() != DependencyCondition.SERVICE_STARTED
           && !present.contains(need.getKey())) {
@@ -166,7 +166,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
 
   /// Whether the service runs in place, and has containers of `create` of which none runs.
   private boolean isOnlyCreated(Service service) {
-    return ComposeLabels.isInPlace(service.labels())
+    return service.rules().keepsContainer()
         && ComposeLabels.isCreated(service.labels())
         && stack.tasks(service).stream().noneMatch(TaskStart::isUp);
   }
@@ -361,7 +361,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
 
   /// Whether the service runs in place, and its containers have exited for good. They stay.
   private boolean keepsExited(Service service) {
-    if (!ComposeLabels.isInPlace(service.labels())
+    if (!service.rules().keepsContainer()
         || service.hold().isPresent()
         || service.schedule().isPresent()) {
       return false;

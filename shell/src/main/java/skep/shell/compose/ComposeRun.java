@@ -15,6 +15,7 @@ import skep.model.ComposeLabels;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Service;
+import skep.model.ServiceRules;
 import skep.model.ServiceSpec.DependencyCondition;
 import skep.project.stack.SpecJson;
 import skep.project.up.UpOptions.OneOffRun;
@@ -118,7 +119,7 @@ final class ComposeRun {
     boolean keeps =
         arguments.has("--name")
             && !arguments.isOn("--rm")
-            && job.get("Labels").get(ComposeLabels.IN_PLACE).isPresent();
+            && ServiceRules.directory(job.get("Labels").fields()).isPresent();
     return isDetached
         ? ServiceRun.detached(context, job, START_LIMIT)
         : ServiceRun.attached(

@@ -5,7 +5,6 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.model.ComposeLabels;
 import skep.model.Service;
 import skep.model.Task;
 import skep.shell.project.OneOffs;
@@ -28,7 +27,7 @@ final class NamedRuns {
     }
     var earlier =
         OneOffs.of(stack.context(), stack.name()).stream()
-            .filter(job -> job.name().equals(name) && ComposeLabels.isInPlace(job.labels()))
+            .filter(job -> job.name().equals(name) && job.rules().keepsContainer())
             .findFirst();
     var tasks = earlier.map(stack::tasks);
     if (tasks.isPresent()

@@ -21,6 +21,7 @@ import skep.core.orchestrator.ContainerNames;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.Constraint;
+import skep.model.ServiceRules;
 import skep.model.Task;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
@@ -138,7 +139,7 @@ final class OneOffSpec {
     var labels = new TreeMap<>(job.get("Labels").fields());
     labels.put(OneOffs.STACK, Value.of(specs.stack()));
     labels.put(OneOffs.SERVICE, Value.of(name));
-    if (arguments.has("--name") && labels.containsKey(ComposeLabels.IN_PLACE)) {
+    if (arguments.has("--name") && ServiceRules.directory(labels).isPresent()) {
       labels.put(ComposeLabels.CONTAINER_NAME, Value.of(arguments.text("--name")));
       if (!ContainerNames.isAllowed(arguments.text("--name"))) {
         stack.context().warn("warning: Docker takes no such container name; it names only the job");

@@ -18,9 +18,9 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.model.ComposeLabels;
 import skep.model.PortConfig;
 import skep.model.Service;
+import skep.model.ServiceRules;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.shell.format.HumanTime;
@@ -96,7 +96,7 @@ public final class TaskRows {
   }
 
   private static ApiPath markedServices() {
-    return ApiPath.of("services").filter("label", ComposeLabels.MARK);
+    return ApiPath.of("services").filter("label", ServiceRules.STATED_FILTER);
   }
 
   public static void print(CommandContext context, Arguments arguments, List<Task> tasks) {

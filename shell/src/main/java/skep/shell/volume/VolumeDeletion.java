@@ -20,7 +20,6 @@ import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
 import skep.shell.kit.ForEachName;
-import skep.spec.ProjectVolume;
 import skep.view.StandbyText;
 import skep.view.VolumeText;
 
@@ -77,8 +76,7 @@ public final class VolumeDeletion {
     if (volume.type() == VolumeType.SHARED) {
       context.warn("Files on an NFS or CIFS server stay; a volume plugin may delete its data.");
     }
-    if (InPlaceVolumes.isOne(name)
-        || ProjectVolume.parse("", name).filter(ProjectVolume::isOnHost).isPresent()) {
+    if (InPlaceVolumes.hostDirectory(name).isPresent()) {
       context.warn("The files of its host directory stay.");
     }
     Confirmation.severe(context, arguments, "volume", name);

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import skep.model.ComposeLabels;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeRole;
 import skep.model.Service;
@@ -65,7 +64,7 @@ public final class ProposedActions {
   /// Whether `skep up` has deployed the stack.
   private boolean isProject(Ref stack) {
     return sight.servicesOfStack(stack.id()).stream()
-        .anyMatch(row -> ComposeLabels.isMarked(row.service().labels()));
+        .anyMatch(row -> row.service().rules().usesProjectFiles());
   }
 
   /// Why nothing can be changed now; empty: it can.

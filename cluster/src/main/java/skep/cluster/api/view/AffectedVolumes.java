@@ -12,7 +12,6 @@ import skep.cluster.manager.LeaderLoop.Preview;
 import skep.core.store.ClusterState;
 import skep.core.store.StoreFsm;
 import skep.core.volumes.VolumeFacts;
-import skep.model.ComposeLabels;
 import skep.model.ModelJson;
 import skep.model.ProjectMount;
 import skep.model.Service;
@@ -89,7 +88,7 @@ public final class AffectedVolumes {
   /// deployment chooses again, when images are built and dependencies are ready.
   private static boolean isGuess(VolumeFacts before, VolumeFacts facts, String name) {
     var users = facts.usersOf(name);
-    return users.stream().anyMatch(user -> ComposeLabels.isMarked(user.service().labels()))
+    return users.stream().anyMatch(user -> user.service().rules().staysTogether())
         && !facts.homes(name).isEmpty()
         && facts.homes(name).stream().allMatch(home -> home.state() == HomeState.NEW)
         && before.homes(name).isEmpty()

@@ -31,7 +31,6 @@ import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.EngineImages.ImageSupply;
 import skep.cluster.engine.RegistryLimits;
 import skep.core.images.HostPins;
-import skep.model.ComposeLabels;
 import skep.model.ContainerOption;
 import skep.model.ContainerSpec;
 import skep.model.ContainerSpec.PullOptions;
@@ -124,7 +123,7 @@ final class DockerImages {
     var own = HostPins.idIn(image);
     if (digest.isEmpty()
         || ImageName.tag(image).isEmpty()
-        || (own.isEmpty() && !ComposeLabels.isInPlace(task.serviceLabels()))) {
+        || (own.isEmpty() && !task.rules().usesHostImages())) {
       return Optional.empty();
     }
     var tag = ImageName.withoutDigest(image);

@@ -249,7 +249,7 @@ public final class OverlayRouter {
         service.stack(),
         starting(network, service, tasks),
         tasks(tasks.stopping(), network),
-        ComposeLabels.isMarked(service.labels()));
+        service.rules().hasStableNames());
   }
 
   /// Between two containers, a stand-in has the address that the next one gets. So the name always

@@ -3,7 +3,6 @@ package skep.core.overlay.table;
 import java.util.ArrayList;
 import java.util.List;
 import skep.core.store.ClusterState;
-import skep.model.ComposeLabels;
 import skep.model.Service;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec;
@@ -17,7 +16,7 @@ public record ReachedNetworks(TaskSpec template) {
   public static ReachedNetworks of(ClusterState state, Service service) {
     var template = service.reachedSpec().taskTemplate();
     var targets = new ArrayList<>(template.networks());
-    if (ComposeLabels.isMarked(service.labels()) && !service.spec().mode().isJob()) {
+    if (service.rules().handsOver() && !service.spec().mode().isJob()) {
       state.tasksOfService(service.id()).values().stream()
           .filter(task -> task.desiredState().compareTo(TaskState.RUNNING) <= 0)
           .filter(task -> !task.specVersion().equals(service.specVersion()))
