@@ -1,6 +1,7 @@
 #!/bin/sh
 # Runs inside a task and prints what it sees, one fact a line. Arguments: the names to look up.
 # Addresses differ between two swarms, so a name is described by who responds there.
+# Standard error says why a name gave nothing; it is not compared.
 
 echo "image $VERSION"
 case $(hostname) in
@@ -16,13 +17,25 @@ done
 grep -e '^search' /etc/resolv.conf
 grep -e '^options' /etc/resolv.conf | tr ' ' '\n' | sed -n 's/^.*:/option &/p'
 
+# ask COMMAND...: prints the command's output if it succeeds in time, and otherwise reports why not.
+ask() {
+  output=$(timeout 4 "$@" 2>&1)
+  status=$?
+  case $status in
+  0) echo "$output" ;;
+  143) echo "$*: no response within 4 s" >&2 ;;
+  *) echo "$*: exit $status: $(echo "$output" | tr -s '\t\n' ' ')" >&2 ;;
+  esac
+  return $status
+}
+
 for name in "$@"; do
   (
     case $name in
-    tasks.*) answer="$(timeout 4 nslookup -type=a "$name." | grep -c '^Address: [0-9.]*$') addresses" ;;
-    *) answer=$(timeout 4 wget -qO- "http://$name/") || answer=nothing ;;
+    tasks.*) answer="$(ask nslookup -type=a "$name." | grep -c '^Address: [0-9.]*$') addresses" ;;
+    *) answer=$(ask wget -qO- "http://$name/") || answer=nothing ;;
     esac
     echo "name $name $answer"
-  ) 2>/dev/null &
+  ) &
 done
 wait

@@ -49,6 +49,10 @@ final class GeneratedStack {
     return version;
   }
 
+  int replicas(String service) {
+    return replicas.getOrDefault(service, 0);
+  }
+
   /// Each kind of change once, in the order that the seed chooses.
   List<Step> steps() {
     var steps = new ArrayList<>(List.of(Step.values()));
@@ -92,8 +96,14 @@ final class GeneratedStack {
     return names;
   }
 
-  /// @param hasVirtualAddresses false for Docker, whose virtual addresses need IPVS in the kernel
-  String file(boolean hasVirtualAddresses) {
+  /// The Compose file. Docker's differs from skep's in two settings:
+  ///
+  /// - Docker's virtual addresses need IPVS in the kernel, so its services use `dnsrr`.
+  /// - A stopping Engine does not wait until it has removed its tasks' containers. Docker later
+  ///   reports a task whose container is gone as failed, but one whose container is left with exit
+  ///   code 0 as complete, and `on-failure` never replaces that task. So Docker's services restart
+  ///   on any exit, while skep must replace the interrupted tasks under `on-failure`.
+  String file(boolean isForSkep) {
     var text = new StringBuilder("version: '3.8'\nservices:\n");
     for (var service : SERVICES) {
       text.append(
@@ -105,10 +115,14 @@ final class GeneratedStack {
                 replicas: %3$d
                 endpoint_mode: %4$s
                 update_config: {parallelism: 0, monitor: 1ms}
-                restart_policy: {condition: on-failure, delay: 1s}
+                restart_policy: {condition: %5$s, delay: 1s}
           """
               .formatted(
-                  service, image, replicas.get(service), hasVirtualAddresses ? "vip" : "dnsrr"));
+                  service,
+                  image,
+                  replicas.get(service),
+                  isForSkep ? "vip" : "dnsrr",
+                  isForSkep ? "on-failure" : "any"));
       text.append(keys.get(service));
     }
     return text.append(

@@ -86,8 +86,13 @@ record Project(Lab lab, String name) {
 
   /// Repeats `assertions` until they hold, and otherwise fails with their own message.
   static void eventually(Runnable assertions) {
+    eventually(RECOVERED, assertions);
+  }
+
+  /// The same with a limit of its own.
+  static void eventually(Duration limit, Runnable assertions) {
     try {
-      Await.within(RECOVERED, "the assertions hold", () -> hold(assertions));
+      Await.within(limit, "the assertions hold", () -> hold(assertions));
     } catch (AssertionError _) {
       assertions.run();
     }

@@ -11,6 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -60,34 +63,35 @@ final class TaskComparisonTest {
                   .allMatch(host -> host.exec("sh", "-c", left).ok().isEmpty()));
     }
 
-    /// What each running task sees, sorted.
-    List<List<String>> probe(GeneratedStack stack) {
-      var script =
-          """
-          for id in $(docker ps -q --filter label=com.docker.stack.namespace=%s); do
-            docker exec -i $id sh -s %s </tmp/probe.sh | sort >/tmp/seen.$id &
-          done
-          wait
-          for file in /tmp/seen.*; do [ ! -f $file ] || { cat $file; echo; rm $file; }; done
-          """
-              .formatted(stack.name(), String.join(" ", stack.names()));
-      return Stream.of(manager, worker)
-          .parallel()
-          .flatMap(
-              host -> Stream.of(host.exec(CONVERGED, "sh", "-c", script).stdout().split("\n\n")))
-          .filter(seen -> !seen.isBlank())
-          .sorted()
-          .map(seen -> seen.strip().lines().filter(line -> !isIntended(line)).toList())
-          .toList();
+    /// Probes all running tasks at the same time.
+    ///
+    /// @throws AssertionError with the cause, if a host cannot list its tasks or a probe fails
+    List<TaskProbe> probe(GeneratedStack stack) {
+      var filter = "label=com.docker.stack.namespace=" + stack.name();
+      var probes = new ArrayList<Supplier<TaskProbe>>();
+      for (var host : List.of(manager, worker)) {
+        host.exec("docker", "ps", "--filter", filter, "--format", "{{.Names}}")
+            .ok()
+            .lines()
+            .forEach(container -> probes.add(() -> TaskProbe.run(host, container, stack.names())));
+      }
+      var results = probes.stream().gather(Gatherers.mapConcurrent(16, Supplier::get)).toList();
+      results.forEach(probe -> probe.assertComplete(stack.names()));
+      return results;
+    }
+
+    /// The manager's account of the stack's tasks, with those that have ended.
+    String describeTasks(GeneratedStack stack) {
+      var result = manager.exec(program, "stack", "ps", "--no-trunc", stack.name());
+      return "%s stack ps:%n%s%s".formatted(program, result.stdout(), result.stderr());
     }
   }
 
   @BeforeAll
-  static void form() throws IOException {
+  static void form() {
     var skep = Skep.onFreshHosts(4);
     hosts = Optional.of(skep);
-    var probe = Files.readString(Path.of("src/test/resources/task-probe.sh"));
-    skep.lab().hosts().forEach(host -> write(host, "probe.sh", probe));
+    skep.lab().hosts().forEach(TaskProbe::install);
     both(swarm -> write(swarm.manager(), "content", "some content"));
     skep.form("worker");
     var manager = skep.host(3);
@@ -162,45 +166,56 @@ final class TaskComparisonTest {
     host.startEngine();
   }
 
-  /// Waits until Docker runs the stack's tasks, and skep's see the same as these.
+  /// Waits until Docker runs the stack's tasks, and skep's see the same as these. Docker can take
+  /// several times 30 seconds, which is both the period and the timeout of its networks' full sync.
   private static void awaitSame(GeneratedStack stack, List<Step> done) {
-    Project.eventually(
-        () -> {
-          var seen = swarms().parallelStream().map(swarm -> swarm.probe(stack)).toList();
-          var docker = seen.getLast();
-          assertThat(docker.stream().map(TaskComparisonTest::identity).sorted())
-              .as("Docker's tasks after %s", done)
-              .containsExactlyElementsOf(stack.tasks());
-          assertThat(docker).allMatch(TaskComparisonTest::findsItself);
-          assertThat(facts(seen.getFirst()))
-              .as("%s after %s:%n%s", stack.name(), done, stack.file(true))
-              .containsExactlyInAnyOrderElementsOf(facts(docker));
-        });
+    try {
+      Project.eventually(CONVERGED, () -> assertSame(stack));
+    } catch (AssertionError e) {
+      var tasks = swarms().stream().map(swarm -> swarm.describeTasks(stack)).toList();
+      throw new AssertionError(
+          "%s after %s: %s%n%s%n%s"
+              .formatted(
+                  stack.name(), done, e.getMessage(), String.join("\n", tasks), stack.file(true)),
+          e);
+    }
+  }
+
+  private static void assertSame(GeneratedStack stack) {
+    var docker = swarms().getLast().probe(stack);
+    assertThat(docker.stream().map(TaskProbe::identity).sorted())
+        .as("Docker's running tasks")
+        .containsExactlyElementsOf(stack.tasks());
+    docker.forEach(probe -> assertFindsItsService(probe, stack));
+    var skep = swarms().getFirst().probe(stack);
+    assertThat(facts(skep))
+        .as("skep's tasks beside Docker's%n%s%s", errors(skep), errors(docker))
+        .containsExactlyInAnyOrderElementsOf(facts(docker));
   }
 
   /// Two probes that found nothing would be equal too.
-  private static boolean findsItself(List<String> seen) {
-    var service = identity(seen).split(" ")[0];
-    return seen.contains("name " + service + " " + service)
-        && seen.stream().anyMatch(line -> line.matches("name tasks." + service + " [1-9] .*"));
+  private static void assertFindsItsService(TaskProbe probe, GeneratedStack stack) {
+    var service = probe.identity().split(" ")[0];
+    assertThat(probe.facts())
+        .as("Docker's task finds its own service%n%s", probe.errors())
+        .contains(
+            "name %1$s %1$s".formatted(service),
+            "name tasks.%s %d addresses".formatted(service, stack.replicas(service)));
   }
 
-  private static List<String> facts(List<List<String>> tasks) {
-    return tasks.stream()
-        .flatMap(task -> task.stream().map(line -> identity(task) + ": " + line))
+  private static List<String> facts(List<TaskProbe> probes) {
+    return probes.stream()
+        .flatMap(
+            probe ->
+                probe.facts().stream()
+                    .filter(line -> !isIntended(line))
+                    .map(line -> probe.identity() + ": " + line))
+        .sorted()
         .toList();
   }
 
-  private static String identity(List<String> seen) {
-    return String.join(
-        " ",
-        Stream.of("env SERVICE=", "env REVISION=", "image ")
-            .flatMap(
-                start ->
-                    seen.stream()
-                        .filter(line -> line.startsWith(start))
-                        .map(line -> line.substring(start.length())))
-            .toList());
+  private static String errors(List<TaskProbe> probes) {
+    return probes.stream().map(TaskProbe::errors).collect(Collectors.joining());
   }
 
   private static List<String> intended() {
