@@ -57,7 +57,7 @@ final class OwnersTest {
   /// The classes that call a method of `type`, also by a method reference.
   ///
   /// @param methods a regular expression for their names
-  private static List<String> calls(String type, String methods) {
+  static List<String> calls(String type, String methods) {
     assertThat(MainClass.load(type).getDeclaredMethods())
         .as("methods %s of %s", methods, type)
         .anyMatch(method -> method.getName().matches(methods));
@@ -74,7 +74,7 @@ final class OwnersTest {
 
   /// The classes that look a label up, compare a key with it or filter by it, by its constant or by
   /// its text. Writing the label, or using it as a prefix, is no lookup.
-  private static List<String> lookups(String type, String constant, String text) {
+  static List<String> lookups(String type, String constant, String text) {
     var label =
         "(((skep\\.[a-z.]+)?%s\\.)?\\b%s|\"%s\")".formatted(type, constant, Pattern.quote(text));
     var before = "(\\b(get|getOrDefault|at|containsKey|contains|equals|remove)\\(|\"label\",)\\s*";
@@ -88,7 +88,7 @@ final class OwnersTest {
   /// compiler inlines it. A pattern without any match would hold for ever, so there must be one.
   ///
   /// @param texts of which every match has one; only files with one are searched
-  private static List<String> code(String regex, String... texts) {
+  static List<String> code(String regex, String... texts) {
     var pattern = Pattern.compile(regex);
     var found =
         MainSource.containing(texts)
