@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskContainer.Phase;
+import skep.core.orchestrator.TaskOrders;
 import skep.core.store.TaskReason;
 import skep.model.PortConfig;
 import skep.model.PortConfig.IngressAddress;
@@ -36,7 +37,7 @@ public final class AgentReconciler {
   /// The next step for an assigned task.
   ///
   /// @param now timestamp of a status to report
-  public static TaskStep next(Task task, Observation seen, Instant now) {
+  public static TaskStep next(Task task, TaskOrders orders, Observation seen, Instant now) {
     var state = seen.status().state();
     if (seen.running().isPresent()) {
       return whileRunning(task, seen, now);
@@ -67,7 +68,7 @@ public final class AgentReconciler {
       case ACCEPTED -> to(TaskState.PREPARING, "preparing", seen, now);
       case PREPARING -> prepare(task, seen, now);
       case READY -> ready(task, seen, now);
-      case STARTING, RUNNING -> run(task, seen, now);
+      case STARTING, RUNNING -> run(task, orders, seen, now);
       case COMPLETE, SHUTDOWN, FAILED, REJECTED, REMOVE, ORPHANED -> TaskStep.WAIT;
     };
   }
@@ -173,7 +174,7 @@ public final class AgentReconciler {
         : to(TaskState.STARTING, "starting", seen, now);
   }
 
-  private static TaskStep run(Task task, Observation seen, Instant now) {
+  private static TaskStep run(Task task, TaskOrders orders, Observation seen, Instant now) {
     boolean isStarting = seen.status().state() == TaskState.STARTING;
     if (seen.container().isEmpty()) {
       return end(TaskState.FAILED, isStarting ? "starting" : "started", GONE, seen, now);
@@ -184,7 +185,7 @@ public final class AgentReconciler {
       return TaskStep.report(withKills.get());
     }
     if (FirstHealth.isAwaited(task, seen.status())) {
-      var step = beforeFirstHealth(task, seen, container, now);
+      var step = beforeFirstHealth(task, orders, seen, container, now);
       if (step.isPresent()) {
         return step.get();
       }
@@ -209,7 +210,7 @@ public final class AgentReconciler {
 
   /// The step of a task of `skep up` that has never been healthy; empty if it is the usual one.
   private static Optional<TaskStep> beforeFirstHealth(
-      Task task, Observation seen, TaskContainer container, Instant now) {
+      Task task, TaskOrders orders, Observation seen, TaskContainer container, Instant now) {
     var status = seen.status();
     if (FirstHealth.isGivenUp(task, status)) {
       var reason = new TaskReason(status.cause(), status.err());
@@ -227,7 +228,7 @@ public final class AgentReconciler {
     }
     // The timestamp stays, so that it tells for how long the task has been starting.
     return Optional.of(
-        FirstHealth.report(task, seen, container, now)
+        FirstHealth.report(task, orders, seen, container, now)
             .map(reason -> end(TaskState.STARTING, "starting", reason, seen, status.timestamp()))
             .orElse(TaskStep.WAIT));
   }

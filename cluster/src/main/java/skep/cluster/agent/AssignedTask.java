@@ -17,7 +17,8 @@ import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskContainer.Phase;
 import skep.cluster.engine.TaskMounts;
 import skep.cluster.loop.EventLoop;
-import skep.core.orchestrator.StopOrder;
+import skep.core.orchestrator.OrdersCodec;
+import skep.core.orchestrator.TaskOrders;
 import skep.model.ClusterObject;
 import skep.model.ContainerSpec;
 import skep.model.ManualState;
@@ -43,6 +44,10 @@ final class AssignedTask {
   private final EarlyHealth early = new EarlyHealth();
   private final HookSteps hooks = new HookSteps();
   private Optional<Task> task = Optional.empty();
+
+  /// The orders in `task`, which are decoded once for each assignment.
+  private TaskOrders orders = TaskOrders.NONE;
+
   private Observation seen = Observation.of(TaskStatus.of(Instant.EPOCH, TaskState.NEW, ""));
   private Duration grace = ContainerSpec.DEFAULT_STOP_GRACE;
 
@@ -85,6 +90,10 @@ final class AssignedTask {
 
   Optional<Task> assigned() {
     return task;
+  }
+
+  TaskOrders orders() {
+    return orders;
   }
 
   Observation seen() {
@@ -178,8 +187,8 @@ final class AssignedTask {
 
   /// Whether its container has stopped or is to stop.
   boolean isLeaving() {
-    return task.map(known -> AgentReconciler.wantsStop(known) || StopOrder.isMarked(known))
-            .orElse(true)
+    return task.map(AgentReconciler::wantsStop).orElse(true)
+        || orders.isLeaving()
         || seen.status().state().isTerminal();
   }
 
@@ -217,7 +226,8 @@ final class AssignedTask {
   ///
   /// @param data of secrets and configs that came with it, by version id
   void assign(Task sent, SortedMap<String, FileSpec> data, NodeDescription node) {
-    var assigned = task.map(known -> StopOrder.withEarlierLabels(sent, known)).orElse(sent);
+    var assigned = task.map(known -> OrdersCodec.withEarlierLabels(sent, known)).orElse(sent);
+    orders = OrdersCodec.read(assigned);
     name = assigned.name();
     serviceName = assigned.serviceName();
     // A removed service has no labels, and its tasks may be sent again before they are to stop.
@@ -227,7 +237,7 @@ final class AssignedTask {
     }
     goesWithService |= assigned.rules().acceptsDeletedVolumes();
     mounts = TaskMounts.of(assigned, node);
-    health.assigned(assigned);
+    health.assigned(assigned, orders);
     hooks.assigned(assigned);
     // An order may follow a plain `docker` command sooner than the engine's event.
     isStale |= assigned.order().isPresent() && !assigned.order().equals(task.flatMap(Task::order));
@@ -272,6 +282,7 @@ final class AssignedTask {
   }
 
   void unassign() {
+    orders = TaskOrders.NONE;
     task = Optional.empty();
   }
 
@@ -321,17 +332,17 @@ final class AssignedTask {
               ? seen.withContainer(seen.container().map(found -> found.withPhase(Phase.CREATED)))
               : early.shown(seen);
       var facts = new NameFacts(nameHolder(all), refusedName, isRenameDue);
-      var shown = health.shown(ProbeRunner.withReadiness(own, current));
+      var shown = health.shown(ProbeRunner.withReadiness(orders, current));
       var manual = new ManualSteps(own, current, now);
       return manual
           .next(wasRemoved)
           .or(() -> health.report(current, now).map(TaskStep::report))
-          .or(() -> ComposeSteps.next(own, current, facts, goesWithService))
+          .or(() -> ComposeSteps.next(own, orders, current, facts, goesWithService))
           .or(() -> EndedSteps.next(this, all))
           .orElseGet(
               () ->
                   manual.outlivingExit(
-                      early.instead(AgentReconciler.next(own, shown, now), own, current)));
+                      early.instead(AgentReconciler.next(own, orders, shown, now), own, current)));
     }
     return mayClear ? AgentReconciler.clear(seen, grace) : TaskStep.WAIT;
   }
@@ -344,13 +355,13 @@ final class AssignedTask {
             ? given.withManual(manual)
             : given;
     return task.isPresent() && seen.container().isPresent()
-        ? ComposeSteps.described(status, task.get(), seen.container().get(), refusedName)
+        ? ComposeSteps.described(status, task.get(), orders, seen.container().get(), refusedName)
         : status;
   }
 
   /// The name that its container should have and has not.
   private Optional<String> missingName() {
-    return task.flatMap(ComposeSteps::wantedName)
+    return task.flatMap(own -> ComposeSteps.wantedName(own, orders))
         .filter(wanted -> !hasName(wanted) && !seen.status().state().isTerminal());
   }
 

@@ -4,7 +4,7 @@ import java.util.Optional;
 import skep.cluster.agent.AgentReconciler.TaskStep;
 import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskContainer.Phase;
-import skep.core.orchestrator.ContainerNames;
+import skep.core.orchestrator.TaskOrders;
 import skep.model.ComposeLabels;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -25,19 +25,17 @@ final class ComposeSteps {
 
   /// The name that the task's container should take now. One that waits for its start leaves it to
   /// its predecessor, whose log people may want to read.
-  static Optional<String> wantedName(Task task) {
+  static Optional<String> wantedName(Task task, TaskOrders orders) {
     boolean isDue =
         task.desiredState() != TaskState.READY || ComposeLabels.isCreated(task.serviceLabels());
-    return isDue && !AgentReconciler.wantsStop(task)
-        ? ContainerNames.wanted(task)
-        : Optional.empty();
+    return isDue && !AgentReconciler.wantsStop(task) ? orders.containerName() : Optional.empty();
   }
 
   /// Empty if [AgentReconciler] decides.
   ///
   /// @param goesWithService whether the container is removed as soon as its service is gone
   static Optional<TaskStep> next(
-      Task task, Observation seen, NameFacts name, boolean goesWithService) {
+      Task task, TaskOrders orders, Observation seen, NameFacts name, boolean goesWithService) {
     var status = seen.status();
     if (seen.container().isEmpty()
         || seen.running().isPresent()
@@ -54,7 +52,7 @@ final class ComposeSteps {
           ? Optional.of(TaskStep.run(new EngineOperation.Remove(container.containerId())))
           : Optional.empty();
     }
-    var wanted = wantedName(task);
+    var wanted = wantedName(task, orders);
     if (wanted.isPresent()
         && !wanted.equals(container.name())
         && (!wanted.equals(name.refused()) || name.isRetryDue())) {
@@ -65,16 +63,20 @@ final class ComposeSteps {
     if (container.phase() == Phase.EXITED && status.state() != TaskState.READY) {
       return Optional.empty();
     }
-    var current = described(status, task, container, name.refused());
+    var current = described(status, task, orders, container, name.refused());
     return current.equals(status) ? Optional.empty() : Optional.of(TaskStep.report(current));
   }
 
   /// `status` with the container's names. That of a created task also tells whether somebody has
   /// started the container, because its address must be known then.
   static TaskStatus described(
-      TaskStatus status, Task task, TaskContainer container, Optional<String> refused) {
+      TaskStatus status,
+      Task task,
+      TaskOrders orders,
+      TaskContainer container,
+      Optional<String> refused) {
     var taken =
-        refused.equals(wantedName(task)) && !refused.equals(container.name())
+        refused.equals(wantedName(task, orders)) && !refused.equals(container.name())
             ? refused
             : Optional.<String>empty();
     boolean isCreated =

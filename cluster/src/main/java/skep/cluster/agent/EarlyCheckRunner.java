@@ -47,9 +47,7 @@ final class EarlyCheckRunner {
   }
 
   private static Optional<AwaitedPorts> due(AssignedTask task) {
-    return task.isLeaving()
-        ? Optional.empty()
-        : task.assigned().flatMap(assigned -> task.early().due(assigned, task.seen()));
+    return task.isLeaving() ? Optional.empty() : task.early().due(task.orders(), task.seen());
   }
 
   private void probed(AssignedTask task, TaskProbe probe) {

@@ -8,8 +8,8 @@ import skep.cluster.engine.Engine.CheckOutcome;
 import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.engine.TaskContainer.Phase;
-import skep.cluster.session.HandoverOrders;
 import skep.core.orchestrator.AwaitedPorts;
+import skep.core.orchestrator.TaskOrders;
 import skep.model.ManualState.ManualPhase;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -37,8 +37,8 @@ final class EarlyHealth {
   }
 
   /// The ports that a check waits for; empty if no check is due.
-  Optional<AwaitedPorts> due(Task task, Observation seen) {
-    return has(CheckOutcome.NOT_PASSED, seen) ? HandoverOrders.of(task).early() : Optional.empty();
+  Optional<AwaitedPorts> due(TaskOrders orders, Observation seen) {
+    return has(CheckOutcome.NOT_PASSED, seen) ? orders.earlyCheckPorts() : Optional.empty();
   }
 
   void checked(TaskContainer container, CheckOutcome result) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import skep.cluster.engine.TaskContainer;
+import skep.core.orchestrator.TaskOrders;
 import skep.core.store.TaskReason;
 import skep.model.StatusTexts;
 import skep.model.Task;
@@ -44,12 +45,12 @@ final class FirstHealth {
 
   /// The reason to report now, if any.
   static Optional<TaskReason> report(
-      Task task, Observation seen, TaskContainer container, Instant now) {
+      Task task, TaskOrders orders, Observation seen, TaskContainer container, Instant now) {
     var status = seen.status();
     var start =
         container.changedAt().isAfter(Instant.EPOCH) ? container.changedAt() : status.timestamp();
     var age = Duration.between(start, now);
-    var reason = reason(task, container, age, ProbeRunner.isPortMissing(task, seen));
+    var reason = reason(task, container, age, ProbeRunner.isPortMissing(orders, seen));
     boolean isNews =
         reason.cause().equals(status.cause())
             ? !reason.text().equals(status.err()) && !isPausing(seen.reportedAt(), age, now)

@@ -7,6 +7,7 @@ import skep.cluster.engine.ContainerUse;
 import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.engine.TaskContainer.Phase;
 import skep.core.orchestrator.HealthOrder;
+import skep.core.orchestrator.TaskOrders;
 import skep.model.ContainerSpec.HealthConfig;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -42,11 +43,11 @@ final class LaterHealth {
   private int lapses;
   private boolean isGivenUp;
 
-  void assigned(Task task) {
+  void assigned(Task task, TaskOrders orders) {
     // An agent that finds a running task does not know what has happened to it lately.
     isExcused |= isKept() || (!isAssigned && task.state() == TaskState.RUNNING);
     isAssigned = true;
-    order = HealthOrder.of(task);
+    order = orders.health();
   }
 
   /// A dependency may have gone with the leader, and nobody would create a successor.

@@ -4,7 +4,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 import skep.cluster.engine.TaskContainer;
-import skep.core.routing.SourceAddresses;
 import skep.ingress.table.TaskSocket;
 import skep.model.IpRange;
 
@@ -20,7 +19,7 @@ final class MaskedSockets {
   /// so nothing but addresses and known protocols passes.
   private static Stream<TaskSocket> of(AssignedTask entry) {
     var task = entry.assigned().filter(_ -> !entry.seen().status().state().isTerminal());
-    var ports = task.map(SourceAddresses::maskedPorts).orElse(List.of());
+    var ports = task.map(entry.orders()::maskedPorts).orElse(List.of());
     if (ports.isEmpty()) {
       return Stream.empty();
     }

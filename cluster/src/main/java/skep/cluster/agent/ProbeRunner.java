@@ -10,13 +10,12 @@ import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.engine.TaskContainer.Phase;
 import skep.cluster.loop.EventLoop;
-import skep.cluster.session.HandoverOrders;
-import skep.model.Task;
+import skep.core.orchestrator.TaskOrders;
 import skep.model.Task.TaskState;
 import skep.model.TaskProbe;
 
-/// Probes the containers that their {@link HandoverOrders} name: an old task once for each
-/// successor, and a starting task until it listens. Owned by the loop.
+/// Probes the containers that their {@link TaskOrders} name: an old task once for each successor,
+/// and a starting task until it listens. Owned by the loop.
 final class ProbeRunner {
   private static final Duration PERIOD = Duration.ofMillis(250);
 
@@ -38,12 +37,11 @@ final class ProbeRunner {
   void check(AssignedTask task) {
     var seen = task.seen();
     var container = seen.container().filter(found -> found.phase() == Phase.RUNNING);
-    var assigned = task.assigned().filter(_ -> !task.isLeaving());
-    if (container.isEmpty() || assigned.isEmpty()) {
+    if (container.isEmpty() || task.isLeaving()) {
       return;
     }
-    var successor = unanswered(assigned.get(), seen);
-    if ((successor.isPresent() || missingPort(assigned.get(), seen).isPresent())
+    var successor = unanswered(task.orders(), seen);
+    if ((successor.isPresent() || missingPort(task.orders(), seen).isPresent())
         && busy.add(task.id())) {
       loop.schedule(
           successor.isPresent() ? Duration.ZERO : PERIOD, () -> probe(task, container.get()));
@@ -64,17 +62,17 @@ final class ProbeRunner {
   }
 
   /// The successor for which a running task has yet to report a probe.
-  static Optional<String> unanswered(Task task, Observation seen) {
+  static Optional<String> unanswered(TaskOrders orders, Observation seen) {
     var status = seen.status();
     var answered = status.probe().map(TaskProbe::successorId);
-    return HandoverOrders.of(task)
+    return orders
         .probeFor()
         .filter(id -> status.state() == TaskState.RUNNING && !answered.equals(Optional.of(id)));
   }
 
   /// The observation in which an awaited port stands in for a health check.
-  static Observation withReadiness(Task task, Observation seen) {
-    return missingPort(task, seen)
+  static Observation withReadiness(TaskOrders orders, Observation seen) {
+    return missingPort(orders, seen)
         .flatMap(
             why ->
                 seen.container().map(own -> own.withHealth(Health.STARTING).withFailedCheck(why)))
@@ -83,20 +81,20 @@ final class ProbeRunner {
   }
 
   /// Whether the failed check of this observation is the one that [#withReadiness] put there.
-  static boolean isPortMissing(Task task, Observation seen) {
-    var why = HandoverOrders.of(task).awaited().missing(seen.listening());
+  static boolean isPortMissing(TaskOrders orders, Observation seen) {
+    var why = orders.awaitedPorts().missing(seen.listening());
     return seen.container().filter(container -> container.failedCheck().equals(why)).isPresent();
   }
 
   /// Why a started task without a health check is not ready; empty if it is.
-  private static Optional<String> missingPort(Task task, Observation seen) {
+  private static Optional<String> missingPort(TaskOrders orders, Observation seen) {
     if (seen.status().state() != TaskState.STARTING
         || seen.container()
             .filter(found -> found.phase() == Phase.RUNNING && found.health() == Health.NONE)
             .isEmpty()) {
       return Optional.empty();
     }
-    var awaited = HandoverOrders.of(task).awaited();
+    var awaited = orders.awaitedPorts();
     return awaited.isMetBy(seen.listening())
         ? Optional.empty()
         : Optional.of(awaited.missing(seen.listening()));

@@ -440,9 +440,8 @@ final class TaskRunner {
 
   private void probed(AssignedTask task, TaskProbe probe) {
     task.see(task.seen().withListening(probe.ports()));
-    task.assigned()
+    ProbeRunner.unanswered(task.orders(), task.seen())
         .filter(_ -> !isStopped)
-        .flatMap(assigned -> ProbeRunner.unanswered(assigned, task.seen()))
         .ifPresent(id -> report(task, task.seen().status().withProbe(probe.forSuccessor(id))));
     advance(task);
   }

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import skep.cluster.loop.EventLoop;
@@ -17,16 +18,12 @@ import skep.cluster.session.AgentMessage.FromAgent;
 import skep.cluster.session.AgentMessage.Trust;
 import skep.cluster.session.SessionLink;
 import skep.cluster.session.SessionLink.SessionHandler;
-import skep.core.images.RegistryLogins;
-import skep.core.orchestrator.ContainerLabels;
-import skep.core.orchestrator.ContainerNames;
-import skep.core.orchestrator.ContainerOrders;
+import skep.core.dispatch.NodeTasks;
 import skep.core.orchestrator.HealthOrder;
 import skep.core.orchestrator.StopOrder;
 import skep.core.routing.SourceAddresses;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
-import skep.core.store.TaskHostnames;
 import skep.core.volumes.CopyJobs;
 import skep.core.volumes.NodeOrders;
 import skep.core.volumes.VolumeReports;
@@ -44,7 +41,6 @@ import skep.model.RetiredCopy;
 import skep.model.RootKey;
 import skep.model.Service;
 import skep.model.SlotHostnames;
-import skep.model.StackOrigin;
 import skep.model.Standby;
 import skep.model.StatusTexts;
 import skep.model.Task;
@@ -73,7 +69,6 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   /// By node id.
   private final TreeMap<String, NodeSession> sessions = new TreeMap<>();
 
-  private final HandoverFeed handovers = new HandoverFeed();
   private final CanaryTally canaries = new CanaryTally();
 
   private Liveness liveness;
@@ -241,7 +236,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
                     before.managersWithout(it).isEmpty() != after.managersWithout(it).isEmpty())) {
       after.services().keySet().forEach(id -> touchTasks(after, id));
     }
-    for (var task : handovers.affected(before, after, batch)) {
+    for (var task : new NodeTasks(after).toProbe(before, batch)) {
       task.nodeId().ifPresent(node -> touch(node, task.id()));
     }
     HealthOrder.changed(before, after, batch).forEach(service -> touchTasks(after, service.id()));
@@ -372,27 +367,15 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     entrust(session);
     tables.opened(link, description.level());
     session.sendClaims(NodeOrders.claims(store.state(), nodeId));
-    session.sendWhole(store.state().tasksOfNode(nodeId).values(), this::shown);
+    session.sendWhole(store.state().tasksOfNode(nodeId).values(), shown());
     link.send(AgentMessage.Role.of(node.get()));
     session.sendJobs(CopyJobs.of(store.state(), nodeId));
   }
 
-  /// A task as its node should see it now.
-  private Task shown(Task stored) {
-    var state = store.state();
-    var task = TaskHostnames.applied(state, stored);
-    var service = state.service(task.serviceId());
-    if (service.isEmpty()) {
-      return StopOrder.marked(state, tables.shown(task));
-    }
-    var complete =
-        RegistryLogins.forNode(state, NodeOrders.withVolumeSettings(state, tables.shown(task)))
-            .withServiceLabels(state.socketAccess().labelsFor(service.get().spec()));
-    var ordered = HealthOrder.applied(state, service.get(), StopOrder.marked(state, complete));
-    var kept = ContainerOrders.forNode(state, service.get(), ordered);
-    var origin = state.object(StackOrigin.KIND, service.get().stack());
-    var named = ContainerNames.applied(state, service.get(), ContainerLabels.applied(kept, origin));
-    return handovers.shown(state, service.get(), SourceAddresses.forNode(service.get(), named));
+  /// Gives tasks as their nodes should see them in the current state.
+  private UnaryOperator<Task> shown() {
+    var tasks = new NodeTasks(store.state());
+    return task -> tasks.shown(tables.shown(task));
   }
 
   private AgentMessage.Welcome welcome() {
@@ -465,9 +448,9 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
           () -> {
             isFlushPlanned = false;
             tables.flush();
+            var shown = shown();
             sessions.forEach(
-                (nodeId, session) ->
-                    session.sendChanges(store.state().tasksOfNode(nodeId), this::shown));
+                (id, session) -> session.sendChanges(store.state().tasksOfNode(id), shown));
             if (areJobsChanged) {
               areJobsChanged = false;
               sessions.forEach((id, session) -> session.sendJobs(CopyJobs.of(store.state(), id)));

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -13,8 +14,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import skep.cluster.session.AgentMessage;
 import skep.cluster.session.SessionLink;
-import skep.core.orchestrator.StopOrder;
-import skep.core.routing.SourceAddresses;
+import skep.core.orchestrator.OrdersCodec;
+import skep.core.orchestrator.TaskOrders;
 import skep.model.ContainerOrder;
 import skep.model.CopyJob;
 import skep.model.Feature;
@@ -50,8 +51,8 @@ final class NodeSession {
 
   /// What can change in a task that its node has, and matters to the node.
   ///
-  /// @param composeLabels the labels of its service if `skep up` made that, else none
-  /// @param maskedPorts see {@link SourceAddresses#maskedPorts}
+  /// @param composeLabels the labels of its service if `skep up` made that, else none. They include
+  ///   all {@link TaskOrders}, so only the orders that other services get need their own component.
   private record Sent(
       TaskState desiredState,
       Optional<Duration> stopTimeout,
@@ -61,14 +62,15 @@ final class NodeSession {
       SortedMap<String, String> composeLabels,
       List<PortConfig> maskedPorts) {
     static Sent of(Task task) {
+      var orders = OrdersCodec.read(task);
       return new Sent(
           task.desiredState(),
           task.stopTimeout(),
           task.order(),
-          StopOrder.isMarked(task),
+          orders.isLeaving(),
           task.spec().containerSpec().hostname(),
           task.rules().hasComposeLabels() ? task.serviceLabels() : Collections.emptySortedMap(),
-          SourceAddresses.maskedPorts(task));
+          orders.maskedPorts(task));
     }
   }
 
@@ -211,7 +213,7 @@ final class NodeSession {
         if (before == null) {
           added.add(now);
         }
-        if (!Sent.of(now).equals(before)) {
+        if (!Objects.equals(before, sentStates.get(id))) {
           changed.add(now);
         }
       }

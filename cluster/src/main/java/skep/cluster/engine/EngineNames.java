@@ -3,6 +3,7 @@ package skep.cluster.engine;
 import java.util.List;
 import java.util.stream.Stream;
 import skep.core.orchestrator.ContainerNames;
+import skep.core.orchestrator.OrdersCodec;
 import skep.model.ClusterObject;
 import skep.model.Task;
 
@@ -28,7 +29,7 @@ public final class EngineNames {
   /// Only the one container of a service in place has any. For other services, the Engine would
   /// bypass the virtual address and the health of the tasks.
   public static List<String> inSwarmNetwork(Task task, String networkId) {
-    return task.rules().usesEngineNetworks() && ContainerNames.wanted(task).isPresent()
+    return task.rules().usesEngineNetworks() && OrdersCodec.read(task).containerName().isPresent()
         ? of(task, networkId)
         : List.of();
   }

@@ -18,6 +18,7 @@ import skep.cluster.agent.AgentReconciler.TaskStep;
 import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.engine.TaskContainer.Phase;
+import skep.core.orchestrator.TaskOrders;
 import skep.core.reconcile.CauseChecks;
 import skep.model.OomKills;
 import skep.model.Task;
@@ -73,7 +74,7 @@ class AgentReconcilerTest {
       var cells =
           columns(state).values().stream()
               .map(seen -> seen.withIsEngineReachable(isReachable))
-              .map(seen -> draw(AgentReconciler.next(task, seen, Tasks.NOW)))
+              .map(seen -> draw(AgentReconciler.next(task, TaskOrders.NONE, seen, Tasks.NOW)))
               .toList();
       lines.add(line(state.name(), cells));
     }
@@ -86,7 +87,8 @@ class AgentReconcilerTest {
         Observation.of(TaskStatus.of(Tasks.NOW, TaskState.RUNNING, ""))
             .withContainer(container(Phase.EXITED, Health.NONE, 137).withIsOomSuspected(true));
 
-    var status = AgentReconciler.next(TASK, seen, Tasks.NOW).report().orElseThrow();
+    var status =
+        AgentReconciler.next(TASK, TaskOrders.NONE, seen, Tasks.NOW).report().orElseThrow();
 
     CauseChecks.checkProduced(status);
     assertThat(status.err()).startsWith("task: non-zero exit (137): probably out of memory (");
@@ -259,7 +261,9 @@ class AgentReconcilerTest {
   void a_pull_does_not_delay_a_shutdown() {
     var pulling =
         seen(TaskState.PREPARING).withRunning(Optional.of(new EngineOperation.Pull(TASK)));
-    var step = AgentReconciler.next(TASK.withDesiredState(TaskState.SHUTDOWN), pulling, Tasks.NOW);
+    var step =
+        AgentReconciler.next(
+            TASK.withDesiredState(TaskState.SHUTDOWN), TaskOrders.NONE, pulling, Tasks.NOW);
 
     assertThat(draw(step)).isEqualTo("SHUTDOWN");
   }
@@ -338,9 +342,9 @@ class AgentReconcilerTest {
       for (var state : STATES) {
         for (var seen : columns(state).values()) {
           var task = TASK.withDesiredState(desired);
-          var step = AgentReconciler.next(task, seen, Tasks.NOW);
+          var step = AgentReconciler.next(task, TaskOrders.NONE, seen, Tasks.NOW);
 
-          assertThat(AgentReconciler.next(task, seen, Tasks.NOW)).isEqualTo(step);
+          assertThat(AgentReconciler.next(task, TaskOrders.NONE, seen, Tasks.NOW)).isEqualTo(step);
           assertThat(step.report().stream())
               .allMatch(status -> status.state().compareTo(state) > 0);
         }
@@ -353,7 +357,7 @@ class AgentReconcilerTest {
   }
 
   private static TaskStep next(Observation seen) {
-    return AgentReconciler.next(TASK, seen, Tasks.NOW);
+    return AgentReconciler.next(TASK, TaskOrders.NONE, seen, Tasks.NOW);
   }
 
   private static String statusText(Observation seen) {
@@ -368,7 +372,8 @@ class AgentReconcilerTest {
         Observation.of(TaskStatus.of(Tasks.NOW, TaskState.RUNNING, ""))
             .withContainer(container(Phase.CREATED, Health.NONE, 0));
 
-    var status = AgentReconciler.next(TASK, seen, Tasks.NOW).report().orElseThrow();
+    var status =
+        AgentReconciler.next(TASK, TaskOrders.NONE, seen, Tasks.NOW).report().orElseThrow();
 
     assertThat(status.cause().kind()).isEqualTo(CauseKind.INTERRUPTED);
   }
@@ -379,12 +384,15 @@ class AgentReconcilerTest {
         Observation.of(TaskStatus.of(Tasks.NOW, TaskState.RUNNING, ""))
             .withContainer(container(Phase.EXITED, Health.NONE, 0).interrupted());
 
-    var status = AgentReconciler.next(TASK, seen, Tasks.NOW).report().orElseThrow();
+    var status =
+        AgentReconciler.next(TASK, TaskOrders.NONE, seen, Tasks.NOW).report().orElseThrow();
 
     assertThat(status.state()).isEqualTo(TaskState.FAILED);
     assertThat(status.err()).contains("stopped from outside");
     assertThat(
-            draw(AgentReconciler.next(TASK.withDesiredState(TaskState.SHUTDOWN), seen, Tasks.NOW)))
+            draw(
+                AgentReconciler.next(
+                    TASK.withDesiredState(TaskState.SHUTDOWN), TaskOrders.NONE, seen, Tasks.NOW)))
         .isEqualTo("SHUTDOWN");
   }
 
@@ -420,7 +428,8 @@ class AgentReconcilerTest {
                 Optional.ofNullable(killedAgo)
                     .map(ago -> new OomKills(1, Tasks.NOW.minusSeconds(ago))));
 
-    var status = AgentReconciler.next(TASK, seen, Tasks.NOW).report().orElseThrow();
+    var status =
+        AgentReconciler.next(TASK, TaskOrders.NONE, seen, Tasks.NOW).report().orElseThrow();
 
     assertThat(status.cause().kind()).isEqualTo(cause);
     CauseChecks.checkProduced(status);

@@ -28,7 +28,6 @@ import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.Gate;
 import skep.cluster.engine.TaskContainer.Phase;
 import skep.cluster.session.AgentMessage;
-import skep.core.orchestrator.ContainerNames;
 import skep.core.reconcile.CauseChecks;
 import skep.core.store.StoredObjects;
 import skep.model.ClusterObject;
@@ -542,7 +541,7 @@ class AgentTest extends AgentFixture {
     var labels = new TreeMap<String, String>();
     labels.put(ComposeLabels.MARK, "true");
     labels.put(ClusterObject.STACK_LABEL, stack);
-    labels.put(ContainerNames.WANTED, DB);
+    labels.put("skep.wanted-name", DB);
     List.of(moreLabels).forEach(label -> labels.put(label, "true"));
     return Tasks.assigned(id, "postgres").withServiceLabels(labels);
   }

@@ -14,9 +14,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import skep.cluster.engine.Engine.CheckOutcome;
 import skep.cluster.engine.TaskContainer.Health;
-import skep.cluster.session.HandoverOrders;
 import skep.core.orchestrator.AwaitedPorts;
 import skep.core.orchestrator.HealthOrder;
+import skep.core.orchestrator.OrdersCodec;
+import skep.core.orchestrator.TaskOrders;
 import skep.model.ComposeLabels;
 import skep.model.Epoch;
 import skep.model.Task;
@@ -54,12 +55,14 @@ class EarlyHealthTest extends AgentFixture {
 
   private static Task first() {
     var labels = new TreeMap<>(Map.of(ComposeLabels.MARK, "true"));
-    return HealthOrder.REPORT.in(Tasks.assigned(ID, "web").withServiceLabels(labels));
+    return OrdersCodec.write(
+        Tasks.assigned(ID, "web").withServiceLabels(labels),
+        TaskOrders.NONE.withHealth(Optional.of(HealthOrder.REPORT)));
   }
 
   private static Task successor() {
     var early = Optional.of(new AwaitedPorts(PORT));
-    return new HandoverOrders(Optional.empty(), AwaitedPorts.NONE, early).in(first());
+    return OrdersCodec.write(first(), OrdersCodec.read(first()).withEarlyCheckPorts(early));
   }
 
   private TaskStatus after(int seconds) {

@@ -15,9 +15,10 @@ import skep.cluster.engine.ContainerUse;
 import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.engine.TaskContainer.Phase;
 import skep.cluster.session.AgentMessage;
-import skep.cluster.session.HandoverOrders;
 import skep.core.orchestrator.AwaitedPorts;
 import skep.core.orchestrator.HealthOrder;
+import skep.core.orchestrator.OrdersCodec;
+import skep.core.orchestrator.TaskOrders;
 import skep.core.reconcile.CauseChecks;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
@@ -98,9 +99,8 @@ class FirstHealthTest extends AgentFixture {
   }
 
   private static Task awaitingPort() {
-    return new HandoverOrders(
-            Optional.empty(), new AwaitedPorts(List.of("80/tcp")), Optional.empty())
-        .in(task("1m"));
+    return OrdersCodec.write(
+        task("1m"), TaskOrders.NONE.withAwaitedPorts(new AwaitedPorts(List.of("80/tcp"))));
   }
 
   @Test
@@ -142,14 +142,18 @@ class FirstHealthTest extends AgentFixture {
     assertThat(status().cause().kind()).isEqualTo(CauseKind.UNHEALTHY);
   }
 
+  private static Task ordered(HealthOrder order, Task task) {
+    return OrdersCodec.write(task, TaskOrders.NONE.withHealth(Optional.of(order)));
+  }
+
   /// As the leader does, which knows the task's status.
   private void order(HealthOrder order) {
-    managers.assign(order.in(task().withStatus(status())));
+    managers.assign(ordered(order, task().withStatus(status())));
     world.runFor(ofSeconds(5));
   }
 
   private void turnUnhealthy(HealthOrder order) {
-    startFailing(order.in(task()));
+    startFailing(ordered(order, task()));
     check(Health.HEALTHY);
     check(Health.UNHEALTHY);
     assertThat(status().unhealthy()).contains("health check failed");

@@ -14,7 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import skep.core.access.DeployerInputs;
 import skep.core.allocator.NetworkAddresses;
 import skep.core.deployments.Deployments;
-import skep.core.orchestrator.ContainerNames;
+import skep.core.dispatch.NodeTasks;
+import skep.core.orchestrator.OrdersCodec;
 import skep.core.reconcile.World;
 import skep.core.requests.ControlRequest;
 import skep.core.store.Draft;
@@ -56,8 +57,7 @@ class ComposeEngineTest {
 
   private Optional<String> nameOf(String service) {
     var task = swarm.live(service).getFirst();
-    return ContainerNames.wanted(
-        ContainerNames.applied(world.state(), swarm.service(service), task));
+    return OrdersCodec.read(new NodeTasks(world.state()).shown(task)).containerName();
   }
 
   @ParameterizedTest

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import skep.core.orchestrator.TaskOrders.OriginFiles;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.ServiceRules;
@@ -28,20 +29,19 @@ public final class ContainerLabels {
 
   public static final String RUN_SERVICE = ComposeLabels.MARK + ".run.service";
 
-  private static final String FILES = PROJECT + ".config_files";
-  private static final String ENV_FILES = PROJECT + ".environment_file";
-
   private ContainerLabels() {}
 
-  /// `task`, which has the labels of its service, with what only its stack's origin tells.
+  /// `task`, which has the labels of its service, with its [#files] as its only order.
   public static Task applied(Task task, Optional<StackOrigin> origin) {
-    if (origin.isEmpty() || !task.rules().bindsDirectory()) {
-      return task;
-    }
-    var labels = new TreeMap<>(task.serviceLabels());
-    labels.put(FILES, configFiles(origin.get()));
-    labels.put(ENV_FILES, absolute(origin.get(), origin.get().selection().envFiles()));
-    return task.withServiceLabels(labels);
+    return OrdersCodec.write(task, TaskOrders.NONE.withFiles(files(task, origin)));
+  }
+
+  /// What only the stack's origin tells about a task that has the labels of its service.
+  public static Optional<OriginFiles> files(Task task, Optional<StackOrigin> origin) {
+    return task.rules().bindsDirectory()
+        ? origin.map(
+            it -> new OriginFiles(configFiles(it), absolute(it, it.selection().envFiles())))
+        : Optional.empty();
   }
 
   /// Separated by commas. Empty unless the stack runs in place, because no node has the files.
@@ -86,8 +86,9 @@ public final class ContainerLabels {
       }
       if (task.rules().bindsDirectory()) {
         labels.put(PROJECT + ".working_dir", ServiceRules.directory(service).orElse(""));
-        labels.put(FILES, service.getOrDefault(FILES, ""));
-        labels.put(ENV_FILES, service.getOrDefault(ENV_FILES, ""));
+        var files = OrdersCodec.read(task).files().orElse(new OriginFiles("", ""));
+        labels.put(PROJECT + ".config_files", files.configFiles());
+        labels.put(PROJECT + ".environment_file", files.envFiles());
       }
       labels.values().removeIf(String::isEmpty);
     }

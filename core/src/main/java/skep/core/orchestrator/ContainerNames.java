@@ -2,7 +2,6 @@ package skep.core.orchestrator;
 
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import skep.core.store.ClusterState;
 import skep.model.ComposeLabels;
@@ -16,9 +15,6 @@ import skep.model.User.UserRole;
 /// The names that Docker Compose gives containers: `shop-db-1`, or the service's `container_name`.
 /// The leader adds the name to a task on the way to its node, so it makes no task outdated.
 public final class ContainerNames {
-  /// Not stored: a service label that the leader adds to a task.
-  public static final String WANTED = "skep.wanted-name";
-
   private static final Pattern VALID = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{1,254}");
 
   /// The names of skep's helper containers, and those that containers of tasks are created with.
@@ -27,25 +23,9 @@ public final class ContainerNames {
 
   private ContainerNames() {}
 
-  /// `task`, which has the labels of its service, with the name that its container should have.
-  public static Task applied(ClusterState state, Service service, Task task) {
-    var name = of(state, service, task);
-    if (name.isEmpty() && wanted(task).isEmpty()) {
-      return task;
-    }
-    var labels = new TreeMap<>(task.serviceLabels());
-    labels.remove(WANTED);
-    name.ifPresent(given -> labels.put(WANTED, given));
-    return task.withServiceLabels(labels);
-  }
-
-  /// What [#applied] has added.
-  public static Optional<String> wanted(Task task) {
-    return Optional.ofNullable(task.serviceLabels().get(WANTED));
-  }
-
-  /// Empty if two containers of the service may run at once.
-  static Optional<String> of(ClusterState state, Service service, Task task) {
+  /// The name that the task's container should have. Empty if two containers of the service may run
+  /// at once.
+  public static Optional<String> of(ClusterState state, Service service, Task task) {
     if (isNamedRun(service)) {
       return given(service).filter(ContainerNames::isAllowed);
     }

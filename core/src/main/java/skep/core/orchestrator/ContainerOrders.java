@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
@@ -25,9 +24,6 @@ import skep.model.TaskSpec.RestartCondition;
 public final class ContainerOrders implements Reconciler {
   /// The detail of a deployment's change that starts stopped containers.
   public static final String START_DETAIL = "starts its stopped container";
-
-  /// Among a task's service labels, which are not stored.
-  private static final String LABEL = "skep.outlives-stop";
 
   /// Whether the service's tasks live on when their containers are stopped. Whoever waits for a job
   /// or a one-shot needs its end.
@@ -53,25 +49,14 @@ public final class ContainerOrders implements Reconciler {
     return task.isLive() && (task.state().compareTo(TaskState.STARTING) >= 0 || task.isStopped());
   }
 
-  /// `task` as its node gets it.
-  public static Task forNode(ClusterState state, Service service, Task task) {
-    boolean outlives =
-        appliesTo(service) && state.managersWithout(Feature.STOPPED_CONTAINERS).isEmpty();
-    if (!outlives && !outlivesStop(task)) {
-      return task;
-    }
-    var labels = new TreeMap<>(task.serviceLabels());
-    if (outlives) {
-      labels.put(LABEL, "true");
-    } else {
-      labels.remove(LABEL);
-    }
-    return task.withServiceLabels(labels);
+  /// Whether nodes are told that the service's tasks live on when their containers are stopped.
+  public static boolean outlivesStop(ClusterState state, Service service) {
+    return appliesTo(service) && state.managersWithout(Feature.STOPPED_CONTAINERS).isEmpty();
   }
 
   /// For a task that a node has got.
   public static boolean outlivesStop(Task task) {
-    return task.serviceLabels().containsKey(LABEL);
+    return OrdersCodec.read(task).outlivesStop();
   }
 
   /// Gives the order to each of `tasks`, in place of an earlier one.

@@ -3,7 +3,6 @@ package skep.core.orchestrator;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import skep.core.store.Batch;
@@ -17,8 +16,8 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 
-/// What a node does with a running task of `skep up` that turns unhealthy. The order travels among
-/// the task's service labels, which are not stored. Without one, the node stops the task at once.
+/// What a node does with a running task of `skep up` that turns unhealthy. Without an order, the
+/// node stops the task at once.
 public enum HealthOrder {
   /// Report it. The task is never replaced, or a service that it depends on is away.
   KEEP,
@@ -27,35 +26,11 @@ public enum HealthOrder {
   /// Stop it, unless it is in use or still has time to recover.
   REPLACE;
 
-  private static final String LABEL = "skep.health-order";
-
-  /// The order that a node has got.
-  public static Optional<HealthOrder> of(Task task) {
-    var given = task.serviceLabels().get(LABEL);
-    return Stream.of(values()).filter(order -> order.name().equals(given)).findFirst();
-  }
-
-  /// `task` with this order.
-  public Task in(Task task) {
-    var labels = new TreeMap<>(task.serviceLabels());
-    labels.put(LABEL, name());
-    return task.withServiceLabels(labels);
-  }
-
-  /// `task` with the order that the state calls for. Only a report that is in the log leads to
-  /// [#REPLACE], so a node that has no leader stops nothing.
-  public static Task applied(ClusterState state, Service service, Task task) {
-    var order = ofService(state, service);
-    if (order.isPresent()) {
-      return (order.get() == REPORT && task.unhealthy().isPresent() ? REPLACE : order.get())
-          .in(task);
-    }
-    if (!task.serviceLabels().containsKey(LABEL)) {
-      return task;
-    }
-    var labels = new TreeMap<>(task.serviceLabels());
-    labels.remove(LABEL);
-    return task.withServiceLabels(labels);
+  /// The order that the state calls for. Only a report that is in the log leads to [#REPLACE], so a
+  /// node that has no leader stops nothing.
+  public static Optional<HealthOrder> of(ClusterState state, Service service, Task task) {
+    return ofService(state, service)
+        .map(order -> order == REPORT && task.unhealthy().isPresent() ? REPLACE : order);
   }
 
   /// The services whose order `batch` has changed.

@@ -34,9 +34,6 @@ public final class StopOrder {
   /// removes a stack service by service, in the order of their names.
   static final Duration GATHER_TIME = Duration.ofSeconds(2);
 
-  /// Among the service labels of a task on its way to its node, see [#marked].
-  private static final String LABEL = "skep.leaving";
-
   private final ClusterState state;
   private final Instant now;
 
@@ -99,36 +96,9 @@ public final class StopOrder {
     return state.service(serviceId).map(StopOrder::isStopped).orElse(true);
   }
 
-  /// `task` with a mark if its service leaves although its node is to keep it running. The node
-  /// then starts no other writer of its data.
-  public static Task marked(ClusterState state, Task task) {
-    boolean isMarked =
-        task.isLive() && isLeaving(state, task.serviceId()) && knowsMark(state, task);
-    if (isMarked == isMarked(task)) {
-      return task;
-    }
-    var labels = new TreeMap<>(task.serviceLabels());
-    if (isMarked) {
-      labels.put(LABEL, "true");
-    } else {
-      labels.remove(LABEL);
-    }
-    return task.withServiceLabels(labels);
-  }
-
-  public static boolean isMarked(Task task) {
-    return task.serviceLabels().containsKey(LABEL);
-  }
-
-  /// A marked task of a removed service has no other labels. Its node goes on with those that it
-  /// knows.
-  public static Task withEarlierLabels(Task sent, Task known) {
-    if (!isMarked(sent) || sent.serviceLabels().size() > 1) {
-      return sent;
-    }
-    var labels = new TreeMap<>(known.serviceLabels());
-    labels.putAll(sent.serviceLabels());
-    return sent.withServiceLabels(labels);
+  /// Whether the task's node is told that its service leaves, see [TaskOrders#isLeaving].
+  public static boolean isMarked(ClusterState state, Task task) {
+    return task.isLive() && isLeaving(state, task.serviceId()) && knowsMark(state, task);
   }
 
   /// Whether `task` leaves and has to keep running for now; if so, schedules a check.

@@ -2,7 +2,6 @@ package skep.core.routing;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import skep.core.store.ClusterState;
 import skep.model.ClientAddress;
 import skep.model.ClusterObject.Version;
@@ -17,9 +16,6 @@ import skep.model.Task;
 /// Decides the source address of connections from a node to its own tasks, and when a service of an
 /// earlier release leaves {@link ClientAddress#GATEWAY}. Pure.
 public final class SourceAddresses {
-  /// Not stored: a service label that the leader adds to a task on its way to the node.
-  private static final String MASKED_PORTS = "skep.masked-ports";
-
   /// Earlier than the spec of any task.
   private static final Version ALL_TASKS = new Version(1);
 
@@ -79,45 +75,26 @@ public final class SourceAddresses {
     return wanted == ClientAddress.KEEP ? ClientAddress.NODE : wanted;
   }
 
-  /// `task` with what its node needs for {@link #maskedPorts}.
-  ///
-  /// @param task with its service's labels
-  public static Task forNode(Service service, Task task) {
+  /// The target ports of a task on which no connection of its node may come from the gateway.
+  public static Optional<List<String>> maskedTargets(Service service, Task task) {
     if (task.endpoint().ports().isEmpty()
         || ClientAddress.of(service, task) == ClientAddress.GATEWAY) {
-      return task;
+      return Optional.empty();
     }
-    var targets =
+    return Optional.of(
         task.endpoint().ports().stream()
             .map(PortConfig::target)
             .filter(target -> !isOnlyOnLoopback(service, target))
             .distinct()
-            .toList();
-    var labels = new TreeMap<>(task.serviceLabels());
-    labels.put(MASKED_PORTS, String.join(",", targets));
-    return task.withServiceLabels(labels);
+            .toList());
   }
 
-  /// Whether {@link #forNode} may differ for tasks that their nodes have already.
+  /// Whether {@link #maskedTargets} may differ for tasks that their nodes have already.
   public static boolean differ(Service before, Service after) {
     return !before.addressesSince().equals(after.addressesSince())
         || !ClientAddress.asked(before.spec()).equals(ClientAddress.asked(after.spec()))
         || !before.spec().endpointSpec().equals(after.spec().endpointSpec())
         || RouteLabels.areIn(before.labels()) != RouteLabels.areIn(after.labels());
-  }
-
-  /// The ports of a task on which no connection of its node may come from the gateway.
-  ///
-  /// @param task as its node got it
-  public static List<PortConfig> maskedPorts(Task task) {
-    var label = task.serviceLabels().get(MASKED_PORTS);
-    if (label == null) {
-      return List.of();
-    }
-    var targets = List.of(label.split(","));
-    return task.endpoint().ports().stream()
-        .filter(port -> targets.contains(port.target()))
-        .toList();
   }
 
   /// By the service's ports, because a port's addresses change without a new task.

@@ -172,12 +172,12 @@ final class StopOrderTest {
     var before = world.state().tasksOfService("db");
     act("stop worker, stop db");
     var task = before.firstEntry().getValue();
-    assertThat(StopOrder.isMarked(StopOrder.marked(world.state(), task))).isTrue();
+    assertThat(StopOrder.isMarked(world.state(), task)).isTrue();
 
     world.scale("db", 1);
     world.run();
     assertThat(world.state().tasksOfService("db")).isEqualTo(before);
-    assertThat(StopOrder.marked(world.state(), task)).isEqualTo(task);
+    assertThat(StopOrder.isMarked(world.state(), task)).isFalse();
   }
 
   private List<OverlayService> inTable(String name) {

@@ -10,7 +10,9 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.core.dispatch.NodeTasks;
 import skep.core.orchestrator.HealthOrder;
+import skep.core.orchestrator.OrdersCodec;
 import skep.core.overlay.table.OverlayRouter;
 import skep.core.routing.IngressRouter;
 import skep.core.store.Draft;
@@ -60,8 +62,8 @@ class UnhealthyTasksTest {
   }
 
   private String order(String name) {
-    var task = live(name).getFirst().withServiceLabels(service(name).labels());
-    return HealthOrder.of(HealthOrder.applied(world.state(), service(name), task))
+    return OrdersCodec.read(new NodeTasks(world.state()).shown(live(name).getFirst()))
+        .health()
         .map(HealthOrder::name)
         .orElse("none");
   }

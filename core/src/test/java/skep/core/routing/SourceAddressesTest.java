@@ -14,6 +14,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import skep.core.SampleGroup;
+import skep.core.orchestrator.TaskOrders;
 import skep.core.reconcile.World;
 import skep.core.requests.ControlHandler;
 import skep.core.requests.ControlRequest;
@@ -203,7 +204,10 @@ class SourceAddressesTest {
   }
 
   private List<String> masked() {
-    return SourceAddresses.maskedPorts(SourceAddresses.forNode(mail(), task())).stream()
+    return TaskOrders.NONE
+        .withMaskedTargets(SourceAddresses.maskedTargets(mail(), task()))
+        .maskedPorts(task())
+        .stream()
         .map(PortConfig::target)
         .toList();
   }

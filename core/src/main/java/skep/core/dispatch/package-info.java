@@ -1,0 +1,8 @@
+/// What the dispatcher sends: a task as its node gets it, with its orders.
+///
+/// What belongs here: pure code that combines the decisions of other packages for one task. What
+/// does not: those decisions themselves, and sessions.
+@NullMarked
+package skep.core.dispatch;
+
+import org.jspecify.annotations.NullMarked;
