@@ -118,6 +118,14 @@ public record Feature(String name, int level) {
   public static final Feature RELEASE_ENTRIES = new Feature("the start of a past release", 45);
 
   // The changes of the next release all have level 46.
+  public static final Feature RELEASE_EVIDENCE = new Feature("the evidence of a release", 46);
+  public static final Feature BAD_RELEASES = new Feature("a release that turned out bad", 46);
+  public static final Feature SILENT_ENGINES = new Feature("an Engine that does not respond", 46);
+  public static final Feature HOST_COPIES = new Feature("a copy of a node's host", 46);
+  public static final Feature LOCAL_RESTARTS = new Feature("a restart without a leader", 46);
+  public static final Feature SHARED_ENGINES = new Feature("another tool's container", 46);
+  public static final Feature FREED_PORTS = new Feature("the ports of a stopped service", 46);
+  public static final Feature BOUND_PORTS = new Feature("a port on one address", 46);
 
   /// The feature level of this version. The first format change after a release raises it by one.
   public static final int LEVEL = 46;
