@@ -91,17 +91,14 @@ public final class ComposeLabels {
 
   /// @param labels of a service
   public static boolean isCreated(Map<String, String> labels) {
-    return labels.containsKey(CREATED) && ServiceRules.of(labels).deploysInOrder();
+    return RunState.of(labels) instanceof RunState.Created;
   }
 
   /// The spec of a service that may start.
   public static ServiceSpec withoutCreated(ServiceSpec spec) {
-    if (!spec.labels().containsKey(CREATED)) {
-      return spec;
-    }
+
     var labels = new TreeMap<>(spec.labels());
-    labels.remove(CREATED);
-    return spec.withLabels(labels);
+    return labels.remove(CREATED) == null ? spec : spec.withLabels(labels);
   }
 
   /// For other programs; skep's own code asks [ServiceRules] for a behaviour.

@@ -4,9 +4,10 @@ import io.avaje.jsonb.Json;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /// What somebody has done to the container of a task that runs in place. The task keeps its own
-/// state meanwhile, see [Task#containerState].
+/// state meanwhile, see [Task#containerState]. [RunState] reads the phase and the exit.
 ///
 /// @param since when the container last started or ended, by its engine's clock
 /// @param order number of the last [ContainerOrder] that the node has carried out
@@ -39,6 +40,11 @@ public record ManualState(
 
   public ManualState withExit(Optional<String> given) {
     return new ManualState(phase, since, order, problem, given);
+  }
+
+  /// A copy with this time, and with texts that have passed `shorten`.
+  public ManualState limited(Instant time, UnaryOperator<String> shorten) {
+    return new ManualState(phase, time, order, shorten.apply(problem), exit.map(shorten));
   }
 
   /// State of the container.

@@ -360,7 +360,7 @@ public record Task(
 
   /// Whether it [#isStopped], and somebody has removed its container.
   public boolean isRemoved() {
-    return isStopped() && status.containerStatus().orElseThrow().containerId().isEmpty();
+    return isStopped() && RunState.of(status) instanceof RunState.Removed;
   }
 
   /// Whether it [#isStopped], and nobody has asked for its start.
@@ -389,7 +389,7 @@ public record Task(
   /// The task as views, verdicts and dependencies judge it: COMPLETE or FAILED if it lives on only
   /// so that its exited container can be started again, and nobody has asked for that.
   public Task asEnded() {
-    return status.manual().exit().isEmpty() || isToStart()
+    return RunState.of(status).exit().isEmpty() || isToStart()
         ? this
         : withStatus(status.asEnded())
             .withDesiredState(desiredState.isTerminal() ? desiredState : TaskState.SHUTDOWN);
@@ -518,12 +518,12 @@ public record Task(
 
     /// Whether the task has not ended, and its container is in this phase.
     public boolean isIn(ManualPhase phase) {
-      return manual().phase() == phase && !state.isTerminal();
+      return RunState.of(this).phase() == phase && !state.isTerminal();
     }
 
     /// See [Task#asEnded].
     public TaskStatus asEnded() {
-      return manual()
+      return RunState.of(this)
           .exit()
           .map(
               error ->

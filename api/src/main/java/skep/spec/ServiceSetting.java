@@ -10,6 +10,7 @@ import skep.model.ComposeLabels;
 import skep.model.ModelJson;
 import skep.model.RolloutLabels;
 import skep.model.RouteLabels;
+import skep.model.RunState;
 import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
 import skep.text.JsonText;
@@ -151,8 +152,7 @@ public record ServiceSetting(SettingKind kind, String key, Value value) {
   }
 
   private static Value beforeStop(ServiceSpec spec) {
-    var earlier = spec.labels().getOrDefault(ServiceMode.STOPPED_LABEL, "");
-    return Value.of(earlier.matches("[1-9]\\d{0,8}") ? Long.parseLong(earlier) : 0);
+    return Value.of(RunState.of(spec) instanceof RunState.ScaledToZero zero ? zero.replicas() : 0);
   }
 
   private static Optional<ServiceSetting> ofLabel(SettingKind kind, String label, Value value) {

@@ -11,6 +11,7 @@ import skep.model.ManualState.ManualPhase;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.OomKills;
+import skep.model.RunState;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -261,10 +262,10 @@ public record EventLine(
     if (hasNewKill && !change.isRemoval()) {
       return Optional.of(new Summary(OomText.withError(task), Tone.WARNING));
     }
-    var phase = task.status().manual().phase();
+    var phase = RunState.of(task.status()).phase();
     if (task.isLive()
         && !change.isRemoval()
-        && before.filter(old -> old.status().manual().phase() != phase).isPresent()) {
+        && before.filter(old -> RunState.of(old.status()).phase() != phase).isPresent()) {
       return Optional.of(
           new Summary(phase.wire(), phase == ManualPhase.RUNNING ? Tone.GOOD : Tone.WARNING));
     }

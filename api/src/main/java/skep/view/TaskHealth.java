@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.RunState;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
@@ -134,7 +135,7 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
       return "stopping";
     }
     if (task.isStopped() || task.isPaused()) {
-      return task.status().manual().phase().wire();
+      return RunState.of(task.status()).phase().wire();
     }
     return tone() == Tone.BAD ? task.state().name() : task.containerState().wire();
   }

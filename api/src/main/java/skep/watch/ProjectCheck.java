@@ -17,8 +17,8 @@ import skep.client.SwarmStatus;
 import skep.model.ComposeLabels;
 import skep.model.Deployment;
 import skep.model.Node;
+import skep.model.RunState;
 import skep.model.Service;
-import skep.model.ServiceMode;
 import skep.spec.DataMounts;
 import skep.spec.ProjectData;
 import skep.view.BackupText;
@@ -225,15 +225,14 @@ public final class ProjectCheck {
   /// A service that was deployed without replicas, or has completed, is missed only by the clients
   /// of its ports.
   private static boolean isDown(ServiceHealth row) {
-    var labels = row.service().labels();
     boolean hasClients = !row.service().ports().isEmpty();
     boolean isJob = row.service().spec().mode().isJob();
     return switch (row.state()) {
       case STOPPED, STOPPING ->
           row.desired() == 0
               && (hasClients
-                  || labels.containsKey(ServiceMode.STOPPED_LABEL)
-                  || ComposeLabels.isCreated(labels));
+                  || RunState.of(row.service()).wasStopped()
+                  || ComposeLabels.isCreated(row.service().labels()));
       case COMPLETE -> hasClients && !isJob;
       case STARTING, UPDATING -> row.running() == 0 && !isJob;
       case RUNNING, SCHEDULED, PENDING, PAUSED, FAILING -> false;

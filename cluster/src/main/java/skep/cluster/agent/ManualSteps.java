@@ -13,6 +13,7 @@ import skep.model.ContainerOrder;
 import skep.model.ContainerOrder.ContainerAction;
 import skep.model.ManualState;
 import skep.model.ManualState.ManualPhase;
+import skep.model.RunState;
 import skep.model.Task;
 import skep.model.Task.ContainerStatus;
 import skep.model.Task.TaskState;
@@ -142,12 +143,12 @@ record ManualSteps(Task task, Observation seen, Instant now) {
     boolean awaitsHealth =
         isRunning
             && container.health() == Health.STARTING
-            && (isNewRun || known().phase() == ManualPhase.STARTING);
+            && (isNewRun || RunState.of(seen.status()).phase() == ManualPhase.STARTING);
     var phase =
         container.isPaused()
             ? ManualPhase.PAUSED
             : awaitsHealth ? ManualPhase.STARTING : ManualPhase.RUNNING;
-    if (isNewRun || phase != known().phase() || order().isPresent()) {
+    if (isNewRun || phase != RunState.of(seen.status()).phase() || order().isPresent()) {
       return report(
           isNewRun ? current(isRunning ? "started" : "starting") : status,
           new ManualState(phase, container.changedAt(), done(!isStopDue()), ""));
@@ -178,9 +179,9 @@ record ManualSteps(Task task, Observation seen, Instant now) {
             .map("waits for the previous writer of %s to stop"::formatted)
             .or(() -> seen.busyPort().map("waits for the previous task on port %s"::formatted));
     var text = isStartDue() ? problem.orElse(seen.volumeProblem().text()) : "";
+    var exit = RunState.of(seen.status()).exit();
     var wanted =
-        new ManualState(
-            ManualPhase.STOPPED, known().since(), done(!isStartDue()), text, known().exit());
+        new ManualState(ManualPhase.STOPPED, known().since(), done(!isStartDue()), text, exit);
     if (!wanted.equals(known())) {
       return report(seen.status(), wanted);
     }

@@ -20,7 +20,6 @@ import skep.core.volumes.CopyJobs;
 import skep.core.volumes.VolumeReports;
 import skep.model.Feature;
 import skep.model.Limits;
-import skep.model.ManualState;
 import skep.model.ModelJson;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
@@ -149,13 +148,9 @@ final class Observations {
                     .filter(_ -> isKnown(Feature.STOPPED_CONTAINERS))
                     .map(
                         it ->
-                            new ManualState(
-                                it.phase(),
+                            it.limited(
                                 isTime(it.since()) ? it.since() : Instant.EPOCH,
-                                it.order(),
-                                Limits.shortened(it.problem(), Limits.TASK_TEXT_MAX),
-                                it.exit()
-                                    .map(text -> Limits.shortened(text, Limits.TASK_TEXT_MAX)))))
+                                text -> Limits.shortened(text, Limits.TASK_TEXT_MAX))))
             .withNames(
                 hasNames ? given.name().map(Limits::shortened) : Optional.empty(),
                 hasNames ? given.takenName().map(Limits::shortened) : Optional.empty())

@@ -19,7 +19,8 @@ import skep.shell.compose.ComposeEvent.EventAction;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.project.NameWarnings;
-import skep.shell.service.ServiceCommands;
+import skep.shell.service.RunSteps;
+import skep.shell.service.RunTable.RunStep;
 
 /// `skep compose create`: a deployment whose tasks get their containers, and do not start.
 final class ComposeCreate {
@@ -100,7 +101,7 @@ final class ComposeCreate {
     }
     for (var service : outdated) {
       if (lifecycle.announce(EventAction.RECREATE, service)) {
-        ServiceCommands.stop(lifecycle.progress(), service.id());
+        new RunSteps(lifecycle.progress()).perform(RunStep.ZERO, service);
       }
     }
   }

@@ -17,14 +17,11 @@ import skep.common.Wait;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.core.deployments.RolloutJudge.RolloutGoal;
 import skep.core.orchestrator.ContainerOrders;
-import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
-import skep.model.ContainerOrder.ContainerAction;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec.DependencyCondition;
 import skep.model.Task;
-import skep.model.Task.TaskState;
 import skep.project.rollout.AwaitedService;
 import skep.project.rollout.RolloutWatch;
 import skep.project.up.EditedFiles;
@@ -35,7 +32,11 @@ import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.project.DownCommand;
 import skep.shell.service.KeptContainers;
-import skep.shell.service.ServiceCommands;
+import skep.shell.service.RunSteps;
+import skep.shell.service.RunTable;
+import skep.shell.service.RunTable.RunCase;
+import skep.shell.service.RunTable.RunStep;
+import skep.shell.service.RunTable.RunVerb;
 import skep.shell.service.TaskStart;
 import skep.shell.stack.GracePeriods;
 import skep.shell.stack.StackWait;
@@ -67,14 +68,16 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
               stack.requireDeployed();
               var lifecycle = new ComposeLifecycle(stack);
               var wanted = ComposeStack.closure(stack.selected(), stack::dependencies);
-              if (!wanted.isEmpty() && stack.deployed().stream().allMatch(lifecycle::isRemoved)) {
+              if (!wanted.isEmpty()
+                  && stack.deployed().stream().allMatch(lifecycle.in(RunCase.REMOVED))) {
                 throw new UserError(
                     Exit.FAILED,
                     stack.name() + " has no container to start",
                     "`skep compose up -d` creates them");
               }
               wanted.forEach(service -> requireDependencies(stack, service));
-              return lifecycle.startWithFiles(lifecycle.withContainers(wanted));
+              return lifecycle.startWithFiles(
+                  lifecycle.withContainers(RunVerb.COMPOSE_START, wanted));
             });
   }
 
@@ -108,9 +111,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
               FileLossWarning.print(
                   stack,
                   stack.selected().stream()
-                      .filter(
-                          it ->
-                              it.spec().mode().isReplicated() && !lifecycle.kept().takesOrders(it))
+                      .filter(lifecycle.in(RunCase.GLOBAL).or(lifecycle.in(RunCase.KEPT)).negate())
                       .toList());
               var exit = lifecycle.stop(stack.selected());
               DownCommand.warnOfCopies(context, stack.selected());
@@ -143,17 +144,15 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
     return new KeptContainers(progress);
   }
 
-  /// Whether somebody has removed all containers of a service that runs in place.
-  private boolean isRemoved(Service service) {
-    return kept().has(service, Task::staysStopped)
-        && !kept().has(service, task -> !task.staysStopped() || TaskStart.hasContainer(task));
+  private Predicate<Service> in(RunCase state) {
+    return service -> kept().is(state, service);
   }
 
   /// As under Compose, only `up` replaces a container that was removed.
-  private List<Service> withContainers(List<Service> services) {
+  private List<Service> withContainers(RunVerb verb, List<Service> services) {
     var present = new ArrayList<Service>();
     for (var service : services) {
-      if (isRemoved(service)) {
+      if (kept().step(verb, service) == RunStep.WARN) {
         progress.warn(
             "warning: %s has no container; `skep compose up -d` creates one"
                 .formatted(service.name()));
@@ -162,13 +161,6 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
       }
     }
     return present;
-  }
-
-  /// Whether the service runs in place, and has containers of `create` of which none runs.
-  private boolean isOnlyCreated(Service service) {
-    return service.rules().keepsContainer()
-        && ComposeLabels.isCreated(service.labels())
-        && stack.tasks(service).stream().noneMatch(TaskStart::isUp);
   }
 
   /// @return whether it is to be done, and not only said
@@ -180,9 +172,16 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
     return !isDry;
   }
 
-  private static boolean isStopped(Service service) {
-    var mode = service.spec().mode();
-    return mode.isReplicated() && mode.replicas() == 0;
+  /// Announces a step that changes something.
+  ///
+  /// @param action what the command does, unless the step starts a service without running tasks
+  /// @return whether the step is to be performed
+  private boolean announce(EventAction action, RunStep step, Service service) {
+    return switch (step) {
+      case NOTHING, WARN, REFUSE -> false;
+      case SCALE, RELEASE, WAKE -> announce(EventAction.START, service);
+      case ZERO, START, STOP, RESTART, REPLACE, RENEW -> announce(action, service);
+    };
   }
 
   /// A restart of a job is a run of it, so only one that is named gets it.
@@ -220,62 +219,55 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
     return isDry ? Set.of() : edits.send().keySet();
   }
 
-  /// @param sent names of the services that [#sendEdits] has restarted already
-  private AwaitedService restart(Service service, Set<String> sent) {
-    return sent.contains(service.name())
+  /// @param sent names of the services whose tasks [#sendEdits] has replaced already
+  private AwaitedService perform(RunStep step, Service service, Set<String> sent) {
+    return sent.contains(service.name()) && (step == RunStep.REPLACE || step == RunStep.RENEW)
         ? AwaitedService.changed(service.id(), service.name())
-        : ServiceCommands.restart(progress, service.id());
+        : new RunSteps(progress).perform(step, service);
   }
 
-  private boolean hasExited(Service service) {
-    return mayRestart(service) && stack.tasks(service).stream().noneMatch(Task::isLive);
+  private boolean hasEnded(Service service) {
+    return mayRestart(service) && kept().is(RunCase.ENDED, service);
   }
 
   private Exit startWithFiles(List<Service> services) {
     var starting =
         services.stream()
             .filter(EditedFiles::mayHaveCopies)
-            .filter(service -> isStopped(service) || hasExited(service))
+            .filter(in(RunCase.NO_REPLICAS).or(this::hasEnded))
             .toList();
     var engineHealth = new EngineHealthWait(stack, stack.context().pacer().now());
-    var exit = start(services, sendEdits(starting));
+    var exit = inOrder(RunVerb.COMPOSE_START, services, services, sendEdits(starting));
     return exit == Exit.OK ? engineHealth.await(services) : exit;
   }
 
   Exit start(List<Service> services) {
-    return start(services, Set.of());
+    return inOrder(RunVerb.COMPOSE_UP, services, services, Set.of());
   }
 
-  private Exit start(List<Service> services, Set<String> sent) {
+  /// Starts or restarts each service after its dependencies.
+  ///
+  /// @param dependents those whose conditions are awaited
+  private Exit inOrder(
+      RunVerb verb, List<Service> services, List<Service> dependents, Set<String> sent) {
+    boolean isStart = verb != RunVerb.COMPOSE_RESTART_IN_PLACE;
+    boolean awaitsAll = isStart && stack.arguments().isOn("--wait");
     for (var group : stack.inOrder(services)) {
       var changed = new ArrayList<AwaitedService>();
       for (var service : group) {
-        if (isStopped(service)) {
-          if (ServiceCommands.wasStopped(service) && announce(EventAction.START, service)) {
-            ServiceCommands.start(progress, service.id());
-          }
-        } else if (ComposeLabels.isCreated(service.labels())) {
-          if (announce(EventAction.START, service)) {
-            ServiceCommands.start(progress, service.id());
-          }
-        } else if (kept().has(service, Task::isStopped)) {
-          if (announce(EventAction.START, service)) {
-            kept().order(service, ContainerAction.START);
-          }
-        } else if ((sent.contains(service.name()) || hasExited(service))
-            && announce(EventAction.START, service)) {
-          changed.add(
-              sent.contains(service.name())
-                  ? restart(service, sent)
-                  : ServiceCommands.restartUnlessChanged(progress, service));
+        // A service that had ended has live tasks again once its edited files are sent.
+        Predicate<RunCase> holds =
+            state ->
+                state == RunCase.ENDED
+                    ? sent.contains(service.name()) || hasEnded(service)
+                    : kept().is(state, service);
+        var step = RunTable.step(verb, holds);
+        if (announce(isStart ? EventAction.START : EventAction.RESTART, step, service)) {
+          changed.add(perform(step, service, sent));
         }
       }
       awaitOrders(group);
-      var exit =
-          await(
-              group,
-              changed,
-              service -> stack.arguments().isOn("--wait") || isAwaited(service, services));
+      var exit = await(group, changed, service -> awaitsAll || isAwaited(service, dependents));
       if (exit != Exit.OK) {
         return exit;
       }
@@ -296,7 +288,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
         .anyMatch(need -> need != null && need != DependencyCondition.SERVICE_STARTED);
   }
 
-  /// @param changed those of `services` that this command has restarted
+  /// @param changed those of `services` that this command has changed
   /// @param mustConverge whether the start of a service is not enough
   private Exit await(
       List<Service> services, List<AwaitedService> changed, Predicate<Service> mustConverge) {
@@ -304,7 +296,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
     services.stream()
         .filter(this::mayRestart)
         .forEach(each -> awaited.put(each.id(), AwaitedService.anyVersion(each.id(), each.name())));
-    changed.forEach(each -> awaited.put(each.id(), each));
+    changed.forEach(each -> awaited.replace(each.id(), each));
     var arguments = ComposeArguments.forSkep(stack.arguments(), List.of());
     if (awaited.isEmpty() || ComposeArguments.isDry(arguments)) {
       return Exit.OK;
@@ -325,57 +317,36 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
   Exit stop(List<Service> services) {
     var exit = Exit.OK;
     for (var group : stack.inOrder(services).reversed()) {
-      var ordered = group.stream().filter(kept()::takesOrders).toList();
+      var ordered = group.stream().filter(in(RunCase.KEPT)).toList();
       for (var service : ordered) {
-        if (kept().has(service, task -> !task.staysStopped())
-            && announce(EventAction.STOP, service)) {
-          kept().order(service, ContainerAction.STOP);
+        var step = kept().step(RunVerb.COMPOSE_STOP, service);
+        if (announce(EventAction.STOP, step, service)) {
+          perform(step, service, Set.of());
         }
       }
       awaitOrders(ordered);
       var stopping = new ArrayList<Service>();
       for (var service : group) {
         // A task that crashed before its order came has a successor, which only scaling stops.
-        boolean isDone =
-            ordered.contains(service)
-                ? ComposeArguments.isDry(stack.arguments())
-                    || !kept().has(service, task -> !task.isStopped())
-                : keepsExited(service) || isOnlyCreated(service);
-        if (isDone) {
+        if (ordered.contains(service)
+            && (ComposeArguments.isDry(stack.arguments())
+                || !kept().has(service, task -> !task.isStopped()))) {
           continue;
         }
-        if (!service.spec().mode().isReplicated()) {
+        var step = kept().step(RunVerb.COMPOSE_STOP_REST, service);
+        if (step == RunStep.REFUSE) {
           progress.warn(
               "error: %s is global and cannot be stopped; `skep compose down %s` removes it"
                   .formatted(service.name(), stack.keyOf(service.name())));
           exit = Exit.FAILED;
-        } else if (!isStopped(service) && announce(EventAction.STOP, service)) {
-          ServiceCommands.stop(progress, service.id());
+        } else if (announce(EventAction.STOP, step, service)) {
+          perform(step, service, Set.of());
           stopping.add(service);
         }
       }
       stopping.forEach(this::awaitEnd);
     }
     return exit;
-  }
-
-  /// Whether the service runs in place, and its containers have exited for good. They stay.
-  private boolean keepsExited(Service service) {
-    if (!service.rules().keepsContainer()
-        || service.hold().isPresent()
-        || service.schedule().isPresent()) {
-      return false;
-    }
-    var tasks = stack.tasks(service);
-    return !tasks.isEmpty()
-        && tasks.stream()
-            .allMatch(
-                task ->
-                    task.state().isTerminal()
-                        && (task.desiredState().isTerminal()
-                            || (service.spec().mode().isJob()
-                                && task.state() == TaskState.COMPLETE)))
-        && !kept().runsByHand(tasks.getFirst());
   }
 
   /// Tasks that somebody else starts meanwhile do not count.
@@ -408,10 +379,16 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
 
   private Exit restart() {
     var named = stack.selected().stream().filter(this::mayRestart).toList();
-    if (named.stream().anyMatch(service -> kept().takesOrders(service) || isOnlyCreated(service))) {
-      return restartInPlace(named);
+    if (named.stream().anyMatch(in(RunCase.KEPT).or(in(RunCase.ONLY_CREATED)))) {
+      var verb = RunVerb.COMPOSE_RESTART_IN_PLACE;
+      var all =
+          stack.arguments().isOn("--no-deps")
+              ? named
+              : ComposeStack.closure(named, this::followers);
+      var present = withContainers(verb, all.stream().filter(this::mayRestart).toList());
+      return inOrder(verb, present, all, Set.of());
     }
-    var running = named.stream().filter(service -> !isStopped(service)).toList();
+    var running = named.stream().filter(in(RunCase.NO_REPLICAS).negate()).toList();
     // The leader restarts these by itself, after their dependencies.
     var followers =
         ComposeStack.closure(
@@ -428,51 +405,13 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
     var sent = sendEdits(named);
     var changed = new ArrayList<AwaitedService>();
     for (var service : named) {
-      if (isStopped(service)) {
-        if (ServiceCommands.wasStopped(service) && announce(EventAction.START, service)) {
-          ServiceCommands.start(progress, service.id());
-        }
-      } else if (announce(EventAction.RESTART, service) && !followers.contains(service)) {
-        changed.add(restart(service, sent));
+      var step = kept().step(RunVerb.COMPOSE_RESTART, service);
+      if (announce(EventAction.RESTART, step, service)
+          && !(step == RunStep.REPLACE && followers.contains(service))) {
+        changed.add(perform(step, service, sent));
       }
     }
-    var all = new ArrayList<>(named);
-    all.addAll(unnamed);
-    return await(all, changed, _ -> false);
-  }
-
-  /// Restarts each container after those of its dependencies. A service that has none to restart is
-  /// started.
-  private Exit restartInPlace(List<Service> named) {
-    var all =
-        stack.arguments().isOn("--no-deps") ? named : ComposeStack.closure(named, this::followers);
-    for (var group :
-        stack.inOrder(withContainers(all.stream().filter(this::mayRestart).toList()))) {
-      var changed = new ArrayList<AwaitedService>();
-      for (var service : group) {
-        if (kept().takesOrders(service)) {
-          if (announce(EventAction.RESTART, service)) {
-            kept().order(service, ContainerAction.RESTART);
-          }
-        } else if (isStopped(service)) {
-          if (ServiceCommands.wasStopped(service) && announce(EventAction.START, service)) {
-            ServiceCommands.start(progress, service.id());
-          }
-        } else if (isOnlyCreated(service)) {
-          if (announce(EventAction.START, service)) {
-            ServiceCommands.start(progress, service.id());
-          }
-        } else if (announce(EventAction.RESTART, service)) {
-          changed.add(ServiceCommands.restartUnlessChanged(progress, service));
-        }
-      }
-      awaitOrders(group);
-      var exit = await(group, changed, service -> isAwaited(service, all));
-      if (exit != Exit.OK) {
-        return exit;
-      }
-    }
-    return Exit.OK;
+    return await(Stream.concat(named.stream(), unnamed.stream()).toList(), changed, _ -> false);
   }
 
   /// The services that have `restart: true` for this one.

@@ -15,6 +15,7 @@ import skep.client.NetworkRequests.NetworkResource;
 import skep.core.orchestrator.ContainerLabels;
 import skep.model.ContainerSpec;
 import skep.model.PortConfig;
+import skep.model.RunState;
 import skep.model.Service;
 import skep.model.StackOrigin;
 import skep.model.Task;
@@ -25,7 +26,6 @@ import skep.model.TaskCause.CauseKind;
 import skep.shell.format.HumanTime;
 import skep.shell.format.Listing;
 import skep.shell.kit.OutputFlags;
-import skep.shell.service.ServiceCommands;
 import skep.shell.service.TaskStart;
 import skep.text.ImageName;
 import skep.text.Value;
@@ -51,7 +51,7 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
     var rows = new ArrayList<ContainerRow>();
     byName.values().removeIf(Task::isRemoved);
     byName.values().forEach(task -> rows.add(new ContainerRow(key, service, Optional.of(task))));
-    if (rows.isEmpty() && ServiceCommands.wasStopped(service)) {
+    if (rows.isEmpty() && RunState.of(service).wasStopped()) {
       rows.add(new ContainerRow(key, service, Optional.empty()));
     }
     return rows;

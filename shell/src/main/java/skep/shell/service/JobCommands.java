@@ -15,6 +15,7 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.OutputFlags;
+import skep.shell.service.RunTable.RunStep;
 import skep.view.NaturalOrder;
 import skep.view.ScheduleText;
 
@@ -88,7 +89,7 @@ public final class JobCommands {
           name + " is not a job",
           "`skep run %s COMMAND` runs a command in a container like its own".formatted(name));
     }
-    var run = ServiceCommands.restart(context, job.id()).withName(name);
+    var run = new RunSteps(context).perform(RunStep.REPLACE, job).withName(name);
     context.line(name);
     return arguments.isOn("--detach")
         ? Exit.OK

@@ -15,18 +15,25 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.core.orchestrator.ContainerOrders;
+import skep.model.ComposeLabels;
 import skep.model.ContainerOrder;
 import skep.model.ContainerOrder.ContainerAction;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.RunState;
 import skep.model.Service;
 import skep.model.Task;
+import skep.model.Task.TaskState;
 import skep.project.stack.Stacks;
 import skep.shell.kit.CommandContext;
+import skep.shell.service.RunTable.RunCase;
+import skep.shell.service.RunTable.RunStep;
+import skep.shell.service.RunTable.RunVerb;
 import skep.text.Value;
 
-/// Stops and starts the containers of services that run in place, whose tasks live on meanwhile.
+/// Tells which state a service is in, and stops and starts the containers of those that run in
+/// place, whose tasks live on meanwhile.
 public record KeptContainers(CommandContext context) {
   private static final Duration POLL = Duration.ofMillis(100);
 
@@ -35,10 +42,63 @@ public record KeptContainers(CommandContext context) {
 
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(10);
 
+  private List<Task> tasks(Service service) {
+    return context.list(Task.class, ApiPath.of("tasks").filter("service", service.id()));
+  }
+
   private List<Task> live(Service service) {
-    return context.list(Task.class, ApiPath.of("tasks").filter("service", service.id())).stream()
-        .filter(Task::isLive)
-        .toList();
+    return tasks(service).stream().filter(Task::isLive).toList();
+  }
+
+  /// The step of [RunTable] for the service as it is now.
+  public RunStep step(RunVerb verb, Service service) {
+    return RunTable.step(verb, state -> is(state, service));
+  }
+
+  public boolean is(RunCase state, Service service) {
+    return switch (state) {
+      case REMOVED -> all(service, task -> task.isRemoved() && task.staysStopped());
+      case ALL_STOPPED -> all(service, Task::staysStopped);
+      // Each task was let go, and no others are about to replace them.
+      case KEPT ->
+          appliesTo(service)
+              && !RunState.of(service).wasStopped()
+              && all(
+                  service,
+                  task ->
+                      ContainerOrders.takesOrders(task)
+                          && !service.isOutdated(task, _ -> Optional.empty()));
+      case SCALED_DOWN -> RunState.of(service).wasStopped();
+      case NO_REPLICAS -> RunState.of(service).isScaledToZero();
+      case ONLY_CREATED ->
+          service.rules().keepsContainer()
+              && is(RunCase.CREATED, service)
+              && tasks(service).stream().noneMatch(TaskStart::isUp);
+      case CREATED -> ComposeLabels.isCreated(service.labels());
+      case SOME_STOPPED -> has(service, Task::isStopped);
+      case EXITED -> keepsExited(service);
+      case ENDED -> live(service).isEmpty();
+      case GLOBAL -> !service.spec().mode().isReplicated();
+      case ANY -> true;
+    };
+  }
+
+  private boolean keepsExited(Service service) {
+    if (!service.rules().keepsContainer()
+        || service.hold().isPresent()
+        || service.schedule().isPresent()) {
+      return false;
+    }
+    var tasks = tasks(service);
+    Predicate<Task> isLast =
+        task ->
+            task.desiredState().isTerminal()
+                || (service.spec().mode().isJob() && task.state() == TaskState.COMPLETE);
+    return tasks.stream().allMatch(isLast.and(task -> task.state().isTerminal()))
+        && tasks.stream()
+            .max(Comparator.comparing(Task::createdAt))
+            .filter(task -> !runsByHand(task))
+            .isPresent();
   }
 
   /// Whether the service's containers outlive a stop.
@@ -48,19 +108,10 @@ public record KeptContainers(CommandContext context) {
             service, live(service), context.list(Node.class, ApiPath.of("nodes")));
   }
 
-  /// Whether an order would reach all of the service: it has tasks, each was let go, and no others
-  /// are about to replace them.
-  public boolean takesOrders(Service service) {
-    if (!appliesTo(service) || ServiceCommands.wasStopped(service)) {
-      return false;
-    }
-    var tasks = live(service);
-    return !tasks.isEmpty()
-        && tasks.stream()
-            .allMatch(
-                task ->
-                    ContainerOrders.takesOrders(task)
-                        && !service.isOutdated(task, _ -> Optional.empty()));
+  /// Whether its containers are kept, it has live tasks, and all of them pass the test.
+  private boolean all(Service service, Predicate<Task> test) {
+    var tasks = ContainerOrders.appliesTo(service) ? live(service) : List.<Task>of();
+    return !tasks.isEmpty() && tasks.stream().allMatch(test);
   }
 
   /// Whether one of its live tasks passes the test.
@@ -69,7 +120,7 @@ public record KeptContainers(CommandContext context) {
   }
 
   /// Does not wait for the node.
-  public void order(Service service, ContainerAction action) {
+  void order(Service service, ContainerAction action) {
     var path = ApiPath.of("skep", "services", service.id(), "containers");
     var response = context.api().post(path.with("action", action.wire()), "");
     ModelJson.read(ServiceUpdated.class, response)
@@ -102,7 +153,7 @@ public record KeptContainers(CommandContext context) {
   }
 
   /// Whether somebody has started the container of a task that has ended. Only its node knows.
-  public boolean runsByHand(Task ended) {
+  private boolean runsByHand(Task ended) {
     return reportingNode(List.of(ended))
         .filter(node -> running(node).get(ended.id()).isPresent())
         .isPresent();

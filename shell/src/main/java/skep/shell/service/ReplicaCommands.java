@@ -10,10 +10,8 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.model.ComposeLabels;
-import skep.model.ContainerOrder.ContainerAction;
+import skep.model.RunState;
 import skep.model.Service;
-import skep.model.Task;
 import skep.project.rollout.AwaitedService;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
@@ -21,6 +19,8 @@ import skep.shell.kit.ForEachName;
 import skep.shell.kit.LiveTable;
 import skep.shell.kit.NamedContainer;
 import skep.shell.kit.TaskRows.TaskNames;
+import skep.shell.service.RunTable.RunStep;
+import skep.shell.service.RunTable.RunVerb;
 
 /// `service scale`, `restart`, `stop` and `start`, which change several services and then wait.
 final class ReplicaCommands {
@@ -38,7 +38,10 @@ final class ReplicaCommands {
         wanted.containsValue(0L) ? DependentsFirst.of(context, names) : names,
         (name, write) -> {
           long replicas = wanted.getOrDefault(name, 0L);
-          scale(name, write, replicas);
+          if (!write.service().spec().mode().isReplicated()) {
+            throw notReplicated(name);
+          }
+          write.update(RunSteps.scaled(write.spec(), replicas));
           context.line(name + " scaled to " + replicas);
           return anyVersion(write.service());
         });
@@ -66,7 +69,8 @@ final class ReplicaCommands {
         arguments.positionals(),
         ReplicaCommands::serviceOfTask,
         (name, write) -> {
-          if (StoppedReplicas.isStopped(write.service())) {
+          var step = new KeptContainers(context).step(RunVerb.SKEP_RESTART, write.service());
+          if (step == RunStep.REFUSE) {
             throw new UserError(
                 Exit.CONFLICT,
                 "service %s is stopped, so it has no task to restart"
@@ -75,7 +79,7 @@ final class ReplicaCommands {
           }
           var awaited = anyVersion(write.service());
           if (serviceOfTask(name).equals(name)) {
-            awaited = ServiceCommands.restart(write);
+            awaited = new RunSteps(context).perform(step, write.service(), () -> write);
           } else {
             var task = TaskNames.find(context, name).id();
             context.api().post(ApiPath.of("skep", "tasks", task, "restart"), "");
@@ -102,15 +106,17 @@ final class ReplicaCommands {
         arguments,
         DependentsFirst.of(context, arguments.positionals()),
         (name, write) -> {
-          requireReplicas(name, write.service());
-          var spec = StoppedReplicas.stopped(write);
-          write.update(spec);
+          var step = new KeptContainers(context).step(RunVerb.SKEP_STOP, write.service());
+          if (step == RunStep.REFUSE) {
+            throw notReplicated(name);
+          }
+          var awaited = new RunSteps(context).perform(step, write.service(), () -> write);
           context.line(name);
-          var mode = write.service().spec().mode();
-          if (!mode.isJob() && mode.replicas() > 0) {
+          if (!write.service().spec().mode().isJob()
+              && !RunState.of(write.service()).isScaledToZero()) {
             context.warn("`skep start %s` starts it again".formatted(name));
           }
-          return anyVersion(write.service());
+          return awaited;
         });
   }
 
@@ -120,32 +126,18 @@ final class ReplicaCommands {
         arguments,
         arguments.positionals(),
         (name, write) -> {
-          new KeptContainers(context).requireReports(List.of(write.service()));
-          if (StoppedReplicas.isStopped(write.service())) {
-            long replicas = StoppedReplicas.earlier(write.service());
-            scale(name, write, replicas);
-            context.line(name + " scaled to " + replicas);
-          } else if (write.service().labels().containsKey(ComposeLabels.CREATED)) {
-            ServiceCommands.start(context, write.service().id());
-            var _ = startStopped(context, write.service());
-            context.line(name);
-          } else if (startStopped(context, write.service())) {
-            context.line(name);
+          var kept = new KeptContainers(context);
+          kept.requireReports(List.of(write.service()));
+          var step = kept.step(RunVerb.SKEP_START, write.service());
+          var awaited = new RunSteps(context).perform(step, write.service(), () -> write);
+          if (RunState.of(write.service()) instanceof RunState.ScaledToZero zero) {
+            context.line(name + " scaled to " + zero.replicas());
           } else {
-            context.line(name + " is not stopped; nothing was changed");
+            context.line(
+                step == RunStep.NOTHING ? name + " is not stopped; nothing was changed" : name);
           }
-          return anyVersion(write.service());
+          return awaited;
         });
-  }
-
-  /// @return whether the service has a container that was stopped by hand
-  private static boolean startStopped(CommandContext context, Service service) {
-    var kept = new KeptContainers(context);
-    boolean isStopped = kept.has(service, Task::isStopped);
-    if (isStopped) {
-      kept.order(service, ContainerAction.START);
-    }
-    return isStopped;
   }
 
   /// Changes several services, then waits for each unless the user does not want to.
@@ -208,19 +200,9 @@ final class ReplicaCommands {
     return exit;
   }
 
-  static void scale(String name, ServiceWrite write, long replicas) {
-    requireReplicas(name, write.service());
-    var spec = StoppedReplicas.scaled(write.spec(), replicas);
-    write.update(spec);
-  }
-
-  private static void requireReplicas(String name, Service service) {
-    if (!service.spec().mode().isReplicated()) {
-      throw new UserError(
-          Exit.FAILED,
-          name + ": scale can only be used with replicated or replicated-job mode",
-          "");
-    }
+  private static UserError notReplicated(String name) {
+    return new UserError(
+        Exit.FAILED, name + ": scale can only be used with replicated or replicated-job mode", "");
   }
 
   private static Map<String, Long> scaleOf(String specifier) {

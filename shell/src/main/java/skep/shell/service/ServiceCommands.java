@@ -16,12 +16,10 @@ import skep.common.UserError;
 import skep.core.deployments.RolloutJudge.RolloutGoal;
 import skep.model.PortConfig;
 import skep.model.Service;
-import skep.model.ServiceMode;
 import skep.model.Task;
 import skep.project.image.ImageResolver;
 import skep.project.rollout.AwaitedService;
 import skep.project.stack.AddressFamilies;
-import skep.project.stack.SpecJson;
 import skep.project.volume.VolumeClient;
 import skep.shell.format.Listing;
 import skep.shell.ingress.FirewallWarnings;
@@ -328,46 +326,6 @@ public final class ServiceCommands {
           services.forEach(service -> IngressNotes.warn(context, service));
           return services.stream().map(Service::id).toList();
         });
-  }
-
-  /// Has the tasks of a service replaced, and does not wait for that.
-  public static AwaitedService restart(CommandContext context, String id) {
-    return restart(find(context, id));
-  }
-
-  /// The same, unless somebody has given it new tasks since it was read.
-  public static AwaitedService restartUnlessChanged(CommandContext context, Service read) {
-    var write = find(context, read.id());
-    return write.service().specVersion().equals(read.specVersion())
-        ? restart(write)
-        : AwaitedService.changed(read.id(), read.name());
-  }
-
-  /// Takes the replicas of a service away, and does not wait for that.
-  public static void stop(CommandContext context, String id) {
-    var write = find(context, id);
-    write.update(StoppedReplicas.stopped(write));
-  }
-
-  /// Whether [#stop] has taken its replicas, and not its own spec.
-  public static boolean wasStopped(Service service) {
-    return service.spec().mode().replicas() == 0
-        && service.labels().containsKey(ServiceMode.STOPPED_LABEL);
-  }
-
-  /// Brings back the replicas that [#stop] took, or starts created ones. Does not wait for them.
-  public static void start(CommandContext context, String id) {
-    var write = find(context, id);
-    if (StoppedReplicas.isStopped(write.service())) {
-      ReplicaCommands.scale(id, write, StoppedReplicas.earlier(write.service()));
-    } else {
-      write.update(StoppedReplicas.withoutCreated(write.spec()));
-    }
-  }
-
-  static AwaitedService restart(ServiceWrite write) {
-    var spec = SpecJson.restarted(StoppedReplicas.withoutCreated(write.spec()));
-    return write.update(spec);
   }
 
   private static Exit runRm(CommandContext context, Arguments arguments) {

@@ -26,6 +26,7 @@ import skep.model.Network;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
+import skep.model.RunState;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.Task;
@@ -142,7 +143,7 @@ public final class ServiceWhy {
     ended.forEach(this::ended);
     if (ended.stream().anyMatch(row -> whyNotRestarted(row.task()).isPresent())) {
       boolean isKept =
-          ended.stream().allMatch(it -> it.task().status().manual().exit().isPresent());
+          ended.stream().allMatch(it -> RunState.of(it.task().status()).exit().isPresent());
       var command =
           service.schedule().isPresent() ? "job run" : isKept ? "start" : "service update --force";
       line("start it again with: skep %s %s".formatted(command, health.name()));

@@ -38,7 +38,7 @@ record TaskTarget(String id, String nodeId, boolean isUp) {
       var service = context.api().swarm().service(name);
       // ShortNames has requested the running tasks already, when only the name was known.
       var path =
-          service.labels().containsKey(ComposeLabels.CREATED)
+          ComposeLabels.isCreated(service.labels())
               ? ApiPath.of("tasks").filter("service", service.id()).filter("desired-state", "ready")
               : Stacks.runningTasksOf(service.name());
       // A task that was kept on a Down node has an error.

@@ -1,0 +1,109 @@
+package skep.shell.service;
+
+import java.util.List;
+import java.util.function.Predicate;
+
+/// The step that each verb takes for a service in each state. [RunSteps] performs it.
+///
+/// A service can be in several states at once, for example because its replicas differ. The first
+/// of them that has a step in the verb's column decides.
+public final class RunTable {
+  /// The columns are in the order of [RunVerb].
+  private static final List<String[]> ROWS =
+      """
+      REMOVED      -        -      -       WARN    -       -       -       -       WARN
+      ALL_STOPPED  -        -      -       -       -       NOTHING -       -       -
+      KEPT         -        -      -       -       -       STOP    -       -       RESTART
+      SCALED_DOWN  SCALE    -      REFUSE  SCALE   SCALE   -       NOTHING SCALE   SCALE
+      NO_REPLICAS  SCALE    -      REFUSE  NOTHING NOTHING -       NOTHING NOTHING NOTHING
+      ONLY_CREATED -        -      -       -       -       -       NOTHING -       RELEASE
+      CREATED      WAKE     -      -       RELEASE RELEASE -       -       -       -
+      SOME_STOPPED START    -      -       START   START   -       -       -       -
+      EXITED       -        -      -       -       -       -       NOTHING -       -
+      ENDED        -        -      -       RENEW   RENEW   -       -       -       -
+      GLOBAL       -        REFUSE -       -       -       -       REFUSE  -       -
+      ANY          NOTHING  ZERO   REPLACE NOTHING NOTHING NOTHING ZERO    REPLACE RENEW
+      """
+          .lines()
+          .map(line -> line.split(" +"))
+          .toList();
+
+  private RunTable() {}
+
+  /// @param holds is asked only about states that matter to the verb, because an answer may take a
+  ///   request
+  public static RunStep step(RunVerb verb, Predicate<RunCase> holds) {
+    int column = verb.ordinal() + 1;
+    return ROWS.stream()
+        .filter(row -> !row[column].equals("-") && holds.test(RunCase.valueOf(row[0])))
+        .map(row -> RunStep.valueOf(row[column]))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /// What a command wants of a service.
+  public enum RunVerb {
+    SKEP_START,
+    SKEP_STOP,
+    SKEP_RESTART,
+    COMPOSE_START,
+    /// The start with which `compose up --no-recreate` begins.
+    COMPOSE_UP,
+    /// The first pass of `compose stop`, which keeps containers.
+    COMPOSE_STOP,
+    /// Its second pass, for the services that no order has stopped.
+    COMPOSE_STOP_REST,
+    COMPOSE_RESTART,
+    /// `compose restart` if one of its services is KEPT or ONLY_CREATED.
+    COMPOSE_RESTART_IN_PLACE
+  }
+
+  /// The run states of a service and of its live tasks, taken together.
+  public enum RunCase {
+    /// Somebody has removed all of its containers, and nobody has asked for their start.
+    REMOVED,
+    /// All of its kept containers are stopped, and nobody has asked for their start.
+    ALL_STOPPED,
+    /// Its containers outlive a stop, and an order would reach all of them.
+    KEPT,
+    /// A `stop` has scaled it to zero.
+    SCALED_DOWN,
+    /// It has no replicas, for whatever reason.
+    NO_REPLICAS,
+    /// It runs in place, and has containers of `compose create` of which none runs.
+    ONLY_CREATED,
+    CREATED,
+    /// One of its kept containers was stopped, has exited or was removed.
+    SOME_STOPPED,
+    /// It runs in place, and its tasks have ended for good. Their containers stay.
+    EXITED,
+    /// It has no live task.
+    ENDED,
+    GLOBAL,
+    ANY
+  }
+
+  /// What a command does to a service. It words a warning or a refusal itself.
+  public enum RunStep {
+    NOTHING,
+    /// Leaves the service out, with a warning.
+    WARN,
+    REFUSE,
+    /// Scales to zero, and records the number of replicas. The containers are removed.
+    ZERO,
+    /// Brings the replicas back.
+    SCALE,
+    /// Lets created containers start.
+    RELEASE,
+    /// RELEASE, and then START if a container is stopped.
+    WAKE,
+    /// This and the next two are orders for the containers, which stay.
+    START,
+    STOP,
+    RESTART,
+    /// Replaces the tasks.
+    REPLACE,
+    /// REPLACE, unless somebody has given the service new tasks since it was read.
+    RENEW
+  }
+}
