@@ -3,6 +3,7 @@ package skep.shell.compose;
 import static skep.shell.kit.Command.Option.flag;
 import static skep.shell.kit.Command.Option.many;
 
+import java.util.Set;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -100,9 +101,7 @@ final class ComposeCreate {
           Exit.FAILED, "not all dependents have stopped; no container was replaced", "");
     }
     for (var service : outdated) {
-      if (lifecycle.announce(EventAction.RECREATE, service)) {
-        new RunSteps(lifecycle.progress()).perform(RunStep.ZERO, service);
-      }
+      var _ = lifecycle.take(EventAction.RECREATE, RunStep.ZERO, service, Set.of());
     }
   }
 

@@ -164,24 +164,29 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
   }
 
   /// @return whether it is to be done, and not only said
-  boolean announce(EventAction action, Service service) {
-    boolean isDry = ComposeArguments.isDry(stack.arguments());
+  private boolean announce(EventAction action, Service service) {
     ComposeProgress.announce(() -> ComposeEvent.of(stack, service, action));
     var verb = action.name().toLowerCase(Locale.ROOT);
-    progress.line((isDry ? "would " + verb : action.begun) + " " + service.name());
-    return !isDry;
+    progress.line((isDry() ? "would " + verb : action.begun) + " " + service.name());
+    return !isDry();
   }
 
-  /// Announces a step that changes something.
+  private boolean isDry() {
+    return ComposeArguments.isDry(stack.arguments());
+  }
+
+  /// Announces the step and performs it. Empty if it changes nothing, or the run is dry.
   ///
-  /// @param action what the command does, unless the step starts a service without running tasks
-  /// @return whether the step is to be performed
-  private boolean announce(EventAction action, RunStep step, Service service) {
-    return switch (step) {
-      case NOTHING, WARN, REFUSE -> false;
-      case SCALE, RELEASE, WAKE -> announce(EventAction.START, service);
-      case ZERO, START, STOP, RESTART, REPLACE, RENEW -> announce(action, service);
-    };
+  /// @param action what the command does, unless the step brings back replicas or releases them
+  /// @param sent names of the services whose tasks [#sendEdits] has replaced already
+  Optional<AwaitedService> take(EventAction action, RunStep step, Service service, Set<String> sent) {
+    boolean starts = step == RunStep.SCALE || step == RunStep.RELEASE;
+    if (step == RunStep.NOTHING || step == RunStep.WARN || !announce(starts ? EventAction.START : action, service)) {
+      return Optional.empty();
+    }
+    return sent.contains(service.name()) && (step == RunStep.REPLACE || step == RunStep.RENEW)
+        ? Optional.of(AwaitedService.changed(service.id(), service.name()))
+        : Optional.of(RunSteps.perform(progress, step, service));
   }
 
   /// A restart of a job is a run of it, so only one that is named gets it.
@@ -211,19 +216,11 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
       return Set.of();
     }
     var edits = found.get();
-    boolean isDry = ComposeArguments.isDry(stack.arguments());
     edits.warnOfUnsent();
     if (!edits.paths().isEmpty()) {
-      progress.line((isDry ? "would send " : "Sending ") + String.join(", ", edits.paths()));
+      progress.line((isDry() ? "would send " : "Sending ") + String.join(", ", edits.paths()));
     }
-    return isDry ? Set.of() : edits.send().keySet();
-  }
-
-  /// @param sent names of the services whose tasks [#sendEdits] has replaced already
-  private AwaitedService perform(RunStep step, Service service, Set<String> sent) {
-    return sent.contains(service.name()) && (step == RunStep.REPLACE || step == RunStep.RENEW)
-        ? AwaitedService.changed(service.id(), service.name())
-        : new RunSteps(progress).perform(step, service);
+    return isDry() ? Set.of() : edits.send().keySet();
   }
 
   private boolean hasEnded(Service service) {
@@ -250,8 +247,8 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
   /// @param dependents those whose conditions are awaited
   private Exit inOrder(
       RunVerb verb, List<Service> services, List<Service> dependents, Set<String> sent) {
-    boolean isStart = verb != RunVerb.COMPOSE_RESTART_IN_PLACE;
-    boolean awaitsAll = isStart && stack.arguments().isOn("--wait");
+    var action = verb == RunVerb.COMPOSE_RESTART_IN_PLACE ? EventAction.RESTART : EventAction.START;
+boolean awaitsAll = action == EventAction.START && stack.arguments().isOn("--wait");
     for (var group : stack.inOrder(services)) {
       var changed = new ArrayList<AwaitedService>();
       for (var service : group) {
@@ -261,10 +258,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
                 state == RunCase.ENDED
                     ? sent.contains(service.name()) || hasEnded(service)
                     : kept().is(state, service);
-        var step = RunTable.step(verb, holds);
-        if (announce(isStart ? EventAction.START : EventAction.RESTART, step, service)) {
-          changed.add(perform(step, service, sent));
-        }
+        take(action, RunTable.step(verb, holds), service, sent).ifPresent(changed::add);
       }
       awaitOrders(group);
       var exit = await(group, changed, service -> awaitsAll || isAwaited(service, dependents));
@@ -276,7 +270,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
   }
 
   private void awaitOrders(List<Service> services) {
-    if (!ComposeArguments.isDry(stack.arguments())) {
+    if (!isDry()) {
       services.stream().filter(ContainerOrders::appliesTo).forEach(kept()::awaitOrders);
     }
   }
@@ -296,7 +290,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
     services.stream()
         .filter(this::mayRestart)
         .forEach(each -> awaited.put(each.id(), AwaitedService.anyVersion(each.id(), each.name())));
-    changed.forEach(each -> awaited.replace(each.id(), each));
+    changed.stream().filter(AwaitedService::isTied).forEach(each -> awaited.put(each.id(), each));
     var arguments = ComposeArguments.forSkep(stack.arguments(), List.of());
     if (awaited.isEmpty() || ComposeArguments.isDry(arguments)) {
       return Exit.OK;
@@ -319,18 +313,14 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
     for (var group : stack.inOrder(services).reversed()) {
       var ordered = group.stream().filter(in(RunCase.KEPT)).toList();
       for (var service : ordered) {
-        var step = kept().step(RunVerb.COMPOSE_STOP, service);
-        if (announce(EventAction.STOP, step, service)) {
-          perform(step, service, Set.of());
-        }
+        var _ = take(EventAction.STOP, kept().step(RunVerb.COMPOSE_STOP, service), service, Set.of());
       }
       awaitOrders(ordered);
       var stopping = new ArrayList<Service>();
       for (var service : group) {
         // A task that crashed before its order came has a successor, which only scaling stops.
         if (ordered.contains(service)
-            && (ComposeArguments.isDry(stack.arguments())
-                || !kept().has(service, task -> !task.isStopped()))) {
+            && (isDry() || !kept().has(service, task -> !task.isStopped()))) {
           continue;
         }
         var step = kept().step(RunVerb.COMPOSE_STOP_REST, service);
@@ -339,8 +329,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
               "error: %s is global and cannot be stopped; `skep compose down %s` removes it"
                   .formatted(service.name(), stack.keyOf(service.name())));
           exit = Exit.FAILED;
-        } else if (announce(EventAction.STOP, step, service)) {
-          perform(step, service, Set.of());
+        } else if (take(EventAction.STOP, step, service, Set.of()).isPresent()) {
           stopping.add(service);
         }
       }
@@ -406,10 +395,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
     var changed = new ArrayList<AwaitedService>();
     for (var service : named) {
       var step = kept().step(RunVerb.COMPOSE_RESTART, service);
-      if (announce(EventAction.RESTART, step, service)
-          && !(step == RunStep.REPLACE && followers.contains(service))) {
-        changed.add(perform(step, service, sent));
-      }
+      if (step == RunStep.REPLACE && followers.contains(service)) { announce(EventAction.RESTART, service); } else { take(EventAction.RESTART, step, service, sent).ifPresent(changed::add); }
     }
     return await(Stream.concat(named.stream(), unnamed.stream()).toList(), changed, _ -> false);
   }

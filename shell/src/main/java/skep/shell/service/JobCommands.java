@@ -89,7 +89,7 @@ public final class JobCommands {
           name + " is not a job",
           "`skep run %s COMMAND` runs a command in a container like its own".formatted(name));
     }
-    var run = new RunSteps(context).perform(RunStep.REPLACE, job).withName(name);
+    var run = RunSteps.perform(context, RunStep.REPLACE, job).withName(name);
     context.line(name);
     return arguments.isOn("--detach")
         ? Exit.OK

@@ -36,14 +36,14 @@ final class ReplicaCommands {
         context,
         arguments,
         wanted.containsValue(0L) ? DependentsFirst.of(context, names) : names,
-        (name, write) -> {
+name -> name, (name, write) -> {
           long replicas = wanted.getOrDefault(name, 0L);
           if (!write.service().spec().mode().isReplicated()) {
             throw notReplicated(name);
           }
           write.update(RunSteps.scaled(write.spec(), replicas));
           context.line(name + " scaled to " + replicas);
-          return anyVersion(write.service());
+          return AwaitedService.anyVersion(write.service().id(), write.service().name());
         });
   }
 
@@ -77,9 +77,9 @@ final class ReplicaCommands {
                     .formatted(serviceOfTask(name)),
                 "`skep start %s` starts it".formatted(serviceOfTask(name)));
           }
-          var awaited = anyVersion(write.service());
+          var awaited = AwaitedService.anyVersion(write.service().id(), write.service().name());
           if (serviceOfTask(name).equals(name)) {
-            awaited = new RunSteps(context).perform(step, write.service(), () -> write);
+            awaited = RunSteps.perform(step, write);
           } else {
             var task = TaskNames.find(context, name).id();
             context.api().post(ApiPath.of("skep", "tasks", task, "restart"), "");
@@ -88,10 +88,6 @@ final class ReplicaCommands {
           UnsentEdits.warn(context, write.service());
           return awaited;
         });
-  }
-
-  private static AwaitedService anyVersion(Service service) {
-    return AwaitedService.anyVersion(service.id(), service.name());
   }
 
   /// `web` for the task `web.2`. Names of services have no dot.
@@ -105,12 +101,12 @@ final class ReplicaCommands {
         context,
         arguments,
         DependentsFirst.of(context, arguments.positionals()),
-        (name, write) -> {
+name -> name, (name, write) -> {
           var step = new KeptContainers(context).step(RunVerb.SKEP_STOP, write.service());
           if (step == RunStep.REFUSE) {
             throw notReplicated(name);
           }
-          var awaited = new RunSteps(context).perform(step, write.service(), () -> write);
+          var awaited = RunSteps.perform(step, write);
           context.line(name);
           if (!write.service().spec().mode().isJob()
               && !RunState.of(write.service()).isScaledToZero()) {
@@ -125,11 +121,11 @@ final class ReplicaCommands {
         context,
         arguments,
         arguments.positionals(),
-        (name, write) -> {
+name -> name, (name, write) -> {
           var kept = new KeptContainers(context);
           kept.requireReports(List.of(write.service()));
           var step = kept.step(RunVerb.SKEP_START, write.service());
-          var awaited = new RunSteps(context).perform(step, write.service(), () -> write);
+          var awaited = RunSteps.perform(step, write);
           if (RunState.of(write.service()) instanceof RunState.ScaledToZero zero) {
             context.line(name + " scaled to " + zero.replicas());
           } else {
@@ -138,17 +134,6 @@ final class ReplicaCommands {
           }
           return awaited;
         });
-  }
-
-  /// Changes several services, then waits for each unless the user does not want to.
-  ///
-  /// @param change takes the name that was given and the service as it is
-  private static Exit changeEach(
-      CommandContext context,
-      Arguments arguments,
-      List<String> names,
-      BiFunction<String, ServiceWrite, AwaitedService> change) {
-    return changeEach(context, arguments, names, name -> name, change);
   }
 
   /// The container of this name, if the command can take it.
@@ -164,7 +149,10 @@ final class ReplicaCommands {
         .orElseThrow(() -> absent);
   }
 
-  /// @param serviceOf the name of the service that is meant by a name
+  /// Changes several services, then waits for each unless the user does not want to.
+///
+/// @param serviceOf the name of the service that is meant by a name
+/// @param change takes the name that was given and the service as it is
   private static Exit changeEach(
       CommandContext context,
       Arguments arguments,

@@ -1,5 +1,6 @@
 package skep.shell.service;
 
+import java.util.stream.Stream;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -8,40 +9,19 @@ import java.util.function.Predicate;
 /// A service can be in several states at once, for example because its replicas differ. The first
 /// of them that has a step in the verb's column decides.
 public final class RunTable {
-  /// The columns are in the order of [RunVerb].
-  private static final List<String[]> ROWS =
-      """
-      REMOVED      -        -      -       WARN    -       -       -       -       WARN
-      ALL_STOPPED  -        -      -       -       -       NOTHING -       -       -
-      KEPT         -        -      -       -       -       STOP    -       -       RESTART
-      SCALED_DOWN  SCALE    -      REFUSE  SCALE   SCALE   -       NOTHING SCALE   SCALE
-      NO_REPLICAS  SCALE    -      REFUSE  NOTHING NOTHING -       NOTHING NOTHING NOTHING
-      ONLY_CREATED -        -      -       -       -       -       NOTHING -       RELEASE
-      CREATED      WAKE     -      -       RELEASE RELEASE -       -       -       -
-      SOME_STOPPED START    -      -       START   START   -       -       -       -
-      EXITED       -        -      -       -       -       -       NOTHING -       -
-      ENDED        -        -      -       RENEW   RENEW   -       -       -       -
-      GLOBAL       -        REFUSE -       -       -       -       REFUSE  -       -
-      ANY          NOTHING  ZERO   REPLACE NOTHING NOTHING NOTHING ZERO    REPLACE RENEW
-      """
-          .lines()
-          .map(line -> line.split(" +"))
-          .toList();
-
   private RunTable() {}
 
   /// @param holds is asked only about states that matter to the verb, because an answer may take a
   ///   request
   public static RunStep step(RunVerb verb, Predicate<RunCase> holds) {
-    int column = verb.ordinal() + 1;
-    return ROWS.stream()
-        .filter(row -> !row[column].equals("-") && holds.test(RunCase.valueOf(row[0])))
-        .map(row -> RunStep.valueOf(row[column]))
+    return Stream.of(RunCase.values())
+        .filter(row -> !row.steps.get(verb.ordinal()).equals("-") && holds.test(row))
+        .map(row -> RunStep.valueOf(row.steps.get(verb.ordinal())))
         .findFirst()
         .orElseThrow();
   }
 
-  /// What a command wants of a service.
+  /// The columns: what a command wants of a service.
   public enum RunVerb {
     SKEP_START,
     SKEP_STOP,
@@ -58,29 +38,37 @@ public final class RunTable {
     COMPOSE_RESTART_IN_PLACE
   }
 
-  /// The run states of a service and of its live tasks, taken together.
+  /// The rows: the run states of a service and of its live tasks, taken together. Each has a step
+/// or a dash for each [RunVerb].
   public enum RunCase {
     /// Somebody has removed all of its containers, and nobody has asked for their start.
-    REMOVED,
+    REMOVED("     -        -      -       WARN    -       -       -       -       WARN"),
     /// All of its kept containers are stopped, and nobody has asked for their start.
-    ALL_STOPPED,
+    ALL_STOPPED(" -        -      -       -       -       NOTHING -       -       -"),
     /// Its containers outlive a stop, and an order would reach all of them.
-    KEPT,
+    KEPT("        -        -      -       -       -       STOP    -       -       RESTART"),
     /// A `stop` has scaled it to zero.
-    SCALED_DOWN,
+    SCALED_DOWN(" SCALE    -      REFUSE  SCALE   SCALE   -       NOTHING SCALE   SCALE"),
     /// It has no replicas, for whatever reason.
-    NO_REPLICAS,
+    NO_REPLICAS(" SCALE    -      REFUSE  NOTHING NOTHING -       NOTHING NOTHING NOTHING"),
     /// It runs in place, and has containers of `compose create` of which none runs.
-    ONLY_CREATED,
-    CREATED,
+    ONLY_CREATED("-        -      -       -       -       -       NOTHING -       RELEASE"),
+    CREATED("     WAKE     -      -       RELEASE RELEASE -       -       -       -"),
     /// One of its kept containers was stopped, has exited or was removed.
-    SOME_STOPPED,
+    SOME_STOPPED("START    -      -       START   START   -       -       -       -"),
     /// It runs in place, and its tasks have ended for good. Their containers stay.
-    EXITED,
+    EXITED("      -        -      -       -       -       -       NOTHING -       -"),
     /// It has no live task.
-    ENDED,
-    GLOBAL,
-    ANY
+    ENDED("       -        -      -       RENEW   RENEW   -       -       -       -"),
+    GLOBAL("      -        REFUSE -       -       -       -       REFUSE  -       -"),
+    ANY("         NOTHING  ZERO   REPLACE NOTHING NOTHING NOTHING ZERO    REPLACE RENEW");
+
+    @SuppressWarnings("ImmutableEnumChecker") // `List.of` is immutable.
+    private final List<String> steps;
+
+    RunCase(String row) {
+      steps = List.of(row.strip().split(" +"));
+    }
   }
 
   /// What a command does to a service. It words a warning or a refusal itself.
