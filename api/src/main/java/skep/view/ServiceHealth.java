@@ -11,8 +11,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import skep.model.ComposeLabels;
 import skep.model.Node;
+import skep.model.RunState;
 import skep.model.ScheduleStatus;
-import skep.model.ScheduleStatus.RunState;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.Task;
@@ -243,12 +243,15 @@ public record ServiceHealth(
             .filter(row -> row.isHeld() || (row.isWaiting() && !row.error().isEmpty()))
             .findFirst();
     ServiceState state;
-    var last = service.scheduleStatus().map(ScheduleStatus::state).orElse(RunState.NONE);
-    if (service.schedule().isPresent() && last != RunState.RUNNING) {
+    var last =
+        service.scheduleStatus().map(ScheduleStatus::state).orElse(ScheduleStatus.RunState.NONE);
+    if (service.schedule().isPresent() && last != ScheduleStatus.RunState.RUNNING) {
       state =
-          mode.replicas() == 0
+          RunState.of(service).isScaledToZero()
               ? ServiceState.STOPPED
-              : last == RunState.FAILED ? ServiceState.FAILING : ServiceState.SCHEDULED;
+              : last == ScheduleStatus.RunState.FAILED
+                  ? ServiceState.FAILING
+                  : ServiceState.SCHEDULED;
     } else if (completed >= desired) {
       state = desired == 0 ? ServiceState.STOPPED : ServiceState.COMPLETE;
     } else if (failed.isPresent()) {

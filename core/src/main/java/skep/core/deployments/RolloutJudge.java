@@ -17,7 +17,7 @@ import skep.model.DeployHold;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
 import skep.model.Node;
-import skep.model.ScheduleStatus.RunState;
+import skep.model.ScheduleStatus;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec.UpdateConfig;
@@ -408,12 +408,14 @@ public final class RolloutJudge {
     }
     if (goal != RolloutGoal.ALL_TASKS
         || status.lastRun().isEmpty()
-        || status.state() == RunState.COMPLETE) {
+        || status.state() == ScheduleStatus.RunState.COMPLETE) {
       return at(rollout, RolloutPhase.SUCCEEDED);
     }
     return failed(
         rollout,
-        (status.state() == RunState.STOPPED ? "the job was stopped" : "the job failed")
+        (status.state() == ScheduleStatus.RunState.STOPPED
+                ? "the job was stopped"
+                : "the job failed")
             + (health.reason().isEmpty() ? "" : ": " + health.reason()),
         "see `skep service why %s`".formatted(service.name()));
   }

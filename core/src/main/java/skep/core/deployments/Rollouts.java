@@ -3,10 +3,10 @@ package skep.core.deployments;
 import java.util.List;
 import java.util.Optional;
 import skep.model.ClusterObject.Version;
-import skep.model.ComposeLabels;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
+import skep.model.RunState;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.StatusTexts;
@@ -39,9 +39,7 @@ public final class Rollouts {
   }
 
   public static boolean isStopped(Service service) {
-    var mode = service.spec().mode();
-    return (mode.isReplicated() && mode.replicas() == 0)
-        || ComposeLabels.isCreated(service.labels());
+    return !(RunState.of(service) instanceof RunState.Running);
   }
 
   /// Whether the version cannot succeed any more.

@@ -22,7 +22,6 @@ import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.OomKills;
 import skep.model.ScheduleStatus;
-import skep.model.ScheduleStatus.RunState;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.Task;
@@ -136,7 +135,8 @@ public final class FailureRecorder {
                 failedUpdate(service, "update rolled back");
               }
             });
-    var run = service.scheduleStatus().filter(status -> status.state() == RunState.FAILED);
+    var run =
+        service.scheduleStatus().filter(status -> status.state() == ScheduleStatus.RunState.FAILED);
     if (run.isPresent() && old.scheduleStatus().filter(ScheduleStatus::isRunning).isPresent()) {
       var tasks =
           tasks(service)

@@ -14,9 +14,9 @@ import skep.model.ComposeOrder;
 import skep.model.ComposeOrder.Dependency;
 import skep.model.DeployHold;
 import skep.model.DeployHold.Awaited;
+import skep.model.RunState;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
-import skep.model.ServiceMode;
 import skep.model.Task;
 
 /// Removes each [DeployHold] when the current versions of the service's dependencies are ready, and
@@ -65,10 +65,8 @@ public final class DeployHolds implements Reconciler {
   /// Whether a command has taken the replicas of `other`. Nothing waits for a service that was
   /// deployed without any, as in Compose.
   private static boolean isStopped(Service other, DeployHold hold) {
-    var mode = other.spec().mode();
-    return mode.isReplicated()
-        && mode.replicas() == 0
-        && (other.labels().containsKey(ServiceMode.STOPPED_LABEL)
+    return RunState.of(other) instanceof RunState.ScaledToZero zero
+        && (zero.wasStopped()
             || other.spec().setByCommand().contains(Revisions.REPLICAS)
             || hold.awaited().map(Awaited::service).equals(Optional.of(other.name())));
   }

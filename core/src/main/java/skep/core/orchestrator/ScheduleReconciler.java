@@ -12,8 +12,8 @@ import skep.core.store.ClusterState;
 import skep.model.ClusterObject.Version;
 import skep.model.Feature;
 import skep.model.JobSchedule;
+import skep.model.RunState;
 import skep.model.ScheduleStatus;
-import skep.model.ScheduleStatus.RunState;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -63,7 +63,9 @@ public final class ScheduleReconciler implements Reconciler {
     if (isDue && status.isRunning()) {
       status = status.withLastSkipped(status.nextRun());
       what = "run skipped   the last run has not ended";
-    } else if ((isDue || isRequested) && !status.isRunning() && !isStopped(service)) {
+    } else if ((isDue || isRequested)
+        && !status.isRunning()
+        && !RunState.of(service).isScaledToZero()) {
       status = begun(inputs, service, status);
       what = "run begins   " + (isDue ? "its time has come" : "requested");
     }
@@ -102,7 +104,9 @@ public final class ScheduleReconciler implements Reconciler {
       keeper.stop(task, "the run has exceeded its time limit");
     }
     var failed =
-        status.withState(RunState.FAILED).withExceededLimit(RunTimeLimit.of(service.labels()));
+        status
+            .withState(ScheduleStatus.RunState.FAILED)
+            .withExceededLimit(RunTimeLimit.of(service.labels()));
     plan.put(
         service.name() + " -> run failed   it has exceeded its time limit",
         service.withScheduleStatus(Optional.of(failed)).withUpdatedAt(inputs.now()));
@@ -136,19 +140,15 @@ public final class ScheduleReconciler implements Reconciler {
         Optional.empty(),
         newest.map(Task::specVersion).orElse(Version.NONE),
         newest.map(Task::createdAt),
-        newest.isPresent() ? RunState.RUNNING : RunState.NONE,
+        newest.isPresent() ? ScheduleStatus.RunState.RUNNING : ScheduleStatus.RunState.NONE,
         Optional.empty(),
         false);
-  }
-
-  private static boolean isStopped(Service service) {
-    return service.spec().mode().replicas() == 0;
   }
 
   /// With a next time that fits the schedule, unless the job is stopped.
   private static ScheduleStatus planned(
       Instant now, Service service, JobSchedule schedule, ScheduleStatus status) {
-    if (isStopped(service)) {
+    if (RunState.of(service).isScaledToZero()) {
       return status.withSchedule(schedule).withNextRun(Optional.empty());
     }
     if (status.plannedAt().isAfter(now.plus(WRONG_CLOCK))) {
@@ -170,7 +170,7 @@ public final class ScheduleReconciler implements Reconciler {
     return status
         .withRun(new Version(Math.max(highest, inputs.state().revision()) + 1))
         .withLastRun(Optional.of(inputs.now()))
-        .withState(RunState.RUNNING)
+        .withState(ScheduleStatus.RunState.RUNNING)
         .withLastSkipped(Optional.empty())
         .withExceededLimit(Optional.empty());
   }
@@ -189,8 +189,8 @@ public final class ScheduleReconciler implements Reconciler {
         || lacksTasks(inputs.state(), service, tasks)) {
       return status;
     }
-    if (isStopped(service)) {
-      return status.withState(RunState.STOPPED);
+    if (RunState.of(service).isScaledToZero()) {
+      return status.withState(ScheduleStatus.RunState.STOPPED);
     }
     var slots =
         service.spec().mode().isReplicated()
@@ -200,7 +200,8 @@ public final class ScheduleReconciler implements Reconciler {
         !slots.isEmpty()
             && slots.stream()
                 .allMatch(slot -> slot.tasks().getFirst().state() == TaskState.COMPLETE);
-    return status.withState(isComplete ? RunState.COMPLETE : RunState.FAILED);
+    return status.withState(
+        isComplete ? ScheduleStatus.RunState.COMPLETE : ScheduleStatus.RunState.FAILED);
   }
 
   /// A full pass leaves tasks to the next one.

@@ -8,6 +8,7 @@ import skep.core.cron.CronSchedule;
 import skep.core.orchestrator.RunTimeLimit;
 import skep.core.requests.ControlException.Kind;
 import skep.model.JobSchedule;
+import skep.model.RunState;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 
@@ -66,7 +67,7 @@ final class ScheduleRules {
           "job %1$s is still running; wait for it with `skep service wait %1$s`"
               .formatted(service.name()));
     }
-    if (given.mode().replicas() == 0) {
+    if (RunState.of(given).isScaledToZero()) {
       throw ControlException.rpc(
           Kind.PRECONDITION,
           "job %1$s is stopped; resume it with `skep scale %1$s=1`".formatted(service.name()));

@@ -17,6 +17,7 @@ import skep.model.ContainerSpec.Mount;
 import skep.model.CopyLocation;
 import skep.model.Node;
 import skep.model.Node.Availability;
+import skep.model.RunState;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.Standby;
@@ -187,7 +188,7 @@ final class VolumeGuards {
 
   /// A service without replicas has none: this is how its volumes are moved one by one.
   private static List<String> conflicts(VolumeFacts facts, Service service) {
-    return service.spec().mode().replicas() == 0
+    return RunState.of(service).isScaledToZero()
         ? List.of()
         : facts.mounts(service).stream()
             .map(VolumeUser::slot)

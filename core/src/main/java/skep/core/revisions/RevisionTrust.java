@@ -6,9 +6,9 @@ import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
+import skep.model.RunState;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
-import skep.model.ServiceMode;
 import skep.model.ServiceRevision;
 
 /// Decides which revisions of a stack's services are trusted. Only a deployment that has succeeded
@@ -81,11 +81,9 @@ public final class RevisionTrust {
   /// Trusts the version of a deployment that has succeeded. An edit of a service that somebody has
   /// stopped has not run, so it is only as good as the version before it.
   public static void succeeded(Draft draft, Service service) {
-    var spec = service.spec();
     boolean isStopped =
-        spec.mode().replicas() == 0
-            && (spec.labels().containsKey(ServiceMode.STOPPED_LABEL)
-                || spec.setByCommand().contains(Revisions.REPLICAS));
+        RunState.of(service) instanceof RunState.ScaledToZero zero
+            && (zero.wasStopped() || service.spec().setByCommand().contains(Revisions.REPLICAS));
     var before = Revisions.stored(draft.state(), service.id()).reversed().stream().skip(1).limit(1);
     boolean isRollback = service.updateStatus().filter(UpdateStatus::isRollback).isPresent();
     if (!isStopped || (!isRollback && before.allMatch(ServiceRevision::isTrusted))) {

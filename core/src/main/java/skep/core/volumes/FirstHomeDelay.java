@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import skep.model.RunState;
 import skep.model.Service;
 import skep.model.Volume;
 
@@ -24,7 +25,7 @@ public record FirstHomeDelay(String stack, Instant until) {
   /// The records to store with a service that is created by a request of its own. They have no home
   /// and the service's creation time, by which {@link #of} recognises them.
   public static List<Volume> newVolumes(VolumeFacts facts, Service service) {
-    if (service.stack().isEmpty() || service.spec().mode().replicas() == 0 || !facts.canStore()) {
+    if (service.stack().isEmpty() || RunState.of(service).isScaledToZero() || !facts.canStore()) {
       return List.of();
     }
     var now = service.createdAt();

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import skep.model.Feature;
 import skep.model.NodeVolumes;
+import skep.model.RunState;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.StackOrigin;
@@ -76,7 +77,7 @@ public final class ReplacedVolumes {
 
   /// The warning for a request that starts `spec`. It is the same for all services of the volume.
   static Optional<String> warning(VolumeFacts facts, String name, ServiceSpec spec) {
-    if (!spec.rules().acceptsReplacedVolumes() || hasNoReplicas(spec)) {
+    if (!spec.rules().acceptsReplacedVolumes() || RunState.of(spec).isScaledToZero()) {
       return Optional.empty();
     }
     return of(facts, name)
@@ -199,12 +200,8 @@ public final class ReplacedVolumes {
 
   private boolean isStopped(Service user) {
     var live = live(user);
-    return hasNoReplicas(user.spec())
+    return RunState.of(user).isScaledToZero()
         || (!live.isEmpty() && live.stream().allMatch(Task::staysStopped));
-  }
-
-  private static boolean hasNoReplicas(ServiceSpec spec) {
-    return spec.mode().isReplicated() && spec.mode().replicas() == 0;
   }
 
   /// A container that has exited by itself, as in a reboot, was not stopped on purpose.

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import skep.core.store.ClusterState;
 import skep.model.DiscoveryRole;
+import skep.model.RunState;
 import skep.model.Service;
 import skep.model.SharedNetwork;
 
@@ -34,7 +35,7 @@ public record ServiceTie(TieKind kind, Service hub, Service member) {
       if (service.rules().staysTogether()
           && mode.isReplicated()
           && !mode.isJob()
-          && mode.replicas() > 0) {
+          && !RunState.of(service).isScaledToZero()) {
         lasting.add(service);
       }
     }

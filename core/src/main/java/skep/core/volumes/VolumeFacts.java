@@ -15,6 +15,7 @@ import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.NodeVolumes;
 import skep.model.NodeVolumes.VolumeCopy;
+import skep.model.RunState;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -120,9 +121,7 @@ public final class VolumeFacts {
     var slots = numbersIn(name);
     var stopped =
         state.services().values().stream()
-            .filter(
-                service ->
-                    service.spec().mode().isReplicated() && service.spec().mode().replicas() == 0)
+            .filter(service -> RunState.of(service).isScaledToZero())
             .filter(
                 service ->
                     slots.stream()

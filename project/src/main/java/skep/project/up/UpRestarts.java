@@ -14,6 +14,7 @@ import skep.common.ProjectContext;
 import skep.common.VersionConflicts;
 import skep.compose.StackSpecs;
 import skep.model.ModelJson;
+import skep.model.RunState;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -78,7 +79,7 @@ public record UpRestarts(SortedMap<String, Service> services) {
       boolean isOneShot,
       boolean keepsCompleted) {
     var mode = service.spec().mode();
-    if ((mode.isJob() && !isOneShot) || (mode.isReplicated() && mode.replicas() == 0)) {
+    if ((mode.isJob() && !isOneShot) || RunState.of(service).isScaledToZero()) {
       return false;
     }
     var tasks = all.of(service);

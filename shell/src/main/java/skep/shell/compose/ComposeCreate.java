@@ -3,10 +3,10 @@ package skep.shell.compose;
 import static skep.shell.kit.Command.Option.flag;
 import static skep.shell.kit.Command.Option.many;
 
-import java.util.Set;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.Wait;
@@ -20,7 +20,6 @@ import skep.shell.compose.ComposeEvent.EventAction;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.project.NameWarnings;
-import skep.shell.service.RunSteps;
 import skep.shell.service.RunTable.RunStep;
 
 /// `skep compose create`: a deployment whose tasks get their containers, and do not start.

@@ -179,9 +179,12 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
   ///
   /// @param action what the command does, unless the step brings back replicas or releases them
   /// @param sent names of the services whose tasks [#sendEdits] has replaced already
-  Optional<AwaitedService> take(EventAction action, RunStep step, Service service, Set<String> sent) {
+  Optional<AwaitedService> take(
+      EventAction action, RunStep step, Service service, Set<String> sent) {
     boolean starts = step == RunStep.SCALE || step == RunStep.RELEASE;
-    if (step == RunStep.NOTHING || step == RunStep.WARN || !announce(starts ? EventAction.START : action, service)) {
+    if (step == RunStep.NOTHING
+        || step == RunStep.WARN
+        || !announce(starts ? EventAction.START : action, service)) {
       return Optional.empty();
     }
     return sent.contains(service.name()) && (step == RunStep.REPLACE || step == RunStep.RENEW)
@@ -248,7 +251,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
   private Exit inOrder(
       RunVerb verb, List<Service> services, List<Service> dependents, Set<String> sent) {
     var action = verb == RunVerb.COMPOSE_RESTART_IN_PLACE ? EventAction.RESTART : EventAction.START;
-boolean awaitsAll = action == EventAction.START && stack.arguments().isOn("--wait");
+    boolean awaitsAll = action == EventAction.START && stack.arguments().isOn("--wait");
     for (var group : stack.inOrder(services)) {
       var changed = new ArrayList<AwaitedService>();
       for (var service : group) {
@@ -313,7 +316,8 @@ boolean awaitsAll = action == EventAction.START && stack.arguments().isOn("--wai
     for (var group : stack.inOrder(services).reversed()) {
       var ordered = group.stream().filter(in(RunCase.KEPT)).toList();
       for (var service : ordered) {
-        var _ = take(EventAction.STOP, kept().step(RunVerb.COMPOSE_STOP, service), service, Set.of());
+        var _ =
+            take(EventAction.STOP, kept().step(RunVerb.COMPOSE_STOP, service), service, Set.of());
       }
       awaitOrders(ordered);
       var stopping = new ArrayList<Service>();
@@ -395,7 +399,11 @@ boolean awaitsAll = action == EventAction.START && stack.arguments().isOn("--wai
     var changed = new ArrayList<AwaitedService>();
     for (var service : named) {
       var step = kept().step(RunVerb.COMPOSE_RESTART, service);
-      if (step == RunStep.REPLACE && followers.contains(service)) { announce(EventAction.RESTART, service); } else { take(EventAction.RESTART, step, service, sent).ifPresent(changed::add); }
+      if (step == RunStep.REPLACE && followers.contains(service)) {
+        announce(EventAction.RESTART, service);
+      } else {
+        take(EventAction.RESTART, step, service, sent).ifPresent(changed::add);
+      }
     }
     return await(Stream.concat(named.stream(), unnamed.stream()).toList(), changed, _ -> false);
   }

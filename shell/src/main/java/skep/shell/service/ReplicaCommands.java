@@ -11,7 +11,6 @@ import skep.client.ApiPath;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.RunState;
-import skep.model.Service;
 import skep.project.rollout.AwaitedService;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
@@ -36,7 +35,8 @@ final class ReplicaCommands {
         context,
         arguments,
         wanted.containsValue(0L) ? DependentsFirst.of(context, names) : names,
-name -> name, (name, write) -> {
+        name -> name,
+        (name, write) -> {
           long replicas = wanted.getOrDefault(name, 0L);
           if (!write.service().spec().mode().isReplicated()) {
             throw notReplicated(name);
@@ -101,7 +101,8 @@ name -> name, (name, write) -> {
         context,
         arguments,
         DependentsFirst.of(context, arguments.positionals()),
-name -> name, (name, write) -> {
+        name -> name,
+        (name, write) -> {
           var step = new KeptContainers(context).step(RunVerb.SKEP_STOP, write.service());
           if (step == RunStep.REFUSE) {
             throw notReplicated(name);
@@ -121,7 +122,8 @@ name -> name, (name, write) -> {
         context,
         arguments,
         arguments.positionals(),
-name -> name, (name, write) -> {
+        name -> name,
+        (name, write) -> {
           var kept = new KeptContainers(context);
           kept.requireReports(List.of(write.service()));
           var step = kept.step(RunVerb.SKEP_START, write.service());
@@ -150,9 +152,9 @@ name -> name, (name, write) -> {
   }
 
   /// Changes several services, then waits for each unless the user does not want to.
-///
-/// @param serviceOf the name of the service that is meant by a name
-/// @param change takes the name that was given and the service as it is
+  ///
+  /// @param serviceOf the name of the service that is meant by a name
+  /// @param change takes the name that was given and the service as it is
   private static Exit changeEach(
       CommandContext context,
       Arguments arguments,

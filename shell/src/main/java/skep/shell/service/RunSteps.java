@@ -18,15 +18,19 @@ import skep.text.Value;
 /// The number of replicas that `stop` takes away is kept in a label of the service, so it outlasts
 /// updates in between and needs no new stored format.
 public final class RunSteps {
-private RunSteps() {}
+  private RunSteps() {}
 
   /// Reads the service again if the step changes its spec.
-  public static AwaitedService perform(CommandContext context, RunStep step, Service service) { return perform(context, step, service, () -> ServiceCommands.find(context, service.id()));
+  public static AwaitedService perform(CommandContext context, RunStep step, Service service) {
+    return perform(context, step, service, () -> ServiceCommands.find(context, service.id()));
   }
 
-  static AwaitedService perform(RunStep step, ServiceWrite write) { return perform(write.context(), step, write.service(), () -> write); }
+  static AwaitedService perform(RunStep step, ServiceWrite write) {
+    return perform(write.context(), step, write.service(), () -> write);
+  }
 
-private static AwaitedService perform(CommandContext context, RunStep step, Service service, Supplier<ServiceWrite> current) {
+  private static AwaitedService perform(
+      CommandContext context, RunStep step, Service service, Supplier<ServiceWrite> current) {
     var kept = new KeptContainers(context);
     switch (step) {
       case NOTHING, WARN, REFUSE -> {}

@@ -1,8 +1,7 @@
 package skep.shell.service;
 
-import java.util.stream.Stream;
-import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// The step that each verb takes for a service in each state. [RunSteps] performs it.
 ///
@@ -15,8 +14,8 @@ public final class RunTable {
   ///   request
   public static RunStep step(RunVerb verb, Predicate<RunCase> holds) {
     return Stream.of(RunCase.values())
-        .filter(row -> !row.steps.get(verb.ordinal()).equals("-") && holds.test(row))
-        .map(row -> RunStep.valueOf(row.steps.get(verb.ordinal())))
+        .filter(row -> !row.cell(verb).equals("-") && holds.test(row))
+        .map(row -> RunStep.valueOf(row.cell(verb)))
         .findFirst()
         .orElseThrow();
   }
@@ -39,8 +38,11 @@ public final class RunTable {
   }
 
   /// The rows: the run states of a service and of its live tasks, taken together. Each has a step
-/// or a dash for each [RunVerb].
+  /// or a dash for each [RunVerb].
   public enum RunCase {
+    //            skep                    compose
+    //            start    stop   restart start   up      stop    rest    restart in place
+
     /// Somebody has removed all of its containers, and nobody has asked for their start.
     REMOVED("     -        -      -       WARN    -       -       -       -       WARN"),
     /// All of its kept containers are stopped, and nobody has asked for their start.
@@ -63,11 +65,14 @@ public final class RunTable {
     GLOBAL("      -        REFUSE -       -       -       -       REFUSE  -       -"),
     ANY("         NOTHING  ZERO   REPLACE NOTHING NOTHING NOTHING ZERO    REPLACE RENEW");
 
-    @SuppressWarnings("ImmutableEnumChecker") // `List.of` is immutable.
-    private final List<String> steps;
+    private final String row;
 
     RunCase(String row) {
-      steps = List.of(row.strip().split(" +"));
+      this.row = row;
+    }
+
+    private String cell(RunVerb verb) {
+      return row.strip().split(" +", -1)[verb.ordinal()];
     }
   }
 

@@ -20,6 +20,7 @@ import skep.core.requests.ControlRequest;
 import skep.core.store.StoreAction;
 import skep.core.volumes.CopyFacts;
 import skep.model.ClusterSpec.WorkerAccess;
+import skep.model.RunState;
 import skep.model.VolumeMove;
 import skep.model.VolumeMove.MovePhase;
 
@@ -159,7 +160,7 @@ public final class MoveEndpoints {
                 !isCancelled
                     && service.spec().mode().isReplicated()
                     && !service.spec().mode().isJob())
-        .filter(service -> service.spec().mode().replicas() > 0)
+        .filter(service -> !RunState.of(service).isScaledToZero())
         .forEach(
             service ->
                 changes.add(
