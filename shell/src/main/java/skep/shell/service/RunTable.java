@@ -71,6 +71,7 @@ public final class RunTable {
       this.row = row;
     }
 
+    @SuppressWarnings("EnumOrdinal") // The order of the verbs is that of the columns.
     private String cell(RunVerb verb) {
       return row.strip().split(" +", -1)[verb.ordinal()];
     }
