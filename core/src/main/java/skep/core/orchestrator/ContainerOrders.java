@@ -12,6 +12,7 @@ import skep.model.ContainerOrder;
 import skep.model.ContainerOrder.ContainerAction;
 import skep.model.Feature;
 import skep.model.Node;
+import skep.model.RunState;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.Task;
@@ -86,8 +87,8 @@ public final class ContainerOrders implements Reconciler {
   /// to see the end of a task that fails or has another beside it, and `on-failure` must not take a
   /// reboot for a success.
   private static boolean endsWithExit(ClusterState state, Task task, TaskStatus status) {
-    var exit = status.manual().exit();
-    if (exit.isEmpty() || task.status().manual().exit().isPresent()) {
+    var exit = RunState.of(status).exit();
+    if (exit.isEmpty() || RunState.of(task.status()).exit().isPresent()) {
       return false;
     } else if (LostContact.isNoted(task)
         && task.spec().restartPolicy().condition() == RestartCondition.ON_FAILURE) {

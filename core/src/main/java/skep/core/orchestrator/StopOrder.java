@@ -19,6 +19,7 @@ import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.RemovedService;
+import skep.model.RunState;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -219,7 +220,7 @@ public final class StopOrder {
   }
 
   private static boolean isStopped(Service service) {
-    return service.spec().mode().replicated().isPresent() && service.spec().mode().replicas() == 0;
+    return !service.spec().mode().isJob() && RunState.of(service).isScaledToZero();
   }
 
   private static boolean isDrained(Node node) {
