@@ -333,7 +333,7 @@ final class AssignedTask {
               : early.shown(seen);
       var facts = new NameFacts(nameHolder(all), refusedName, isRenameDue);
       var shown = health.shown(ProbeRunner.withReadiness(orders, current));
-      var manual = new ManualSteps(own, current, now);
+      var manual = new ManualSteps(own, orders, current, now);
       return manual
           .next(wasRemoved)
           .or(() -> health.report(current, now).map(TaskStep::report))

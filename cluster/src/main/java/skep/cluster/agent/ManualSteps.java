@@ -7,7 +7,7 @@ import skep.cluster.agent.AgentReconciler.TaskStep;
 import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.engine.TaskContainer.Phase;
-import skep.core.orchestrator.ContainerOrders;
+import skep.core.orchestrator.TaskOrders;
 import skep.model.ComposeLabels;
 import skep.model.ContainerOrder;
 import skep.model.ContainerOrder.ContainerAction;
@@ -24,7 +24,7 @@ import skep.model.TaskSpec.RestartCondition;
 /// The steps of a task that lives on while its container is stopped: they follow what people do
 /// with the Engine, and carry out a [ContainerOrder]. They come before all others, and are as pure
 /// and level-triggered as those of [AgentReconciler].
-record ManualSteps(Task task, Observation seen, Instant now) {
+record ManualSteps(Task task, TaskOrders orders, Observation seen, Instant now) {
   private static final Optional<TaskStep> WAIT = Optional.of(TaskStep.WAIT);
 
   /// The failures of a container that has run, and that skep has not given up.
@@ -40,7 +40,7 @@ record ManualSteps(Task task, Observation seen, Instant now) {
   /// @param wasRemoved whether the agent has seen the container vanish while the engine was up
   Optional<TaskStep> next(boolean wasRemoved) {
     var state = seen.status().state();
-    if ((!ContainerOrders.outlivesStop(task) && known().equals(ManualState.NONE))
+    if ((!orders.outlivesStop() && known().equals(ManualState.NONE))
         || (state != TaskState.STARTING && state != TaskState.RUNNING && !isCreatedAndGone())
         || AgentReconciler.wantsStop(task)
         || seen.running().isPresent()) {
@@ -65,7 +65,7 @@ record ManualSteps(Task task, Observation seen, Instant now) {
   /// Then the task lives on, so that its container can be started again.
   TaskStep outlivingExit(TaskStep step) {
     var container = seen.container().filter(found -> found.phase() == Phase.EXITED);
-    if (!ContainerOrders.outlivesStop(task)
+    if (!orders.outlivesStop()
         || container.isEmpty()
         || step.report().filter(this::isLastExit).isEmpty()) {
       return step;

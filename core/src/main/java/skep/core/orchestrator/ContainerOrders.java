@@ -55,11 +55,6 @@ public final class ContainerOrders implements Reconciler {
     return appliesTo(service) && state.managersWithout(Feature.STOPPED_CONTAINERS).isEmpty();
   }
 
-  /// For a task that a node has got.
-  public static boolean outlivesStop(Task task) {
-    return OrdersCodec.read(task).outlivesStop();
-  }
-
   /// Gives the order to each of `tasks`, in place of an earlier one.
   public static void give(
       Draft draft,
