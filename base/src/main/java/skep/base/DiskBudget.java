@@ -14,11 +14,6 @@ public record DiskBudget(long totalBytes, long freeBytes, long rootBytes, Inodes
   /// ext4's default ratio, which converts between the reserves of space and of inodes.
   private static final long BYTES_PER_INODE = 16L << 10;
 
-  /// A disk without a fixed number of inodes.
-  public DiskBudget(long totalBytes, long freeBytes, long rootBytes) {
-    this(totalBytes, freeBytes, rootBytes, Inodes.UNLIMITED);
-  }
-
   /// The kinds of data, in the order in which they give way on a disk that fills.
   public enum DiskUse {
     /// Pulled images that only earlier revisions name. The reserve is the free space at which a

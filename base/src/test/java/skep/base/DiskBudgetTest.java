@@ -17,7 +17,7 @@ import skep.base.DiskBudget.DiskUse;
 class DiskBudgetTest {
   /// The reserves and the floor, in MB.
   private static String limits(long megabytes) {
-    var disk = new DiskBudget(megabytes * 1_000_000, 0, 0);
+    var disk = new DiskBudget(megabytes * 1_000_000, 0, 0, Inodes.UNLIMITED);
     return Stream.of(DiskUse.values()).map(use -> disk.reserveBytes(use) / 1_000_000).toList()
         + " "
         + disk.floorBytes() / 1_000_000;
@@ -32,7 +32,7 @@ class DiskBudgetTest {
 
   @Test
   void only_evidence_takes_the_blocks_of_root() {
-    var disk = new DiskBudget(1_000_000, 0, 50_000);
+    var disk = new DiskBudget(1_000_000, 0, 50_000, Inodes.UNLIMITED);
 
     assertThat(Stream.of(DiskUse.values()).filter(use -> disk.spareBytes(use) > 0))
         .containsExactly(DiskUse.EVIDENCE);
@@ -40,8 +40,10 @@ class DiskBudgetTest {
 
   @Test
   void a_backup_may_take_half_of_the_last_space() {
-    assertThat(new DiskBudget(1_000_000, 500_000, 0).backupReserveBytes()).isEqualTo(50_000);
-    assertThat(new DiskBudget(1_000_000, 20_000, 0).backupReserveBytes()).isEqualTo(10_000);
+    assertThat(new DiskBudget(1_000_000, 500_000, 0, Inodes.UNLIMITED).backupReserveBytes())
+        .isEqualTo(50_000);
+    assertThat(new DiskBudget(1_000_000, 20_000, 0, Inodes.UNLIMITED).backupReserveBytes())
+        .isEqualTo(10_000);
   }
 
   @Test
@@ -69,7 +71,7 @@ class DiskBudgetTest {
     assertThat(none.explain("no such image", data)).isEqualTo("no such image");
     assertThat(new Inodes(5_000, 10_000).explain(error, data)).isEqualTo(error);
     assertThat(Inodes.UNLIMITED.explain(error, data)).isEqualTo(error);
-    new DiskBudget(1, 1, 0).requireInodes(DiskUse.UPLOAD, data, 1_000_000);
+    new DiskBudget(1, 1, 0, Inodes.UNLIMITED).requireInodes(DiskUse.UPLOAD, data, 1_000_000);
     assertThatThrownBy(() -> new DiskBudget(1, 1, 0, none).requireInodes(DiskUse.UPLOAD, data, 0))
         .hasMessageStartingWith("not enough inodes: /data has 0 free, and needs a reserve of 500");
   }

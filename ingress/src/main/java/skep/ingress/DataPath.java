@@ -84,72 +84,20 @@ public interface DataPath extends AutoCloseable {
       HttpTimeouts httpTimeouts,
       LongSupplier nanoClock) {
 
-    /// Without HTTPS.
-    public DataPathSettings(
-        String nodeId,
-        Duration connectTimeout,
-        Duration ejection,
-        Duration udpIdle,
-        Consumer<Throwable> onBug) {
-      this(
+    /// Swarms span one network or close ones: 300 ms is far more than a round trip.
+    public static DataPathSettings of(
+        String nodeId, Consumer<Throwable> onBug, HostCertificates certificates) {
+      return new DataPathSettings(
           nodeId,
-          connectTimeout,
-          ejection,
-          udpIdle,
+          Duration.ofMillis(300),
+          Duration.ofSeconds(10),
+          Duration.ofSeconds(60),
           onBug,
-          HostCertificates.none(),
+          certificates,
           new RequestLog(),
           0,
           HttpTimeouts.DEFAULT,
           System::nanoTime);
-    }
-
-    public DataPathSettings withCertificates(HostCertificates given) {
-      return new DataPathSettings(
-          nodeId,
-          connectTimeout,
-          ejection,
-          udpIdle,
-          onBug,
-          given,
-          requests,
-          connectionsPerClient,
-          httpTimeouts,
-          nanoClock);
-    }
-
-    public DataPathSettings withConnectionsPerClient(int max) {
-      return new DataPathSettings(
-          nodeId,
-          connectTimeout,
-          ejection,
-          udpIdle,
-          onBug,
-          certificates,
-          requests,
-          max,
-          httpTimeouts,
-          nanoClock);
-    }
-
-    public DataPathSettings withHttpTimeouts(HttpTimeouts given, LongSupplier clock) {
-      return new DataPathSettings(
-          nodeId,
-          connectTimeout,
-          ejection,
-          udpIdle,
-          onBug,
-          certificates,
-          requests,
-          connectionsPerClient,
-          given,
-          clock);
-    }
-
-    /// Swarms span one network or close ones: 300 ms is far more than a round trip.
-    public static DataPathSettings of(String nodeId, Consumer<Throwable> onBug) {
-      return new DataPathSettings(
-          nodeId, Duration.ofMillis(300), Duration.ofSeconds(10), Duration.ofSeconds(60), onBug);
     }
   }
 

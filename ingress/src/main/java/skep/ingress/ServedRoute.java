@@ -84,7 +84,11 @@ public final class ServedRoute {
             route.serviceName(),
             List.of(),
             route.authServices(),
-            0));
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            new TreeMap<>(),
+            Optional.empty()));
   }
 
   /// Ids of tasks that are no longer in the table and have not answered all requests yet.

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.linux.LinuxDataPath;
+import skep.ingress.linux.ListeningSockets;
 import skep.ingress.table.CanaryRoute;
 import skep.ingress.table.ComparedRoute;
 import skep.ingress.table.IngressTable;
@@ -33,7 +34,7 @@ class CanaryRoutesTest extends DataPathFixture {
 
   @Override
   DataPath open(DataPathSettings settings) {
-    return new LinuxDataPath(settings);
+    return new LinuxDataPath(settings, new ListeningSockets());
   }
 
   private Backend web(String name, int status) throws IOException {
@@ -77,7 +78,8 @@ class CanaryRoutesTest extends DataPathFixture {
             new TreeMap<>(),
             compared);
     var table =
-        new IngressTable(++tables, List.of(), new HttpPorts(port, port + 1), List.of(route));
+        new IngressTable(
+            ++tables, List.of(), new HttpPorts(port, port + 1), List.of(route), new TreeMap<>());
     assertThat(path.apply(table).problems()).isEmpty();
   }
 

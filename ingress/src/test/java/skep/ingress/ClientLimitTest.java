@@ -8,12 +8,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.linux.LinuxDataPath;
+import skep.ingress.linux.ListeningSockets;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.HttpPorts;
-import skep.ingress.table.IngressTable.HttpRoute;
 import skep.model.RouteLabels;
 
 /// One client address with more connections to HTTP routes than it may have.
@@ -22,7 +23,8 @@ class ClientLimitTest extends DataPathFixture {
 
   @Override
   DataPath open(DataPathSettings settings) {
-    return new LinuxDataPath(settings.withConnectionsPerClient(MAX));
+    return new LinuxDataPath(
+        SampleSettings.withConnectionsPerClient(settings, MAX), new ListeningSockets());
   }
 
   /// A connection that is answered; empty when the node closes it.
@@ -49,8 +51,10 @@ class ClientLimitTest extends DataPathFixture {
 
   @Test
   void further_connections_are_closed_until_others_have_ended() throws Exception {
-    var route = new HttpRoute(RouteLabels.route("a.test", "80/http"), "s1", "web", List.of());
-    path.apply(new IngressTable(1, List.of(), new HttpPorts(port, port + 1), List.of(route)));
+    var route = SampleRoutes.of(RouteLabels.route("a.test", "80/http"), "s1", "web", List.of());
+    path.apply(
+        new IngressTable(
+            1, List.of(), new HttpPorts(port, port + 1), List.of(route), new TreeMap<>()));
 
     for (int round = 0; round < 3; round++) {
       var clients = new ArrayList<Socket>();

@@ -467,7 +467,7 @@ abstract class DataPathContract extends DataPathFixture {
     var arrived = new ConcurrentLinkedQueue<byte[]>();
     var task =
         started(new TcpTask("a", client -> arrived.add(client.getInputStream().readAllBytes())));
-    var options = new RouteOptions(true, false, false);
+    var options = new RouteOptions(true, false, false, List.of());
     apply(route(PublishedPort.tcp(port), options, List.of(task.backend())));
 
     int source;

@@ -16,6 +16,7 @@ import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.DataPath.PortTraffic;
 import skep.ingress.boring.BoringTls;
 import skep.ingress.linux.LinuxDataPath;
+import skep.ingress.linux.ListeningSockets;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.PortRoute;
@@ -36,7 +37,7 @@ abstract class DataPathFixture {
   private long version;
 
   DataPath open(DataPathSettings settings) {
-    return new LinuxDataPath(settings);
+    return new LinuxDataPath(settings, new ListeningSockets());
   }
 
   static TlsLibrary boringTls(Path directory) {
@@ -49,7 +50,7 @@ abstract class DataPathFixture {
 
   @BeforeEach
   void open() throws IOException {
-    path = open(new DataPathSettings("here", CONNECT_TIMEOUT, EJECTION, UDP_IDLE, bugs::add));
+    path = open(SampleSettings.of("here", CONNECT_TIMEOUT, EJECTION, UDP_IDLE, bugs::add));
     port = Client.freePort();
   }
 
@@ -94,7 +95,7 @@ abstract class DataPathFixture {
   }
 
   static PortRoute route(PublishedPort published, RouteOptions options, List<Backend> backends) {
-    return new PortRoute(published, "s1", "web", 80, options, backends);
+    return new PortRoute(published, "s1", "web", 80, options, backends, 0);
   }
 
   PortTraffic traffic() {

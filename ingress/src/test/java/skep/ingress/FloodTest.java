@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.TreeMap;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,9 +31,9 @@ import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.http2.HeadEncoder;
 import skep.ingress.http2.Http2Session;
 import skep.ingress.linux.LinuxDataPath;
+import skep.ingress.linux.ListeningSockets;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.HttpPorts;
-import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
 import skep.ingress.tls.HostCertificates;
@@ -58,9 +59,12 @@ class FloodTest extends DataPathFixture {
   @Override
   DataPath open(DataPathSettings settings) {
     var longTimeouts =
-        new DataPathSettings(
+        SampleSettings.of(
             settings.nodeId(), CONNECT_TIMEOUT, EJECTION, Duration.ofHours(1), settings.onBug());
-    return new LinuxDataPath(longTimeouts.withCertificates(certificates), BUDGET);
+    return new LinuxDataPath(
+        SampleSettings.withCertificates(longTimeouts, certificates),
+        BUDGET,
+        new ListeningSockets());
   }
 
   private static void respond(Socket client) throws IOException {
@@ -84,14 +88,16 @@ class FloodTest extends DataPathFixture {
     var udp = List.of(TcpTask.backend("sink", sink.getLocalPort()));
     var routes =
         List.of(
-            new HttpRoute(RouteLabels.route("a.test", "80/http"), "s1", "web", web),
-            new HttpRoute(RouteLabels.route("b.test", "80"), "s1", "web", web));
+            SampleRoutes.of(RouteLabels.route("a.test", "80/http"), "s1", "web", web),
+            SampleRoutes.of(RouteLabels.route("b.test", "80"), "s1", "web", web));
     var ports =
         List.of(
             route(PublishedPort.tcp(tcpPort), RouteOptions.NONE, web),
-            route(PublishedPort.udp(udpPort), RouteOptions.NONE, udp));
+            route(new PublishedPort(udpPort, "udp"), RouteOptions.NONE, udp));
     certificates.replace("swarm1", List.of(HttpsRoutesTest.certificate("b.test")));
-    var applied = path.apply(new IngressTable(1, ports, new HttpPorts(port, tlsPort), routes));
+    var applied =
+        path.apply(
+            new IngressTable(1, ports, new HttpPorts(port, tlsPort), routes, new TreeMap<>()));
     assertThat(applied.problems()).isEmpty();
     quiet = started(Client.connect(tcpPort));
     await("it is connected", () -> traffic().active() == 1);

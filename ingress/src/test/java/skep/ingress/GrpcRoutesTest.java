@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,6 @@ import skep.ingress.http2.Http2Stream;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.HttpPorts;
-import skep.ingress.table.IngressTable.HttpRoute;
 import skep.model.RouteLabels;
 
 /// Routes to tasks that speak HTTP/2, as servers of gRPC do, over real sockets.
@@ -34,8 +34,10 @@ class GrpcRoutesTest extends DataPathFixture {
   private void serve(String label, TcpTask.Talk talk) throws IOException {
     var task = started(new TcpTask("t1", talk));
     var route =
-        new HttpRoute(RouteLabels.route("a.test", label), "s1", "web", List.of(task.backend()));
-    var table = new IngressTable(7, List.of(), new HttpPorts(port, port + 1), List.of(route));
+        SampleRoutes.of(RouteLabels.route("a.test", label), "s1", "web", List.of(task.backend()));
+    var table =
+        new IngressTable(
+            7, List.of(), new HttpPorts(port, port + 1), List.of(route), new TreeMap<>());
     assertThat(path.apply(table).problems()).isEmpty();
   }
 
@@ -99,9 +101,11 @@ class GrpcRoutesTest extends DataPathFixture {
   void a_task_that_speaks_something_else_is_an_error() throws Exception {
     var task = started(TcpTask.naming("no HTTP/2"));
     var route =
-        new HttpRoute(
+        SampleRoutes.of(
             RouteLabels.route("a.test", "80/http,to=h2c"), "s1", "web", List.of(task.backend()));
-    var table = new IngressTable(7, List.of(), new HttpPorts(port, port + 1), List.of(route));
+    var table =
+        new IngressTable(
+            7, List.of(), new HttpPorts(port, port + 1), List.of(route), new TreeMap<>());
     path.apply(table);
 
     assertThat(Client.ask(port, "GET / HTTP/1.1\r\nHost: a.test\r\n\r\n"))

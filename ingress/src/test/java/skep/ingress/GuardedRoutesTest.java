@@ -14,17 +14,18 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.jdktls.JdkTls;
 import skep.ingress.linux.LinuxDataPath;
+import skep.ingress.linux.ListeningSockets;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.AuthService;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.HttpPorts;
-import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.tls.HostCertificates;
 import skep.model.RouteLabels;
 import skep.model.TrustedProxies;
@@ -49,7 +50,8 @@ class GuardedRoutesTest extends DataPathFixture {
 
   @Override
   DataPath open(DataPathSettings settings) {
-    return new LinuxDataPath(settings.withCertificates(certificates));
+    return new LinuxDataPath(
+        SampleSettings.withCertificates(settings, certificates), new ListeningSockets());
   }
 
   @BeforeEach
@@ -98,9 +100,15 @@ class GuardedRoutesTest extends DataPathFixture {
 
   private void serve(String label, Backend... authTasks) {
     var services = List.of(new AuthService(AUTH, "s2", List.of(authTasks)));
-    var route = new HttpRoute(RouteLabels.route(host, label), "s1", "web", List.of(task), services);
-    var ports = new HttpPorts(port, tlsPort, new TrustedProxies(List.of(CDN), List.of(BALANCER)));
-    assertThat(path.apply(new IngressTable(++tables, List.of(), ports, List.of(route))).problems())
+    var route =
+        SampleRoutes.of(RouteLabels.route(host, label), "s1", "web", List.of(task), services, 0);
+    var ports =
+        new HttpPorts(
+            port, tlsPort, new TrustedProxies(List.of(CDN), List.of(BALANCER)), List.of());
+    assertThat(
+            path.apply(
+                    new IngressTable(++tables, List.of(), ports, List.of(route), new TreeMap<>()))
+                .problems())
         .isEmpty();
   }
 

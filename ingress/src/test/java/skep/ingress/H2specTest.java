@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.base.Subprocess;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.HttpPorts;
-import skep.ingress.table.IngressTable.HttpRoute;
 import skep.model.RouteLabels;
 
 /// The conformance suite h2spec against a route. The profile `slow` brings the program inside a
@@ -34,8 +34,10 @@ class H2specTest extends DataPathFixture {
   @Test
   void every_case_passes() throws Exception {
     var task = List.of(TcpTask.backend("web", webServer()));
-    var route = new HttpRoute(RouteLabels.route("*", "80/http"), "s1", "web", task);
-    path.apply(new IngressTable(1, List.of(), new HttpPorts(port, port + 1), List.of(route)));
+    var route = SampleRoutes.of(RouteLabels.route("*", "80/http"), "s1", "web", task);
+    path.apply(
+        new IngressTable(
+            1, List.of(), new HttpPorts(port, port + 1), List.of(route), new TreeMap<>()));
 
     var h2spec =
         Subprocess.of(program(), "-h", "127.0.0.1", "-p", "" + port, "--strict", "-o", "5");

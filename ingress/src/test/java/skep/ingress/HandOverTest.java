@@ -25,6 +25,7 @@ import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
+import skep.ingress.tls.HostCertificates;
 
 /// One data path hands its listening sockets to the next, as in an upgrade.
 @EnabledOnOs(OS.LINUX)
@@ -63,7 +64,7 @@ final class HandOverTest extends DataPathFixture {
     task.setSoTimeout((int) Await.LIMIT.toMillis());
     var udp =
         route(
-            PublishedPort.udp(port),
+            new PublishedPort(port, "udp"),
             RouteOptions.NONE,
             List.of(TcpTask.backend("udp", task.getLocalPort())));
     var tcp = route(started(TcpTask.naming("tcp")));
@@ -98,7 +99,10 @@ final class HandOverTest extends DataPathFixture {
     path.close();
     var options = new RouteOptions(false, false, false, List.of("::"));
     var route = route(PublishedPort.tcp(port), options, List.of(task.backend()));
-    var next = started(new LinuxDataPath(DataPathSettings.of("here", _ -> {}), inherited));
+    var next =
+        started(
+            new LinuxDataPath(
+                DataPathSettings.of("here", _ -> {}, HostCertificates.none()), inherited));
 
     await("it is open", () -> next.apply(new IngressTable(1, List.of(route))).problems().isEmpty());
 
@@ -126,7 +130,10 @@ final class HandOverTest extends DataPathFixture {
   }
 
   private void successor(ListeningSockets inherited, PortRoute... routes) {
-    var next = started(new LinuxDataPath(DataPathSettings.of("here", _ -> {}), inherited));
+    var next =
+        started(
+            new LinuxDataPath(
+                DataPathSettings.of("here", _ -> {}, HostCertificates.none()), inherited));
     assertThat(next.apply(new IngressTable(1, List.of(routes))).problems()).isEmpty();
   }
 }

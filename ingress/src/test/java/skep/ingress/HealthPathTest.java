@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.TreeMap;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.linux.LinuxDataPath;
+import skep.ingress.linux.ListeningSockets;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.table.IngressTable.HttpRoute;
@@ -41,7 +43,8 @@ class HealthPathTest extends DataPathFixture {
   DataPath open(DataPathSettings settings) {
     requests = settings.requests();
     return new LinuxDataPath(
-        settings.withCertificates(new HostCertificates(() -> boringTls(directory))));
+        SampleSettings.withCertificates(settings, new HostCertificates(() -> boringTls(directory))),
+        new ListeningSockets());
   }
 
   @BeforeEach
@@ -51,7 +54,7 @@ class HealthPathTest extends DataPathFixture {
 
   private static HttpRoute route(String host, int taskPort) {
     var tasks = List.of(TcpTask.backend("t" + taskPort, taskPort));
-    return new HttpRoute(RouteLabels.route(host, "80,tls=off"), "s1", "web", tasks);
+    return SampleRoutes.of(RouteLabels.route(host, "80,tls=off"), "s1", "web", tasks);
   }
 
   private int application() throws IOException {
@@ -66,7 +69,7 @@ class HealthPathTest extends DataPathFixture {
 
   private void serve(List<String> drained, HttpRoute... routes) {
     var ports = new HttpPorts(port, tlsPort, TrustedProxies.NONE, drained);
-    path.apply(new IngressTable(1, List.of(), ports, List.of(routes)));
+    path.apply(new IngressTable(1, List.of(), ports, List.of(routes), new TreeMap<>()));
   }
 
   private String ask(String request) throws IOException {
@@ -137,14 +140,14 @@ class HealthPathTest extends DataPathFixture {
   @Test
   void a_node_whose_https_port_is_taken_fails_on_the_other() throws Exception {
     started(new ServerSocket(tlsPort));
-    serve(List.of(), new HttpRoute(RouteLabels.route("a.test", "80"), "s1", "web", List.of()));
+    serve(List.of(), SampleRoutes.of(RouteLabels.route("a.test", "80"), "s1", "web", List.of()));
 
     assertThat(ask(CHECK)).startsWith("HTTP/1.1 503").contains("cannot open");
   }
 
   @Test
   void the_check_works_over_tls_with_a_foreign_name_or_none() throws Exception {
-    serve(List.of(), new HttpRoute(RouteLabels.route("a.test", "80"), "s1", "web", List.of()));
+    serve(List.of(), SampleRoutes.of(RouteLabels.route("a.test", "80"), "s1", "web", List.of()));
     var context = SSLContext.getInstance("TLS");
     context.init(null, new TrustManager[] {new BalancerTrust()}, null);
 

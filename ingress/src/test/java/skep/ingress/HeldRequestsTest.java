@@ -24,7 +24,6 @@ import skep.ingress.http2.Http2Session;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.HttpPorts;
-import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
@@ -53,14 +52,16 @@ class HeldRequestsTest extends DataPathFixture {
   /// One route and one published port of the same service.
   private void table(int holdMillis, Backend... tasks) {
     var route =
-        new HttpRoute(
+        SampleRoutes.withPages(
+            SampleRoutes.of(
                 RouteLabels.route("a.test", label),
                 serviceId,
                 "web",
                 List.of(tasks),
                 List.of(),
-                holdMillis)
-            .withPages(maintenance, new TreeMap<>());
+                holdMillis),
+            maintenance,
+            new TreeMap<>());
     var published =
         new PortRoute(
             PublishedPort.tcp(tcpPort),
@@ -71,7 +72,8 @@ class HeldRequestsTest extends DataPathFixture {
             List.of(tasks),
             holdMillis);
     var table =
-        new IngressTable(1, List.of(published), new HttpPorts(port, port + 1), List.of(route));
+        new IngressTable(
+            1, List.of(published), new HttpPorts(port, port + 1), List.of(route), new TreeMap<>());
     assertThat(path.apply(table).problems()).isEmpty();
   }
 

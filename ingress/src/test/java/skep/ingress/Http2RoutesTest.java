@@ -46,6 +46,7 @@ import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.http2.HeadEncoder;
 import skep.ingress.http2.Http2Session;
 import skep.ingress.linux.LinuxDataPath;
+import skep.ingress.linux.ListeningSockets;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.Backend;
@@ -72,7 +73,10 @@ class Http2RoutesTest extends DataPathFixture {
 
   @Override
   DataPath open(DataPathSettings settings) {
-    return new LinuxDataPath(settings.withCertificates(certificates), 32 * MEGABYTE);
+    return new LinuxDataPath(
+        SampleSettings.withCertificates(settings, certificates),
+        32 * MEGABYTE,
+        new ListeningSockets());
   }
 
   /// The client finds `a.test` by a proxy, as no DNS knows it.
@@ -89,13 +93,16 @@ class Http2RoutesTest extends DataPathFixture {
             "a.test/old=redirect=b.test",
             "a.test/in=80,auth=ann:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g=")) {
       var parts = label.split("=", 2);
-      routes.add(new HttpRoute(RouteLabels.route(parts[0], parts[1]), "s1", "web", List.of(task)));
+      routes.add(
+          SampleRoutes.of(RouteLabels.route(parts[0], parts[1]), "s1", "web", List.of(task)));
     }
     routes.add(
-        new HttpRoute(RouteLabels.route("a.test/slow", "80"), "s2", "slow", List.of(slow())));
+        SampleRoutes.of(RouteLabels.route("a.test/slow", "80"), "s2", "slow", List.of(slow())));
     routes.add(
-        new HttpRoute(RouteLabels.route("a.test/down", "80"), "s3", "down", List.of())
-            .withPages(Optional.empty(), new TreeMap<>(Map.of("503", "v1"))));
+        SampleRoutes.withPages(
+            SampleRoutes.of(RouteLabels.route("a.test/down", "80"), "s3", "down", List.of()),
+            Optional.empty(),
+            new TreeMap<>(Map.of("503", "v1"))));
     var pages =
         new TreeMap<>(Map.of("v1", Base64.getEncoder().encodeToString(PAGE.getBytes(UTF_8))));
     var table = new IngressTable(7, List.of(), new HttpPorts(port, tlsPort), routes, pages);

@@ -13,6 +13,7 @@ import java.net.Socket;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.linux.LinuxDataPath;
+import skep.ingress.linux.ListeningSockets;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.HttpPorts;
@@ -39,7 +41,7 @@ class HttpRoutesTest extends DataPathFixture {
   @Override
   DataPath open(DataPathSettings settings) {
     log = settings.requests();
-    return new LinuxDataPath(settings);
+    return new LinuxDataPath(settings, new ListeningSockets());
   }
 
   /// A web server that answers as `NAME METHOD PATH`, or does what the path says.
@@ -66,12 +68,13 @@ class HttpRoutesTest extends DataPathFixture {
 
   private void serve(HttpRoute... routes) {
     var table =
-        new IngressTable(++tables, List.of(), new HttpPorts(port, port + 1), List.of(routes));
+        new IngressTable(
+            ++tables, List.of(), new HttpPorts(port, port + 1), List.of(routes), new TreeMap<>());
     assertThat(path.apply(table).problems()).isEmpty();
   }
 
   private static HttpRoute route(String place, String label, Backend... tasks) {
-    return new HttpRoute(RouteLabels.route(place, label), "s1", "web", Arrays.asList(tasks));
+    return SampleRoutes.of(RouteLabels.route(place, label), "s1", "web", Arrays.asList(tasks));
   }
 
   private String get(String host, String path) throws IOException {
@@ -444,7 +447,8 @@ class HttpRoutesTest extends DataPathFixture {
             1,
             List.of(route(own)),
             new HttpPorts(port, port + 1),
-            List.of(route("a.test", "80/http", web("t1"))));
+            List.of(route("a.test", "80/http", web("t1"))),
+            new TreeMap<>());
 
     assertThat(path.apply(table).problems()).isEmpty();
     assertThat(Client.ask(port, "")).isEqualTo("own");

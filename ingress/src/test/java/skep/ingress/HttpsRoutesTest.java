@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SNIHostName;
@@ -41,10 +42,10 @@ import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.ca.WebKey;
 import skep.ingress.jdktls.JdkTls;
 import skep.ingress.linux.LinuxDataPath;
+import skep.ingress.linux.ListeningSockets;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.HttpPorts;
-import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.tls.HostCertificates;
 import skep.ingress.tls.TlsLibrary;
 import skep.model.Certificate;
@@ -67,7 +68,8 @@ class HttpsRoutesTest extends DataPathFixture {
 
   @Override
   DataPath open(DataPathSettings settings) {
-    return new LinuxDataPath(settings.withCertificates(certificates));
+    return new LinuxDataPath(
+        SampleSettings.withCertificates(settings, certificates), new ListeningSockets());
   }
 
   static Certificate certificate(String host) throws Exception {
@@ -99,10 +101,11 @@ class HttpsRoutesTest extends DataPathFixture {
     var task = echo();
     var routes =
         Arrays.stream(hosts)
-            .map(host -> new HttpRoute(RouteLabels.route(host, "80"), "s1", "web", List.of(task)))
+            .map(host -> SampleRoutes.of(RouteLabels.route(host, "80"), "s1", "web", List.of(task)))
             .toList();
     tlsPort = Client.freePort();
-    var table = new IngressTable(7, List.of(), new HttpPorts(port, tlsPort), routes);
+    var table =
+        new IngressTable(7, List.of(), new HttpPorts(port, tlsPort), routes, new TreeMap<>());
     assertThat(path.apply(table).problems()).isEmpty();
   }
 
@@ -186,8 +189,10 @@ class HttpsRoutesTest extends DataPathFixture {
 
     for (var name : List.of("x.b.test", "*.b.test")) {
       var route =
-          new HttpRoute(RouteLabels.route("x.b.test", "80,cert=" + name), "s1", "web", List.of());
-      var table = new IngressTable(7, List.of(), new HttpPorts(port, tlsPort), List.of(route));
+          SampleRoutes.of(RouteLabels.route("x.b.test", "80,cert=" + name), "s1", "web", List.of());
+      var table =
+          new IngressTable(
+              7, List.of(), new HttpPorts(port, tlsPort), List.of(route), new TreeMap<>());
       assertThat(path.apply(table).problems()).isEmpty();
       try (var socket = connect("x.b.test")) {
         var served = (X509Certificate) socket.getSession().getPeerCertificates()[0];
@@ -336,10 +341,10 @@ class HttpsRoutesTest extends DataPathFixture {
     var own = new HostCertificates(library);
     own.replace("swarm1", List.of(certificate));
     tlsPort = Client.freePort();
-    var route = new HttpRoute(RouteLabels.route("a.test", "80"), "s1", "web", List.of(echo()));
+    var route = SampleRoutes.of(RouteLabels.route("a.test", "80"), "s1", "web", List.of(echo()));
     var ports = new HttpPorts(Client.freePort(), tlsPort);
-    started(new LinuxDataPath(DataPathSettings.of("other", bug -> {}).withCertificates(own)))
-        .apply(new IngressTable(7, List.of(), ports, List.of(route)));
+    started(new LinuxDataPath(DataPathSettings.of("other", bug -> {}, own), new ListeningSockets()))
+        .apply(new IngressTable(7, List.of(), ports, List.of(route), new TreeMap<>()));
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
@@ -32,9 +33,9 @@ import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.http2.HeadEncoder;
 import skep.ingress.http2.Http2Session;
 import skep.ingress.linux.LinuxDataPath;
+import skep.ingress.linux.ListeningSockets;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.HttpPorts;
-import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.tls.HostCertificates;
 import skep.model.RouteLabels;
 
@@ -63,29 +64,34 @@ class IdleClientsTest extends DataPathFixture {
   private final Semaphore resumes = new Semaphore(0);
   private final long begun = System.nanoTime();
   private final AtomicLong clock = new AtomicLong(begun);
-  private DataPathSettings settings = DataPathSettings.of("here", _ -> {});
+  private DataPathSettings settings = DataPathSettings.of("here", _ -> {}, HostCertificates.none());
   private long memoryBytes = 64 << 20;
   private Socket tcp = new Socket();
 
   @Override
   DataPath open(DataPathSettings given) {
-    settings = given.withCertificates(certificates);
+    settings = SampleSettings.withCertificates(given, certificates);
     return super.open(settings);
   }
 
   private void serve(Duration pausedReader, Duration halfClosedStream, Duration halfClosedWait)
       throws Exception {
     var timeouts = new HttpTimeouts(PAUSE, SHORT, pausedReader, halfClosedStream, halfClosedWait);
-    path = new LinuxDataPath(settings.withHttpTimeouts(timeouts, clock::get), memoryBytes);
+    path =
+        new LinuxDataPath(
+            SampleSettings.withHttpTimeouts(settings, timeouts, clock::get),
+            memoryBytes,
+            new ListeningSockets());
     certificates.replace("swarm1", List.of(HttpsRoutesTest.certificate("tls.test")));
     var http1 = List.of(started(new TcpTask("http1", this::respond)).backend());
     var h2c = List.of(started(new TcpTask("h2c", this::respondOverHttp2)).backend());
     var routes =
         List.of(
-            new HttpRoute(RouteLabels.route("plain.test", "80/http"), "s1", "web", http1),
-            new HttpRoute(RouteLabels.route("tls.test", "80"), "s1", "web", http1),
-            new HttpRoute(RouteLabels.route("h2c.test", "80/http,to=h2c"), "s2", "rpc", h2c));
-    var table = new IngressTable(1, List.of(), new HttpPorts(port, port + 1), routes);
+            SampleRoutes.of(RouteLabels.route("plain.test", "80/http"), "s1", "web", http1),
+            SampleRoutes.of(RouteLabels.route("tls.test", "80"), "s1", "web", http1),
+            SampleRoutes.of(RouteLabels.route("h2c.test", "80/http,to=h2c"), "s2", "rpc", h2c));
+    var table =
+        new IngressTable(1, List.of(), new HttpPorts(port, port + 1), routes, new TreeMap<>());
     assertThat(path.apply(table).problems()).isEmpty();
   }
 
@@ -387,7 +393,7 @@ class IdleClientsTest extends DataPathFixture {
 
   @Test
   void a_paused_download_makes_room_at_the_limit_of_its_address() throws Exception {
-    settings = settings.withConnectionsPerClient(1);
+    settings = SampleSettings.withConnectionsPerClient(settings, 1);
     serve(NEVER, SHORT, NEVER);
 
     var paused = request("plain", "/4000000");

@@ -12,6 +12,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +21,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.HttpPorts;
-import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.tls.HostCertificates;
 import skep.model.RouteLabels;
 
@@ -37,7 +37,7 @@ class KeyExchangeTest extends DataPathFixture {
 
   @Override
   DataPath open(DataPathSettings settings) {
-    return super.open(settings.withCertificates(certificates));
+    return super.open(SampleSettings.withCertificates(settings, certificates));
   }
 
   /// In the third row, the proxy knows none of the key shares and asks for a second ClientHello.
@@ -52,8 +52,10 @@ class KeyExchangeTest extends DataPathFixture {
   })
   void a_client_gets_its_group(String offered, String chosen) throws Exception {
     certificates.replace("swarm1", List.of(HttpsRoutesTest.certificate("a.test")));
-    var route = new HttpRoute(RouteLabels.route("a.test", "80"), "s1", "web", List.of());
-    var table = new IngressTable(1, List.of(), new HttpPorts(port, port + 1), List.of(route));
+    var route = SampleRoutes.of(RouteLabels.route("a.test", "80"), "s1", "web", List.of());
+    var table =
+        new IngressTable(
+            1, List.of(), new HttpPorts(port, port + 1), List.of(route), new TreeMap<>());
     assertThat(path.apply(table).problems()).isEmpty();
     long context = SSLContext.make(SSL.SSL_PROTOCOL_TLSV1_3, SSL.SSL_MODE_CLIENT);
     assertThat(SSLContext.setCurvesList(context, offered.split(":", -1))).isTrue();

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.linux.LinuxDataPath;
+import skep.ingress.linux.ListeningSockets;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.HttpPorts;
@@ -43,7 +44,8 @@ class MaintenancePagesTest extends DataPathFixture {
 
   @Override
   DataPath open(DataPathSettings settings) {
-    return new LinuxDataPath(settings.withCertificates(certificates));
+    return new LinuxDataPath(
+        SampleSettings.withCertificates(settings, certificates), new ListeningSockets());
   }
 
   @BeforeEach
@@ -60,7 +62,7 @@ class MaintenancePagesTest extends DataPathFixture {
   }
 
   private static HttpRoute route(String host, String options, Backend... tasks) {
-    return new HttpRoute(RouteLabels.route(host, options), "s1", "web", List.of(tasks));
+    return SampleRoutes.of(RouteLabels.route(host, options), "s1", "web", List.of(tasks));
   }
 
   private static Backend deadTask() throws IOException {
@@ -69,7 +71,7 @@ class MaintenancePagesTest extends DataPathFixture {
 
   private static HttpRoute inMaintenance(HttpRoute route, String message, String... allowed) {
     var spec = new MaintenanceSpec(message, List.of(allowed), Duration.ofMinutes(2));
-    return route.withPages(Optional.of(spec), route.pages());
+    return SampleRoutes.withPages(route, Optional.of(spec), route.pages());
   }
 
   private HttpRoute withPages(HttpRoute route, Map<String, String> own) {
@@ -80,11 +82,11 @@ class MaintenancePagesTest extends DataPathFixture {
           pages.put(
               "v" + text.hashCode(), Base64.getEncoder().encodeToString(text.getBytes(UTF_8)));
         });
-    return route.withPages(route.maintenance(), ids);
+    return SampleRoutes.withPages(route, route.maintenance(), ids);
   }
 
   private void serveRoutes(HttpRoute... routes) {
-    var ports = new HttpPorts(port, tlsPort, proxies);
+    var ports = new HttpPorts(port, tlsPort, proxies, List.of());
     path.apply(new IngressTable(1, List.of(), ports, List.of(routes), pages));
   }
 
@@ -181,7 +183,7 @@ class MaintenancePagesTest extends DataPathFixture {
         route("dead.test", "80/http", deadTask()),
         route("none.test", "80/http"),
         route("auth.test", "80/http,forward-auth=http://127.0.0.1:" + Client.freePort(), task),
-        new HttpRoute(
+        SampleRoutes.of(
             RouteLabels.route("closed.test", "80/http").withClosed("a label"),
             "s1",
             "web",

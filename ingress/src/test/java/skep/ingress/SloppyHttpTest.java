@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -16,7 +17,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.HttpPorts;
-import skep.ingress.table.IngressTable.HttpRoute;
 import skep.model.RouteLabels;
 
 /// Harmless deviations from HTTP pass a route, for clients of HTTP/1.1 and HTTP/2.
@@ -33,8 +33,10 @@ class SloppyHttpTest extends DataPathFixture {
               client.getOutputStream().write(response.apply(in.readLine()).getBytes(UTF_8));
             });
     var tasks = List.of(started(task).backend());
-    var route = new HttpRoute(RouteLabels.route("a", "80/http"), "s1", "web", tasks);
-    path.apply(new IngressTable(1, List.of(), new HttpPorts(port, port + 1), List.of(route)));
+    var route = SampleRoutes.of(RouteLabels.route("a", "80/http"), "s1", "web", tasks);
+    path.apply(
+        new IngressTable(
+            1, List.of(), new HttpPorts(port, port + 1), List.of(route), new TreeMap<>()));
   }
 
   /// What the client receives, up to the body's `END`. HTTP/2 has our headers as plain literals.

@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import skep.ingress.table.IngressTable.Backend;
+import skep.model.ClientAddress;
 
 /// A server on the loopback interface that does one thing with each connection, as a task would in
 /// its container.
@@ -61,7 +62,7 @@ final class TcpTask implements AutoCloseable {
   }
 
   static Backend backend(String name, int port) {
-    return new Backend(name, "other-node", "127.0.0.1", port, "", 0);
+    return new Backend(name, "other-node", "127.0.0.1", port, "", 0, ClientAddress.GATEWAY);
   }
 
   int port() {

@@ -28,6 +28,7 @@ import skep.client.HttpReader;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.jdktls.JdkTls;
 import skep.ingress.linux.LinuxDataPath;
+import skep.ingress.linux.ListeningSockets;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.table.IngressTable.HttpRoute;
@@ -96,7 +97,8 @@ class TraefikProtectionsTest extends DataPathFixture {
 
   @Override
   DataPath open(DataPathSettings settings) {
-    return new LinuxDataPath(settings.withCertificates(certificates));
+    return new LinuxDataPath(
+        SampleSettings.withCertificates(settings, certificates), new ListeningSockets());
   }
 
   @Test
@@ -208,13 +210,17 @@ class TraefikProtectionsTest extends DataPathFixture {
     var routes = new ArrayList<HttpRoute>();
     for (var labels : sets.values()) {
       for (var spec : RouteLabels.read(labels, shared).routes()) {
-        routes.add(new HttpRoute(spec, "s1", "web", List.of(TcpTask.backend("t1", taskPort))));
+        routes.add(SampleRoutes.of(spec, "s1", "web", List.of(TcpTask.backend("t1", taskPort))));
       }
     }
-    routes.add(new HttpRoute(RouteLabels.route(SERVER_NAME, "80"), "s2", "opens-tls", List.of()));
+    routes.add(SampleRoutes.of(RouteLabels.route(SERVER_NAME, "80"), "s2", "opens-tls", List.of()));
     certificates.replace("swarm1", List.of(HttpsRoutesTest.certificate(SERVER_NAME)));
-    var ports = new HttpPorts(port, Client.freePort(), new TrustedProxies(List.of(CDN), List.of()));
-    assertThat(path.apply(new IngressTable(1, List.of(), ports, routes)).problems()).isEmpty();
+    var ports =
+        new HttpPorts(
+            port, Client.freePort(), new TrustedProxies(List.of(CDN), List.of()), List.of());
+    assertThat(
+            path.apply(new IngressTable(1, List.of(), ports, routes, new TreeMap<>())).problems())
+        .isEmpty();
     return ports;
   }
 

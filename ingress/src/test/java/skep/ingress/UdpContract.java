@@ -106,8 +106,9 @@ abstract class UdpContract extends DataPathFixture {
 
   @Test
   void what_is_for_tcp_only_is_refused() {
-    var published = PublishedPort.udp(port);
-    var applied = apply(route(published, new RouteOptions(true, false, false), List.of()));
+    var published = new PublishedPort(port, "udp");
+    var applied =
+        apply(route(published, new RouteOptions(true, false, false, List.of()), List.of()));
 
     assertThat(applied.problems())
         .extracting(PortProblem::kind)
@@ -121,7 +122,7 @@ abstract class UdpContract extends DataPathFixture {
             .map(this::started)
             .map(task -> TcpTask.backend(task.name, task.socket.getLocalPort()))
             .toList();
-    apply(route(PublishedPort.udp(port), RouteOptions.NONE, backends));
+    apply(route(new PublishedPort(port, "udp"), RouteOptions.NONE, backends));
   }
 
   private static DatagramSocket client() throws IOException {
@@ -191,7 +192,7 @@ abstract class UdpContract extends DataPathFixture {
     var options = new RouteOptions(false, false, false, List.of("127.0.0.1", "::1"));
     var task = started(new UdpTask("a"));
     var backend = TcpTask.backend(task.name, task.socket.getLocalPort());
-    apply(route(PublishedPort.udp(port), options, List.of(backend)));
+    apply(route(new PublishedPort(port, "udp"), options, List.of(backend)));
 
     try (var client = client();
         var _ = new DatagramSocket(port, InetAddress.ofLiteral("127.0.0.2"))) {
@@ -207,7 +208,8 @@ abstract class UdpContract extends DataPathFixture {
     var options = new RouteOptions(false, false, false, List.of(ip));
     var task = started(new UdpTask("a"));
     var backend = TcpTask.backend(task.name, task.socket.getLocalPort());
-    var problems = apply(route(PublishedPort.udp(port), options, List.of(backend))).problems();
+    var problems =
+        apply(route(new PublishedPort(port, "udp"), options, List.of(backend))).problems();
 
     try (var client = client();
         var _ = new DatagramSocket(port, InetAddress.ofLiteral(free))) {

@@ -170,14 +170,7 @@ public final class DashCommand {
     var console =
         new Console(silence, silence, false, context.console().environment(), Keyboard.NOBODY);
     var api = context.api() instanceof DaemonApi daemon ? daemon.telling(_ -> {}) : context.api();
-    var quiet =
-        new CommandContext(
-            console,
-            api,
-            context.pacer(),
-            context.daemonStarter(),
-            context.nodeEntry(),
-            context.release());
+    var quiet = context.with(console).with(api);
     Optional<String> current = Optional.empty();
     try {
       current = CurrentProject.stack(quiet).filter(stack -> ShortNames.isDeployed(quiet, stack));

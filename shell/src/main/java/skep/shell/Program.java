@@ -205,10 +205,6 @@ public final class Program {
     return endpoint;
   }
 
-  Supplier<String> version() {
-    return version;
-  }
-
   /// `skep __train [nodes | shell | dash]`: does a little of everything people do, so that a JVM
   /// that writes an AOT cache on its way out (`launch.sh` starts one) has seen them. Everything in
   /// a cache is loaded whenever it is used, so there is one for `node ls` alone, one for the shell,

@@ -76,13 +76,7 @@ final class ScriptsAndPrompt {
 
   private int script(String file, boolean keepsGoing) throws IOException {
     if (file.equals("-")) {
-      var deaf =
-          new Console(
-              console.out(),
-              console.err(),
-              console.isTerminal(),
-              console.environment(),
-              new ScriptKeyboard(console.keyboard()));
+      var deaf = console.with(new ScriptKeyboard(console.keyboard()));
       return lines().script(System.in, "stdin", keepsGoing, deaf);
     }
     try (var in = LineShell.open(file)) {
@@ -232,13 +226,7 @@ final class ScriptsAndPrompt {
 
     /// The console in the directory that `cd` has chosen.
     private Console here(Console console) {
-      return new Console(
-          console.out(),
-          console.err(),
-          console.isTerminal(),
-          environment,
-          console.keyboard(),
-          console.pager());
+      return console.withEnvironment(environment);
     }
 
     @Override

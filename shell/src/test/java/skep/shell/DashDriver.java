@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import skep.tui.cells.Area.Size;
+import skep.tui.cells.Frame;
 import skep.tui.keys.Key;
 import skep.tui.keys.KeyMap;
 import skep.tui.lists.Fetched;
@@ -16,6 +17,7 @@ import skep.tui.model.DashCall;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
 import skep.tui.model.DashUpdate;
+import skep.tui.model.DemoMode;
 import skep.tui.screens.DashView;
 
 /// A dashboard without its loop and terminal: events go in, screens and calls come out.
@@ -25,7 +27,8 @@ final class DashDriver {
   private Optional<Fetched.Request> polled = Optional.empty();
 
   DashDriver(Instant now) {
-    var settings = new DashModel.Settings(false, false, false, false, ZoneOffset.UTC);
+    var settings =
+        new DashModel.Settings(false, false, false, false, ZoneOffset.UTC, "", DemoMode.NONE);
     model = DashModel.start(new Size(160, 45), KeyMap.DEFAULT, settings, now);
   }
 
@@ -74,6 +77,20 @@ final class DashDriver {
 
   String screen() {
     var frame = DashView.draw(model, false);
-    return IntStream.range(0, frame.size().height()).mapToObj(frame::row).collect(joining("\n"));
+    return IntStream.range(0, frame.size().height())
+        .mapToObj(y -> row(frame, y))
+        .collect(joining("\n"));
+  }
+
+  /// One row as text, without spaces at its end.
+  static String row(Frame frame, int y) {
+    var text = new StringBuilder();
+    for (int x = 0; x < frame.size().width(); x++) {
+      int point = frame.point(x, y);
+      if (point != Frame.RIGHT_HALF) {
+        text.appendCodePoint(point);
+      }
+    }
+    return text.toString().stripTrailing();
   }
 }

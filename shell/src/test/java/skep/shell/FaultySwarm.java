@@ -366,7 +366,14 @@ final class FaultySwarm {
             1,
             List.of(),
             Optional.empty());
-    return new Metrics(state(), group, NOW, IngressFacts.NONE, List.of(), reports()).text();
+    return new Metrics(
+            state(),
+            group,
+            NOW,
+            new IngressFacts(0, new TreeMap<>(), new TreeMap<>()),
+            List.of(),
+            reports())
+        .text();
   }
 
   /// The webhook after this state has lasted for two minutes.

@@ -15,6 +15,8 @@ import skep.shell.kit.Shell;
 /// Completions and manual pages in the repository are those of the command table. With
 /// `-Dskep.rewrite=true` the test writes them instead.
 class GeneratedDocsTest {
+  private static final List<String> DIRECTORIES = List.of("completions", "man");
+
   private static final String REWRITE =
       "./mvnw -pl shell -am test -Dtest=GeneratedDocsTest -Dskep.rewrite=true"
           + " -Dsurefire.failIfNoSpecifiedTests=false";
@@ -65,7 +67,7 @@ class GeneratedDocsTest {
 
   private static SortedMap<String, String> committed() throws IOException {
     var found = new TreeMap<String, String>();
-    for (var directory : GeneratedDocs.DIRECTORIES) {
+    for (var directory : DIRECTORIES) {
       for (var file : files(directory)) {
         found.put(directory + "/" + file.getFileName(), Files.readString(file));
       }
@@ -74,7 +76,7 @@ class GeneratedDocsTest {
   }
 
   private static void rewrite(SortedMap<String, String> expected) throws IOException {
-    for (var directory : GeneratedDocs.DIRECTORIES) {
+    for (var directory : DIRECTORIES) {
       for (var file : files(directory)) {
         Files.delete(file);
       }

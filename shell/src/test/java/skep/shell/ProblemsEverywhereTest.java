@@ -31,6 +31,7 @@ import skep.tui.keys.KeyMap;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
 import skep.tui.model.DashUpdate;
+import skep.tui.model.DemoMode;
 import skep.tui.model.Popup;
 import skep.tui.screens.DashView;
 import skep.view.Problem;
@@ -517,7 +518,8 @@ final class ProblemsEverywhereTest {
   }
 
   private static DashModel dashboard(SwarmView view) {
-    var settings = new DashModel.Settings(false, false, false, false, ZoneOffset.UTC);
+    var settings =
+        new DashModel.Settings(false, false, false, false, ZoneOffset.UTC, "", DemoMode.NONE);
     var model = DashModel.start(new Size(120, 30), KeyMap.DEFAULT, settings, NOW);
     return DashUpdate.update(model, new DashEvent.SwarmChanged(view)).model();
   }
@@ -528,6 +530,8 @@ final class ProblemsEverywhereTest {
 
   private static String screen(DashModel model) {
     var frame = DashView.draw(model, false);
-    return IntStream.range(0, frame.size().height()).mapToObj(frame::row).collect(joining("\n"));
+    return IntStream.range(0, frame.size().height())
+        .mapToObj(y -> DashDriver.row(frame, y))
+        .collect(joining("\n"));
   }
 }

@@ -20,6 +20,7 @@ import skep.tui.cells.Area.Size;
 import skep.tui.keys.KeyMap;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
+import skep.tui.model.DemoMode;
 import skep.view.SwarmObjects;
 import skep.view.SwarmObjects.ObjectChange;
 import skep.watch.SwarmView;
@@ -86,7 +87,8 @@ public final class BadUpdate {
       }
     }
     objects.add(ModelJson.read(Cluster.class, "{\"ID\":\"c\",\"Spec\":{\"Name\":\"prod\"}}"));
-    var settings = new DashModel.Settings(false, false, true, false, ZoneOffset.UTC);
+    var settings =
+        new DashModel.Settings(false, false, true, false, ZoneOffset.UTC, "", DemoMode.NONE);
     var model = DashModel.start(size, KeyMap.DEFAULT, settings, SampleSwarm.NOW);
     model =
         SampleSwarm.withNews(

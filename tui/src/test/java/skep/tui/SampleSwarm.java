@@ -58,6 +58,7 @@ import skep.tui.keys.KeyMap;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
 import skep.tui.model.DashUpdate;
+import skep.tui.model.DemoMode;
 import skep.tui.model.LogBook.LogEntry;
 import skep.view.SwarmObjects;
 import skep.view.SwarmObjects.ObjectChange;
@@ -115,7 +116,8 @@ public final class SampleSwarm {
   }
 
   public static DashModel dashboard(Size size, SwarmStatus status) {
-    var settings = new DashModel.Settings(false, false, false, false, ZoneOffset.UTC);
+    var settings =
+        new DashModel.Settings(false, false, false, false, ZoneOffset.UTC, "", DemoMode.NONE);
     var model = DashModel.start(size, KeyMap.DEFAULT, settings, NOW.minusSeconds(30));
     model = withNews(model, observed(status));
     model = withNews(model, new SwarmNews.Loaded(swarm()));

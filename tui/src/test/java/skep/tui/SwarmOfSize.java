@@ -11,6 +11,7 @@ import skep.model.Task.TaskState;
 import skep.tui.cells.Area.Size;
 import skep.tui.keys.KeyMap;
 import skep.tui.model.DashModel;
+import skep.tui.model.DemoMode;
 import skep.view.SwarmObjects;
 import skep.watch.SwarmView.SwarmNews;
 
@@ -36,7 +37,8 @@ public final class SwarmOfSize {
       }
     }
     objects.add(ModelJson.read(Cluster.class, "{\"ID\":\"c\",\"Spec\":{\"Name\":\"prod\"}}"));
-    var settings = new DashModel.Settings(false, false, false, false, ZoneOffset.UTC);
+    var settings =
+        new DashModel.Settings(false, false, false, false, ZoneOffset.UTC, "", DemoMode.NONE);
     var model = DashModel.start(size, KeyMap.DEFAULT, settings, SampleSwarm.NOW);
     return SampleSwarm.withNews(
         model,

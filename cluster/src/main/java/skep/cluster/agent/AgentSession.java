@@ -394,8 +394,6 @@ public final class AgentSession {
   /// State of the agent's connection to a manager.
   public sealed interface SessionState {
 
-    Instant since();
-
     /// @param address `host:port` of the connected manager
     /// @param managerId node id of that manager
     record Connected(String address, String managerId, Instant since) implements SessionState {}

@@ -7,14 +7,6 @@ import skep.model.CopyJob.CopyOutcome;
 /// Makes one attempt at a job about copies of volumes.
 @FunctionalInterface
 public interface CopyWorker {
-  /// For a node that has no copier.
-  CopyWorker NONE =
-      job ->
-          new CopyAttempt(
-              CompletableFuture.completedFuture(
-                  CopyOutcome.failed(job, "this node cannot copy volumes")),
-              () -> {});
-
   /// Returns at once.
   CopyAttempt start(CopyJob job);
 

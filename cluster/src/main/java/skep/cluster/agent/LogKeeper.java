@@ -6,8 +6,6 @@ import skep.cluster.engine.TaskContainer;
 /// Saves a container's log before the agent removes the container.
 @FunctionalInterface
 public interface LogKeeper {
-  LogKeeper NONE = _ -> CompletableFuture.allOf();
-
   /// Does not block. Completes within seconds on any thread, and never fails.
   CompletableFuture<Void> save(TaskContainer container);
 }

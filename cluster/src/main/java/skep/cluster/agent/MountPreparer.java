@@ -7,9 +7,6 @@ import skep.model.Task;
 
 /// Provides the project files that a task mounts. No method blocks; futures complete on any thread.
 public interface MountPreparer {
-  /// For a node without project files.
-  MountPreparer NONE = new MountPreparer() {};
-
   /// Downloads what the task will need. Never fails: {@link #prepare} reports what is missing.
   default CompletableFuture<Void> prefetch(Task task, Consumer<String> progress) {
     return CompletableFuture.completedFuture(null);

@@ -80,7 +80,13 @@ final class LocalExecs implements AutoCloseable {
 
   static ExecRequest request(ExecSpec spec) {
     return new ExecRequest(
-        spec.command(), spec.isTty(), spec.hasInput(), spec.env(), spec.user(), spec.directory());
+        spec.command(),
+        spec.isTty(),
+        spec.hasInput(),
+        spec.env(),
+        spec.user(),
+        spec.directory(),
+        false);
   }
 
   private void closeUnread(String id) {

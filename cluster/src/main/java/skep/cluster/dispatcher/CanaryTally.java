@@ -112,7 +112,7 @@ final class CanaryTally {
                           !isRouted.test(id)
                               || (haveAllReported(state, counts, end)
                                   && hasWatched(state, id, sum, now)));
-          var report = new CanaryReport(id, counts.specVersion(), sum);
+          var report = new CanaryReport(id, counts.specVersion(), sum, List.of());
           sums.add(new Sum(report, completeAt));
         });
     return sums;

@@ -56,11 +56,6 @@ public interface Engine {
     return create(task, networks);
   }
 
-  /// Creates the container in the engine's default network.
-  default CompletableFuture<TaskContainer> create(Task task) {
-    return create(task, TaskNetworks.NONE);
-  }
-
   /// The bridge networks of this swarm on this engine.
   CompletableFuture<List<BridgeNetwork>> networks();
 

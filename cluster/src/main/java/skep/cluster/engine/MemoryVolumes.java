@@ -33,10 +33,6 @@ public final class MemoryVolumes implements EngineVolumes {
   }
 
   /// @param copies the host's disk, which may outlive its engine
-  public MemoryVolumes(Host host, SortedMap<String, VolumeCopy> copies) {
-    this(host, copies, Optional.empty());
-  }
-
   /// @param engineId see [#engineId]
   public MemoryVolumes(Host host, SortedMap<String, VolumeCopy> copies, Optional<String> engineId) {
     this.engineId = engineId;

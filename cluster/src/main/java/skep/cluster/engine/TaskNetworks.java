@@ -46,10 +46,5 @@ public record TaskNetworks(
       ips = List.copyOf(ips);
       names = List.copyOf(names);
     }
-
-    /// A place that the engine's resolver has no names for.
-    public NetworkAddress(String network, List<String> ips, boolean isInternal) {
-      this(network, ips, isInternal, List.of());
-    }
   }
 }

@@ -176,17 +176,6 @@ public interface TaskStreams {
       command = List.copyOf(command);
       environment = List.copyOf(environment);
     }
-
-    /// A command with the container's own capabilities.
-    public ExecRequest(
-        List<String> command,
-        boolean isTty,
-        boolean hasInput,
-        List<String> environment,
-        String user,
-        String directory) {
-      this(command, isTty, hasInput, environment, user, directory, false);
-    }
   }
 
   /// Resource usage of one container, by the engine's counters.

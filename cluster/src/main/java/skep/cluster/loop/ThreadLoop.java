@@ -235,7 +235,7 @@ public final class ThreadLoop implements EventLoop, AutoCloseable {
       LOOPS.put(loop, new Sample(0, 0, 0));
     }
 
-    /// Makes an additional check of one loop, which counts as a second.
+    /// Checks one loop. Each check counts as a second.
     static void checkNow(ThreadLoop loop) {
       LOOPS.computeIfPresent(loop, LoopWatch::check);
     }
@@ -243,7 +243,7 @@ public final class ThreadLoop implements EventLoop, AutoCloseable {
     private static void watch() {
       while (true) {
         LockSupport.parkNanos(PERIOD.toNanos());
-        LOOPS.replaceAll(LoopWatch::check);
+        LOOPS.keySet().forEach(LoopWatch::checkNow);
         LOOPS.keySet().removeIf(loop -> loop.hasEnded() || loop.hasFailed());
       }
     }

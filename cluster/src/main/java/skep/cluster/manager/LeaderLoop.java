@@ -129,12 +129,8 @@ public final class LeaderLoop implements Store.Listener {
   /// The effect of `request`, computed by the same checks and the same pass, without making the
   /// change. Fails like {@link #submit} if the request would be refused.
   ///
-  /// @param worker computes it from a copy of the loop's inputs, so that the loop goes on
-  public CompletableFuture<Preview> preview(ControlRequest request, Executor worker) {
-    return preview(request, Optional.empty(), worker);
-  }
-
   /// @param author with a key, the request has the rights of that key's user
+  /// @param worker computes it from a copy of the loop's inputs, so that the loop goes on
   public CompletableFuture<Preview> preview(
       ControlRequest request, Optional<Author> author, Executor worker) {
     var reply = new CompletableFuture<Preview>();

@@ -61,7 +61,7 @@ final class SwarmNode implements NodeControl, AutoCloseable {
   private final NodeSettings settings;
   private final StateDirectory directory;
   private final NodeThread thread = new NodeThread();
-  private final Membership member;
+  final Membership member;
   private final Recovery recovery;
   private final AddressKeeper addresses;
 
@@ -369,21 +369,6 @@ final class SwarmNode implements NodeControl, AutoCloseable {
 
   Optional<SwarmTls> tls() {
     return member.parts().map(Membership.Parts::tls);
-  }
-
-  /// For tests: a bug in the manager that runs now.
-  void meet(RuntimeException bug) {
-    member.manager().orElseThrow().meet(bug);
-  }
-
-  /// For tests: what the parts of the present membership tell.
-  MemberMessages messages() {
-    return member.messages();
-  }
-
-  /// For tests: the next certificate now.
-  void renewCertificate() throws IOException, InterruptedException {
-    member.parts().orElseThrow().renewal().renew();
   }
 
   @Override

@@ -38,7 +38,7 @@ final class LogState {
   private Optional<RaftGroupMembersView> initialMembers = Optional.empty();
   private RaftTermPersistentState term =
       MODELS.createRaftTermPersistentStateBuilder().setTerm(0).build();
-  private final TreeMap<Long, LogEntry> entries = new TreeMap<>();
+  final TreeMap<Long, LogEntry> entries = new TreeMap<>();
 
   /// The newest complete snapshot, in chunk order; empty before the first.
   private List<SnapshotChunk> snapshot = List.of();
@@ -113,14 +113,6 @@ final class LogState {
   LogEnd end() {
     int lastTerm = entries.isEmpty() ? snapshotTerm() : entries.lastEntry().getValue().getTerm();
     return new LogEnd(lastTerm, lastIndex());
-  }
-
-  boolean hasEntry(long index, int term) {
-    return entry(index).filter(e -> e.getTerm() == term).isPresent();
-  }
-
-  Optional<LogEntry> entry(long index) {
-    return Optional.ofNullable(entries.get(index));
   }
 
   /// The state for restarting MicroRaft; empty if this manager never started.

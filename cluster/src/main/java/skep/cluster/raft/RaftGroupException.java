@@ -1,7 +1,5 @@
 package skep.cluster.raft;
 
-import java.util.Optional;
-
 /// A call to the group failed. Futures of {@link RaftGroup} fail with one of these, unwrapped.
 public abstract sealed class RaftGroupException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -13,16 +11,9 @@ public abstract sealed class RaftGroupException extends RuntimeException {
   /// Nothing was written: this manager does not lead.
   public static final class NotLeader extends RaftGroupException {
     private static final long serialVersionUID = 1L;
-    private final String leaderId;
 
     NotLeader(String leaderId) {
       super(leaderId.isEmpty() ? "no leader is known" : "the leader is " + leaderId);
-      this.leaderId = leaderId;
-    }
-
-    /// Empty while no leader is known.
-    public Optional<String> leaderId() {
-      return leaderId.isEmpty() ? Optional.empty() : Optional.of(leaderId);
     }
   }
 

@@ -15,8 +15,6 @@ import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import skep.cluster.raft.LogStorage.CorruptLogException;
 import skep.cluster.raft.LogStorage.LogFile;
@@ -38,9 +36,12 @@ public final class RaftLog implements RaftStore, Closeable {
 
   private final LogStorage storage;
   private final LogState state;
-  private LogRecords records;
+  LogRecords records;
   private final AckRecord acks;
-  private boolean isSettled = true;
+
+  /// Whether the {@link AckRecord} covers everything acknowledged.
+  boolean isSettled = true;
+
   private boolean isRewriteDue;
   private Optional<IOException> failure = Optional.empty();
   private Consumer<IOException> failureListener = _ -> {};
@@ -193,19 +194,6 @@ public final class RaftLog implements RaftStore, Closeable {
     return state.epoch();
   }
 
-  /// Highest feature level that anything in the log needs; 0 if every version can read it.
-  public int level() {
-    return records.level();
-  }
-
-  public int term() {
-    return state.term().getTerm();
-  }
-
-  public long lastIndex() {
-    return state.lastIndex();
-  }
-
   /// Applies everything in this log, acknowledged or not, to `machine`.
   public void replay(RaftStateMachine machine) {
     var chunks =
@@ -230,15 +218,6 @@ public final class RaftLog implements RaftStore, Closeable {
         .setTerm(term)
         .setOperation(operation)
         .build();
-  }
-
-  /// The group's first members, needed by managers that join; empty before the first start.
-  public SortedSet<String> initialMembers() {
-    var ids = new TreeSet<String>();
-    state
-        .initialMembers()
-        .ifPresent(view -> view.getMembers().forEach(member -> ids.add(ModelCodec.idOf(member))));
-    return ids;
   }
 
   /// Whether this manager was started with this log before.
@@ -398,11 +377,6 @@ public final class RaftLog implements RaftStore, Closeable {
             records.force();
           }
         });
-  }
-
-  /// Whether the {@link AckRecord} covers everything acknowledged.
-  boolean isSettled() {
-    return isSettled;
   }
 
   /// Updates the {@link AckRecord}, and rewrites the log when there is a new data key; call it

@@ -183,11 +183,6 @@ public sealed interface AgentMessage {
       copies = Fields.map(copies);
       engineId = Fields.option(engineId);
     }
-
-    /// Of an engine without an id.
-    public Volumes(long number, SortedMap<String, VolumeCopy> copies) {
-      this(number, copies, Optional.empty());
-    }
   }
 
   /// All volumes whose home the node is; sent before the {@link Assignments} that need them.

@@ -20,7 +20,7 @@ import skep.cluster.engine.Gate;
 import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.engine.TaskContainer.Phase;
-import skep.cluster.engine.embedded.EmbeddedEngine;
+import skep.cluster.engine.embedded.ServerlessEngine;
 import skep.cluster.overlay.Overlay;
 import skep.cluster.sim.SimLoop;
 import skep.cluster.sim.SimScheduler;
@@ -39,8 +39,7 @@ abstract class AgentFixture implements AgentListener {
   final TreeMap<String, VolumeCopy> disk = new TreeMap<>();
 
   @AutoClose
-  final EmbeddedEngine engine =
-      EmbeddedEngine.withoutServers("host1", disk, world::now, Runnable::run);
+  final ServerlessEngine engine = new ServerlessEngine("host1", disk, world::now, Runnable::run);
 
   /// What the gate does instead of passing a call on, by the method's name.
   final Map<String, Function<Gate.Call, Object>> rules = new TreeMap<>();
@@ -50,7 +49,7 @@ abstract class AgentFixture implements AgentListener {
 
   private final List<EngineListener> listeners = new ArrayList<>();
   SimLoop loop = world.process("n1");
-  LogKeeper keeper = LogKeeper.NONE;
+  LogKeeper keeper = NoServices.LOGS;
   int maxOpenCalls;
   private int openCalls;
   private boolean isDown;
@@ -70,8 +69,8 @@ abstract class AgentFixture implements AgentListener {
             Ingress.NONE,
             Overlay.NONE,
             (_, _) -> {},
-            MountPreparer.NONE,
-            CopyWorker.NONE,
+            NoServices.MOUNTS,
+            NoServices.COPIES,
             container -> keeper.save(container)),
         new AgentConfig(
             "n1",

@@ -27,6 +27,7 @@ import skep.cluster.agent.AgentSession.SessionState;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.Gate;
 import skep.cluster.engine.TaskContainer.Phase;
+import skep.cluster.engine.TaskNetworks;
 import skep.cluster.session.AgentMessage;
 import skep.core.reconcile.CauseChecks;
 import skep.core.store.StoredObjects;
@@ -277,7 +278,13 @@ class AgentTest extends AgentFixture {
   @Test
   void a_restarted_agent_adopts_its_containers_and_removes_those_without_a_task() {
     runTask("t1");
-    engine.start(engine.create(Tasks.assigned("stray", "nginx:1")).join().containerId()).join();
+    engine
+        .start(
+            engine
+                .create(Tasks.assigned("stray", "nginx:1"), TaskNetworks.NONE)
+                .join()
+                .containerId())
+        .join();
     managers.down.addAll(FakeManagers.ADDRESSES);
     restart();
     world.runFor(LONG);

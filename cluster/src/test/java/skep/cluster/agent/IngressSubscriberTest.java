@@ -68,7 +68,7 @@ class IngressSubscriberTest {
   }
 
   private static PortRoute route(int port) {
-    return new PortRoute(PublishedPort.tcp(port), "s1", "web", 80, RouteOptions.NONE, List.of());
+    return new PortRoute(PublishedPort.tcp(port), "s1", "web", 80, RouteOptions.NONE, List.of(), 0);
   }
 
   private static IngressRoutes whole(long version, int... ports) {

@@ -68,7 +68,8 @@ class OverlaySubscriberTest {
     overlay.listener.accept(new TreeMap<>());
     assertThat(drainSent()).isEmpty();
 
-    subscriber.received(OverlayChange.whole(new OverlayTable(7, List.of(), List.of())));
+    subscriber.received(
+        OverlayChange.between(OverlayTable.EMPTY, new OverlayTable(7, List.of(), List.of())));
     assertThat(drainSent()).containsExactly(new OverlayServed(7, overlay.problems));
 
     overlay.listener.accept(new TreeMap<>());

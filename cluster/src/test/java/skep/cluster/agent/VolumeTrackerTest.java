@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import skep.cluster.engine.EngineVolumes;
@@ -24,7 +25,10 @@ import skep.model.VolumeClaim;
 /// The node has a volume `data` that was made by hand.
 class VolumeTrackerTest {
   private final SimScheduler world = new SimScheduler(1);
-  @AutoClose private final EmbeddedEngine engine = new EmbeddedEngine("host1", "test");
+
+  @AutoClose
+  private final EmbeddedEngine engine =
+      new EmbeddedEngine("host1", "test", new ConcurrentHashMap<>());
 
   @SuppressWarnings("FutureReturnValueIgnored") // The gate returns the future to its caller.
   private final EngineVolumes volumes =

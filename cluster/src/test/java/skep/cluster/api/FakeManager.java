@@ -38,7 +38,7 @@ public final class FakeManager implements ManagerAccess {
   public volatile boolean barrierFails;
   public volatile Preview preview =
       new Preview(ClusterState.EMPTY, new Batch(0, List.of(), List.of()), List.of(), "");
-  public volatile IngressFacts ingress = IngressFacts.NONE;
+  public volatile IngressFacts ingress = new IngressFacts(0, new TreeMap<>(), new TreeMap<>());
   public volatile SortedMap<String, SortedMap<String, String>> networkProblems = new TreeMap<>();
   public volatile NodeCalls nodes =
       (node, _, _) ->

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import skep.client.SwarmEvent;
 import skep.cluster.api.server.SwarmApi;
+import skep.cluster.api.users.UserEndpoints.LoginAccount;
 import skep.core.requests.ControlRequest;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
@@ -87,7 +88,8 @@ class MadeUpKindTest {
             },
             InstantSource.system(),
             Runnable::run,
-            "0.1");
+            "0.1",
+            LoginAccount.NONE);
     manager.write(
         draft -> {
           draft.put(Moon.of("m1", "io", "new"));

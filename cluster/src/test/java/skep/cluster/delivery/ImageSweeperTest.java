@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,10 @@ import skep.model.ImageSync.ImageOrders;
 import skep.model.ModelJson;
 
 class ImageSweeperTest {
-  @AutoClose private final EmbeddedEngine engine = new EmbeddedEngine("node", "test");
+  @AutoClose
+  private final EmbeddedEngine engine =
+      new EmbeddedEngine("node", "test", new ConcurrentHashMap<>());
+
   private Instant now = Instant.EPOCH;
   private final ImageSweeper sweeper =
       new ImageSweeper(

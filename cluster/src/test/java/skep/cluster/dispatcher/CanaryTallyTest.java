@@ -47,7 +47,7 @@ final class CanaryTallyTest {
 
   @Test
   void it_adds_the_routes_of_the_last_report_of_each_node_while_the_canary_is_open() {
-    var outdated = new CanaryReport(web.id(), new Version(99), report(1_000).counts());
+    var outdated = new CanaryReport(web.id(), new Version(99), report(1_000).counts(), List.of());
 
     take("n1", world.now(), report(1), report(2));
     take("n2", world.now(), report(100), outdated);
@@ -61,7 +61,8 @@ final class CanaryTallyTest {
   @Test
   void a_visitor_counts_once_and_each_request_through_an_earlier_version_is_one() {
     var client = new FailedVisitor(7, true, 10);
-    var earlier = new CanaryReport(web.id(), web.specVersion(), new CanaryCounts(5, 1, 45, 2));
+    var earlier =
+        new CanaryReport(web.id(), web.specVersion(), new CanaryCounts(5, 1, 45, 2), List.of());
 
     take("n1", world.now(), report(9, client), report(9, client));
     take("n2", world.now(), report(9, client), earlier);

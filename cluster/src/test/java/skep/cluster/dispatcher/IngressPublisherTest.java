@@ -24,6 +24,7 @@ import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.HttpChange;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
+import skep.model.ClientAddress;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
 import skep.model.ClusterSpec.IngressConfig;
@@ -369,8 +370,8 @@ class IngressPublisherTest {
     assertThat(route.published()).isEqualTo(PublishedPort.tcp(8080));
     assertThat(route.backends())
         .containsExactly(
-            new Backend("t1", "n1", "10.0.0.7", 32_001, "172.17.0.1", 80),
-            new Backend("t2", "n2", "10.0.0.1", 32_002, "172.17.0.2", 80));
+            new Backend("t1", "n1", "10.0.0.7", 32_001, "172.17.0.1", 80, ClientAddress.GATEWAY),
+            new Backend("t2", "n2", "10.0.0.1", 32_002, "172.17.0.2", 80, ClientAddress.GATEWAY));
 
     stop("t2");
 

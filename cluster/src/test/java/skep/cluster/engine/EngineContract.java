@@ -85,7 +85,7 @@ public interface EngineContract {
   /// Makes and starts a container; its id.
   default String run(Task task) throws Exception {
     get(engine().pull(task, _ -> {}));
-    var id = get(engine().create(task)).containerId();
+    var id = get(engine().create(task, TaskNetworks.NONE)).containerId();
     get(engine().start(id));
     return id;
   }
@@ -126,7 +126,8 @@ public interface EngineContract {
         .containsEntry(name, new VolumeCopy(Storage.LOCAL, Optional.of(new Marker("v", 2))));
 
     get(volumes.remove(name));
-    var second = get(engine().create(task("marked2", mounting(name, lasting()))));
+    var second =
+        get(engine().create(task("marked2", mounting(name, lasting())), TaskNetworks.NONE));
     assertThat(get(volumes.list())).containsEntry(name, unmarked);
     get(engine().remove(second.containerId()));
     get(volumes.remove(name));
@@ -157,9 +158,9 @@ public interface EngineContract {
   default void a_container_is_created_once() throws Exception {
     var task = task("once", lasting());
     get(engine().pull(task, _ -> {}));
-    var id = get(engine().create(task)).containerId();
+    var id = get(engine().create(task, TaskNetworks.NONE)).containerId();
 
-    assertThat(get(engine().create(task)).containerId()).isEqualTo(id);
+    assertThat(get(engine().create(task, TaskNetworks.NONE)).containerId()).isEqualTo(id);
     assertThat(get(engine().inspect(id)).phase()).isEqualTo(Phase.CREATED);
     assertThat(get(engine().inspect(id)).taskId()).isEqualTo("once");
     get(engine().remove(id));
@@ -169,13 +170,14 @@ public interface EngineContract {
   default void a_network_is_made_once_and_removed_when_nothing_runs_in_it() throws Exception {
     var subnet = new BridgeSubnet("10.213.7.0/24", "10.213.7.1", "10.213.7.1/32");
     var network =
-        new BridgeNetwork("net1", "contract", "sk-21307", List.of(subnet), 1450, false, false);
+        new BridgeNetwork(
+            "net1", "contract", "sk-21307", List.of(subnet), 1450, false, false, new TreeMap<>());
     get(engine().createNetwork(network));
     get(engine().createNetwork(network));
     assertThat(get(engine().networks())).containsExactly(network);
 
     var task = task("inside", lasting());
-    var place = new NetworkAddress("contract", List.of("10.213.7.9"), false);
+    var place = new NetworkAddress("contract", List.of("10.213.7.9"), false, List.of());
     get(engine().pull(task, _ -> {}));
     var made = get(engine().create(task, new TaskNetworks(List.of(place), List.of())));
     get(engine().start(made.containerId()));
@@ -266,7 +268,7 @@ public interface EngineContract {
   default void a_name_belongs_to_one_container_until_it_is_given_back() throws Exception {
     var name = Optional.of("contract-db-1");
     var old = run(task("named1", lasting()));
-    var next = get(engine().create(task("named2", lasting()))).containerId();
+    var next = get(engine().create(task("named2", lasting()), TaskNetworks.NONE)).containerId();
     assertThat(get(engine().inspect(old)).name()).isEmpty();
 
     get(engine().rename(old, name));

@@ -44,7 +44,7 @@ public interface TaskStreamsContract extends EngineContract {
   List<String> copying();
 
   private static ExecRequest command(List<String> words, boolean isTty, boolean hasInput) {
-    return new ExecRequest(words, isTty, hasInput, List.of(), "", "");
+    return new ExecRequest(words, isTty, hasInput, List.of(), "", "", false);
   }
 
   /// What a command in a task's container prints.

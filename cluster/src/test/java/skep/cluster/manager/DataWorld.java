@@ -17,6 +17,7 @@ import skep.core.reconcile.World;
 import skep.core.requests.ControlHandler;
 import skep.core.requests.ControlRequest;
 import skep.core.requests.Lookup;
+import skep.core.requests.SampleDeploys;
 import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
 import skep.core.volumes.NodeOrders;
@@ -113,8 +114,7 @@ final class DataWorld {
   }
 
   static ControlRequest stack(ServiceSpec... services) {
-    return new ControlRequest.DeployStack(
-        "app", List.of(), List.of(), List.of(), List.of(services), true);
+    return SampleDeploys.of("app", List.of(), List.of(), List.of(), List.of(services), true);
   }
 
   /// Makes these the only services.

@@ -78,7 +78,7 @@ class LargeProjectTest {
         .keySet()
         .forEach(node -> observations.volumes(node, volumesOn(before, node), Optional.empty()));
     var _ = Pass.dryRun(draft, Dirty.of(before, draft.state(), draft.batch()), NOW, this::nextId);
-    RevisionKeeper.record(before, draft, NOW);
+    RevisionKeeper.record(before, draft, NOW, _ -> false);
     return applied(before, draft);
   }
 

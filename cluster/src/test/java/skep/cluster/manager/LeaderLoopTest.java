@@ -20,6 +20,7 @@ import skep.cluster.sim.SimScheduler;
 import skep.core.deployments.Deployments;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlRequest;
+import skep.core.requests.SampleDeploys;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoreFsm;
@@ -116,9 +117,7 @@ final class LeaderLoopTest {
   private String deploy(String requestId, int replicas) {
     var labels = new TreeMap<>(Map.of(ClusterObject.STACK_LABEL, "shop"));
     var spec = SampleSwarm.service("-", "shop_web", replicas).spec().withLabels(labels);
-    var request =
-        new ControlRequest.DeployStack(
-            "shop", List.of(), List.of(), List.of(), List.of(spec), false);
+    var request = SampleDeploys.of("shop", List.of(), List.of(), List.of(), List.of(spec), false);
     var response = leader.submit(requestId, request, Optional.of(new Author("root", "", "n1")));
     world.runFor(MOMENT);
     return ModelJson.read(StackChanges.class, response.join()).deployment().orElseThrow();

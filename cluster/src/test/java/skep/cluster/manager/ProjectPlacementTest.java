@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import skep.core.reconcile.World;
 import skep.core.requests.ControlRequest;
+import skep.core.requests.SampleDeploys;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.Node.Availability;
@@ -84,8 +85,7 @@ class ProjectPlacementTest {
         Stream.of(marked(spec("x", 1), spec("y", 1)))
             .map(spec -> labelled(spec, ClusterObject.STACK_LABEL, "other"))
             .toList();
-    swarm.ask(
-        new ControlRequest.DeployStack("other", List.of(), List.of(), List.of(), others, true));
+    swarm.ask(SampleDeploys.of("other", List.of(), List.of(), List.of(), others, true));
     assertThat(places("x", "y")).isEqualTo("n2 | n2");
   }
 

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import skep.core.requests.ControlRequest;
+import skep.core.requests.SampleDeploys;
 import skep.core.volumes.TieWarnings;
 import skep.model.ClusterObject;
 import skep.model.ComposeOrder;
@@ -131,8 +132,7 @@ class TiedServicesTest {
     up(in("front", PROXY));
     var blog = labelled(target(in("front", spec("blog", 2))), ClusterObject.STACK_LABEL, "other");
     swarm.ask(
-        new ControlRequest.DeployStack(
-            "other", List.of(), List.of(), List.of(), List.of(marked(blog)), true));
+        SampleDeploys.of("other", List.of(), List.of(), List.of(), List.of(marked(blog)), true));
     assertThat(places("proxy", "blog")).isEqualTo("n1 | n1 n1");
   }
 

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +27,7 @@ import skep.cluster.api.SampleSwarm;
 import skep.cluster.engine.embedded.EmbeddedEngine;
 import skep.cluster.node.address.Addresses;
 import skep.cluster.node.address.HostPort;
+import skep.cluster.node.manager.ManagerBugs;
 import skep.cluster.node.state.NodeSettings;
 import skep.ingress.table.IngressFacts.PortCounters;
 import skep.ingress.table.IngressFacts.PortFault;
@@ -47,7 +49,7 @@ final class DaemonTest {
             state(),
             socket(),
             "host1",
-            _ -> new EmbeddedEngine("host1", "test"),
+            _ -> new EmbeddedEngine("host1", "test", new ConcurrentHashMap<>()),
             _ -> ingress,
             "test"));
   }
@@ -120,7 +122,8 @@ final class DaemonTest {
 
       for (int i = 0; i < 2; i++) {
         var broken = daemon.node().manager().orElseThrow();
-        daemon.node().meet(new IllegalStateException("a bug"));
+        ManagerBugs.cause(
+            daemon.node().member.manager().orElseThrow(), new IllegalStateException("a bug"));
         await(
             "the manager is replaced",
             () -> daemon.node().manager().filter(now -> !now.equals(broken)).isPresent());

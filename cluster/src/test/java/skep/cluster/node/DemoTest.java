@@ -334,7 +334,7 @@ final class DemoTest {
     for (int number : List.of(1, 2, LAST_WORKER)) {
       var node = daemon(number).node();
       var before = node.tls().orElseThrow().identity();
-      node.renewCertificate();
+      node.member.parts().orElseThrow().renewal().renew();
       var after = node.tls().orElseThrow().identity();
       assertThat(after.self()).isEqualTo(before.self());
       assertThat(after.key()).isNotEqualTo(before.key());

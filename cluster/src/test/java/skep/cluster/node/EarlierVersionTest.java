@@ -23,6 +23,7 @@ import skep.backup.BackupSecret;
 import skep.cluster.node.manager.SwarmBackups;
 import skep.cluster.node.state.ReplayedState;
 import skep.cluster.raft.DirectoryStorage;
+import skep.cluster.raft.LogLevels;
 import skep.cluster.raft.RaftLog;
 import skep.cluster.seal.SealKey;
 import skep.cluster.session.SessionCodec;
@@ -52,7 +53,7 @@ class EarlierVersionTest {
     Files.copy(FILES.resolve("raft.log"), directory.resolve("raft.log"));
     var replayed = new ReplayedState();
     try (var log = RaftLog.open(new DirectoryStorage(directory, DATA_KEY))) {
-      assertThat(log.level()).isZero();
+      assertThat(LogLevels.of(log)).isZero();
       log.replay(replayed);
     }
     var sealed = Files.readAllBytes(FILES.resolve("backup"));

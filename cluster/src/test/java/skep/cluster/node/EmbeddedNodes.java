@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import skep.client.SwarmRequests.InitRequest;
@@ -17,7 +18,12 @@ final class EmbeddedNodes {
 
   static NodeSettings settings(Path state, Path socket, String name) {
     return new NodeSettings(
-        state, socket, name, _ -> new EmbeddedEngine(name, "test"), _ -> Ingress.NONE, "test");
+        state,
+        socket,
+        name,
+        _ -> new EmbeddedEngine(name, "test", new ConcurrentHashMap<>()),
+        _ -> Ingress.NONE,
+        "test");
   }
 
   static InitRequest init(String address) {

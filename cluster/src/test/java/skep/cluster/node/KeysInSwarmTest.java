@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -568,7 +569,7 @@ final class KeysInSwarmTest {
                     directory.resolve(name),
                     directory.resolve(name + ".sock"),
                     name,
-                    _ -> new EmbeddedEngine(name, "test"),
+                    _ -> new EmbeddedEngine(name, "test", new ConcurrentHashMap<>()),
                     _ -> Ingress.NONE,
                     "test")
                 .withMinCertExpiry(Duration.ofSeconds(1))));

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +48,9 @@ abstract class NodesTest {
     if (!addresses.containsKey(name)) {
       addresses.put(name, Demo.address());
     }
-    var engine = engines.computeIfAbsent(name, host -> new EmbeddedEngine(host, "test"));
+    var engine =
+        engines.computeIfAbsent(
+            name, host -> new EmbeddedEngine(host, "test", new ConcurrentHashMap<>()));
     daemons.put(
         name,
         new Daemon(

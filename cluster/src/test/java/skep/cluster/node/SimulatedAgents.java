@@ -12,17 +12,15 @@ import skep.client.SwarmRequests.JoinRequest;
 import skep.cluster.agent.Agent;
 import skep.cluster.agent.Agent.AgentConfig;
 import skep.cluster.agent.AgentListener;
-import skep.cluster.agent.CopyWorker;
 import skep.cluster.agent.Ingress;
-import skep.cluster.agent.LogKeeper;
-import skep.cluster.agent.MountPreparer;
+import skep.cluster.agent.NoServices;
 import skep.cluster.api.http.ForwardClient;
 import skep.cluster.ca.SwarmTls;
 import skep.cluster.engine.Engine;
 import skep.cluster.engine.Gate;
 import skep.cluster.engine.TaskStreams;
 import skep.cluster.engine.TaskStreams.ContainerUsage;
-import skep.cluster.engine.embedded.EmbeddedEngine;
+import skep.cluster.engine.embedded.ServerlessEngine;
 import skep.cluster.loop.ThreadLoop;
 import skep.cluster.node.address.Addresses;
 import skep.cluster.node.join.Joining;
@@ -71,9 +69,9 @@ public final class SimulatedAgents {
                 Ingress.NONE,
                 Overlay.SIMULATED,
                 (_, _) -> {},
-                MountPreparer.NONE,
-                CopyWorker.NONE,
-                LogKeeper.NONE),
+                NoServices.MOUNTS,
+                NoServices.COPIES,
+                NoServices.LOGS),
             new AgentConfig(
                 identity.nodeId(),
                 hostname,
@@ -104,8 +102,7 @@ public final class SimulatedAgents {
   @SuppressWarnings("FutureReturnValueIgnored") // The gate returns the future to its caller.
   private static Engine engine(String hostname) {
     var embedded =
-        EmbeddedEngine.withoutServers(
-            hostname, new TreeMap<>(), InstantSource.system(), Runnable::run);
+        new ServerlessEngine(hostname, new TreeMap<>(), InstantSource.system(), Runnable::run);
     var large = new Resources(16_000_000_000L, 64L << 30);
     var random = new Random();
     var streams =

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +37,7 @@ class SlowJoinTest {
               path("m2"),
               path("m2.sock"),
               "m2",
-              _ -> new EmbeddedEngine("m2", "test"),
+              _ -> new EmbeddedEngine("m2", "test", new ConcurrentHashMap<>()),
               _ -> {
                 await("the leader reports its dial", () -> hasFailedDial(leader.state()));
                 return Ingress.NONE;

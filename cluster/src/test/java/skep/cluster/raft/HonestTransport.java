@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.function.Consumer;
@@ -35,7 +36,9 @@ record HonestTransport(String self, SimDisk disk, RaftTransport network) impleme
   private boolean isKept(long index) {
     var safe = stateOn(disk.forced());
     return index <= safe.snapshotIndex()
-        || stateOn(disk).entry(index).filter(e -> safe.hasEntry(index, e.getTerm())).isPresent();
+        || Optional.ofNullable(stateOn(disk).entries.get(index))
+            .filter(e -> hasEntry(safe, index, e.getTerm()))
+            .isPresent();
   }
 
   private static boolean isSameVote(LogState one, LogState other) {
@@ -66,5 +69,10 @@ record HonestTransport(String self, SimDisk disk, RaftTransport network) impleme
   @Override
   public SortedMap<String, Duration> contactAges() {
     return network.contactAges();
+  }
+
+  private static boolean hasEntry(LogState state, long index, int term) {
+    var entry = state.entries.get(index);
+    return entry != null && entry.getTerm() == term;
   }
 }

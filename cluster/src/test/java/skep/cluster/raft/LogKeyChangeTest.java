@@ -60,8 +60,10 @@ class LogKeyChangeTest {
         log.settle();
       }
       try (var log = RaftLog.open(new DirectoryStorage(crash, keys.getFirst()))) {
-        assertThat(log.initialMembers()).containsExactly("a");
-        assertThat(log.lastIndex()).isEqualTo(1);
+        assertThat(log.state().initialMembers().orElseThrow().getMembers())
+            .extracting(ModelCodec::idOf)
+            .containsExactly("a");
+        assertThat(log.state().lastIndex()).isEqualTo(1);
       }
       assertThat(DirectoryStorage.isSealedWith(crash, keys.getLast())).isFalse();
     }

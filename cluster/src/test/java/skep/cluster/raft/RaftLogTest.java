@@ -65,7 +65,9 @@ class RaftLogTest {
     assertThat(restored.getTermPersistentState().getTerm()).isEqualTo(7);
     assertThat(restored.getTermPersistentState().getVotedFor()).isEqualTo(new MemberId("n2"));
     assertThat(restored.getLocalEndpointPersistentState().isVoting()).isTrue();
-    assertThat(RaftLog.open(disk).initialMembers()).containsExactly("member-1", "n2");
+    assertThat(RaftLog.open(disk).state().initialMembers().orElseThrow().getMembers())
+        .extracting(ModelCodec::idOf)
+        .containsExactlyInAnyOrder("member-1", "n2");
   }
 
   @Test
@@ -143,7 +145,7 @@ class RaftLogTest {
           .isInstanceOf(CorruptLogException.class)
           .hasMessageContaining("sim/raft.log at byte " + begin)
           .hasMessageContaining("acknowledged entries up to 3, byte " + whole.length);
-      assertThat(RaftLog.readable(disk).lastIndex()).isEqualTo(1);
+      assertThat(RaftLog.readable(disk).state().lastIndex()).isEqualTo(1);
       assertThat(disk.contents()).isEqualTo(damaged);
     }
   }
@@ -305,7 +307,7 @@ class RaftLogTest {
 
     assertThat(disk.contents()[8]).isEqualTo((byte) 3);
     assertThat(indices()).containsExactly(1L, 2L);
-    assertThat(RaftLog.open(disk).level()).isEqualTo(1);
+    assertThat(LogLevels.of(RaftLog.open(disk))).isEqualTo(1);
   }
 
   @Test

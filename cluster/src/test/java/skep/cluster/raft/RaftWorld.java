@@ -322,7 +322,7 @@ final class RaftWorld {
 
     /// Damages the disk of a manager that has lost its power.
     void damage() {
-      boolean isSettled = isRunning() && running().log.isSettled();
+      boolean isSettled = isRunning() && running().log.isSettled;
       crash();
       disk.damage(random, isSettled);
       isDamaged = true;

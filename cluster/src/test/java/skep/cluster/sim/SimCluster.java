@@ -19,8 +19,7 @@ import skep.cluster.agent.Agent;
 import skep.cluster.agent.Agent.AgentConfig;
 import skep.cluster.agent.AgentListener;
 import skep.cluster.agent.AgentSession.SessionState;
-import skep.cluster.agent.LogKeeper;
-import skep.cluster.agent.MountPreparer;
+import skep.cluster.agent.NoServices;
 import skep.cluster.dispatcher.Dispatcher;
 import skep.cluster.manager.LeaderLoop;
 import skep.cluster.manager.Store;
@@ -315,9 +314,9 @@ final class SimCluster {
                   ingress,
                   Overlay.SIMULATED,
                   (_, _) -> {},
-                  MountPreparer.NONE,
+                  NoServices.MOUNTS,
                   new SimCopier(SimCluster.this, this, loop, world.random("copier " + name)),
-                  LogKeeper.NONE),
+                  NoServices.LOGS),
               new AgentConfig(
                   nodeId(name),
                   name,

@@ -8,6 +8,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import skep.cluster.agent.Ingress;
 import skep.ingress.DataPath.DataPathSettings;
+import skep.ingress.HttpTimeouts;
+import skep.ingress.RequestLog;
 import skep.ingress.ServedRoute;
 import skep.ingress.table.CanaryReport;
 import skep.ingress.table.CanaryRoute;
@@ -16,12 +18,24 @@ import skep.ingress.table.IngressFacts.PortFault;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.HttpRoute;
+import skep.ingress.tls.HostCertificates;
+import skep.model.ClientAddress;
 import skep.model.RouteSpec.Match;
 
 /// One simulated node's ingress: takes up a table after a while. It is gone with its daemon.
 final class SimIngress implements Ingress {
   private static final DataPathSettings SETTINGS =
-      new DataPathSettings("", Duration.ZERO, Duration.ZERO, Duration.ZERO, _ -> {});
+      new DataPathSettings(
+          "",
+          Duration.ZERO,
+          Duration.ZERO,
+          Duration.ZERO,
+          _ -> {},
+          HostCertificates.none(),
+          new RequestLog(),
+          0,
+          HttpTimeouts.DEFAULT,
+          System::nanoTime);
 
   private final SimScheduler world;
   private final Random random;
@@ -98,7 +112,16 @@ final class SimIngress implements Ingress {
 
   private static List<Backend> withAddresses(List<Backend> backends) {
     return backends.stream()
-        .map(each -> new Backend(each.taskId(), each.nodeId(), "192.0.2.1", each.port(), "", 0))
+        .map(
+            each ->
+                new Backend(
+                    each.taskId(),
+                    each.nodeId(),
+                    "192.0.2.1",
+                    each.port(),
+                    "",
+                    0,
+                    ClientAddress.GATEWAY))
         .toList();
   }
 

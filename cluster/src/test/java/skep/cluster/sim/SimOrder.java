@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.core.requests.ControlRequest;
+import skep.core.requests.SampleDeploys;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.store.StoreAction;
@@ -141,7 +142,7 @@ final class SimOrder {
             service("migrate", end(), ""));
     client.ask(
         "release " + ++requests,
-        new ControlRequest.DeployStack("shop", List.of(), List.of(), List.of(), specs, true));
+        SampleDeploys.of("shop", List.of(), List.of(), List.of(), specs, true));
   }
 
   private String end() {

@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import skep.cluster.engine.TaskContainer;
 import skep.core.requests.ControlRequest;
+import skep.core.requests.SampleDeploys;
 import skep.core.store.Batch;
 import skep.core.store.StoreAction;
 import skep.core.store.StoredObjects;
@@ -198,8 +199,7 @@ final class SimStack {
 
   private void send(List<FileSpec> secrets, List<ServiceSpec> specs) {
     client.ask(
-        "stack " + ++requests,
-        new ControlRequest.DeployStack(NAME, List.of(), secrets, List.of(), specs, true));
+        "stack " + ++requests, SampleDeploys.of(NAME, List.of(), secrets, List.of(), specs, true));
   }
 
   private ServiceSpec service(String name, ServiceMode mode, String... volumes) {

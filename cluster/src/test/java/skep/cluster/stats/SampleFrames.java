@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import skep.base.DiskBudget;
+import skep.base.Inodes;
 import skep.client.PastMinute.PastNode;
 import skep.client.PastMinute.PastService;
 import skep.client.PastProblem;
@@ -30,7 +31,10 @@ public final class SampleFrames {
   /// A store on a disk with room.
   public static StatsStore store(Path directory, InstantSource clock) {
     return new StatsStore(
-        directory, clock, StatsStore.BYTES_MAX, () -> new DiskBudget(1L << 40, 1L << 39, 0));
+        directory,
+        clock,
+        StatsStore.BYTES_MAX,
+        () -> new DiskBudget(1L << 40, 1L << 39, 0, Inodes.UNLIMITED));
   }
 
   /// A node with two cores, of which one is busy.

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.DiskBudget;
+import skep.base.Inodes;
 
 class StatsStoreTest {
   private static final Instant START = Instant.parse("2026-03-01T03:00:00Z");
@@ -40,7 +41,11 @@ class StatsStoreTest {
         () -> now,
         bytesMax,
         () ->
-            new DiskBudget(2_000_000, Math.max(0, 2_000_000 - othersBytes - bytes(directory)), 0));
+            new DiskBudget(
+                2_000_000,
+                Math.max(0, 2_000_000 - othersBytes - bytes(directory)),
+                0,
+                Inodes.UNLIMITED));
   }
 
   private static long bytes(Path directory) {

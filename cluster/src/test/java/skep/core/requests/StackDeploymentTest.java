@@ -62,7 +62,7 @@ class StackDeploymentTest {
             StackDocument.class, JsonText.write(value.with("networks", Value.nothing())));
     return leader.submit(
         "request" + ids.incrementAndGet(),
-        new ControlRequest.DeployStack(
+        SampleDeploys.of(
             stack,
             value.get("networks").fields().values().stream()
                 .map(

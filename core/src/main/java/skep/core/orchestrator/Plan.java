@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import skep.core.store.StoreAction;
 import skep.core.store.TaskSize;
 import skep.model.ClusterObject;
@@ -29,11 +28,6 @@ public record Plan(List<Decision> decisions, SortedMap<String, Instant> wakeAt) 
 
   /// @param cause for people: logged and shown as an event, never parsed
   public record Decision(String cause, StoreAction action) {}
-
-  /// One line per decision, `web.2 -> shutdown node n2 drained`: for tests and logs.
-  public String text() {
-    return decisions.stream().map(Decision::cause).collect(Collectors.joining("\n"));
-  }
 
   /// Builder of a plan, for one call of a reconciler. Not thread-safe.
   public static final class PlanBuilder {

@@ -69,11 +69,7 @@ public sealed interface ControlRequest {
   /// @param pool for networks that are created from now on; empty: unchanged
   record UpdateCluster(
       long version, ClusterSpec spec, ClusterSecrets secrets, Optional<AddressPool> pool)
-      implements ControlRequest {
-    public UpdateCluster(long version, ClusterSpec spec, ClusterSecrets secrets) {
-      this(version, spec, secrets, Optional.empty());
-    }
-  }
+      implements ControlRequest {}
 
   record CreateService(ServiceSpec spec) implements ControlRequest {}
 
@@ -92,12 +88,7 @@ public sealed interface ControlRequest {
 
   /// Returns a service or a stack to a kept revision. The result is that of {@link DeployStack}.
   record RollBack(String name, boolean isStack, long number, Duration urlTimeout)
-      implements ControlRequest {
-    /// Without a check of the stack's URLs.
-    public RollBack(String name, boolean isStack, long number) {
-      this(name, isStack, number, Duration.ZERO);
-    }
-  }
+      implements ControlRequest {}
 
   /// Stores a login in place of the registry's earlier one.
   record PutLogin(RegistryLogin login) implements ControlRequest {}
@@ -194,51 +185,6 @@ public sealed interface ControlRequest {
     public boolean editsVersions() {
       return terms.edits() || project.filter(ProjectChange::changesVariables).isPresent();
     }
-
-    public DeployStack(
-        String stack,
-        List<NetworkSpec> networks,
-        List<FileSpec> secrets,
-        List<FileSpec> configs,
-        List<ServiceSpec> services,
-        boolean prunes,
-        List<String> spared,
-        Optional<ProjectChange> project,
-        Optional<StackOrigin> origin) {
-      this(
-          stack,
-          networks,
-          secrets,
-          configs,
-          services,
-          prunes,
-          spared,
-          project,
-          origin,
-          DeployTerms.NONE);
-    }
-
-    public DeployStack(
-        String stack,
-        List<NetworkSpec> networks,
-        List<FileSpec> secrets,
-        List<FileSpec> configs,
-        List<ServiceSpec> services,
-        boolean prunes,
-        List<String> spared,
-        Optional<ProjectChange> project) {
-      this(stack, networks, secrets, configs, services, prunes, spared, project, Optional.empty());
-    }
-
-    public DeployStack(
-        String stack,
-        List<NetworkSpec> networks,
-        List<FileSpec> secrets,
-        List<FileSpec> configs,
-        List<ServiceSpec> services,
-        boolean prunes) {
-      this(stack, networks, secrets, configs, services, prunes, List.of(), Optional.empty());
-    }
   }
 
   /// How a deployment treats those that came before it.
@@ -257,13 +203,7 @@ public sealed interface ControlRequest {
       Optional<CanaryRule> canary,
       VisitorTerms visitors,
       boolean edits,
-      List<String> images) {
-    public static final DeployTerms NONE = new DeployTerms(Optional.empty(), false);
-
-    public DeployTerms(Optional<String> basis, boolean interrupts) {
-      this(basis, interrupts, false, Optional.empty(), VisitorTerms.NONE, false, List.of());
-    }
-  }
+      List<String> images) {}
 
   /// Stores a volume's settings. An Engine creates the volume with its first task.
   ///
@@ -331,13 +271,9 @@ public sealed interface ControlRequest {
   /// @param movesName false if the image is only held, for a deployment that names it
   record PushImage(PushedImage image, boolean hasContent, boolean movesName)
       implements ControlRequest {
-    public PushImage(PushedImage image, boolean hasContent) {
-      this(image, hasContent, true);
-    }
-
     /// For a client that does not say so: only one with the content has sent it to a node.
     public PushImage(PushedImage image) {
-      this(image, image.variants().stream().anyMatch(variant -> !variant.nodes().isEmpty()));
+      this(image, image.variants().stream().anyMatch(variant -> !variant.nodes().isEmpty()), true);
     }
   }
 

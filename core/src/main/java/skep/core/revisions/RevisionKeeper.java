@@ -37,11 +37,6 @@ public final class RevisionKeeper {
 
   private RevisionKeeper() {}
 
-  /// For a pass without a request to roll back.
-  public static void record(ClusterState before, Draft draft, Instant now) {
-    record(before, draft, now, _ -> false);
-  }
-
   /// @param before the state on which `draft` is based
   /// @param isAskedBack whether a request of the pass rolls a service back
   public static void record(

@@ -224,10 +224,6 @@ public record ClusterState(
     return taskIndex.usage;
   }
 
-  public NodeReservations usage(String nodeId) {
-    return usage().getOrDefault(nodeId, NodeReservations.NONE);
-  }
-
   /// Ids of the nodes with a task in the network that has not ended.
   public Set<String> nodesOfNetwork(String networkId) {
     return taskIndex.inNetworks.getOrDefault(networkId, TreePMap.empty()).keySet();

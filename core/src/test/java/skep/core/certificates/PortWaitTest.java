@@ -32,7 +32,7 @@ final class PortWaitTest {
             List.of(),
             List.of(),
             RecentRequests.NONE);
-    return new IngressFacts(2, new TreeMap<>(Map.of("n1", node)));
+    return new IngressFacts(2, new TreeMap<>(Map.of("n1", node)), new TreeMap<>());
   }
 
   private boolean holds(IngressFacts facts) {
@@ -57,11 +57,13 @@ final class PortWaitTest {
 
   @Test
   void orders_wait_until_each_ready_node_serves_the_newest_table() {
-    assertThat(holds(IngressFacts.NONE)).as("no session").isTrue();
+    assertThat(holds(new IngressFacts(0, new TreeMap<>(), new TreeMap<>())))
+        .as("no session")
+        .isTrue();
     assertThat(holds(report(1))).isTrue();
     assertThat(holds(report(2))).isFalse();
     world.nodeState("n1", NodeState.DOWN);
-    assertThat(holds(IngressFacts.NONE)).isFalse();
+    assertThat(holds(new IngressFacts(0, new TreeMap<>(), new TreeMap<>()))).isFalse();
   }
 
   @Test

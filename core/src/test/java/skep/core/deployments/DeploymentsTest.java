@@ -29,6 +29,7 @@ import skep.core.reconcile.World;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlRequest;
 import skep.core.requests.ControlRequest.DeployTerms;
+import skep.core.requests.SampleDeploys;
 import skep.core.store.StoredObjects;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
@@ -96,7 +97,7 @@ final class DeploymentsTest {
   }
 
   private StackChanges up(ServiceSpec... specs) {
-    return up(DeployTerms.NONE, Optional.empty(), specs);
+    return up(SampleDeploys.TERMS, Optional.empty(), specs);
   }
 
   private StackChanges up(
@@ -126,7 +127,7 @@ final class DeploymentsTest {
     var spec = service(name).spec();
     var container = spec.taskTemplate().containerSpec().withEnv(List.of("A=1"));
     up(
-        DeployTerms.NONE,
+        SampleDeploys.TERMS,
         Optional.of(change),
         spec.withTaskTemplate(spec.taskTemplate().withContainerSpec(container)));
   }
@@ -231,11 +232,11 @@ final class DeploymentsTest {
         change("up", it -> it.up(spec("web", 3)), "replaced by revision 3"),
         change(
             "stack rollback",
-            it -> it.world.ask(new ControlRequest.RollBack("shop", true, 1)),
+            it -> it.world.ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO)),
             "replaced by revision 3"),
         change(
             "service rollback",
-            it -> it.world.ask(new ControlRequest.RollBack("web", false, 1)),
+            it -> it.world.ask(new ControlRequest.RollBack("web", false, 1, Duration.ZERO)),
             "replaced by revision 3"),
         change("service update", it -> it.setImage("web", "web:9"), "replaced by revision 3"),
         change("env set", it -> it.setVariable("web"), "replaced by revision 3"),
@@ -289,7 +290,7 @@ final class DeploymentsTest {
   }
 
   private DeployTerms terms() {
-    return new DeployTerms(Optional.of(Deployments.basis(world.state(), "shop")), false);
+    return SampleDeploys.terms(Optional.of(Deployments.basis(world.state(), "shop")), false);
   }
 
   private StackChanges apiIsRolledBack() {
@@ -419,7 +420,7 @@ final class DeploymentsTest {
     later();
     up(migrate(2), migrated(2));
 
-    up(new DeployTerms(Optional.empty(), true), Optional.empty(), migrate(2), migrated(2));
+    up(SampleDeploys.terms(Optional.empty(), true), Optional.empty(), migrate(2), migrated(2));
     later();
     assertThat(images("migrate")).containsExactly("migrate:2");
 
@@ -437,7 +438,7 @@ final class DeploymentsTest {
     up(migrate(2), migrated(2), spec("worker", 2));
     later();
 
-    world.ask(new ControlRequest.RollBack("shop", true, 1));
+    world.ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO));
     later();
 
     assertThat(images("worker")).containsExactly("worker:1");

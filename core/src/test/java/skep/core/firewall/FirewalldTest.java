@@ -78,7 +78,7 @@ class FirewalldTest {
 
   @Test
   void the_command_names_that_zone_and_needs_no_reload() {
-    assertThat(firewalld(ZONES).openCommand(PublishedPort.udp(5353)))
+    assertThat(firewalld(ZONES).openCommand(new PublishedPort(5353, "udp")))
         .isEqualTo(
             "sudo firewall-cmd --zone=external --add-port=5353/udp"
                 + " && sudo firewall-cmd --permanent --zone=external --add-port=5353/udp");

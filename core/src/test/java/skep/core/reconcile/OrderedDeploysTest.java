@@ -20,6 +20,7 @@ import skep.core.SampleGroup;
 import skep.core.overlay.table.OverlayRouter;
 import skep.core.requests.ControlHandler;
 import skep.core.requests.ControlRequest;
+import skep.core.requests.SampleDeploys;
 import skep.core.revisions.RevisionKeeper;
 import skep.core.routing.IngressRouter;
 import skep.core.store.Draft;
@@ -64,16 +65,14 @@ final class OrderedDeploysTest {
     var result =
         new ControlHandler(draft, world.now(), () -> "s" + ++ids, SampleGroup.alone())
             .handle(request);
-    RevisionKeeper.record(world.state(), draft, world.now());
+    RevisionKeeper.record(world.state(), draft, world.now(), _ -> false);
     world.commit(draft);
     world.settle();
     return result;
   }
 
   private String up(ServiceSpec... specs) {
-    return ask(
-        new ControlRequest.DeployStack(
-            "shop", List.of(), List.of(), List.of(), List.of(specs), false));
+    return ask(SampleDeploys.of("shop", List.of(), List.of(), List.of(), List.of(specs), false));
   }
 
   private void update(String name, UnaryOperator<ServiceSpec> change) {
@@ -350,7 +349,7 @@ final class OrderedDeploysTest {
     up(web(3), migrate(3));
     end("migrate", TaskState.FAILED);
 
-    ask(new ControlRequest.RollBack("shop", true, 1));
+    ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO));
     later();
     assertThat(images("web")).containsExactly("web:1");
   }
@@ -375,7 +374,7 @@ final class OrderedDeploysTest {
     assertThat(images("report")).isEmpty();
 
     if (isRollback) {
-      ask(new ControlRequest.RollBack("shop", true, 1));
+      ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO));
     } else {
       up(report(3), migrate(3));
     }
@@ -461,7 +460,7 @@ final class OrderedDeploysTest {
 
     ask(
         new ControlRequest.RollBack(
-            "shop", true, service("web").hold().orElseThrow().stackRevision()));
+            "shop", true, service("web").hold().orElseThrow().stackRevision(), Duration.ZERO));
     end("migrate", TaskState.FAILED);
 
     assertThat(service("web").hold()).isEmpty();
@@ -471,13 +470,13 @@ final class OrderedDeploysTest {
   @Test
   void no_rollback_releases_code_whose_migration_has_not_completed() {
     failedRelease();
-    ask(new ControlRequest.RollBack("migrate", false, 1));
+    ask(new ControlRequest.RollBack("migrate", false, 1, Duration.ZERO));
     end("migrate", TaskState.COMPLETE);
     assertThat(hold("web")).isEqualTo("waits for migrate, which was rolled back");
 
     up(web(3), migrate(3));
     end("migrate", TaskState.FAILED);
-    ask(new ControlRequest.RollBack("shop", true, 2));
+    ask(new ControlRequest.RollBack("shop", true, 2, Duration.ZERO));
     later();
     assertThat(service("web").spec().taskTemplate().containerSpec().image()).isEqualTo("web:2");
     assertThat(images("web")).containsExactly("web:1");

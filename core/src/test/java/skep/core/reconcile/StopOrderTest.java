@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.core.orchestrator.Dirty;
+import skep.core.orchestrator.Plan;
 import skep.core.orchestrator.StopOrder;
 import skep.core.overlay.table.OverlayRouter;
 import skep.core.overlay.table.OverlayTable.OverlayService;
@@ -255,7 +256,7 @@ final class StopOrderTest {
         Pass.preview(
             before, draft, Dirty.of(before, draft.state(), draft.batch()), world.now(), ids::next);
 
-    assertThat(plan.text())
+    assertThat(String.join("\n", plan.decisions().stream().map(Plan.Decision::cause).toList()))
         .containsSubsequence("web.1 -> shutdown", "api.1 -> shutdown", "db.1 -> shutdown");
   }
 }

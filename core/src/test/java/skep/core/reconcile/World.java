@@ -179,7 +179,7 @@ public final class World {
     if (!isLeader) {
       return plan;
     }
-    RevisionKeeper.record(state, draft, now);
+    RevisionKeeper.record(state, draft, now, _ -> false);
     return DeploymentKeeper.run(state, draft, inputs, now, plan);
   }
 

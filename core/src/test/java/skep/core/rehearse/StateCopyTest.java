@@ -73,7 +73,7 @@ class StateCopyTest {
 
     var plan = Pass.run(new Draft(state), Dirty.everything(state), world.now(), () -> "new");
 
-    assertThat(plan.text()).isEmpty();
+    assertThat(plan.decisions()).isEmpty();
     assertThat(state.tasks().values()).hasSize(2).allMatch(Task::isLive);
   }
 

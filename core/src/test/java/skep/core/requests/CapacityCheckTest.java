@@ -95,7 +95,7 @@ class CapacityCheckTest {
                     new ControlHandler(own, world.now(), () -> "id" + ++ids, SampleGroup.alone()));
     new ChangeRecorder(before, request.operation(), new Author("ann", "", "n1"), world.now())
         .record(draft, handled.actions());
-    RevisionKeeper.record(before, draft, world.now());
+    RevisionKeeper.record(before, draft, world.now(), _ -> false);
     world.commit(draft);
   }
 
@@ -122,7 +122,7 @@ class CapacityCheckTest {
 
   private static DeployStack stack(ServiceSpec spec) {
     var labelled = spec.withLabels(new TreeMap<>(Map.of(ClusterObject.STACK_LABEL, "shop")));
-    return new DeployStack("shop", List.of(), List.of(), List.of(), List.of(labelled), true);
+    return SampleDeploys.of("shop", List.of(), List.of(), List.of(), List.of(labelled), true);
   }
 
   private Service service(String name) {
@@ -286,10 +286,10 @@ class CapacityCheckTest {
     assertThat(service("fresh").spec().mode().replicas()).isEqualTo(3);
     ask(stack(withEnv(StoredObjects.spec("shop_web", 3), "A=3", "B=2")));
     update("shop_web", spec -> withEnv(spec, "A=3"));
-    ask(new ControlRequest.RollBack("shop", true, 1));
+    ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO));
     assertThat(service("shop_web").spec().taskTemplate().containerSpec().env())
         .contains("A=" + LONG);
-    ask(new ControlRequest.RollBack("shop_web", false, 2));
+    ask(new ControlRequest.RollBack("shop_web", false, 2, Duration.ZERO));
     ask(new ControlRequest.RestartTask(world.state().tasks().firstKey()));
     for (var availability : List.of(Availability.DRAIN, Availability.ACTIVE)) {
       var node = world.state().node("n1").orElseThrow();
@@ -308,7 +308,7 @@ class CapacityCheckTest {
     ask(new ControlRequest.Remove(Secret.KIND, "key"));
     ask(new ControlRequest.RemoveVolume("data"));
     ask(new ControlRequest.RemoveNode("n2", true));
-    ask(new DeployStack("shop", List.of(), List.of(), List.of(), List.of(), true));
+    ask(SampleDeploys.of("shop", List.of(), List.of(), List.of(), List.of(), true));
     ask(new ControlRequest.Remove(Service.KIND, "old"));
     assertThat(world.state().serviceIds()).containsOnlyKeys("fresh");
     update("fresh", spec -> spec.withMode(ServiceMode.replicated(4)));
@@ -366,9 +366,9 @@ class CapacityCheckTest {
       ask(new CreateService(StoredObjects.spec(name, 8_000)));
       update(name, spec -> spec.withMode(ServiceMode.replicated(0)));
     }
-    ask(new ControlRequest.RollBack("a", false, 1));
+    ask(new ControlRequest.RollBack("a", false, 1, Duration.ZERO));
 
-    assertThatThrownBy(() -> ask(new ControlRequest.RollBack("b", false, 1)))
+    assertThatThrownBy(() -> ask(new ControlRequest.RollBack("b", false, 1, Duration.ZERO)))
         .hasMessageContaining("8000 replicas do " + REFUSED);
   }
 

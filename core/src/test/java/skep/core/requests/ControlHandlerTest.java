@@ -113,9 +113,7 @@ class ControlHandlerTest {
     var own = new Draft(ClusterState.EMPTY);
     own.put(StoredObjects.cluster());
     var spec = WEB.withLabels(new TreeMap<>(Map.of("traefik.http.routers.r.rule", "nonsense(")));
-    var stack =
-        new ControlRequest.DeployStack(
-            "shop", List.of(), List.of(), List.of(), List.of(spec), false);
+    var stack = SampleDeploys.of("shop", List.of(), List.of(), List.of(), List.of(spec), false);
 
     assertThat(new ControlHandler(own, NOW, () -> "fresh", GROUP).handle(stack))
         .contains("service web: router r is not served");
@@ -417,7 +415,8 @@ class ControlHandlerTest {
             "rpc error: code = Unknown desc = update out of sequence"),
         refused(
             "an old version of the swarm",
-            new ControlRequest.UpdateCluster(0, ClusterSpec.defaults(), ClusterSecrets.NONE),
+            new ControlRequest.UpdateCluster(
+                0, ClusterSpec.defaults(), ClusterSecrets.NONE, Optional.empty()),
             Kind.OUT_OF_SEQUENCE,
             "rpc error: code = Unknown desc = update out of sequence"),
         refused(
@@ -783,7 +782,7 @@ class ControlHandlerTest {
     var raft = new RaftConfig(interval, Optional.of(kept), 500, heartbeat, election);
     var update =
         new ControlRequest.UpdateCluster(
-            1, ClusterSpec.defaults().withRaft(raft), ClusterSecrets.NONE);
+            1, ClusterSpec.defaults().withRaft(raft), ClusterSecrets.NONE, Optional.empty());
 
     if (refusal.isEmpty()) {
       handler.handle(update);
@@ -839,13 +838,15 @@ class ControlHandlerTest {
     var cluster = draft.state().cluster().orElseThrow();
     var spec = ClusterSpec.defaults().withEncryptPorts(Optional.of(areUsed));
     handler.handle(
-        new ControlRequest.UpdateCluster(cluster.version().index(), spec, ClusterSecrets.NONE));
+        new ControlRequest.UpdateCluster(
+            cluster.version().index(), spec, ClusterSecrets.NONE, Optional.empty()));
   }
 
   private void metricsAt(String address) {
     long version = draft.state().cluster().orElseThrow().version().index();
     var spec = ClusterSpec.defaults().withMetricsAddress(Optional.of(address));
-    handler.handle(new ControlRequest.UpdateCluster(version, spec, ClusterSecrets.NONE));
+    handler.handle(
+        new ControlRequest.UpdateCluster(version, spec, ClusterSecrets.NONE, Optional.empty()));
   }
 
   @Test
@@ -870,7 +871,10 @@ class ControlHandlerTest {
 
     handler.handle(
         new ControlRequest.UpdateCluster(
-            1, ClusterSpec.defaults(), ClusterSecrets.NONE.withWorkerToken(Optional.of("w2"))));
+            1,
+            ClusterSpec.defaults(),
+            ClusterSecrets.NONE.withWorkerToken(Optional.of("w2")),
+            Optional.empty()));
 
     assertThat(draft.state().cluster().orElseThrow().joinTokens())
         .contains(new JoinTokens("w2", "m1"));

@@ -106,7 +106,7 @@ abstract class DeployerFixture {
                 draft,
                 own ->
                     new ControlHandler(own, world.now(), () -> "id" + ++ids, SampleGroup.alone()));
-    RevisionKeeper.record(before, draft, world.now());
+    RevisionKeeper.record(before, draft, world.now(), _ -> false);
     world.commit(draft);
   }
 
@@ -175,16 +175,16 @@ abstract class DeployerFixture {
   static PushImage push(String name, char digit) {
     var config = "sha256:" + String.valueOf(digit).repeat(64);
     var variant = new ImageVariant(new Platform("amd64", "linux"), config, List.of(), 1, List.of());
-    return new PushImage(PushedImage.of(name, List.of(variant)), true);
+    return new PushImage(PushedImage.of(name, List.of(variant)), true, true);
   }
 
   static DeployStack deploy(ServiceSpec... specs) {
     var stack = specs[0].labels().getOrDefault(ClusterObject.STACK_LABEL, "");
-    return new DeployStack(stack, List.of(), List.of(), List.of(), List.of(specs), false);
+    return SampleDeploys.of(stack, List.of(), List.of(), List.of(), List.of(specs), false);
   }
 
   static DeployStack down(String stack) {
-    return new DeployStack(stack, List.of(), List.of(), List.of(), List.of(), true);
+    return SampleDeploys.of(stack, List.of(), List.of(), List.of(), List.of(), true);
   }
 
   Service service(String name) {

@@ -2,6 +2,7 @@ package skep.core.requests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -156,8 +157,8 @@ class DeployerRightsTest extends DeployerFixture {
     var previous = service("shop_web").previousSpec().orElseThrow();
     long version = service("shop_web").version().index();
     refused(DEPLOYER, new UpdateService("shop_web", version, previous, true), text);
-    refused(DEPLOYER, new RollBack("shop_web", false, 2), text);
-    refused(DEPLOYER, new RollBack("shop", true, 2), text);
+    refused(DEPLOYER, new RollBack("shop_web", false, 2, Duration.ZERO), text);
+    refused(DEPLOYER, new RollBack("shop", true, 2, Duration.ZERO), text);
   }
 
   @Test
@@ -184,7 +185,7 @@ class DeployerRightsTest extends DeployerFixture {
     ask(DEPLOYER, deploy(web));
     world.settle();
     ask(DEPLOYER, update(web.withMode(ServiceMode.replicated(2))));
-    ask(DEPLOYER, new RollBack("shop", true, 1));
+    ask(DEPLOYER, new RollBack("shop", true, 1, Duration.ZERO));
     assertThat(AccessRules.checkEntry(CI, world.state(), service("shop_web"))).isEmpty();
     ask(DEPLOYER, down("shop"));
     assertThat(world.state().serviceIds()).containsOnlyKeys("blog_web");
@@ -212,7 +213,7 @@ class DeployerRightsTest extends DeployerFixture {
       var guess = file("blog", "blog_key", data);
       refused(
           DEPLOYER,
-          new DeployStack("shop", List.of(), List.of(guess), List.of(), List.of(), false),
+          SampleDeploys.of("shop", List.of(), List.of(guess), List.of(), List.of(), false),
           "secret blog_key");
     }
     ask(ADMIN, deploy(spec("shop_eu_web")));
@@ -293,7 +294,7 @@ class DeployerRightsTest extends DeployerFixture {
     var changed = List.of(file("shop", "shop_script", "Yg=="));
     refused(
         DEPLOYER,
-        new DeployStack("shop", List.of(), List.of(), changed, List.of(), false),
+        SampleDeploys.of("shop", List.of(), List.of(), changed, List.of(), false),
         "shop_script");
     assertThat(AccessRules.checkEntry(CI, world.state(), service("shop_agent"))).isPresent();
 
@@ -344,7 +345,7 @@ class DeployerRightsTest extends DeployerFixture {
     ask(ADMIN, deploy(spec("shop_web", "C.Image='myapp'")));
     ask(DEPLOYER, push("myapp", 'f'));
     ask(DEPLOYER, deploy(spec("shop_web", "C.Image='myapp'")));
-    ask(DEPLOYER, new RollBack("shop", true, 1));
+    ask(DEPLOYER, new RollBack("shop", true, 1, Duration.ZERO));
 
     var shown = Owners.images(CI, world.state());
     assertThat(world.state().all(PushedImage.KIND).values().stream().map(shown))
@@ -392,7 +393,9 @@ class DeployerRightsTest extends DeployerFixture {
         List.of(spec),
         false,
         List.of(),
-        Optional.of(change));
+        Optional.of(change),
+        Optional.empty(),
+        SampleDeploys.TERMS);
   }
 
   private Map<String, String> authors() {

@@ -3,6 +3,7 @@ package skep.core.requests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -132,7 +133,9 @@ class InPlaceRulesTest extends DeployerFixture {
     conflicts(forget(), "would run in place, and stack shop does not");
 
     ask(ADMIN, up(Optional.empty(), true, spec("shop_web"), spec("shop_db")));
-    conflicts(new RollBack("shop", true, 1), "would run in place, and stack shop does not");
+    conflicts(
+        new RollBack("shop", true, 1, Duration.ZERO),
+        "would run in place, and stack shop does not");
   }
 
   @Test
@@ -140,7 +143,7 @@ class InPlaceRulesTest extends DeployerFixture {
     deployInPlace();
     var web = at(SITE, "shop_web");
     ask(ADMIN, update(web.withMode(ServiceMode.replicated(2))));
-    ask(ADMIN, new RollBack("shop_web", false, 1));
+    ask(ADMIN, new RollBack("shop_web", false, 1, Duration.ZERO));
     ask(ADMIN, new CreateService(job(web)));
     var read = new TreeMap<String, Version>();
     List.of("shop_web", "shop_db").forEach(name -> read.put(name, service(name).version()));

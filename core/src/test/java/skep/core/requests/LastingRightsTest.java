@@ -3,6 +3,7 @@ package skep.core.requests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -111,7 +112,7 @@ class LastingRightsTest extends DeployerFixture {
     ask(DEPLOYER, deploy(spec("shop_web", GUARDED.formatted("http://bank_auth:9900"))));
     ask(DEPLOYER, update(spec("shop_web")));
     ask(ADMIN, deploy(spec("bank_auth")));
-    ask(ADMIN, new RollBack("shop_web", false, 1));
+    ask(ADMIN, new RollBack("shop_web", false, 1, Duration.ZERO));
 
     assertThat(authServer("a.shop.test")).contains("is not a service of stack shop");
   }
@@ -377,10 +378,10 @@ class LastingRightsTest extends DeployerFixture {
     ask(DEPLOYER, deploy(spec("shop_web", "C.Image='app:2'")));
     world.service("large", 10_000);
 
-    assertThatThrownBy(() -> ask(DEPLOYER, new RollBack("shop_web", false, 1)))
+    assertThatThrownBy(() -> ask(DEPLOYER, new RollBack("shop_web", false, 1, Duration.ZERO)))
         .hasMessageContaining("does not fit");
-    ask(DEPLOYER, new RollBack("shop_web", false, 2));
-    ask(ADMIN, new RollBack("shop_web", false, 1));
+    ask(DEPLOYER, new RollBack("shop_web", false, 2, Duration.ZERO));
+    ask(ADMIN, new RollBack("shop_web", false, 1, Duration.ZERO));
     ask(DEPLOYER, down("shop"));
   }
 

@@ -3,6 +3,7 @@ package skep.core.requests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,7 @@ class ProjectRequestsTest {
     now = now.plusSeconds(1);
     var draft = new Draft(state);
     new ControlHandler(draft, now, () -> "id" + ++ids, SampleGroup.alone()).handle(request);
-    RevisionKeeper.record(state, draft, now);
+    RevisionKeeper.record(state, draft, now, _ -> false);
     state = StoredObjects.applied(state, draft.batch());
   }
 
@@ -64,7 +65,16 @@ class ProjectRequestsTest {
         new ProjectChange(Optional.of(read), new TreeMap<>(), new TreeMap<>(), List.of(), sources);
     ask(
         new ControlRequest.DeployStack(
-            "shop", List.of(), List.of(), List.of(), specs, false, List.of(), Optional.of(change)));
+            "shop",
+            List.of(),
+            List.of(),
+            List.of(),
+            specs,
+            false,
+            List.of(),
+            Optional.of(change),
+            Optional.empty(),
+            SampleDeploys.TERMS));
   }
 
   /// As a client that has seen no service.
@@ -85,7 +95,9 @@ class ProjectRequestsTest {
             List.of(),
             false,
             List.of(),
-            Optional.of(change)));
+            Optional.of(change),
+            Optional.empty(),
+            SampleDeploys.TERMS));
   }
 
   private Optional<String> source(String service) {
@@ -102,7 +114,7 @@ class ProjectRequestsTest {
     up(Version.NONE, "three", "web:2", "db:1");
     up(Version.NONE, "four", "web:3", "db:2");
 
-    ask(new ControlRequest.RollBack("shop", true, 1));
+    ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO));
 
     assertThat(source("web")).contains("two");
     assertThat(source("db")).contains("three");
@@ -118,7 +130,7 @@ class ProjectRequestsTest {
     up(variables(), "x".repeat(ProjectSource.DATA_MAX + 1), "web:large", "db:1");
     assertThat(source("db")).isEmpty();
 
-    ask(new ControlRequest.DeployStack("shop", List.of(), List.of(), List.of(), List.of(), true));
+    ask(SampleDeploys.of("shop", List.of(), List.of(), List.of(), List.of(), true));
 
     assertThat(state.all(ProjectSource.KIND)).isEmpty();
     assertThat(state.object(ProjectVariables.KIND, "shop").orElseThrow().stack()).isEqualTo("shop");

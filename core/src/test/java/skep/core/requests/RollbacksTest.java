@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -102,7 +103,8 @@ class RollbacksTest {
             true,
             List.of(),
             Optional.empty(),
-            origin));
+            origin,
+            SampleDeploys.TERMS));
   }
 
   private ContainerSpec container(String service) {
@@ -130,11 +132,11 @@ class RollbacksTest {
         .isEqualTo(StoredObjects.T.plusSeconds(5));
     assertThat(NamedImages.of(state).keys()).contains("app:3").doesNotContain("app:2");
     assertThat(state.all(FileVersion.KIND)).hasSize(9);
-    assertThatThrownBy(() -> ask(new ControlRequest.RollBack("web", false, 2)))
+    assertThatThrownBy(() -> ask(new ControlRequest.RollBack("web", false, 2, Duration.ZERO)))
         .hasMessage(
             "service web has no revision 2 any more; choose one from `skep service revisions web` (oldest 3, current 12)");
 
-    ask(new ControlRequest.RollBack("web", false, 3));
+    ask(new ControlRequest.RollBack("web", false, 3, Duration.ZERO));
 
     assertThat(container("web").image()).isEqualTo("app:3");
     assertThat(config()).isEqualTo("v3");
@@ -150,7 +152,7 @@ class RollbacksTest {
 
     assertThat(Rollbacks.history(state, "shop", true).changes(2))
         .containsExactly("db: Image: pg:1 -> pg:2");
-    assertThat(ask(new ControlRequest.RollBack("shop", true, 2)))
+    assertThat(ask(new ControlRequest.RollBack("shop", true, 2, Duration.ZERO)))
         .contains("cache was created after revision 2");
 
     assertThat(
@@ -171,7 +173,7 @@ class RollbacksTest {
     var draft = new Draft(state);
 
     draft.put(web.withSpec(web.previousSpec().orElseThrow()).withPreviousSpec(Optional.empty()));
-    RevisionKeeper.record(state, draft, now);
+    RevisionKeeper.record(state, draft, now, _ -> false);
     state = StoredObjects.applied(state, draft.batch());
 
     assertThat(numbers("web")).containsExactly(1L, 2L, 3L);
@@ -221,7 +223,7 @@ class RollbacksTest {
     assertThat(target()).contains(2L);
     assertThat(numbers("shop")).hasSize(11).startsWith(2L, 16L);
 
-    ask(new ControlRequest.RollBack("shop", true, 2));
+    ask(new ControlRequest.RollBack("shop", true, 2, Duration.ZERO));
 
     assertThat(List.of(container("web").image(), container("db").image(), config()))
         .containsExactly("app:2", "pg:1", "v2");
@@ -279,7 +281,7 @@ class RollbacksTest {
     up("c", "web=app:1", "db=pg:2");
     up("d", "web=app:2", "db=pg:2");
     deploy("one", "web=app:3", "db=pg:2");
-    ask(new ControlRequest.RollBack("shop", true, 2));
+    ask(new ControlRequest.RollBack("shop", true, 2, Duration.ZERO));
 
     assertThat(sources("shop")).containsExactly("a", "c", "d", "", "c<2");
     assertThat(sources("web")).containsExactly("a", "d", "", "a<1");
@@ -296,7 +298,7 @@ class RollbacksTest {
         web.withSpec(web.previousSpec().orElseThrow())
             .withPreviousSpec(Optional.empty())
             .withUpdateStatus(Optional.of(UpdateStatus.rollingBack(now, "failed"))));
-    RevisionKeeper.record(state, draft, now);
+    RevisionKeeper.record(state, draft, now, _ -> false);
     state = StoredObjects.applied(state, draft.batch());
 
     assertThat(sources("web")).containsExactly("a", "b", "a<1");

@@ -18,6 +18,7 @@ import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
+import skep.model.ClientAddress;
 import skep.model.Node.Availability;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeState;
@@ -114,8 +115,23 @@ class IngressRouterTest {
                         80,
                         RouteOptions.NONE,
                         List.of(
-                            new Backend("t1", "n1", "10.0.0.1", 32_001, "172.17.0.2", 80),
-                            new Backend("t2", "n2", "10.0.0.2", 32_002, "172.17.0.2", 80))))));
+                            new Backend(
+                                "t1",
+                                "n1",
+                                "10.0.0.1",
+                                32_001,
+                                "172.17.0.2",
+                                80,
+                                ClientAddress.GATEWAY),
+                            new Backend(
+                                "t2",
+                                "n2",
+                                "10.0.0.2",
+                                32_002,
+                                "172.17.0.2",
+                                80,
+                                ClientAddress.GATEWAY)),
+                        0))));
   }
 
   @ParameterizedTest
@@ -227,7 +243,7 @@ class IngressRouterTest {
     var route = IngressRouter.routes(world.state(), "web").getFirst();
 
     assertThat(route.published()).isEqualTo(PublishedPort.tcp(30_000));
-    assertThat(route.options()).isEqualTo(new RouteOptions(true, false, true));
+    assertThat(route.options()).isEqualTo(new RouteOptions(true, false, true, List.of()));
     assertThat(tasks()).as("no task is replaced for that").containsExactly("t1", "t2");
   }
 

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import skep.core.reconcile.World;
+import skep.core.store.NodeReservations;
 import skep.model.GenericResource;
 import skep.model.Node;
 import skep.model.Node.Availability;
@@ -256,7 +257,8 @@ final class SchedulerTest {
     var spread = new PlacementPreference(new SpreadOver("node.labels.zone"));
     world.service(placed(6, new Placement(List.of(), List.of(spread), 2, List.of()))).run();
 
-    assertThat(world.state().usage("n1").tasks()).isEqualTo(2);
+    assertThat(world.state().usage().getOrDefault("n1", NodeReservations.NONE).tasks())
+        .isEqualTo(2);
     assertThat(world.state().waiting()).isEmpty();
   }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.core.deployments.Deployments;
 import skep.core.reconcile.World;
-import skep.core.requests.ControlRequest;
+import skep.core.requests.SampleDeploys;
 import skep.core.store.StoredObjects;
 import skep.core.urls.RouteRegression.RouteTrend;
 import skep.ingress.table.RouteOutcomes;
@@ -38,9 +38,7 @@ final class RouteRegressionTest {
     world.put(StoredObjects.cluster());
     var labels = Map.of(ClusterObject.STACK_LABEL, "shop", "skep.route.a.test", "80/http");
     var web = World.spec("shop_web", ServiceMode.replicated(1)).withLabels(new TreeMap<>(labels));
-    world.ask(
-        new ControlRequest.DeployStack(
-            "shop", List.of(), List.of(), List.of(), List.of(web), false));
+    world.ask(SampleDeploys.of("shop", List.of(), List.of(), List.of(), List.of(web), false));
     var state = world.run().state();
     var deployment = Deployments.of(state, "shop").getLast();
     var now = world.now();

@@ -4,7 +4,6 @@ import io.netty.internal.tcnative.Buffer;
 import io.netty.internal.tcnative.SSL;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.tls.TlsConnection;
 import skep.ingress.tls.TlsException;
@@ -162,11 +161,6 @@ final class BoringConnection implements TlsConnection {
   @Override
   public int heldBytes() {
     return (isReady() ? ESTABLISHED_BYTES : HANDSHAKE_BYTES) + (isMidRecord ? RECORD_BYTES : 0);
-  }
-
-  @Override
-  public String protocol() {
-    return isClosed ? "" : Objects.requireNonNullElse(SSL.getAlpnSelected(ssl), "");
   }
 
   @Override

@@ -46,7 +46,6 @@ public final class RequestHead {
   private long length;
   private boolean isVersion11;
   private boolean isKeptAlive;
-  private boolean isContinueExpected;
 
   public RequestHead() {
     this(BYTES_MAX, LINES_MAX);
@@ -148,10 +147,6 @@ public final class RequestHead {
   /// Whether the client sends another request on this connection.
   public boolean isKeptAlive() {
     return isKeptAlive;
-  }
-
-  public boolean isContinueExpected() {
-    return isContinueExpected;
   }
 
   /// Whether the client wants to speak another protocol, such as WebSocket.
@@ -283,7 +278,6 @@ public final class RequestHead {
     cookies = "";
     credentials = "";
     length = 0;
-    isContinueExpected = false;
   }
 
   /// @return begin of the second line
@@ -386,7 +380,6 @@ public final class RequestHead {
           if (!lines.hasValue(i, CONTINUE)) {
             throw new BadMessage(417, "an unknown Expect");
           }
-          isContinueExpected = isVersion11;
         }
         case COOKIE ->
             cookies = cookies.isEmpty() ? lines.value(i) : cookies + ";" + lines.value(i);

@@ -2,7 +2,6 @@ package skep.ingress.jdktls;
 
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
-import java.util.Objects;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -153,11 +152,6 @@ final class JdkConnection implements TlsConnection {
     return (isReady ? ESTABLISHED_BYTES : HANDSHAKE_BYTES)
         + partial.capacity()
         + surplus.capacity();
-  }
-
-  @Override
-  public String protocol() {
-    return Objects.requireNonNullElse(engine.getApplicationProtocol(), "");
   }
 
   @Override

@@ -117,10 +117,6 @@ final class Exchange {
     return isClosed;
   }
 
-  ServedRoute route() {
-    return route;
-  }
-
   boolean isRepeatable() {
     return isRepeatable;
   }

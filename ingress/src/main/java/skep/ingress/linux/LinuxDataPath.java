@@ -23,21 +23,13 @@ public final class LinuxDataPath implements DataPath {
   private volatile Optional<EpollDataPath> begun = Optional.empty();
   private boolean isClosed;
 
-  public LinuxDataPath(DataPathSettings settings) {
-    this(settings, new ListeningSockets());
-  }
-
-  /// @param memoryBytes that all connections may hold together
-  public LinuxDataPath(DataPathSettings settings, long memoryBytes) {
-    this(settings, memoryBytes, new ListeningSockets());
-  }
-
   /// @param listening has the sockets of a predecessor; the first table takes or closes them
   public LinuxDataPath(DataPathSettings settings, ListeningSockets listening) {
     this(settings, MemoryBudget.ofProcess(), listening);
   }
 
-  private LinuxDataPath(DataPathSettings settings, long memoryBytes, ListeningSockets listening) {
+  /// @param memoryBytes that all connections may hold together
+  public LinuxDataPath(DataPathSettings settings, long memoryBytes, ListeningSockets listening) {
     this.settings = settings;
     this.memoryBytes = memoryBytes;
     this.listening = listening;

@@ -42,7 +42,7 @@ final class MemoryBudget {
   private final long limit;
   private final LongSupplier clock;
   private final EnumMap<Kind, Queue> queues = new EnumMap<>(Kind.class);
-  private long used;
+  long used;
 
   /// The accounts of one kind, from the one whose last progress is the oldest.
   private static final class Queue {
@@ -70,10 +70,6 @@ final class MemoryBudget {
   /// @param evict closes the connection
   Account open(Runnable evict) {
     return new Account(evict);
-  }
-
-  long used() {
-    return used;
   }
 
   boolean isExceeded() {

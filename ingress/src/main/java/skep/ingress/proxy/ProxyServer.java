@@ -141,8 +141,7 @@ final class ProxyServer implements AutoCloseable {
   private List<PortProblem> apply(ServedTable given) {
     if (path.isEmpty()) {
       var settings =
-          DataPathSettings.of(given.nodeId(), ended::completeExceptionally)
-              .withCertificates(certificates);
+          DataPathSettings.of(given.nodeId(), ended::completeExceptionally, certificates);
       requests = settings.requests();
       path = Optional.of(new LinuxDataPath(settings, sockets));
     }

@@ -24,11 +24,6 @@ public record CanaryReport(
     failed = Fields.list(failed);
   }
 
-  /// With all visitors in the counts.
-  public CanaryReport(String serviceId, Version specVersion, CanaryCounts counts) {
-    this(serviceId, specVersion, counts, List.of());
-  }
-
   /// @param percent the new version's share at the time
   @Json
   public record FailedVisitor(

@@ -19,16 +19,9 @@ import skep.model.RouteSpec.Match;
 public record IngressFacts(
     long version, SortedMap<String, NodeFacts> nodes, SortedMap<Match, RouteOutcomes> outcomes) {
 
-  public static final IngressFacts NONE = new IngressFacts(0, new TreeMap<>());
-
   public IngressFacts {
     nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
     outcomes = Collections.unmodifiableSortedMap(new TreeMap<>(outcomes));
-  }
-
-  /// Without recent requests.
-  public IngressFacts(long version, SortedMap<String, NodeFacts> nodes) {
-    this(version, nodes, new TreeMap<>());
   }
 
   /// The ingress of one node.

@@ -51,15 +51,9 @@ public record IngressTable(
     }
   }
 
-  /// Without pages.
-  public IngressTable(
-      long version, List<PortRoute> routes, HttpPorts httpPorts, List<HttpRoute> httpRoutes) {
-    this(version, routes, httpPorts, httpRoutes, Fields.map(null));
-  }
-
   /// Without HTTP routes.
   public IngressTable(long version, List<PortRoute> routes) {
-    this(version, routes, HttpPorts.DEFAULT, List.of());
+    this(version, routes, HttpPorts.DEFAULT, List.of(), new TreeMap<>());
   }
 
   /// The same HTTP routes with other ports.
@@ -99,17 +93,6 @@ public record IngressTable(
     public PortRoute {
       backends = backends.stream().sorted(Comparator.comparing(Backend::taskId)).toList();
     }
-
-    /// Without a hold time.
-    public PortRoute(
-        PublishedPort published,
-        String serviceId,
-        String serviceName,
-        int targetPort,
-        RouteOptions options,
-        List<Backend> backends) {
-      this(published, serviceId, serviceName, targetPort, options, backends, 0);
-    }
   }
 
   /// An HTTP route with the tasks behind it. Every node answers it on the swarm's HTTP ports.
@@ -148,57 +131,8 @@ public record IngressTable(
           Fields.list(backends).stream().sorted(Comparator.comparing(Backend::taskId)).toList();
     }
 
-    /// Without a canary or maintenance, and with the built-in pages.
-    public HttpRoute(
-        RouteSpec spec,
-        String serviceId,
-        String serviceName,
-        List<Backend> backends,
-        List<AuthService> authServices,
-        int holdMillis) {
-      this(
-          spec,
-          serviceId,
-          serviceName,
-          backends,
-          authServices,
-          holdMillis,
-          Optional.empty(),
-          Optional.empty(),
-          Fields.map(null),
-          Optional.empty());
-    }
-
-    /// Without a hold time.
-    public HttpRoute(
-        RouteSpec spec,
-        String serviceId,
-        String serviceName,
-        List<Backend> backends,
-        List<AuthService> authServices) {
-      this(spec, serviceId, serviceName, backends, authServices, 0);
-    }
-
-    public HttpRoute(RouteSpec spec, String serviceId, String serviceName, List<Backend> backends) {
-      this(spec, serviceId, serviceName, backends, List.of());
-    }
-
     public Match match() {
       return spec.match();
-    }
-
-    public HttpRoute withPages(Optional<MaintenanceSpec> wanted, SortedMap<String, String> ids) {
-      return new HttpRoute(
-          spec,
-          serviceId,
-          serviceName,
-          backends,
-          authServices,
-          holdMillis,
-          canary,
-          wanted,
-          ids,
-          compared);
     }
 
     /// The ids of the pages of all these routes.
@@ -268,11 +202,7 @@ public record IngressTable(
     }
 
     public HttpPorts(int plain, int tls) {
-      this(plain, tls, TrustedProxies.NONE);
-    }
-
-    public HttpPorts(int plain, int tls, TrustedProxies proxies) {
-      this(plain, tls, proxies, List.of());
+      this(plain, tls, TrustedProxies.NONE, List.of());
     }
 
     public HttpPorts behind(TrustedProxies others) {
@@ -344,17 +274,11 @@ public record IngressTable(
       @Json.Property("Accelerate") boolean isAccelerated,
       @Json.Property("HostIPs") List<String> hostIps) {
 
-    public static final RouteOptions NONE = new RouteOptions(false, false, false);
+    public static final RouteOptions NONE = new RouteOptions(false, false, false, List.of());
 
     @Json.Creator
     public RouteOptions {
       hostIps = Fields.list(hostIps);
-    }
-
-    /// On all addresses.
-    public RouteOptions(
-        boolean isProxyProtocol, boolean isClientAddressKept, boolean isAccelerated) {
-      this(isProxyProtocol, isClientAddressKept, isAccelerated, List.of());
     }
 
     /// What a node must know to open the port on no other addresses.
@@ -381,10 +305,6 @@ public record IngressTable(
 
     public static PublishedPort tcp(int port) {
       return new PublishedPort(port, "tcp");
-    }
-
-    public static PublishedPort udp(int port) {
-      return new PublishedPort(port, "udp");
     }
 
     @Override
@@ -422,17 +342,6 @@ public record IngressTable(
     @Json.Creator
     public Backend {
       source = Fields.or(source, ClientAddress.GATEWAY);
-    }
-
-    /// With the source address that the kernel chooses.
-    public Backend(
-        String taskId,
-        String nodeId,
-        String address,
-        int port,
-        String localAddress,
-        int localPort) {
-      this(taskId, nodeId, address, port, localAddress, localPort, ClientAddress.GATEWAY);
     }
 
     /// Whether the task sees the addresses of the clients of node `node`.

@@ -49,9 +49,6 @@ public interface TlsConnection extends AutoCloseable {
   /// An upper estimate of the memory that the connection holds now, native memory included.
   int heldBytes();
 
-  /// The protocol that client and server agreed on by ALPN; empty: none.
-  String protocol();
-
   /// Ends the data for the client: the connection owes the message that says so.
   void end() throws TlsException;
 

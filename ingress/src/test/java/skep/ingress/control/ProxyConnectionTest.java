@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -24,10 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.testing.Await;
 import skep.ingress.DataPath.PortProblem;
+import skep.ingress.SampleRoutes;
 import skep.ingress.control.ProxyRequest.ServedTable;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.HttpPorts;
-import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.model.ModelJson;
 import skep.model.RouteLabels;
@@ -44,8 +45,9 @@ final class ProxyConnectionTest {
                   HttpPorts.DEFAULT,
                   Collections.nCopies(
                       1000,
-                      new HttpRoute(
-                          RouteLabels.route("a.test", "80"), "s1", "ü".repeat(500), List.of())))));
+                      SampleRoutes.of(
+                          RouteLabels.route("a.test", "80"), "s1", "ü".repeat(500), List.of())),
+                  new TreeMap<>())));
 
   private ProxyConnection daemon;
   private SocketChannel proxy;

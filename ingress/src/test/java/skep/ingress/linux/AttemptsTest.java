@@ -23,6 +23,8 @@ import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
+import skep.ingress.tls.HostCertificates;
+import skep.model.ClientAddress;
 
 /// The loop's thread is never started: the test is the thread.
 @EnabledOnOs(OS.LINUX)
@@ -39,10 +41,12 @@ final class AttemptsTest {
   @BeforeEach
   void open() throws IOException {
     task = new ServerSocket(0, 16, InetAddress.ofLiteral("127.0.0.1"));
-    var backend = new Backend("a", "other", "127.0.0.1", task.getLocalPort(), "", 0);
+    var backend =
+        new Backend("a", "other", "127.0.0.1", task.getLocalPort(), "", 0, ClientAddress.GATEWAY);
     var route =
-        new PortRoute(PublishedPort.tcp(80), "s1", "web", 80, RouteOptions.NONE, List.of(backend));
-    var settings = DataPathSettings.of("here", bugs::add);
+        new PortRoute(
+            PublishedPort.tcp(80), "s1", "web", 80, RouteOptions.NONE, List.of(backend), 0);
+    var settings = DataPathSettings.of("here", bugs::add, HostCertificates.none());
     port = new ServedPort(route, settings);
     var files = new FileBudget(1024);
     loop = new EpollLoop(1, files, new HoldLimit(files), 1 << 20, settings);
@@ -76,7 +80,7 @@ final class AttemptsTest {
             loop.budget(),
             new HoldLimit(loop.budget()),
             1 << 20,
-            DataPathSettings.of("here", bugs::add));
+            DataPathSettings.of("here", bugs::add, HostCertificates.none()));
     running.execute(
         () -> {
           throw bug;

@@ -104,7 +104,7 @@ class MemoryBudgetTest {
           held.replace(any, bytes);
         }
       }
-      assertThat(budget.used()).isEqualTo(held.values().stream().mapToLong(each -> each).sum());
+      assertThat(budget.used).isEqualTo(held.values().stream().mapToLong(each -> each).sum());
     }
   }
 }

@@ -50,7 +50,7 @@ abstract class TlsContract {
 
       assertThat(link.serverReads(5)).isEqualTo("GET /".getBytes(US_ASCII));
       assertThat(link.server.isReady()).isTrue();
-      assertThat(link.server.protocol()).isEqualTo("http/1.1");
+      assertThat(link.client.engine.getApplicationProtocol()).isEqualTo("http/1.1");
       link.serverWrites("200 OK".getBytes(US_ASCII));
       assertThat(link.client.read(6)).isEqualTo("200 OK".getBytes(US_ASCII));
     }
@@ -78,7 +78,7 @@ abstract class TlsContract {
       link.client.write(ByteBuffer.wrap(new byte[] {1}));
 
       assertThat(link.serverReads(1)).containsExactly(1);
-      assertThat(link.server.protocol()).isEmpty();
+      assertThat(link.client.engine.getApplicationProtocol()).isEmpty();
     }
   }
 

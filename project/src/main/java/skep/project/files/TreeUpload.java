@@ -34,10 +34,6 @@ public final class TreeUpload {
     this.bytes = bytes;
   }
 
-  public long bytes() {
-    return bytes;
-  }
-
   public void send(ProjectContext context) {
     if (bytes > 0) {
       context.warn("Sending %s of project files".formatted(ByteSize.format(bytes)));

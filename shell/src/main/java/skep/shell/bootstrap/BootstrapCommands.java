@@ -293,15 +293,7 @@ public final class BootstrapCommands {
 
     static Exit run(CommandContext context, Arguments arguments) {
       var all = KnownSwarms.of(context).wanted(context, arguments);
-      var inventory =
-          new Inventory(
-              all.cluster(),
-              all.login(),
-              all.hostKeys(),
-              all.sudo(),
-              new Inventory.Docker(false, all.docker().minMajor()),
-              all.network(),
-              all.hosts());
+      var inventory = all.withDocker(new Inventory.Docker(false, all.docker().minMajor()));
       try (var bootstrap =
           Bootstrap.of(context, arguments, inventory, HostsOptions.source(arguments))) {
         var apply = new ApplyCommand(context, bootstrap);

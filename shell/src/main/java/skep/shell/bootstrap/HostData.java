@@ -42,14 +42,7 @@ final class HostData {
   static Evacuation evacuation(
       CommandContext context, RemoteHost manager, String nodeId, String target) {
     var api = new DaemonApi(ApiOverSsh.client("its socket", manager), context::warn);
-    var remote =
-        new CommandContext(
-            context.console(),
-            api,
-            context.pacer(),
-            context.daemonStarter(),
-            context.nodeEntry(),
-            context.release());
+    var remote = context.with(api);
     return new Evacuation(remote, nodeId, target, List.of());
   }
 

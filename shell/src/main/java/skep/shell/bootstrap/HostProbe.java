@@ -214,9 +214,9 @@ final class HostProbe implements AutoCloseable, OwnLogins.SshResolver {
       if (isAsked && (isTrusted || facts.isComplete())) {
         facts = withMembership(facts, host);
       }
-      return sight.withFacts(facts);
+      return sight.withFacts(Optional.of(facts));
     } catch (HostException e) {
-      return sight.withTrouble(HostReport.Trouble.of(e));
+      return sight.withTrouble(Optional.of(HostReport.Trouble.of(e)));
     }
   }
 
@@ -241,17 +241,7 @@ final class HostProbe implements AutoCloseable, OwnLogins.SshResolver {
 
   /// Root's own login would hide how root was become.
   private static HostFacts withLogin(HostFacts facts, HostFacts.Login login) {
-    return new HostFacts(
-        true,
-        facts.platform(),
-        facts.resources(),
-        facts.clockOffset(),
-        login,
-        facts.docker(),
-        facts.skep(),
-        facts.features(),
-        facts.addresses(),
-        facts.listeners());
+    return facts.withIsComplete(true).withLogin(login);
   }
 
   /// The reports, with an address chosen for each new host.

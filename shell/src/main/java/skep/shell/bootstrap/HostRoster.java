@@ -25,7 +25,6 @@ import skep.model.Node.NodeState;
 
 /// What a swarm knows of its hosts, and the rules that combine it with an inventory. Pure.
 record HostRoster(HostList list, List<Node> nodes) {
-  static final HostRoster UNKNOWN = new HostRoster(HostList.EMPTY, List.of());
 
   /// Where an inventory comes from. That decides how much it counts against the swarm.
   enum HostSource {

@@ -95,14 +95,7 @@ final class ComposeArguments {
     arguments
         .parsed("--builder", text -> text)
         .ifPresent(it -> environment.put("BUILDX_BUILDER", it));
-    return context.with(
-        new Console(
-            console.out(),
-            console.err(),
-            console.isTerminal(),
-            environment,
-            console.keyboard(),
-            console.pager()));
+    return context.with(console.withEnvironment(environment));
   }
 
   /// With `--progress json`, warnings are JSON too, unless a container writes to the same stream.

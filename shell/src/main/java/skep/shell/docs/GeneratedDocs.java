@@ -9,9 +9,6 @@ import skep.shell.kit.CommandTable;
 
 /// Documents that are generated from the command table and committed beside the sources.
 public final class GeneratedDocs {
-  /// Directories that hold nothing else.
-  public static final List<String> DIRECTORIES = List.of("completions", "man");
-
   private GeneratedDocs() {}
 
   /// Text by path from the project's root.

@@ -155,16 +155,13 @@ public record Command(
   }
 
   private Command retrying() {
+    return with(
+        options, (context, arguments) -> handler.run(context.retrying(arguments), arguments));
+  }
+
+  Command with(List<Option> flags, Handler other) {
     return new Command(
-        path,
-        summary,
-        positionals,
-        options,
-        lacking,
-        examples,
-        isReading,
-        projectUse,
-        (context, arguments) -> handler.run(context.retrying(arguments), arguments));
+        path, summary, positionals, flags, lacking, examples, isReading, projectUse, other);
   }
 
   /// The options with one more in its alphabetical place, unless one has its name.

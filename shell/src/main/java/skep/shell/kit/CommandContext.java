@@ -28,6 +28,11 @@ public record CommandContext(
     return new CommandContext(other, api, pacer, daemonStarter, nodeEntry, release);
   }
 
+  /// The same command with another way to the swarm.
+  public CommandContext with(Api other) {
+    return new CommandContext(console, other, pacer, daemonStarter, nodeEntry, release);
+  }
+
   /// The same command with requests that are repeated within its timeout. Compose's `--timeout` is
   /// for stopping containers, so its commands take `--wait-timeout`.
   public CommandContext retrying(Arguments arguments) {
@@ -47,13 +52,7 @@ public record CommandContext(
                         .filter(seconds -> seconds > 0)
                         .map(Duration::ofSeconds))
             .orElse(RETRY_TIMEOUT);
-    return new CommandContext(
-        console,
-        new RetryingApi(api, pacer, timeout, this::warn),
-        pacer,
-        daemonStarter,
-        nodeEntry,
-        release);
+    return with(new RetryingApi(api, pacer, timeout, this::warn));
   }
 
   /// The same command with the requests and pauses of `other`.

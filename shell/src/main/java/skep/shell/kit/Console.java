@@ -56,6 +56,16 @@ public record Console(
     return new Console(out, err, isTerminal, environment, keyboard, pager, table, showsBuilds);
   }
 
+  /// The same streams with another keyboard, and without a pager or a table.
+  public Console with(Keyboard other) {
+    return new Console(out, err, isTerminal, environment, other);
+  }
+
+  /// The same streams with another environment, and without a table.
+  public Console withEnvironment(Map<String, String> other) {
+    return new Console(out, err, isTerminal, other, keyboard, pager);
+  }
+
   Console with(LiveTable live, PrintStream outAbove, PrintStream errAbove) {
     return new Console(
         outAbove, errAbove, true, environment, keyboard, pager, Optional.of(live), true);

@@ -43,15 +43,8 @@ public final class DryRunFlag {
   /// @param isEachWordOne whether each word after the command is a change of its own
   static Command offered(Command command, boolean isEachWordOne) {
 
-    return new Command(
-        command.path(),
-        command.summary(),
-        command.positionals(),
+    return command.with(
         Command.withOption(command.options(), OPTION),
-        command.lacking(),
-        command.examples(),
-        command.isReading(),
-        command.projectUse(),
         (context, arguments) ->
             arguments.isOn(NAME)
                 ? run(command, context, arguments, isEachWordOne)

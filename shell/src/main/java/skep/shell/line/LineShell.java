@@ -236,12 +236,7 @@ public final class LineShell {
   private static Console answeredBy(String file, Console console) {
     try (var lines = Files.newBufferedReader(path(file))) {
       var answer = Optional.ofNullable(lines.readLine()).orElse("");
-      return new Console(
-          console.out(),
-          console.err(),
-          console.isTerminal(),
-          console.environment(),
-          new FileKeyboard(answer));
+      return console.with(new FileKeyboard(answer));
     } catch (IOException e) {
       throw UserError.unreadable(file, e, "");
     }

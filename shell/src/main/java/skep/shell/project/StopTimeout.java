@@ -33,13 +33,7 @@ public record StopTimeout(Duration time) {
 
   /// The same command, whose writes carry the timeout. The leader knows which of them stop tasks.
   public CommandContext appliedTo(CommandContext context) {
-    return new CommandContext(
-        context.console(),
-        new TimedApi(context.api(), Long.toString(time.toSeconds())),
-        context.pacer(),
-        context.daemonStarter(),
-        context.nodeEntry(),
-        context.release());
+    return context.with(new TimedApi(context.api(), Long.toString(time.toSeconds())));
   }
 
   /// Warns of tasks that keep another grace period, because a manager or their node is too old.

@@ -114,7 +114,7 @@ public enum DoctorCheck {
   private final CheckScope scope;
 
   @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
-  private final List<ProblemKind> kinds;
+  final List<ProblemKind> kinds;
 
   DoctorCheck(String word, CheckScope scope, ProblemKind... kinds) {
     this.word = word;
@@ -140,9 +140,5 @@ public enum DoctorCheck {
 
   CheckScope scope() {
     return scope;
-  }
-
-  List<ProblemKind> kinds() {
-    return kinds;
   }
 }

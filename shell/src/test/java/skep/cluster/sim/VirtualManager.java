@@ -33,6 +33,7 @@ import skep.core.urls.ProbeReply;
 import skep.core.urls.ProbeRequest;
 import skep.ingress.table.IngressFacts;
 import skep.ingress.table.IngressTable.Backend;
+import skep.model.ClientAddress;
 import skep.model.HistoryEntry.Author;
 import skep.view.GroupView;
 
@@ -140,7 +141,14 @@ final class VirtualManager extends SimManager implements Store.Listener {
   private static CompletableFuture<ProbeReply> askContainer(
       Backend task, ProbeRequest request, Duration timeout) {
     var local =
-        new Backend(task.taskId(), task.nodeId(), "127.0.0.1", task.port(), "", task.localPort());
+        new Backend(
+            task.taskId(),
+            task.nodeId(),
+            "127.0.0.1",
+            task.port(),
+            "",
+            task.localPort(),
+            ClientAddress.GATEWAY);
     return new TaskClient("").get(local, request, timeout);
   }
 }

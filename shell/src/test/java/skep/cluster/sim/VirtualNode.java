@@ -14,12 +14,14 @@ import skep.client.SwarmRequests.InitRequest;
 import skep.client.SwarmRequests.JoinRequest;
 import skep.cluster.agent.Agent.AgentConfig;
 import skep.cluster.agent.Ingress;
+import skep.cluster.api.CommandHandler;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.NodeControl;
 import skep.cluster.api.NodeControl.NodeInfo;
 import skep.cluster.api.http.UnixApiServer;
 import skep.cluster.api.local.NodeApi;
 import skep.cluster.api.server.SwarmApi;
+import skep.cluster.api.users.UserEndpoints.LoginAccount;
 import skep.cluster.engine.EngineDialer;
 import skep.cluster.engine.embedded.EmbeddedEngine;
 import skep.cluster.node.agent.AgentRuntime.Means;
@@ -76,7 +78,13 @@ final class VirtualNode implements NodeControl, AutoCloseable {
     this.engine = machine.engine();
     var role = managers.contains(address) ? NodeRole.MANAGER : NodeRole.WORKER;
     this.api =
-        new SwarmApi(this, network.peersOf(id(), role), clock, Thread::startVirtualThread, "test");
+        new SwarmApi(
+            this,
+            network.peersOf(id(), role),
+            clock,
+            Thread::startVirtualThread,
+            "test",
+            LoginAccount.NONE);
   }
 
   String id() {
@@ -100,7 +108,10 @@ final class VirtualNode implements NodeControl, AutoCloseable {
         server =
             Optional.of(
                 new UnixApiServer(
-                    socket, new NodeApi(api, machine.registry(), Thread::startVirtualThread)));
+                    socket,
+                    Optional.empty(),
+                    new NodeApi(
+                        api, machine.registry(), Thread::startVirtualThread, CommandHandler.NONE)));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

@@ -19,7 +19,7 @@ final class DoctorCheckTest {
   @Test
   void each_check_of_the_swarm_names_its_kinds_of_problem() {
     assertThat(checks(CheckScope.LISTED))
-        .allSatisfy(check -> assertThat(check.kinds()).as(check.name()).isNotEmpty());
+        .allSatisfy(check -> assertThat(check.kinds).as(check.name()).isNotEmpty());
   }
 
   @Test

@@ -1,5 +1,6 @@
 package skep.bootstrap.host;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import skep.bootstrap.inventory.PoolSettings;
 /// @param features kernel features by name: `yes`, `no` or `unknown`
 /// @param addresses IPv4 addresses by interface, that of the default route first
 /// @param listeners programs by the TCP port that they listen on; empty: program unknown
+@RecordBuilder
 public record HostFacts(
     boolean isComplete,
     Platform platform,
@@ -24,8 +26,8 @@ public record HostFacts(
     SkepFacts skep,
     SortedMap<String, String> features,
     List<Address> addresses,
-    SortedMap<Integer, String> listeners) {
-
+    SortedMap<Integer, String> listeners)
+    implements HostFactsBuilder.With {
   public HostFacts {
     features = new TreeMap<>(features);
     addresses = List.copyOf(addresses);
@@ -117,17 +119,6 @@ public record HostFacts(
       unsupported = List.copyOf(unsupported);
     }
 
-    /// For a host without unsupported engines.
-    public DockerFacts(
-        boolean isInstalled,
-        String version,
-        String swarm,
-        List<String> foreign,
-        int own,
-        String process) {
-      this(isInstalled, version, swarm, foreign, own, process, List.of());
-    }
-
     public boolean isAnswering() {
       return !version.isEmpty();
     }
@@ -162,17 +153,7 @@ public record HostFacts(
   }
 
   public HostFacts withMembership(SwarmMembership membership) {
-    return new HostFacts(
-        isComplete,
-        platform,
-        resources,
-        clockOffset,
-        login,
-        docker,
-        new SkepFacts(skep.files(), skep.isRunning(), Optional.of(membership)),
-        features,
-        addresses,
-        listeners);
+    return withSkep(new SkepFacts(skep.files(), skep.isRunning(), Optional.of(membership)));
   }
 
   /// Swarm membership of a host, as its daemon reports it.
@@ -197,18 +178,6 @@ public record HostFacts(
 
     public SwarmMembership {
       labels = new TreeMap<>(labels);
-    }
-
-    /// With unknown address and pool.
-    public SwarmMembership(
-        String state,
-        String node,
-        String swarm,
-        boolean isManager,
-        String version,
-        String error,
-        SortedMap<String, String> labels) {
-      this(state, node, swarm, isManager, version, error, labels, "", PoolSettings.DEFAULT);
     }
 
     public boolean isMember() {

@@ -1,5 +1,6 @@
 package skep.bootstrap.inventory;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.bootstrap.inventory.Inventory.Role;
@@ -12,6 +13,7 @@ import skep.bootstrap.inventory.Inventory.Role;
 /// @param advertise address for other nodes; empty: chosen from the host's addresses
 /// @param hostKey required key, `SHA256:...`; empty: according to the policy
 /// @param labels of the node
+@RecordBuilder
 public record HostEntry(
     String name,
     String address,
@@ -19,18 +21,10 @@ public record HostEntry(
     Login login,
     String advertise,
     String hostKey,
-    SortedMap<String, String> labels) {
-
+    SortedMap<String, String> labels)
+    implements HostEntryBuilder.With {
   public HostEntry {
     labels = new TreeMap<>(labels);
-  }
-
-  public HostEntry withLogin(Login other) {
-    return new HostEntry(name, address, role, other, advertise, hostKey, labels);
-  }
-
-  public HostEntry withAdvertise(String other) {
-    return new HostEntry(name, address, role, login, other, hostKey, labels);
   }
 
   /// Settings for logging in.

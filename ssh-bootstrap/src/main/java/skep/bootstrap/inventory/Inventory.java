@@ -1,5 +1,6 @@
 package skep.bootstrap.inventory;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -8,6 +9,7 @@ import java.util.stream.Collectors;
 ///
 /// @param cluster name of the swarm's context, which confirms dangerous operations
 /// @param login default for all hosts
+@RecordBuilder
 public record Inventory(
     String cluster,
     HostEntry.Login login,
@@ -15,8 +17,8 @@ public record Inventory(
     SudoMode sudo,
     Docker docker,
     Network network,
-    List<HostEntry> hosts) {
-
+    List<HostEntry> hosts)
+    implements InventoryBuilder.With {
   /// Distance between the managers' port and the swarm port.
   public static final int RAFT_PORT_OFFSET = 7800 - 2377;
 
@@ -55,10 +57,6 @@ public record Inventory(
 
   public List<HostEntry> workers() {
     return hosts.stream().filter(host -> host.role() == Role.WORKER).toList();
-  }
-
-  public Inventory withHosts(List<HostEntry> others) {
-    return new Inventory(cluster, login, hostKeys, sudo, docker, network, others);
   }
 
   /// The entry in this inventory for the same host as `other`.

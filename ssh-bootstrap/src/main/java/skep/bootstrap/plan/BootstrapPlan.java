@@ -2,7 +2,6 @@ package skep.bootstrap.plan;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -397,15 +396,6 @@ public record BootstrapPlan(List<Stage> stages) {
   /// @param jarHash SHA-256 of the jar, hexadecimal
   public record Release(String version, String jarHash, long jarBytes, Runtimes runtimes) {
     private static final int SHORT = 12;
-
-    /// With only the operator's own runtime.
-    Release(String version, String jarHash, long jarBytes, JavaRuntime own) {
-      this(
-          version,
-          jarHash,
-          jarBytes,
-          new Runtimes(List.of(), Optional.of(own), List.of(), Map.of(), Set.of()));
-    }
 
     /// A Java runtime for hosts.
     ///

@@ -1,5 +1,6 @@
 package skep.bootstrap.plan;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 import skep.bootstrap.host.HostException;
@@ -14,6 +15,7 @@ import skep.bootstrap.inventory.HostEntry;
 /// @param newKeys `host fingerprint` of each new key, including those of jump hosts
 /// @param trouble reason why some or all facts are missing
 /// @param shownName for people; see [skep.bootstrap.inventory.ShownNames]
+@RecordBuilder
 public record HostReport(
     HostEntry entry,
     long connectMillis,
@@ -21,7 +23,8 @@ public record HostReport(
     List<String> newKeys,
     Optional<HostFacts> facts,
     Optional<Trouble> trouble,
-    String shownName) {
+    String shownName)
+    implements HostReportBuilder.With {
 
   public HostReport {
     newKeys = List.copyOf(newKeys);
@@ -80,23 +83,5 @@ public record HostReport(
                 why.reason() == HostException.Reason.UNREACHABLE
                     || why.reason() == HostException.Reason.TIMED_OUT)
         .isPresent();
-  }
-
-  public HostReport withEntry(HostEntry entry) {
-    return new HostReport(entry, connectMillis, key, newKeys, facts, trouble, shownName);
-  }
-
-  public HostReport withFacts(HostFacts facts) {
-    return new HostReport(
-        entry, connectMillis, key, newKeys, Optional.of(facts), trouble, shownName);
-  }
-
-  public HostReport withTrouble(Trouble trouble) {
-    return new HostReport(
-        entry, connectMillis, key, newKeys, facts, Optional.of(trouble), shownName);
-  }
-
-  public HostReport withShownName(String other) {
-    return new HostReport(entry, connectMillis, key, newKeys, facts, trouble, other);
   }
 }

@@ -1,5 +1,6 @@
 package skep.bootstrap.plan;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,7 +14,6 @@ import java.util.stream.Collectors;
 import skep.bootstrap.host.HostFacts;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.PortScripts.Reach;
-import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.inventory.Inventory.SudoMode;
@@ -58,19 +58,7 @@ public final class Preflight {
 
   /// @param sights in the order of the inventory
   /// @param isEvenAllowed whether the operator accepts an even number of managers
-  public static List<HostProblem> faults(
-      Inventory inventory,
-      List<HostReport> sights,
-      List<PortTry> tries,
-      Release release,
-      boolean isEvenAllowed) {
-    var all = inventory.hosts().stream().map(HostEntry::name).collect(Collectors.toSet());
-    return faults(inventory, sights, tries, release, isEvenAllowed, all);
-  }
-
-  /// The same for a run that changes only some hosts.
-  ///
-  /// @param chosen their names
+  /// @param chosen names of the hosts that the run changes
   public static List<HostProblem> faults(
       Inventory inventory,
       List<HostReport> sights,
@@ -521,6 +509,7 @@ public final class Preflight {
   /// @param port negative: a UDP port
   /// @param isListened whether a program was known to listen; then a refusal comes from a firewall
   /// @param openAt another address of `to` at which this closed port was reached
+  @RecordBuilder
   public record PortTry(
       String from,
       String to,
@@ -528,16 +517,8 @@ public final class Preflight {
       int port,
       boolean isListened,
       Reach reach,
-      Optional<String> openAt) {
-    public PortTry(
-        String from, String to, Purpose purpose, int port, boolean isListened, Reach reach) {
-      this(from, to, purpose, port, isListened, reach, Optional.empty());
-    }
-
-    public PortTry withOpenAt(Optional<String> address) {
-      return new PortTry(from, to, purpose, port, isListened, reach, address);
-    }
-
+      Optional<String> openAt)
+      implements PortTryBuilder.With {
     /// Use of the port.
     public enum Purpose {
       SWARM,

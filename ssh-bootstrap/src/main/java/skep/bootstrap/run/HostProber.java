@@ -8,6 +8,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -220,7 +221,8 @@ public final class HostProber {
                       target.purpose(),
                       target.port(),
                       target.isListened(),
-                      reach));
+                      reach,
+                      Optional.empty()));
             }
           });
       return tries;

@@ -46,10 +46,6 @@ public final class Journal {
     }
   }
 
-  public Path file() {
-    return file;
-  }
-
   /// Reads a journal; skips incomplete lines.
   public static List<Entry> read(String text) {
     var entries = new ArrayList<Entry>();

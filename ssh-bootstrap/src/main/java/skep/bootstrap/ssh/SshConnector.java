@@ -59,10 +59,6 @@ public final class SshConnector implements AutoCloseable {
   /// A session with the checked host key.
   record Opened(Session session, SshTarget target, KnownHosts keys) {}
 
-  public SshConnector(SshConfig config, Secrets secrets) {
-    this(config, secrets, Map.of());
-  }
-
   /// @param environment with `SKEP_OPENSSH=1`, the system's `ssh` is used for every host
   public SshConnector(SshConfig config, Secrets secrets, Map<String, String> environment) {
     this(config, secrets, environment, ALIVE_INTERVAL);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +32,8 @@ class AddressChoiceTest {
   }
 
   private static HostReport member(String address) {
-    return BEHIND_NAT.withFacts(Reports.member(BEHIND_NAT.facts().orElseThrow(), address));
+    return BEHIND_NAT.withFacts(
+        Optional.of(Reports.member(BEHIND_NAT.facts().orElseThrow(), address)));
   }
 
   /// @param reachable pattern of the addresses that respond
@@ -74,7 +76,7 @@ class AddressChoiceTest {
   }
 
   private static HostReport asMember(HostReport host, String address) {
-    return host.withFacts(Reports.member(host.facts().orElseThrow(), address));
+    return host.withFacts(Optional.of(Reports.member(host.facts().orElseThrow(), address)));
   }
 
   @ParameterizedTest

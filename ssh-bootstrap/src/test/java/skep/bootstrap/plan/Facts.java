@@ -4,20 +4,27 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import skep.bootstrap.host.HostFacts;
 import skep.bootstrap.host.HostFacts.Address;
 import skep.bootstrap.host.HostFacts.DockerFacts;
 import skep.bootstrap.host.HostFacts.SkepFacts;
 import skep.bootstrap.host.HostFacts.Sudo;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
+import skep.bootstrap.inventory.HostEntry;
+import skep.bootstrap.inventory.Inventory;
+import skep.bootstrap.inventory.PoolSettings;
+import skep.bootstrap.plan.BootstrapPlan.Release.JavaRuntime;
+import skep.bootstrap.plan.Preflight.HostProblem;
 
 /// Facts of a host that is as it should be, to be changed.
 final class Facts {
   static final long GIB = 1024L * 1024 * 1024;
   static final DockerFacts DOCKER =
-      new DockerFacts(true, "27.5.1", "inactive", List.of(), 0, "700");
+      new DockerFacts(true, "27.5.1", "inactive", List.of(), 0, "700", List.of());
   static final SkepFacts NO_SKEP = new SkepFacts(new TreeMap<>(), false, Optional.empty());
 
   private Facts() {}
@@ -55,6 +62,36 @@ final class Facts {
         files,
         true,
         Optional.of(
-            new SwarmMembership("active", node, "swarm1", isManager, "1", "", new TreeMap<>())));
+            new SwarmMembership(
+                "active",
+                node,
+                "swarm1",
+                isManager,
+                "1",
+                "",
+                new TreeMap<>(),
+                "",
+                PoolSettings.DEFAULT)));
+  }
+
+  /// With only the operator's own runtime.
+  static BootstrapPlan.Release release(
+      String version, String jarHash, long jarBytes, JavaRuntime own) {
+    return new BootstrapPlan.Release(
+        version,
+        jarHash,
+        jarBytes,
+        new Runtimes(List.of(), Optional.of(own), List.of(), Map.of(), Set.of()));
+  }
+
+  /// The problems of a run that covers all hosts of the inventory.
+  static List<HostProblem> faults(
+      Inventory inventory,
+      List<HostReport> sights,
+      List<Preflight.PortTry> tries,
+      BootstrapPlan.Release release,
+      boolean isEvenAllowed) {
+    var all = inventory.hosts().stream().map(HostEntry::name).collect(Collectors.toSet());
+    return Preflight.faults(inventory, sights, tries, release, isEvenAllowed, all);
   }
 }

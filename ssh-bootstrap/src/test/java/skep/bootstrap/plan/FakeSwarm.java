@@ -9,6 +9,7 @@ import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.inventory.Inventory.Role;
+import skep.bootstrap.inventory.PoolSettings;
 import skep.bootstrap.run.SwarmAdmin;
 
 /// The swarm of fake hosts: who is in it, and how often its group of managers got smaller.
@@ -61,7 +62,9 @@ final class FakeSwarm implements SwarmAdmin {
         managers.contains(name),
         "1",
         "",
-        labels.getOrDefault(name, new TreeMap<>()));
+        labels.getOrDefault(name, new TreeMap<>()),
+        "",
+        PoolSettings.DEFAULT);
   }
 
   @Override

@@ -23,9 +23,9 @@ class FirewallPlanTest {
   private static final String MEMBER = UFW + " member=yes";
   private static final String OPENED = MEMBER + " open-firewall=yes firewall-opened=yes";
   private static final PortTry SWARM =
-      new PortTry("h2", "h1", PortTry.Purpose.SWARM, 2377, true, Reach.SILENT);
+      new PortTry("h2", "h1", PortTry.Purpose.SWARM, 2377, true, Reach.SILENT, Optional.empty());
   private static final PortTry DATA =
-      new PortTry("h2", "h1", PortTry.Purpose.DATA, 40000, true, Reach.SILENT);
+      new PortTry("h2", "h1", PortTry.Purpose.DATA, 40000, true, Reach.SILENT, Optional.empty());
   private static final List<PortTry> CLOSED = List.of(SWARM, DATA);
 
   /// @param facts of h1 and h2

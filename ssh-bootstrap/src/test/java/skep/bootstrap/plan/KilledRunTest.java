@@ -37,8 +37,8 @@ import skep.bootstrap.run.RunContext.WaitLimits;
 class KilledRunTest {
   private static final Release.JavaRuntime JAVA =
       new Release.JavaRuntime("java-25", "amd64", "glibc", 1);
-  private static final Release OLD = new Release("1", "a".repeat(64), 1, JAVA);
-  private static final Release NEW = new Release("2", "b".repeat(64), 1, JAVA);
+  private static final Release OLD = Facts.release("1", "a".repeat(64), 1, JAVA);
+  private static final Release NEW = Facts.release("2", "b".repeat(64), 1, JAVA);
   private static final WaitLimits NONE =
       new WaitLimits(Duration.ofMillis(50), Duration.ofMillis(5), Duration.ofMillis(1));
 
@@ -181,7 +181,7 @@ class KilledRunTest {
                           java.util.Optional.ofNullable(hosts.get(entry.name()))
                               .map(host -> host.facts(release))))
               .toList();
-      assertThat(Preflight.faults(inventory, sights, List.of(), release, false)).isEmpty();
+      assertThat(Facts.faults(inventory, sights, List.of(), release, false)).isEmpty();
       return BootstrapPlan.of(inventory, sights, release);
     }
 

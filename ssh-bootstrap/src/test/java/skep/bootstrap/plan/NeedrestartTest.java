@@ -14,7 +14,8 @@ import skep.bootstrap.plan.BootstrapPlan.Release;
 class NeedrestartTest {
   private static final String STEP = "needrestart.exempt";
   private static final Release RELEASE =
-      new Release("1", "a".repeat(64), 1, new Release.JavaRuntime("java-25", "amd64", "glibc", 1));
+      Facts.release(
+          "1", "a".repeat(64), 1, new Release.JavaRuntime("java-25", "amd64", "glibc", 1));
 
   /// Evaluates standard input after a default as needrestart does, and prints the exempt arguments.
   private static final String EXEMPT_UNITS =

@@ -27,7 +27,7 @@ import skep.bootstrap.plan.BootstrapPlan.Release;
 class PowerCutTest {
   private static final Release.JavaRuntime JAVA =
       new Release.JavaRuntime("java-25-1", "amd64", "glibc", 1);
-  private static final Release RELEASE = new Release("1", HostScripts.hash("jar"), 3, JAVA);
+  private static final Release RELEASE = Facts.release("1", HostScripts.hash("jar"), 3, JAVA);
   private static final String VERSION = RELEASE.directory(JAVA);
   private static final Work.Bring RUNTIME = UploadScripts.runtime(JAVA.id());
   private static final Work.Bring JAR =

@@ -20,6 +20,7 @@ import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.HostWords;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.inventory.Inventory.InventoryException;
+import skep.bootstrap.inventory.PoolSettings;
 import skep.bootstrap.plan.BootstrapPlan.BootstrapStep;
 import skep.bootstrap.plan.BootstrapPlan.Release;
 import skep.bootstrap.plan.Preflight.HostProblem;
@@ -27,7 +28,8 @@ import skep.bootstrap.plan.Preflight.PortTry;
 
 class PreflightTest {
   private static final Release RELEASE =
-      new Release("1", "a".repeat(64), 1, new Release.JavaRuntime("java-25", "amd64", "glibc", 1));
+      Facts.release(
+          "1", "a".repeat(64), 1, new Release.JavaRuntime("java-25", "amd64", "glibc", 1));
 
   private static Inventory inventory(String... hosts) {
     try {
@@ -49,7 +51,7 @@ class PreflightTest {
                       entry, Optional.of(entry.name().equals("h2") ? change.apply(facts) : facts));
                 })
             .toList();
-    return texts(Preflight.faults(inventory, sights, List.of(), RELEASE, false));
+    return texts(Facts.faults(inventory, sights, List.of(), RELEASE, false));
   }
 
   @Test
@@ -63,9 +65,10 @@ class PreflightTest {
                     Reports.of(inventory.hosts().get(i), Optional.of(Reports.facts(facts.get(i))))
                         .withShownName(i == 0 ? "web" : "db"))
             .toList();
-    var closed = new PortTry("m1", "n2", PortTry.Purpose.SWARM, 2377, true, Reach.SILENT);
+    var closed =
+        new PortTry("m1", "n2", PortTry.Purpose.SWARM, 2377, true, Reach.SILENT, Optional.empty());
 
-    var faults = Preflight.faults(inventory, sights, List.of(closed), RELEASE, false);
+    var faults = Facts.faults(inventory, sights, List.of(closed), RELEASE, false);
 
     assertThat(faults)
         .extracting(HostProblem::host)
@@ -125,21 +128,29 @@ class PreflightTest {
 
   @Test
   void docker_that_is_missing_in_swarm_mode_or_old_is_a_problem() {
-    assertThat(faults(facts -> docker(facts, new DockerFacts(false, "", "", List.of(), 0, ""))))
+    assertThat(
+            faults(
+                facts ->
+                    docker(facts, new DockerFacts(false, "", "", List.of(), 0, "", List.of()))))
         .singleElement()
         .asString()
         .startsWith("X h2: has no Docker Engine | set `docker: {install: if-missing}`")
         .contains("apt-get -y -q install");
     assertThat(
             faults(
-                facts -> docker(facts, new DockerFacts(true, "27.5", "active", List.of(), 0, "7"))))
+                facts ->
+                    docker(
+                        facts,
+                        new DockerFacts(true, "27.5", "active", List.of(), 0, "7", List.of()))))
         .containsExactly(
             "X h2: its Docker Engine is in Docker's own swarm mode | fix on h2: docker swarm leave"
                 + " --force");
     assertThat(
             faults(
                 facts ->
-                    docker(facts, new DockerFacts(true, "18.9", "inactive", List.of(), 0, "7"))))
+                    docker(
+                        facts,
+                        new DockerFacts(true, "18.9", "inactive", List.of(), 0, "7", List.of()))))
         .singleElement()
         .asString()
         .contains("18.9 is older than 20");
@@ -151,7 +162,9 @@ class PreflightTest {
             faults(
                 facts ->
                     docker(
-                        facts, new DockerFacts(true, "27.5", "inactive", List.of("c1"), 0, "7"))))
+                        facts,
+                        new DockerFacts(
+                            true, "27.5", "inactive", List.of("c1"), 0, "7", List.of()))))
         .containsExactly("i h2: runs 1 container not managed by skep: they will not be touched | ");
   }
 
@@ -281,10 +294,12 @@ class PreflightTest {
                                         true,
                                         "1",
                                         "",
-                                        new TreeMap<>())))))
+                                        new TreeMap<>(),
+                                        "",
+                                        PoolSettings.DEFAULT)))))
             .toList();
 
-    assertThat(texts(Preflight.faults(inventory, sights, List.of(), RELEASE, false)))
+    assertThat(texts(Facts.faults(inventory, sights, List.of(), RELEASE, false)))
         .singleElement()
         .asString()
         .startsWith("X : the hosts are in different swarms already: swarm1, two");
@@ -296,13 +311,18 @@ class PreflightTest {
     var sights = inventory.hosts().stream().map(entry -> seen(entry, Facts.NO_SKEP)).toList();
     var tries =
         List.of(
-            new PortTry("h3", "h2", PortTry.Purpose.RAFT, 7800, true, Reach.REFUSED),
-            new PortTry("h3", "h2", PortTry.Purpose.SWARM, 2377, true, Reach.REFUSED),
-            new PortTry("h1", "h2", PortTry.Purpose.RAFT, 7800, false, Reach.REFUSED),
-            new PortTry("h1", "h3", PortTry.Purpose.DATA, 40000, true, Reach.SILENT),
-            new PortTry("h1", "h3", PortTry.Purpose.OVERLAY, -4789, true, Reach.SILENT));
+            new PortTry(
+                "h3", "h2", PortTry.Purpose.RAFT, 7800, true, Reach.REFUSED, Optional.empty()),
+            new PortTry(
+                "h3", "h2", PortTry.Purpose.SWARM, 2377, true, Reach.REFUSED, Optional.empty()),
+            new PortTry(
+                "h1", "h2", PortTry.Purpose.RAFT, 7800, false, Reach.REFUSED, Optional.empty()),
+            new PortTry(
+                "h1", "h3", PortTry.Purpose.DATA, 40000, true, Reach.SILENT, Optional.empty()),
+            new PortTry(
+                "h1", "h3", PortTry.Purpose.OVERLAY, -4789, true, Reach.SILENT, Optional.empty()));
 
-    assertThat(texts(Preflight.faults(inventory, sights, tries, RELEASE, false)))
+    assertThat(texts(Facts.faults(inventory, sights, tries, RELEASE, false)))
         .containsExactly(
             "X h3: -> h2 tcp/7800,2377 refused by a firewall"
                 + " | h2 runs neither ufw nor firewalld: allow 10.0.0.3 in your provider's firewall, or in its nftables rules",
@@ -323,11 +343,11 @@ class PreflightTest {
     try {
       var inventory = skep.bootstrap.inventory.InventoryReader.read("two.yaml", text, _ -> "");
 
-      assertThat(texts(Preflight.faults(inventory, List.of(), List.of(), RELEASE, false)))
+      assertThat(texts(Facts.faults(inventory, List.of(), List.of(), RELEASE, false)))
           .containsExactly(
               "X : 2 managers lose their quorum with 1 down, as 1 would: the extra one only adds"
                   + " risk | make it 1 or 3 in the inventory, or use --allow-even");
-      assertThat(Preflight.faults(inventory, List.of(), List.of(), RELEASE, true)).isEmpty();
+      assertThat(Facts.faults(inventory, List.of(), List.of(), RELEASE, true)).isEmpty();
     } catch (InventoryException e) {
       throw new AssertionError(e);
     }
@@ -352,7 +372,7 @@ class PreflightTest {
             seen(hosts.get(1), Facts.NO_SKEP),
             away(hosts.get(2)));
 
-    var faults = Preflight.faults(inventory, sights, List.of(), RELEASE, false);
+    var faults = Facts.faults(inventory, sights, List.of(), RELEASE, false);
 
     assertThat(texts(faults)).containsExactly("- h3: no route | is it up?");
     assertThat(BootstrapPlan.of(inventory, sights, RELEASE).steps())
@@ -372,16 +392,16 @@ class PreflightTest {
             away(hosts.get(1)),
             away(hosts.get(2)));
 
-    assertThat(texts(Preflight.faults(inventory, bare, List.of(), RELEASE, false)))
+    assertThat(texts(Facts.faults(inventory, bare, List.of(), RELEASE, false)))
         .containsExactly("X h2: no route | is it up?", "X h3: no route | is it up?");
-    assertThat(texts(Preflight.faults(inventory, member, List.of(), RELEASE, false)))
+    assertThat(texts(Facts.faults(inventory, member, List.of(), RELEASE, false)))
         .containsExactly("- h2: no route | is it up?", "- h3: no route | is it up?");
   }
 
   @Test
   void a_run_for_one_host_is_not_blocked_by_what_others_lack() {
     var inventory = inventory("h1", "h2", "h3");
-    var none = new HostFacts.DockerFacts(false, "", "", List.of(), 0, "");
+    var none = new HostFacts.DockerFacts(false, "", "", List.of(), 0, "", List.of());
     var sights =
         inventory.hosts().stream()
             .map(
@@ -408,7 +428,7 @@ class PreflightTest {
       sights.add(HostReport.unseen(inventory.hosts().get(i), troubles.get(i)));
     }
 
-    assertThat(texts(Preflight.faults(inventory, sights, List.of(), RELEASE, false)))
+    assertThat(texts(Facts.faults(inventory, sights, List.of(), RELEASE, false)))
         .containsExactly(
             "- h1: cannot connect to h1:22: no route | is it up?",
             "X h2: its key is NOT the one that is stored | -R h2",

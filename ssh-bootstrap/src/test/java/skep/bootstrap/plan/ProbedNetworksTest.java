@@ -26,7 +26,8 @@ import skep.bootstrap.run.HostProber;
 /// The probes and preflight together, on two hosts with a public, an anchor and a private address.
 class ProbedNetworksTest {
   private static final Release RELEASE =
-      new Release("1", "a".repeat(64), 1, new Release.JavaRuntime("java-25", "amd64", "glibc", 1));
+      Facts.release(
+          "1", "a".repeat(64), 1, new Release.JavaRuntime("java-25", "amd64", "glibc", 1));
   private static final Map<String, String> SSH = Map.of("h1", "192.0.2.1", "h2", "192.0.2.2");
 
   private final List<String> scans = new CopyOnWriteArrayList<>();
@@ -91,7 +92,8 @@ class ProbedNetworksTest {
   private String problems(String advertised, String open, boolean opensFirewall) throws Exception {
     var inventory = HostWords.inventory("skep", List.of("h1", "h2"));
     var first = droplet(inventory, 1);
-    var member = first.withFacts(Reports.member(first.facts().orElseThrow(), advertised));
+    var member =
+        first.withFacts(Optional.of(Reports.member(first.facts().orElseThrow(), advertised)));
     var hosts = Map.of("h1", new Peer(".*"), "h2", new Peer(open));
     var reports =
         AddressProber.addressed(

@@ -295,7 +295,7 @@ class OpenSshTest {
                   "  ProxyJump 127.0.0.1:" + sshd().port(),
                   "Host *",
                   "  IdentityFile " + key);
-      var connector = new SshConnector(config, knowing(""));
+      var connector = new SshConnector(config, knowing(""), Map.of());
 
       try (connector;
           var host = connector.connect("inner", Login.BY_CONFIGURATION, NEW_IS_SHOWN)) {

@@ -101,7 +101,7 @@ class SshSetupsTest implements Secrets {
   }
 
   private SshHost connect(String... lines) throws Exception {
-    return connect(new SshConnector(config(lines), this), HostKeyPolicy.STRICT);
+    return connect(new SshConnector(config(lines), this, Map.of()), HostKeyPolicy.STRICT);
   }
 
   private void assertBothLogIn(String... lines) throws Exception {
@@ -155,7 +155,7 @@ class SshSetupsTest implements Secrets {
       }
       var config = config("IdentityAgent " + path("agent"), "AddKeysToAgent yes");
       for (int command = 0; command < 2; command++) {
-        try (var connector = new SshConnector(config, secrets)) {
+        try (var connector = new SshConnector(config, secrets, Map.of())) {
           connect(connector, HostKeyPolicy.STRICT).close();
         }
       }
@@ -304,7 +304,8 @@ class SshSetupsTest implements Secrets {
     Files.copy(path("authorized_keys"), inner.resolve("authorized_keys"));
     Files.delete(sshd.knownHosts());
     try (var second = Sshd.start(inner, "ed25519");
-        var connector = new SshConnector(config(proxyCommand(), "Port " + second.port()), this)) {
+        var connector =
+            new SshConnector(config(proxyCommand(), "Port " + second.port()), this, Map.of())) {
       assertThatThrownBy(() -> connect(connector, HostKeyPolicy.ACCEPT_NEW))
           .hasMessageContaining("jump host is new");
       assertThat(sshd.knownHosts()).doesNotExist();

@@ -200,18 +200,6 @@ public final class Frame {
         && Arrays.equals(faded, from, to, other.faded, from, to);
   }
 
-  /// One row as text, without spaces at its end.
-  public String row(int y) {
-    var text = new StringBuilder();
-    for (int x = 0; x < size.width(); x++) {
-      int point = point(x, y);
-      if (point != RIGHT_HALF) {
-        text.appendCodePoint(point);
-      }
-    }
-    return text.toString().stripTrailing();
-  }
-
   private void set(int x, int y, int point, int width, Style style) {
     if (y < 0 || y >= size.height() || x < 0 || x + width > size.width()) {
       return;

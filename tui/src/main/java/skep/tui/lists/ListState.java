@@ -1,5 +1,6 @@
 package skep.tui.lists;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -12,14 +13,15 @@ import java.util.TreeSet;
 /// @param sort title of the column it is sorted by; empty: as it comes
 /// @param isReverse whether the other way round
 /// @param marks rows that an action is for, beside the cursor
+@RecordBuilder
 public record ListState(
     Optional<Ref> cursor,
     int index,
     Filter filter,
     String sort,
     boolean isReverse,
-    SortedSet<Ref> marks) {
-
+    SortedSet<Ref> marks)
+    implements ListStateBuilder.With {
   public static final ListState START =
       new ListState(Optional.empty(), 0, Filter.ALL, "", false, new TreeSet<>());
 
@@ -29,25 +31,17 @@ public record ListState(
   }
 
   public ListState at(Ref ref, int index) {
-    return new ListState(Optional.of(ref), index, filter, sort, isReverse, marks);
+    return withCursor(Optional.of(ref)).withIndex(index);
   }
 
   /// With the cursor on the first row, whatever that is.
   public ListState atTop() {
-    return new ListState(Optional.empty(), 0, filter, sort, isReverse, marks);
-  }
-
-  public ListState with(Filter filter) {
-    return new ListState(cursor, index, filter, sort, isReverse, marks);
+    return withCursor(Optional.empty()).withIndex(0);
   }
 
   /// Sorted by a column; once more turns it round.
   public ListState sortedBy(String column) {
     boolean turns = column.equals(sort) && !isReverse;
-    return new ListState(cursor, index, filter, column, turns, marks);
-  }
-
-  public ListState marked(SortedSet<Ref> marks) {
-    return new ListState(cursor, index, filter, sort, isReverse, marks);
+    return withSort(column).withIsReverse(turns);
   }
 }

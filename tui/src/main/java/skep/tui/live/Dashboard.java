@@ -126,8 +126,10 @@ public final class Dashboard {
     this.poller = new DetailPoller(setup.client(), setup.desk(), this::post);
     this.record = new RecordPoller(setup.client(), this::post);
     var settings =
-        new DashModel.Settings(setup.isReadOnly(), false, true, false, ZoneId.systemDefault())
-            .of(setup.context(), setup.demo().map(DemoNodes::mode).orElse(DemoMode.NONE));
+        new DashModel.Settings(
+                setup.isReadOnly(), false, true, false, ZoneId.systemDefault(), "", DemoMode.NONE)
+            .withContext(setup.context())
+            .withDemo(setup.demo().map(DemoNodes::mode).orElse(DemoMode.NONE));
     this.model =
         DashModel.start(screen.size(), setup.keys(), settings, Instant.now())
             .remembering(setup.desk().history());

@@ -62,33 +62,31 @@ public record DashModel(
   /// @param running commands that have not ended
   /// @param output what the last one printed, if that is more than a line
   /// @param awaitedUntil until when the user waits for the output; [Instant#EPOCH] if not at all
+  @RecordBuilder
   public record Echo(
       String command,
       String text,
       Style style,
       int running,
       Place.Text output,
-      Instant awaitedUntil) {
+      Instant awaitedUntil)
+      implements EchoBuilder.With {
     public static final Echo NOTHING =
         new Echo("", "", Style.PLAIN, 0, Place.Text.NONE, Instant.EPOCH);
 
     public Echo saying(String text, Style style) {
-      return new Echo(command, text, style, running, output, awaitedUntil);
-    }
-
-    Echo awaited(Instant until) {
-      return new Echo(command, text, style, running, output, until);
+      return withText(text).withStyle(style);
     }
 
     Echo expired() {
       boolean isOnlyRecord = style == Style.BAD && !command.isEmpty() && output.lines().isEmpty();
       var kept = isOnlyRecord ? new Place.Text(command, List.of(text)) : output;
-      return new Echo(command, "", Style.PLAIN, running, kept, awaitedUntil);
+      return saying("", Style.PLAIN).withOutput(kept);
     }
 
     /// The user has moved on.
     Echo ignored() {
-      return awaitedUntil.equals(Instant.EPOCH) ? this : awaited(Instant.EPOCH);
+      return awaitedUntil.equals(Instant.EPOCH) ? this : withAwaitedUntil(Instant.EPOCH);
     }
   }
 
@@ -98,6 +96,7 @@ public record DashModel(
   /// @param isLeaving whether the next interrupt leaves the dashboard
   /// @param zone of the user
   /// @param context name of the swarm on this machine; empty: it has none
+  @RecordBuilder
   public record Settings(
       boolean isReadOnly,
       boolean isAbsolute,
@@ -105,33 +104,8 @@ public record DashModel(
       boolean isLeaving,
       ZoneId zone,
       String context,
-      DemoMode demo) {
-    /// Without a context, and of a real swarm.
-    public Settings(
-        boolean isReadOnly, boolean isAbsolute, boolean isMouse, boolean isLeaving, ZoneId zone) {
-      this(isReadOnly, isAbsolute, isMouse, isLeaving, zone, "", DemoMode.NONE);
-    }
-
-    public Settings readOnly(boolean is) {
-      return new Settings(is, isAbsolute, isMouse, isLeaving, zone, context, demo);
-    }
-
-    public Settings absolute(boolean is) {
-      return new Settings(isReadOnly, is, isMouse, isLeaving, zone, context, demo);
-    }
-
-    public Settings mouse(boolean is) {
-      return new Settings(isReadOnly, isAbsolute, is, isLeaving, zone, context, demo);
-    }
-
-    public Settings leaving(boolean is) {
-      return new Settings(isReadOnly, isAbsolute, isMouse, is, zone, context, demo);
-    }
-
-    public Settings of(String context, DemoMode demo) {
-      return new Settings(isReadOnly, isAbsolute, isMouse, isLeaving, zone, context, demo);
-    }
-  }
+      DemoMode demo)
+      implements SettingsBuilder.With {}
 
   public DashModel {
     lastWords = Collections.unmodifiableSortedMap(new TreeMap<>(lastWords));

@@ -74,7 +74,7 @@ public final class DashUpdate {
                   ? model.withLogs(model.logs().with(shown(model, entries)))
                   : model);
       case DashEvent.LogsEnded(var about, var why) ->
-          DashStep.of(isOpen(model, about) ? model.withLogs(model.logs().saying(why)) : model);
+          DashStep.of(isOpen(model, about) ? model.withLogs(model.logs().withState(why)) : model);
       case DashEvent.RecordRead(var data) -> DashStep.of(TimeKeys.recorded(model, data));
       case DashEvent.Polled(var fetched) -> DashStep.of(polled(model, fetched));
       case DashEvent.Ran ran -> CommandRuns.ran(model, ran);
@@ -188,7 +188,7 @@ public final class DashUpdate {
   private static DashModel explained(DashModel model, Ref about, List<String> lines) {
     var here = model.here();
     boolean isAsked = here.view() == View.WHY && here.about().filter(about::equals).isPresent();
-    return isAsked ? model.with(here.with(new Place.Text("", lines))) : model;
+    return isAsked ? model.with(here.withText(new Place.Text("", lines))) : model;
   }
 
   /// Opens the current project, unless the user has gone elsewhere already.
@@ -282,7 +282,7 @@ public final class DashUpdate {
                             .orElse(new DashCall.OpenLogs(about)))
             .orElseGet(DashCall.CloseLogs::new));
     var book = wanted.map(LogBook::of).orElse(LogBook.CLOSED);
-    return new DashStep(step.model().withLogs(book.saying(refusal)).withPreview(preview), calls);
+    return new DashStep(step.model().withLogs(book.withState(refusal)).withPreview(preview), calls);
   }
 
   /// Puts the cursor on a row; a click on the cursor's own row opens it. What lies over the view is
@@ -320,7 +320,8 @@ public final class DashUpdate {
     if (isInterrupt) {
       return interrupted(model);
     }
-    var calm = model.withSettings(model.settings().leaving(false)).withEcho(model.echo().ignored());
+    var calm =
+        model.withSettings(model.settings().withIsLeaving(false)).withEcho(model.echo().ignored());
     return switch (calm.popup()) {
       case Popup.None _ when calm.time().isPast() -> TimeKeys.pressedInThePast(calm, key);
       case Popup.None _ ->
@@ -352,7 +353,7 @@ public final class DashUpdate {
     return DashStep.of(
         model
             .withPopup(Popup.NONE)
-            .withSettings(model.settings().leaving(true))
+            .withSettings(model.settings().withIsLeaving(true))
             .saying("once more to leave the dashboard", Style.WARN));
   }
 

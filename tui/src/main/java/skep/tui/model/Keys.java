@@ -79,10 +79,10 @@ final class Keys {
     var here = model.here();
     var list = here.list();
     if (!list.marks().isEmpty()) {
-      return model.with(here.with(list.marked(new TreeSet<>())));
+      return model.with(here.with(list.withMarks(new TreeSet<>())));
     }
     if (!list.filter().isAll()) {
-      return model.with(here.with(list.with(Filter.ALL)));
+      return model.with(here.with(list.withFilter(Filter.ALL)));
     }
     return here.isZoomed() ? model.with(here.zoomed()) : model.withTrail(model.trail().up());
   }
@@ -104,13 +104,13 @@ final class Keys {
       case SPLIT -> DashStep.of(model.with(here.split()));
       case TIME ->
           DashStep.of(
-              model.withSettings(model.settings().absolute(!model.settings().isAbsolute())));
+              model.withSettings(model.settings().withIsAbsolute(!model.settings().isAbsolute())));
       case NEXT_MATCH -> DashStep.of(Movement.toMatch(model, 1));
       case PREVIOUS_MATCH -> DashStep.of(Movement.toMatch(model, -1));
       case FOLLOW ->
           DashStep.of(
               here.pane() == Pane.LOGS
-                  ? model.withLogs(model.logs().following(!model.logs().isFollowing()))
+                  ? model.withLogs(model.logs().withIsFollowing(!model.logs().isFollowing()))
                   : Movement.moved(model, Action.Move.TOP));
       case WRAP -> DashStep.of(model.withLogs(model.logs().wrapped()));
       case SAVE -> Navigation.save(model);
@@ -140,12 +140,14 @@ final class Keys {
           settings.isReadOnly()
               ? DashStep.of(model.withPopup(new Popup.Unlock()))
               : DashStep.of(
-                  model.withSettings(settings.readOnly(true)).saying("read-only", Style.WARN));
+                  model
+                      .withSettings(settings.withIsReadOnly(true))
+                      .saying("read-only", Style.WARN));
       case HELP -> DashStep.of(model.withPopup(new Popup.Help(0)));
       case MOUSE ->
           DashStep.of(
               model
-                  .withSettings(settings.mouse(!settings.isMouse()))
+                  .withSettings(settings.withIsMouse(!settings.isMouse()))
                   .saying(settings.isMouse() ? "mouse off" : "mouse on", Style.DIM),
               new DashCall.Mouse(!settings.isMouse()));
       case REDRAW -> DashStep.of(model, new DashCall.Redraw());
@@ -193,7 +195,7 @@ final class Keys {
     var here = model.here();
     if (here.view() != View.OVERVIEW) {
       boolean isOn = here.list().filter().isTroubles();
-      return model.with(here.with(here.list().with(isOn ? Filter.ALL : Filter.TROUBLES)));
+      return model.with(here.with(here.list().withFilter(isOn ? Filter.ALL : Filter.TROUBLES)));
     }
     if (TroubleTable.isEmpty(model.sight())) {
       return model.saying(
@@ -304,7 +306,7 @@ final class Keys {
                 marks.add(ref);
               }
               return Movement.moved(
-                  model.with(here.with(here.list().marked(marks))), Action.Move.DOWN);
+                  model.with(here.with(here.list().withMarks(marks))), Action.Move.DOWN);
             })
         .orElse(model);
   }
@@ -321,7 +323,7 @@ final class Keys {
       }
       marks.add(table.refAt(row));
     }
-    return model.with(here.with(here.list().marked(marks)));
+    return model.with(here.with(here.list().withMarks(marks)));
   }
 
   private static DashModel sortMenu(DashModel model) {

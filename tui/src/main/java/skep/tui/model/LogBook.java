@@ -1,5 +1,6 @@
 package skep.tui.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,12 +15,14 @@ import skep.tui.lists.Ref;
 /// @param isFollowing whether the newest line is kept in sight
 /// @param isWrapped whether long lines wrap instead of being cut
 /// @param state why no more come; empty: they do
+@RecordBuilder
 public record LogBook(
     Optional<Ref> about,
     List<LogEntry> entries,
     boolean isFollowing,
     boolean isWrapped,
-    String state) {
+    String state)
+    implements LogBookBuilder.With {
   private static final int KEPT = 5000;
 
   /// How many of the last lines of each task a search scans.
@@ -45,19 +48,11 @@ public record LogBook(
     var all = new ArrayList<>(entries);
     all.addAll(more);
     var kept = all.size() > KEPT ? all.subList(all.size() - KEPT, all.size()) : all;
-    return new LogBook(about, kept, isFollowing, isWrapped, "");
-  }
-
-  LogBook following(boolean is) {
-    return new LogBook(about, entries, is, isWrapped, state);
+    return withEntries(kept).withState("");
   }
 
   LogBook wrapped() {
-    return new LogBook(about, entries, isFollowing, !isWrapped, state);
-  }
-
-  LogBook saying(String state) {
-    return new LogBook(about, entries, isFollowing, isWrapped, state);
+    return withIsWrapped(!isWrapped);
   }
 
   /// One line of the logs of a service or task.

@@ -46,7 +46,9 @@ final class Movement {
       int last = Math.max(0, Texts.lines(model).size() - 1);
       boolean isAtEnd = here.pane() == Pane.LOGS && model.logs().isFollowing();
       int line = target(model, action, isAtEnd ? last : here.list().index(), last);
-      return model.with(here.with(at(here, line))).withLogs(model.logs().following(line == last));
+      return model
+          .with(here.with(at(here, line)))
+          .withLogs(model.logs().withIsFollowing(line == last));
     }
     var table = Panes.table(model.sight(), here);
     if (table.size() == 0) {
@@ -72,7 +74,7 @@ final class Movement {
     for (int i = 1; i <= lines.size(); i++) {
       int line = Math.floorMod(here.list().index() + step * i, lines.size());
       if (wanted.get().matcher(lines.get(line)).find()) {
-        return model.with(here.with(at(here, line))).withLogs(model.logs().following(false));
+        return model.with(here.with(at(here, line))).withLogs(model.logs().withIsFollowing(false));
       }
     }
     return model;

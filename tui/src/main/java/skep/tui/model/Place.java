@@ -1,5 +1,6 @@
 package skep.tui.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import skep.tui.lists.Ref;
 /// @param isSplit whether details of the cursor's row are shown beside the list
 /// @param isAll whether ended tasks are shown too
 /// @param text what a text view shows, with its heading
+@RecordBuilder
 public record Place(
     View view,
     Optional<Ref> about,
@@ -24,8 +26,8 @@ public record Place(
     boolean isZoomed,
     boolean isSplit,
     boolean isAll,
-    Text text) {
-
+    Text text)
+    implements PlaceBuilder.With {
   /// @param title for the crumbs
   /// @param lines one for each row
   public record Text(String title, List<String> lines) {
@@ -83,29 +85,24 @@ public record Place(
   public Place with(ListState list) {
     var changed = new ArrayList<>(lists);
     changed.set(focus, list);
-    return new Place(view, about, changed, focus, isZoomed, isSplit, isAll, text);
-  }
-
-  public Place with(Text text) {
-    return new Place(view, about, lists, focus, isZoomed, isSplit, isAll, text);
+    return withLists(changed);
   }
 
   public Place focused(int focus) {
     int count = view.panes().size();
-    return new Place(
-        view, about, lists, Math.floorMod(focus, count), isZoomed, isSplit, isAll, text);
+    return withFocus(Math.floorMod(focus, count));
   }
 
   public Place zoomed() {
-    return new Place(view, about, lists, focus, !isZoomed, isSplit, isAll, text);
+    return withIsZoomed(!isZoomed);
   }
 
   public Place split() {
-    return new Place(view, about, lists, focus, isZoomed, !isSplit, isAll, text);
+    return withIsSplit(!isSplit);
   }
 
   public Place all() {
-    return new Place(view, about, lists, focus, isZoomed, isSplit, !isAll, text);
+    return withIsAll(!isAll);
   }
 
   private static List<ListState> starts(View view) {

@@ -43,7 +43,7 @@ final class PopupKeys {
           }
           LogPattern.of(typed);
           var place = Place.of(View.LOGS, Ref.search(typed));
-          var marked = place.with(place.list().with(new Filter(typed)));
+          var marked = place.with(place.list().withFilter(new Filter(typed)));
           yield model.withPopup(Popup.NONE).withTrail(model.trail().down(marked));
         } catch (IllegalArgumentException e) {
           yield model.withPopup(
@@ -152,7 +152,7 @@ final class PopupKeys {
     var closed = model.withPopup(Popup.NONE);
     return key.name().equals("y")
         ? closed
-            .withSettings(model.settings().readOnly(false))
+            .withSettings(model.settings().withIsReadOnly(false))
             .saying("changes are possible", Style.WARN)
         : closed;
   }
@@ -235,6 +235,6 @@ final class PopupKeys {
 
   private static DashModel filtered(DashModel model, Filter filter) {
     var here = model.here();
-    return model.with(here.with(here.list().with(filter)));
+    return model.with(here.with(here.list().withFilter(filter)));
   }
 }

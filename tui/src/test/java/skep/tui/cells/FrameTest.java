@@ -12,6 +12,6 @@ class FrameTest {
 
     frame.put(0, 0, "web\u001b[2J\u009b\u202e\u2066\u2028\r\n\t\u007f.", Style.PLAIN);
 
-    assertThat(frame.row(0)).isEqualTo("web[2J.");
+    assertThat(FrameText.row(frame, 0)).isEqualTo("web[2J.");
   }
 }

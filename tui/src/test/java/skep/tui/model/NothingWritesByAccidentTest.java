@@ -181,14 +181,14 @@ final class NothingWritesByAccidentTest {
     assertThat(pressed(model, "4", "s").calls())
         .containsExactly(new DashCall.Lend("service exec -it api.1 sh"));
     assertThat(pressed(model, "2", "s").calls()).isEmpty();
-    assertThat(pressed(model.withSettings(model.settings().readOnly(true)), "3", "s").calls())
+    assertThat(pressed(model.withSettings(model.settings().withIsReadOnly(true)), "3", "s").calls())
         .isEmpty();
   }
 
   @Test
   void read_only_refuses_actions_and_commands_that_change_something() {
     var model = SampleSwarm.dashboard(SIZE);
-    var locked = model.withSettings(model.settings().readOnly(true));
+    var locked = model.withSettings(model.settings().withIsReadOnly(true));
 
     assertThat(pressed(locked, "2", "a", "d").model().popup()).isEqualTo(Popup.NONE);
     assertThat(pressed(locked, "2", "a", "d", "y").calls()).isEmpty();
@@ -214,7 +214,7 @@ final class NothingWritesByAccidentTest {
       })
   void read_only_checks_every_command_of_a_line(String line) {
     var locked = SampleSwarm.dashboard(SIZE);
-    locked = locked.withSettings(locked.settings().readOnly(true));
+    locked = locked.withSettings(locked.settings().withIsReadOnly(true));
 
     var typed = pressed(locked, typing(line));
 
@@ -227,7 +227,7 @@ final class NothingWritesByAccidentTest {
   @ValueSource(strings = {"node ls", "service why web", "events --since 10m", "node wait m1"})
   void read_only_allows_reading(String line) {
     var locked = SampleSwarm.dashboard(SIZE);
-    locked = locked.withSettings(locked.settings().readOnly(true));
+    locked = locked.withSettings(locked.settings().withIsReadOnly(true));
 
     assertThat(pressed(locked, typing(line)).calls()).containsExactly(new DashCall.Run(line));
   }

@@ -16,6 +16,7 @@ import skep.tui.SampleSwarm;
 import skep.tui.SwarmOfSize;
 import skep.tui.cells.Area.Size;
 import skep.tui.cells.ClickTarget;
+import skep.tui.cells.FrameText;
 import skep.tui.keys.Key;
 import skep.tui.lists.PlotRange;
 import skep.tui.lists.RecordedData;
@@ -38,7 +39,7 @@ final class PastTest {
   private static String screen(DashModel model) {
     var frame = DashView.draw(model, false);
     return IntStream.range(0, model.size().height())
-        .mapToObj(frame::row)
+        .mapToObj(y -> FrameText.row(frame, y))
         .collect(Collectors.joining("\n"));
   }
 
@@ -144,7 +145,8 @@ final class PastTest {
     var random = new Random(1);
     var keys = NothingWritesByAccidentTest.keys();
     for (var start : List.of(SampleSwarm.failing(SIZE), SampleSwarm.withoutQuorum(SIZE))) {
-      var demo = start.withSettings(start.settings().of("demo", DemoMode.FIRST_SCREEN));
+      var demo =
+          start.withSettings(start.settings().withContext("demo").withDemo(DemoMode.FIRST_SCREEN));
       var model = at(demo, SampleRecord.BURST);
       for (int i = 0; i < 3000; i++) {
         var key = keys.get(random.nextInt(keys.size()));

@@ -16,6 +16,7 @@ import skep.model.ModelJson;
 import skep.tui.SampleShop;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
+import skep.tui.cells.FrameText;
 import skep.tui.cells.Style;
 import skep.tui.keys.Key;
 import skep.tui.lists.Ref;
@@ -29,7 +30,7 @@ final class ProjectKeysTest {
   private static String screen(DashModel model) {
     var frame = DashView.draw(model, false);
     return IntStream.range(0, frame.size().height())
-        .mapToObj(frame::row)
+        .mapToObj(y -> FrameText.row(frame, y))
         .collect(Collectors.joining("\n"));
   }
 
@@ -120,7 +121,8 @@ final class ProjectKeysTest {
     var running = typed(start, ":" + line + "\n");
     var queued = typed(running, ":" + line + "\n");
     var failed = SampleSwarm.after(queued, new DashEvent.Ran(line, 1, "a\nb", "error: no"));
-    var refused = typed(start.withSettings(start.settings().readOnly(true)), ":" + line + "\n");
+    var refused =
+        typed(start.withSettings(start.settings().withIsReadOnly(true)), ":" + line + "\n");
 
     assertThat(running.transcript().command()).isEqualTo(line);
     assertThat(failed.history()).isEmpty();

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
+import skep.tui.cells.FrameText;
 import skep.tui.cells.Style;
 import skep.tui.keys.Key;
 import skep.tui.model.Transcript.Question;
@@ -110,7 +111,7 @@ final class QuestionsTest {
 
   @Test
   void a_recovery_cannot_be_started_from_a_read_only_dashboard() {
-    var locked = idle.withSettings(idle.settings().readOnly(true));
+    var locked = idle.withSettings(idle.settings().withIsReadOnly(true));
 
     assertThat(calls(typed(locked, ":swarm recover"), "Enter")).isEmpty();
     assertThat(calls(typed(locked, ":swarm recover --dry-run"), "Enter")).hasSize(1);
@@ -134,6 +135,8 @@ final class QuestionsTest {
 
   private static String screen(DashModel model) {
     var frame = DashView.draw(model, false);
-    return IntStream.range(0, frame.size().height()).mapToObj(frame::row).collect(joining("\n"));
+    return IntStream.range(0, frame.size().height())
+        .mapToObj(y -> FrameText.row(frame, y))
+        .collect(joining("\n"));
   }
 }

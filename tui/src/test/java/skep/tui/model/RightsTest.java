@@ -19,6 +19,7 @@ import skep.model.ModelJson;
 import skep.model.User;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
+import skep.tui.cells.FrameText;
 import skep.tui.keys.Key;
 import skep.tui.lists.DashUser;
 import skep.tui.lists.Ref;
@@ -143,6 +144,8 @@ public final class RightsTest {
 
   private static String screen(DashModel model) {
     var frame = DashView.draw(model, false);
-    return IntStream.range(0, frame.size().height()).mapToObj(frame::row).collect(joining("\n"));
+    return IntStream.range(0, frame.size().height())
+        .mapToObj(y -> FrameText.row(frame, y))
+        .collect(joining("\n"));
   }
 }

@@ -13,6 +13,7 @@ import skep.model.ModelJson;
 import skep.tui.SampleSwarm;
 import skep.tui.SwarmOfSize;
 import skep.tui.cells.Area.Size;
+import skep.tui.cells.FrameText;
 import skep.tui.keys.Key;
 import skep.tui.lists.Ref;
 import skep.tui.lists.TroubleTable;
@@ -195,6 +196,8 @@ final class TroublesTest {
 
   private static List<String> rows(DashModel model) {
     var frame = DashView.draw(model, false);
-    return IntStream.range(0, frame.size().height()).mapToObj(frame::row).toList();
+    return IntStream.range(0, frame.size().height())
+        .mapToObj(y -> FrameText.row(frame, y))
+        .toList();
   }
 }

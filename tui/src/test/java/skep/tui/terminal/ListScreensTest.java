@@ -21,6 +21,7 @@ import skep.model.PushedImage.ImageVariant;
 import skep.tui.SampleShop;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
+import skep.tui.cells.FrameText;
 import skep.tui.keys.Key;
 import skep.tui.lists.Fetched;
 import skep.tui.model.DashCall;
@@ -226,7 +227,10 @@ final class ListScreensTest {
   void the_header_names_the_context() {
     var model = SampleSwarm.dashboard(SMALL);
 
-    assertThat(screen(model.withSettings(model.settings().of("staging", DemoMode.NONE))))
+    assertThat(
+            screen(
+                model.withSettings(
+                    model.settings().withContext("staging").withDemo(DemoMode.NONE))))
         .startsWith("┌─ staging ─");
   }
 
@@ -248,14 +252,16 @@ final class ListScreensTest {
   @Test
   void only_the_demo_kills_nodes() {
     var nodes = SampleShop.after(SMALL, "2 j j");
-    var demo = nodes.withSettings(nodes.settings().of("demo", DemoMode.FIRST_SCREEN));
+    var demo =
+        nodes.withSettings(nodes.settings().withContext("demo").withDemo(DemoMode.FIRST_SCREEN));
 
     assertThat(pressed(nodes, "K").calls()).isEmpty();
     assertThat(pressed(demo, "K").calls()).containsExactly(new DashCall.KillNode("m3"));
     assertThat(pressed(pressed(demo, "3").model(), "K").calls())
         .containsExactly(new DashCall.KillNode("n7"));
     assertThat(pressed(demo, "R").calls()).containsExactly(new DashCall.ReviveNodes());
-    assertThat(pressed(demo.withSettings(demo.settings().readOnly(true)), "K").calls()).isEmpty();
+    assertThat(pressed(demo.withSettings(demo.settings().withIsReadOnly(true)), "K").calls())
+        .isEmpty();
     Golden.check("demo-80x24", pressed(demo, "q").model());
   }
 
@@ -266,7 +272,7 @@ final class ListScreensTest {
   static String screen(DashModel model) {
     var frame = DashView.draw(model, false);
     return IntStream.range(0, frame.size().height())
-        .mapToObj(frame::row)
+        .mapToObj(y -> FrameText.row(frame, y))
         .collect(Collectors.joining("\n"));
   }
 }

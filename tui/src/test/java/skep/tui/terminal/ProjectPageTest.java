@@ -37,6 +37,7 @@ import skep.tui.lists.Fetched;
 import skep.tui.lists.RecordedData;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
+import skep.tui.model.DemoMode;
 import skep.tui.screens.DashView;
 import skep.tui.terminal.Palette.Colours;
 import skep.tui.terminal.Palette.Theme;
@@ -61,7 +62,8 @@ final class ProjectPageTest {
     objects.addAll(list(json, "/services", Service.class));
     objects.addAll(list(json, "/tasks", Task.class));
     objects.addAll(list(json, "/certificates", Certificate.class));
-    var settings = new DashModel.Settings(false, false, false, false, ZoneOffset.UTC);
+    var settings =
+        new DashModel.Settings(false, false, false, false, ZoneOffset.UTC, "", DemoMode.NONE);
     var model =
         SampleSwarm.withNews(
             DashModel.start(size, KeyMap.DEFAULT, settings, SampleSwarm.NOW),

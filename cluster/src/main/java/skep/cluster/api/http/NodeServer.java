@@ -45,7 +45,7 @@ public final class NodeServer implements AutoCloseable {
   static final String API = "/api";
 
   private final Server server;
-  private final ServerConnector connector;
+  final ServerConnector connector;
   private final Responder responder = new Responder(false);
 
   /// The handlers of the port.
@@ -89,11 +89,6 @@ public final class NodeServer implements AutoCloseable {
       throw new IOException(
           "cannot listen on %s:%d: %s".formatted(host, port, Failures.message(e)), e);
     }
-  }
-
-  /// The port listened on.
-  public int port() {
-    return connector.getLocalPort();
   }
 
   private static Optional<Origin> origin(Request request, PeerRoles roles) {

@@ -39,11 +39,6 @@ public final class UnixApiServer implements AutoCloseable {
   private final Responder responder = new Responder(true);
   private final EngineTunnel tunnel;
 
-  /// With the group of this process.
-  public UnixApiServer(Path socket, NodeApi api) throws IOException {
-    this(socket, Optional.empty(), api);
-  }
-
   /// Listens at once, and on a second socket that containers may have: it answers the requests of
   /// {@link NodeApi#read} only. A third is for the relay of users. Replaces sockets without a
   /// listener.

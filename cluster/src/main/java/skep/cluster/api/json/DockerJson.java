@@ -188,8 +188,7 @@ public final class DockerJson {
             isEmpty(given) || field.harmless().contains(given.toString().toLowerCase(Locale.ROOT));
         if (field.use() == Use.LACKING_EVEN_EMPTY || !isDefault) {
           throw new ControlException(
-              Kind.UNIMPLEMENTED,
-              "%s is not supported by skep yet: %s".formatted(path, field.instead()));
+              Kind.UNIMPLEMENTED, path + " is not supported by skep yet: leave it out");
         }
         yield Optional.empty();
       }

@@ -77,25 +77,18 @@ sealed interface DockerType {
   ///
   /// @param harmless value that an unsupported field may have besides an empty one: Docker's
   ///   default
-  /// @param instead what to do without the field, for the refusal
   /// @param shown value in answers when the field is unset, as in Docker's daemon, also {@link
   ///   #NULL}; empty: `sent` applies
   record Field(
-      String name,
-      DockerType type,
-      Sent sent,
-      Use use,
-      List<String> harmless,
-      String instead,
-      String shown) {
+      String name, DockerType type, Sent sent, Use use, List<String> harmless, String shown) {
     static final String NULL = "null";
 
     Field always() {
-      return new Field(name, type, Sent.ALWAYS, use, harmless, instead, shown);
+      return new Field(name, type, Sent.ALWAYS, use, harmless, shown);
     }
 
     Field ifGiven() {
-      return new Field(name, type, Sent.GIVEN, use, harmless, instead, shown);
+      return new Field(name, type, Sent.GIVEN, use, harmless, shown);
     }
 
     Field kept() {
@@ -107,28 +100,24 @@ sealed interface DockerType {
     }
 
     Field lacking(String... harmless) {
-      return new Field(name, type, sent, Use.LACKING, List.of(harmless), instead, shown);
+      return new Field(name, type, sent, Use.LACKING, List.of(harmless), shown);
     }
 
     Field lackingEvenEmpty() {
       return with(Use.LACKING_EVEN_EMPTY);
     }
 
-    Field instead(String instead) {
-      return new Field(name, type, sent, use, harmless, instead, shown);
-    }
-
     Field shown(String shown) {
-      return new Field(name, type, sent, use, harmless, instead, shown);
+      return new Field(name, type, sent, use, harmless, shown);
     }
 
     private Field with(Use use) {
-      return new Field(name, type, sent, use, harmless, instead, shown);
+      return new Field(name, type, sent, use, harmless, shown);
     }
   }
 
   static Field field(String name, DockerType type) {
-    return new Field(name, type, Sent.FILLED, Use.DONE, List.of(), "leave it out", "");
+    return new Field(name, type, Sent.FILLED, Use.DONE, List.of(), "");
   }
 
   static Struct struct(String name, Field... fields) {

@@ -45,11 +45,6 @@ public final class NodeApi {
   private final CommandHandler commands;
   private final ReadAccess reads;
 
-  /// Without commands.
-  public NodeApi(SwarmApi swarm, EngineDialer engine, Executor executor) {
-    this(swarm, engine, executor, CommandHandler.NONE);
-  }
-
   /// @param engine {@link EngineDialer#NONE}: only the swarm's requests are answered
   /// @param executor runs calls to the engine, each on its own thread
   /// @param commands runs the command lines of operators on this host

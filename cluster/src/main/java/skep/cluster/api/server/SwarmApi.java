@@ -82,16 +82,11 @@ public final class SwarmApi {
   private final StatusEndpoints status;
   private final InstantSource clock;
   private final AccessLog accessLog;
-  private final List<Route> routes;
+  final List<Route> routes;
 
-  /// @param version of skep, for people
   /// @param executor runs handlers, each on its own thread, so that neither the store's loop nor
   ///   network threads do
-  public SwarmApi(
-      NodeControl node, PeerCalls peers, InstantSource clock, Executor executor, String version) {
-    this(node, peers, clock, executor, version, LoginAccount.NONE);
-  }
-
+  /// @param version of skep, for people
   /// @param account that users log in to on this host
   public SwarmApi(
       NodeControl node,
@@ -154,11 +149,6 @@ public final class SwarmApi {
   /// Whether some endpoint's path begins with this segment.
   public boolean isKnown(String segment) {
     return routes.stream().anyMatch(route -> route.pattern().getFirst().equals(segment));
-  }
-
-  /// All endpoints.
-  List<Route> routes() {
-    return routes;
   }
 
   private CompletableFuture<ApiResponse> route(ApiRequest request) {

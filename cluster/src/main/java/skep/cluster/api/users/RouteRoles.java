@@ -5,9 +5,7 @@ import static skep.model.User.UserRole.DEPLOY;
 import static skep.model.User.UserRole.VIEW;
 
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import skep.cluster.api.Route;
 import skep.cluster.api.users.Scopes.ScopeCheck;
 import skep.model.Network;
@@ -23,7 +21,7 @@ import skep.model.User.UserRole;
 /// An open read must hide what its caller may not see. An open write is checked again in the
 /// leader's loop, by its result.
 public final class RouteRoles {
-  private static final SortedMap<String, RouteRule> RULES = new TreeMap<>();
+  static final SortedMap<String, RouteRule> RULES = new TreeMap<>();
 
   record RouteRule(UserRole role, ScopeCheck scope) {}
 
@@ -238,10 +236,5 @@ public final class RouteRoles {
   /// `GET /services/{id}`
   public static String name(Route route) {
     return route.method() + " /" + String.join("/", route.pattern());
-  }
-
-  /// The names of all listed routes.
-  public static SortedSet<String> listed() {
-    return new TreeSet<>(RULES.keySet());
   }
 }

@@ -3,9 +3,7 @@ package skep.cluster.api.users;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import skep.client.MountSources;
@@ -39,8 +37,7 @@ import skep.tree.TreeExchange;
 /// What a deployer may open, by kind of transfer; a viewer opens none. A kind that is not listed is
 /// for administrators, and fails `RouteRolesTest`. Pure.
 public final class TransferRoles {
-  private static final SortedMap<String, BiConsumer<ScopeQuery, TransferRequest>> RULES =
-      new TreeMap<>();
+  static final SortedMap<String, BiConsumer<ScopeQuery, TransferRequest>> RULES = new TreeMap<>();
 
   static {
     add(TransferRoles::ownTask, TaskTransfers.EXEC, TaskTransfers.OUTPUT, TaskTransfers.CONNECT);
@@ -80,10 +77,6 @@ public final class TransferRoles {
 
   private static void add(BiConsumer<ScopeQuery, TransferRequest> rule, String... kinds) {
     List.of(kinds).forEach(kind -> RULES.put(kind, rule));
-  }
-
-  public static SortedSet<String> listed() {
-    return new TreeSet<>(RULES.keySet());
   }
 
   static Call check(ScopeQuery asked) {

@@ -48,7 +48,8 @@ final class DumpOutput extends InputStream {
 
   static DumpOutput start(TaskStreams streams, String taskId, String command) throws IOException {
     var request =
-        new ExecRequest(List.of("sh", "-c", SHELL, "sh", command), false, false, List.of(), "", "");
+        new ExecRequest(
+            List.of("sh", "-c", SHELL, "sh", command), false, false, List.of(), "", "", false);
     try {
       return new DumpOutput(streams.exec(taskId, request).get());
     } catch (ExecutionException | EngineException e) {

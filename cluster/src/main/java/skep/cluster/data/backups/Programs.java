@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import skep.base.SshOutput;
@@ -40,7 +41,7 @@ final class Programs {
   }
 
   static CopierProgram program(Tool tool, List<String> arguments) {
-    return new CopierProgram(tool, arguments, new TreeMap<>(), new TreeMap<>());
+    return new CopierProgram(tool, arguments, new TreeMap<>(), new TreeMap<>(), Optional.empty());
   }
 
   /// The first lines name the cause; restic's retries, the location and stack traces follow it.

@@ -53,7 +53,7 @@ record ResticCommands(RepositoryAccess access) {
       arguments.add("--option=sftp.command=" + ssh(repository.location()));
     }
     arguments.addAll(words);
-    return new CopierProgram(Tool.RESTIC, arguments, environment, files);
+    return new CopierProgram(Tool.RESTIC, arguments, environment, files, Optional.empty());
   }
 
   private static String ssh(String location) throws IOException {

@@ -32,14 +32,6 @@ public record CopierProgram(
     limit = Fields.option(limit);
   }
 
-  public CopierProgram(
-      Tool tool,
-      List<String> arguments,
-      SortedMap<String, String> environment,
-      SortedMap<String, String> files) {
-    this(tool, arguments, environment, files, Optional.empty());
-  }
-
   public CopierProgram withLimit(ProgramLimit limit) {
     return new CopierProgram(tool, arguments, environment, files, Optional.of(limit));
   }

@@ -46,11 +46,6 @@ public final class MemoryCopier implements VolumeCopier {
   }
 
   @Override
-  public boolean hasFiles() {
-    return false;
-  }
-
-  @Override
   public CopyRound.Result round(CopyRound round, LongConsumer progress) throws IOException {
     var markers = CopyChecks.sourceMarkers(round, volumes);
     if (round.mode() == CopyRound.Mode.LIVE) {

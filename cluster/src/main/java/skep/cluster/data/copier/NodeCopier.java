@@ -77,11 +77,6 @@ public final class NodeCopier implements VolumeCopier {
         .toList();
   }
 
-  @Override
-  public boolean hasFiles() {
-    return true;
-  }
-
   private static <T> T engine(Supplier<T> call) throws IOException {
     try {
       return call.get();

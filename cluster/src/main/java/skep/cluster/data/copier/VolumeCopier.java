@@ -28,10 +28,6 @@ public interface VolumeCopier extends AutoCloseable {
   /// Parameter of the transfer: the volumes, separated by commas. The target accepts no others.
   String VOLUMES_PARAM = TransferRules.VOLUMES_PARAM;
 
-  /// False if the engine's volumes have no files. Copies are then manifests of 0 bytes, and no
-  /// program runs.
-  boolean hasFiles();
-
   /// Copies volumes of this node into a store. One round at a time may write to a name.
   ///
   /// @param progress gets the bytes sent so far, about once a second

@@ -462,11 +462,8 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
   }
 
   /// Writes the tree in plain for containers. The caller unpacks each tree once at a time.
-  void unpack(FileTree tree, int firstUserId) throws IOException {
-    unpack(tree, this, firstUserId);
-  }
-
-  /// The same for a tree whose blobs are in another store.
+  ///
+  /// @param blobs this store, or another one that has the blobs
   void unpack(FileTree tree, TreeExchange.BlobSource blobs, int firstUserId) throws IOException {
     lock.readLock().lock();
     try {

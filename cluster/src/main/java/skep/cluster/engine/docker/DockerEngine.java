@@ -7,7 +7,6 @@ import com.github.dockerjava.api.exception.NotModifiedException;
 import com.github.dockerjava.core.DefaultDockerClientConfig;
 import com.github.dockerjava.core.DockerClientConfig;
 import com.github.dockerjava.core.DockerClientImpl;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -111,7 +110,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
   private final DockerDisks disks;
   private final DockerRegistries registries;
 
-  private DockerEngine(String clusterId, DockerClientConfig given, boolean isShared) {
+  DockerEngine(String clusterId, DockerClientConfig given, boolean isShared) {
     var config = new EngineConfig(given);
     this.clusterId = clusterId;
     this.isShared = isShared;
@@ -162,16 +161,6 @@ public final class DockerEngine implements Engine, AutoCloseable {
   public static EngineDialer dialerOfEnvironment() {
     var config = DefaultDockerClientConfig.createDefaultConfigBuilder().build();
     return () -> DockerWire.dial(config);
-  }
-
-  /// @param socket `unix:///path` or `tcp://host:port`
-  public static DockerEngine at(URI socket, String clusterId) {
-    return new DockerEngine(
-        clusterId,
-        DefaultDockerClientConfig.createDefaultConfigBuilder()
-            .withDockerHost(socket.toString())
-            .build(),
-        false);
   }
 
   /// Closes connections; containers keep running.

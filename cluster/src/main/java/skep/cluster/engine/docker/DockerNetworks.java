@@ -43,7 +43,8 @@ final class DockerNetworks {
   private static final String MTU = "com.docker.network.driver.mtu";
 
   /// Docker's default network, where containers can reach other networks and publish ports.
-  private static final NetworkAddress DEFAULT = new NetworkAddress("bridge", List.of(), false);
+  private static final NetworkAddress DEFAULT =
+      new NetworkAddress("bridge", List.of(), false, List.of());
 
   /// Length of a container's id as an alias of it.
   private static final int SHORT_ID = 12;
@@ -90,7 +91,8 @@ final class DockerNetworks {
         subnets,
         Integer.parseInt(options.getOrDefault(MTU, "0")),
         Boolean.TRUE.equals(network.getInternal()),
-        Boolean.TRUE.equals(network.isAttachable()));
+        Boolean.TRUE.equals(network.isAttachable()),
+        new TreeMap<>());
   }
 
   void create(BridgeNetwork wanted) {

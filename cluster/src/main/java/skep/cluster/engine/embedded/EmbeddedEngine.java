@@ -39,7 +39,6 @@ import skep.cluster.engine.EngineVolumes;
 import skep.cluster.engine.HookCommands;
 import skep.cluster.engine.MemoryVolumes;
 import skep.cluster.engine.TaskContainer;
-import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.engine.TaskContainer.Phase;
 import skep.cluster.engine.TaskMounts;
 import skep.cluster.engine.TaskNetworks;
@@ -105,7 +104,7 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
   /// The containers as {@link #close} left them. Guarded by `containers`.
   private final List<EmbeddedContainer> stopped = new ArrayList<>();
 
-  /// False if the containers are only records, see [#withoutServers].
+  /// False if the containers are only records, which need neither a port nor a thread.
   private final boolean hasServers;
 
   private final Timing timing;
@@ -119,9 +118,6 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
   /// Container ids by task id. Guarded by `containers`.
   private final Map<String, String> idsByTask = new TreeMap<>();
 
-  /// The results of [#recordCheck] by task id. Guarded by `containers`.
-  private final Map<String, CheckResult> checks = new TreeMap<>();
-
   /// The time in which containers run.
   ///
   /// @param scheduler runs a task after a delay
@@ -129,7 +125,7 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
     public static final Timing SYSTEM =
         inRealTime(InstantSource.system(), Thread::startVirtualThread);
 
-    private static Timing inRealTime(InstantSource clock, Executor executor) {
+    static Timing inRealTime(InstantSource clock, Executor executor) {
       return new Timing(
           clock,
           (delay, task) ->
@@ -141,14 +137,8 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
     }
   }
 
-  private record CheckResult(Health health, String output) {}
-
   /// @param node hostname of the simulated node
   /// @param version of skep
-  public EmbeddedEngine(String node, String version) {
-    this(node, version, new ConcurrentHashMap<>());
-  }
-
   /// @param ports shared by the engines whose containers reach each other in overlay networks
   public EmbeddedEngine(String node, String version, Map<String, Integer> ports) {
     this(node, version, ports, Timing.SYSTEM);
@@ -158,7 +148,7 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
     this(node, version, ports, new TreeMap<>(), timing, true);
   }
 
-  private EmbeddedEngine(
+  EmbeddedEngine(
       String node,
       String version,
       Map<String, Integer> ports,
@@ -177,29 +167,8 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
     this.overlay = new EmbeddedOverlay(ports);
   }
 
-  /// An engine whose containers have no server, and so need neither a port nor a thread. It serves
-  /// tests that run in virtual time or with thousands of tasks. Its container ids are the same in
-  /// each run.
-  ///
-  /// @param disk the node's volumes; a direct change causes no event
-  /// @param events calls the listeners
-  public static EmbeddedEngine withoutServers(
-      String node, SortedMap<String, VolumeCopy> disk, InstantSource clock, Executor events) {
-    return new EmbeddedEngine(
-        node, "test", new ConcurrentHashMap<>(), disk, Timing.inRealTime(clock, events), false);
-  }
-
   private Instant now() {
     return timing.clock().instant();
-  }
-
-  /// Sets the health that the task's container shows once it has started. No listener is called.
-  ///
-  /// @param output of the last failed check
-  public void recordCheck(String taskId, Health health, String output) {
-    synchronized (containers) {
-      checks.put(taskId, new CheckResult(health, output));
-    }
   }
 
   /// The overlay networks of this engine's containers.
@@ -272,17 +241,12 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
     return Optional.ofNullable(idsByTask.get(taskId)).map(containers::get);
   }
 
-  private TaskContainer seen(EmbeddedContainer container) {
-    var seen =
-        container
-            .seen()
-            .withName(Optional.ofNullable(names.get(container.id())))
-            .withIsStoppedByHand(killed.contains(container.id()))
-            .withIsPaused(paused.contains(container.id()));
-    var check = checks.get(container.task().id());
-    return check == null || container.phase() == Phase.CREATED
-        ? seen
-        : seen.withHealth(check.health()).withFailedCheck(check.output());
+  TaskContainer seen(EmbeddedContainer container) {
+    return container
+        .seen()
+        .withName(Optional.ofNullable(names.get(container.id())))
+        .withIsStoppedByHand(killed.contains(container.id()))
+        .withIsPaused(paused.contains(container.id()));
   }
 
   @Override

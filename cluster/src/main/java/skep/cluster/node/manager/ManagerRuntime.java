@@ -98,7 +98,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  private final ThreadLoop managerLoop;
+  final ThreadLoop managerLoop;
   private final ThreadLoop raftLoop;
   private final RaftLog log;
   private final GroupStore store;
@@ -461,14 +461,6 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
     var view = group();
     return view.members().stream()
         .anyMatch(member -> member.id().equals(view.self()) && member.voter());
-  }
-
-  /// For tests: a task of the manager's loop throws.
-  public void meet(RuntimeException bug) {
-    managerLoop.execute(
-        () -> {
-          throw bug;
-        });
   }
 
   /// Whether one of its loops has ended by a bug or stood still.

@@ -99,8 +99,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   private final LatestValue<List<TaskSocket>> wantedMask = new LatestValue<>(loop, mask::apply);
 
   private IngressRuntime(String nodeId, Optional<ProxyProcess> process, Optional<Path> kept) {
-    this.settings =
-        DataPathSettings.of(nodeId, loop::fail).withCertificates(new HostCertificates(JdkTls::new));
+    this.settings = DataPathSettings.of(nodeId, loop::fail, new HostCertificates(JdkTls::new));
     this.kept = kept;
     this.proxy = process.map(found -> new RemoteDataPath(found, nodeId, loop, this::proxyLost));
     this.proxyLog = process.map(RemoteRequestLog::new);

@@ -5,11 +5,13 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import skep.cluster.api.CommandHandler;
 import skep.cluster.api.FakeManager;
 import skep.cluster.api.FakeNode;
 import skep.cluster.api.SampleSwarm;
 import skep.cluster.api.local.NodeApi;
 import skep.cluster.api.server.SwarmApi;
+import skep.cluster.api.users.UserEndpoints.LoginAccount;
 import skep.cluster.engine.EngineDialer;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
@@ -29,11 +31,11 @@ final class ApiOnSocket implements AutoCloseable {
     manager.write(SampleSwarm::fill);
     node.manager = Optional.of(manager);
     socket = directory.resolve("skep.sock");
-    server = new UnixApiServer(socket, nodeApi(node, engine));
+    server = new UnixApiServer(socket, Optional.empty(), nodeApi(node, engine));
   }
 
   static NodeApi nodeApi(FakeNode node, EngineDialer engine) {
-    return new NodeApi(api(node), engine, Thread::startVirtualThread);
+    return new NodeApi(api(node), engine, Thread::startVirtualThread, CommandHandler.NONE);
   }
 
   static SwarmApi api(FakeNode node) {
@@ -43,7 +45,8 @@ final class ApiOnSocket implements AutoCloseable {
             CompletableFuture.failedFuture(new ControlException(Kind.NO_MANAGER, "none here")),
         InstantSource.system(),
         Thread::startVirtualThread,
-        "0.1");
+        "0.1",
+        LoginAccount.NONE);
   }
 
   @Override

@@ -77,8 +77,12 @@ final class NodePair implements AutoCloseable {
         .filter(_ -> !removed.contains(id));
   }
 
+  int port() {
+    return server.connector.getLocalPort();
+  }
+
   String address() {
-    return "127.0.0.1:" + server.port();
+    return "127.0.0.1:" + port();
   }
 
   /// What the worker `id` dials managers with.

@@ -274,7 +274,7 @@ class NodeServerTest {
   void the_server_chooses_the_cipher() throws Exception {
     var worker = pair.worker("w1").getSocketFactory();
     var offered = List.of(SwarmTls.cipherSuites()).reversed().toArray(String[]::new);
-    try (var socket = (SSLSocket) worker.createSocket("127.0.0.1", pair.server.port())) {
+    try (var socket = (SSLSocket) worker.createSocket("127.0.0.1", pair.port())) {
       socket.setEnabledCipherSuites(offered);
       socket.startHandshake();
 
@@ -285,7 +285,7 @@ class NodeServerTest {
   @Test
   void an_address_that_is_taken_is_named() {
     assertThatThrownBy(
-            () -> new NodeServer("127.0.0.1", pair.server.port(), pair.worker("n1"), pair.routes))
+            () -> new NodeServer("127.0.0.1", pair.port(), pair.worker("n1"), pair.routes))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("cannot listen on " + pair.address() + ": ")
         .hasMessageContaining("in use");

@@ -103,7 +103,7 @@ class SessionsTest {
 
   @Test
   void a_way_that_swallows_everything_is_noticed_by_both_ends() throws Exception {
-    try (var relay = new Relay(pair.server.port())) {
+    try (var relay = new Relay(pair.port())) {
       connect(relay.address());
       assertThat(server.next()).startsWith("opened");
       assertThat(client.next()).startsWith("opened");
@@ -117,7 +117,7 @@ class SessionsTest {
 
   @Test
   void an_owner_that_judges_silence_itself_keeps_its_link() throws Exception {
-    try (var relay = new Relay(pair.server.port())) {
+    try (var relay = new Relay(pair.port())) {
       connect(relay.address()).allowSilence(Duration.ofHours(1));
       assertThat(server.next()).startsWith("opened");
       assertThat(client.next()).startsWith("opened");
@@ -131,7 +131,7 @@ class SessionsTest {
 
   @Test
   void a_broken_connection_is_noticed_by_both_ends() throws Exception {
-    try (var relay = new Relay(pair.server.port())) {
+    try (var relay = new Relay(pair.port())) {
       connect(relay.address());
       assertThat(server.next()).startsWith("opened");
       assertThat(client.next()).startsWith("opened");

@@ -145,7 +145,7 @@ class UnauthenticatedPeersTest {
     try (var socket =
         outsiderTls()
             .getSocketFactory()
-            .createSocket(InetAddress.getLoopbackAddress(), pair.server.port())) {
+            .createSocket(InetAddress.getLoopbackAddress(), pair.port())) {
       var head = "POST /ca/join HTTP/1.1\r\nHost: n1\r\nContent-Length: 2\r\n\r\n";
       socket.getOutputStream().write(head.getBytes(US_ASCII));
 
@@ -171,7 +171,7 @@ class UnauthenticatedPeersTest {
     var silent = new ArrayList<Socket>();
     try {
       for (int i = 0; i < Limits.STRANGERS_PER_ADDRESS_MAX + 20; i++) {
-        silent.add(new Socket(InetAddress.getLoopbackAddress(), pair.server.port()));
+        silent.add(new Socket(InetAddress.getLoopbackAddress(), pair.port()));
       }
       while (silent.stream().filter(UnauthenticatedPeersTest::isOpen).count()
           > Limits.STRANGERS_PER_ADDRESS_MAX) {

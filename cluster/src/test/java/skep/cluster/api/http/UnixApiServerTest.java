@@ -174,7 +174,9 @@ class UnixApiServerTest {
   @Test
   void a_live_socket_is_not_taken_over() {
     assertThatThrownBy(
-            () -> new UnixApiServer(api.socket, ApiOnSocket.nodeApi(api.node, EngineDialer.NONE)))
+            () ->
+                new UnixApiServer(
+                    api.socket, Optional.empty(), ApiOnSocket.nodeApi(api.node, EngineDialer.NONE)))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("already listens on");
     assertThat(client.get("/_ping").body()).isEqualTo("OK");
@@ -187,7 +189,9 @@ class UnixApiServerTest {
         .bind(UnixDomainSocketAddress.of(left))
         .close();
 
-    try (var _ = new UnixApiServer(left, ApiOnSocket.nodeApi(api.node, EngineDialer.NONE))) {
+    try (var _ =
+        new UnixApiServer(
+            left, Optional.empty(), ApiOnSocket.nodeApi(api.node, EngineDialer.NONE))) {
       assertThat(ApiClient.unix(left).get("/_ping").body()).isEqualTo("OK");
     }
   }

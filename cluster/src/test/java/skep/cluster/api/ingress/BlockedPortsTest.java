@@ -39,7 +39,9 @@ class BlockedPortsTest {
 
   private static IngressFacts facts(long version, int onFirst, int onSecond) {
     return new IngressFacts(
-        version, new TreeMap<>(Map.of("n1", blocking(onFirst), "n2", blocking(onSecond))));
+        version,
+        new TreeMap<>(Map.of("n1", blocking(onFirst), "n2", blocking(onSecond))),
+        new TreeMap<>());
   }
 
   @ParameterizedTest

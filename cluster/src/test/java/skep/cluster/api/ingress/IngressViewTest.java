@@ -81,7 +81,7 @@ class IngressViewTest {
     nodes.put("n2", serving(6));
     nodes.put("n3", faulty(7, "ADDRESS_IN_USE"));
 
-    var port = port(new IngressFacts(7, nodes));
+    var port = port(new IngressFacts(7, nodes, new TreeMap<>()));
 
     assertThat(port.nodes())
         .extracting(node -> node.node() + " " + node.state() + " " + node.text())
@@ -99,7 +99,8 @@ class IngressViewTest {
     var nodes = new TreeMap<String, NodeFacts>();
     nodes.put("n1", faulty(7, PortFault.DEGRADED));
 
-    assertThat(port(new IngressFacts(7, nodes)).nodes().getFirst().state()).isEqualTo("degraded");
+    assertThat(port(new IngressFacts(7, nodes, new TreeMap<>())).nodes().getFirst().state())
+        .isEqualTo("degraded");
   }
 
   @Test
@@ -112,7 +113,8 @@ class IngressViewTest {
     var nodes = new TreeMap<String, NodeFacts>();
     nodes.put("n1", serving(7));
 
-    var port = new IngressView(state, new IngressFacts(7, nodes)).ports().getFirst();
+    var port =
+        new IngressView(state, new IngressFacts(7, nodes, new TreeMap<>())).ports().getFirst();
 
     assertThat(port.onLoopbackOnly()).isFalse();
     assertThat(port.nodes().getFirst().state()).isEqualTo("failed");

@@ -17,7 +17,7 @@ import skep.client.NodeUsage.TaskUsage;
 import skep.client.RouteInfo;
 import skep.cluster.api.usage.Metrics;
 import skep.core.reconcile.World;
-import skep.core.requests.ControlRequest;
+import skep.core.requests.SampleDeploys;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
@@ -90,7 +90,7 @@ class RouteViewTest {
             List.of(),
             List.of(counters(970, 30, 10)),
             recent));
-    return new IngressFacts(1, nodes);
+    return new IngressFacts(1, nodes, new TreeMap<>());
   }
 
   private List<RouteInfo> routes() {
@@ -124,8 +124,7 @@ class RouteViewTest {
     var web = World.spec("shop_web", ServiceMode.replicated(1)).withLabels(new TreeMap<>(labels));
     for (var image : List.of("web:1", "web:2")) {
       var specs = List.of(web.withTaskTemplate(web.taskTemplate().withImage(image)));
-      world.ask(
-          new ControlRequest.DeployStack("shop", List.of(), List.of(), List.of(), specs, false));
+      world.ask(SampleDeploys.of("shop", List.of(), List.of(), List.of(), specs, false));
       world.run().pass(Duration.ofSeconds(10));
       world.run();
     }
@@ -199,10 +198,12 @@ class RouteViewTest {
             List.of(),
             List.of(),
             RecentRequests.NONE));
-    assertThat(routeWith(new IngressFacts(1, nodes)).state()).isEqualTo(RouteInfo.DOWN);
+    assertThat(routeWith(new IngressFacts(1, nodes, new TreeMap<>())).state())
+        .isEqualTo(RouteInfo.DOWN);
 
     nodes.putAll(facts().nodes());
-    assertThat(routeWith(new IngressFacts(1, nodes)).state()).isEqualTo(RouteInfo.DEGRADED);
+    assertThat(routeWith(new IngressFacts(1, nodes, new TreeMap<>())).state())
+        .isEqualTo(RouteInfo.DEGRADED);
   }
 
   @Test

@@ -31,6 +31,7 @@ import skep.cluster.api.FakeManager;
 import skep.cluster.api.FakeNode;
 import skep.cluster.api.SampleSwarm;
 import skep.cluster.api.server.SwarmApi;
+import skep.cluster.api.users.UserEndpoints.LoginAccount;
 import skep.core.access.Caller;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
@@ -64,7 +65,8 @@ class TaskLogsTest {
           (_, _, _) -> CompletableFuture.failedFuture(ControlException.noLeader()),
           InstantSource.system(),
           Thread::startVirtualThread,
-          "0.1");
+          "0.1",
+          LoginAccount.NONE);
 
   @BeforeEach
   void lead() {

@@ -22,6 +22,7 @@ import skep.cluster.api.FakeNode;
 import skep.cluster.api.PeerCalls;
 import skep.cluster.api.SampleSwarm;
 import skep.cluster.api.server.SwarmApi;
+import skep.cluster.api.users.UserEndpoints.LoginAccount;
 import skep.model.AcmeAccount;
 import skep.model.ClusterSpec.AcmeConfig;
 import skep.model.ModelJson;
@@ -85,7 +86,8 @@ class OutgoingEndpointTest {
 
   private List<OutgoingCheck> checks() {
     PeerCalls older = (_, _, _) -> CompletableFuture.completedFuture(ApiResponse.empty(404));
-    var api = new SwarmApi(node, older, InstantSource.system(), Runnable::run, "test");
+    var api =
+        new SwarmApi(node, older, InstantSource.system(), Runnable::run, "test", LoginAccount.NONE);
     var response = api.handle(SampleSwarm.request("GET", "/skep/outgoing", "")).join();
     return ModelJson.readList(OutgoingCheck.class, response.text());
   }

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +26,7 @@ class ProbePlanTest {
             .network("app", "10.9.0.0/24", false)
             .service(World.in("app", "web", nodes))
             .run();
-    var plan = new ProbePlan(world.state(), IngressFacts.NONE);
+    var plan = new ProbePlan(world.state(), new IngressFacts(0, new TreeMap<>(), new TreeMap<>()));
 
     var probes = plan.nodes().stream().flatMap(node -> plan.of(node).stream()).toList();
 
@@ -49,7 +50,10 @@ class ProbePlanTest {
             port.withHostIps(List.of("0.0.0.0")),
             port.withPublishedPort(6).withHostIps(List.of("::")));
     var web = World.spec("web", World.global()).withEndpointSpec(new EndpointSpec("vip", ports));
-    var plan = new ProbePlan(new World().nodes("n1").service(web).run().state(), IngressFacts.NONE);
+    var plan =
+        new ProbePlan(
+            new World().nodes("n1").service(web).run().state(),
+            new IngressFacts(0, new TreeMap<>(), new TreeMap<>()));
 
     assertThat(plan.of(plan.nodes().getFirst()))
         .filteredOn(probe -> probe.kind().equals(Probe.PORT))

@@ -13,6 +13,7 @@ import skep.cluster.api.ApiRequest;
 import skep.cluster.api.FakeManager;
 import skep.cluster.api.FakeNode;
 import skep.cluster.api.SampleSwarm;
+import skep.cluster.api.users.UserEndpoints.LoginAccount;
 import skep.core.history.AccessRecorder;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
@@ -72,7 +73,8 @@ final class CheckOutputTest {
             },
             InstantSource.fixed(SampleSwarm.T),
             Runnable::run,
-            "0.1");
+            "0.1",
+            LoginAccount.NONE);
 
     for (var path : List.of("/tasks/t1", "/skep/changes")) {
       var request =

@@ -32,6 +32,6 @@ public final class Endpoints {
   }
 
   static List<Route> routes() {
-    return alone(new FakeNode(), InstantSource.system()).routes();
+    return alone(new FakeNode(), InstantSource.system()).routes;
   }
 }

@@ -15,8 +15,8 @@ import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiRequest.Origin;
 import skep.cluster.api.Call;
 import skep.cluster.api.Route;
+import skep.cluster.api.users.ListedRoles;
 import skep.cluster.api.users.RouteRoles;
-import skep.cluster.api.users.TransferRoles;
 import skep.cluster.api.users.UserGate;
 import skep.core.requests.ControlException;
 import skep.core.store.ClusterState;
@@ -39,7 +39,7 @@ class RouteRolesTest {
 
   @Test
   void every_route_has_a_role() {
-    assertThat(RouteRoles.listed())
+    assertThat(ListedRoles.routes())
         .as("the routes in RouteRoles; a new one takes a line there, under ADMIN if in doubt")
         .containsExactlyInAnyOrderElementsOf(Endpoints.all());
   }
@@ -56,7 +56,7 @@ class RouteRolesTest {
       }
     }
 
-    assertThat(TransferRoles.listed())
+    assertThat(ListedRoles.transfers())
         .as("the kinds in TransferRoles")
         .containsExactlyInAnyOrderElementsOf(kinds);
   }

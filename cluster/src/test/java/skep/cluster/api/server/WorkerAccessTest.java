@@ -18,6 +18,7 @@ import skep.cluster.api.ApiResponse;
 import skep.cluster.api.FakeManager;
 import skep.cluster.api.FakeNode;
 import skep.cluster.api.SampleSwarm;
+import skep.cluster.api.users.UserEndpoints.LoginAccount;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.model.Cluster;
@@ -39,7 +40,8 @@ class WorkerAccessTest {
           },
           InstantSource.system(),
           Runnable::run,
-          "0.1");
+          "0.1",
+          LoginAccount.NONE);
 
   @BeforeEach
   void lead() {

@@ -26,6 +26,7 @@ import skep.cluster.api.FakeManager;
 import skep.cluster.api.FakeNode;
 import skep.cluster.api.SampleSwarm;
 import skep.cluster.api.server.SwarmApi;
+import skep.cluster.api.users.UserEndpoints.LoginAccount;
 import skep.cluster.stats.Measures;
 import skep.cluster.stats.Quantity;
 import skep.cluster.stats.SampleFrames;
@@ -66,7 +67,14 @@ class StatsEndpointsTest {
         });
     var node = new FakeNode();
     node.manager = Optional.of(manager);
-    api = new SwarmApi(node, (_, request, _) -> from("n2", request), CLOCK, Runnable::run, "0.1");
+    api =
+        new SwarmApi(
+            node,
+            (_, request, _) -> from("n2", request),
+            CLOCK,
+            Runnable::run,
+            "0.1",
+            LoginAccount.NONE);
   }
 
   private CompletableFuture<ApiResponse> from(String node, ApiRequest sent) {

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import skep.cluster.api.SampleSwarm;
@@ -24,7 +25,7 @@ class MetricsPageTest {
             ClusterState.EMPTY,
             SampleSwarm.ledBy("n1"),
             Instant.EPOCH,
-            IngressFacts.NONE,
+            new IngressFacts(0, new TreeMap<>(), new TreeMap<>()),
             List.of(),
             SwarmReports.NONE);
 

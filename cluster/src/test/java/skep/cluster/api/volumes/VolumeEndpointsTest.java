@@ -22,6 +22,7 @@ import skep.cluster.api.FakeNode;
 import skep.cluster.api.SampleDeployer;
 import skep.cluster.api.SampleSwarm;
 import skep.cluster.api.server.SwarmApi;
+import skep.cluster.api.users.UserEndpoints.LoginAccount;
 import skep.cluster.api.view.VolumeView;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlRequest;
@@ -69,7 +70,8 @@ final class VolumeEndpointsTest {
             (_, _, _) -> CompletableFuture.failedFuture(ControlException.noLeader()),
             InstantSource.system(),
             Runnable::run,
-            "test");
+            "test",
+            LoginAccount.NONE);
     manager.write(SampleSwarm::fill);
     manager.write(
         draft -> {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.Directories;
 import skep.base.DiskBudget;
+import skep.base.Inodes;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.LineJoiner;
 import skep.cluster.engine.LogOwner;
@@ -52,7 +53,7 @@ final class SavedLogsTest {
   }
 
   private static DiskBudget free(long bytes, long rootBytes) {
-    return new DiskBudget(1L << 40, bytes, rootBytes);
+    return new DiskBudget(1L << 40, bytes, rootBytes, Inodes.UNLIMITED);
   }
 
   private final class Streams implements TaskStreams {

@@ -94,7 +94,11 @@ abstract class CopierFixture {
 
   static CopierProgram tar(String... arguments) {
     return new CopierProgram(
-        CopierProgram.Tool.TAR, List.of(arguments), new TreeMap<>(), new TreeMap<>());
+        CopierProgram.Tool.TAR,
+        List.of(arguments),
+        new TreeMap<>(),
+        new TreeMap<>(),
+        Optional.empty());
   }
 
   static byte[] output(VolumeCopier.CopyDirectory in, CopierProgram program) throws IOException {

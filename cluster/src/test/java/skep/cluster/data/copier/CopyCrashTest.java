@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import skep.base.DiskBudget;
+import skep.base.Inodes;
 import skep.cluster.data.copier.CopyRound.Mode;
 import skep.cluster.data.copier.TestCopier.UnsyncedDisk;
 import skep.cluster.data.copier.WholeCopy.CopiedVolume;
@@ -178,7 +179,8 @@ class CopyCrashTest extends CopierFixture {
           new UnsyncedDisk() {
             @Override
             DiskBudget budget(Path path) {
-              return new DiskBudget(1L << 40, names(drafts).size() >= entries ? 1024 : 1L << 40, 0);
+              return new DiskBudget(
+                  1L << 40, names(drafts).size() >= entries ? 1024 : 1L << 40, 0, Inodes.UNLIMITED);
             }
           });
 

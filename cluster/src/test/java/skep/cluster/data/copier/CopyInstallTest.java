@@ -101,7 +101,8 @@ class CopyInstallTest extends CopierFixture {
             CopierProgram.Tool.TAR,
             List.of("-c", "key", "missing"),
             new TreeMap<>(Map.of("TAR_OPTIONS", "-C " + CopierProgram.FILES)),
-            new TreeMap<>(Map.of("key", "hunter2")));
+            new TreeMap<>(Map.of("key", "hunter2")),
+            Optional.empty());
     var out = new ByteArrayOutputStream();
 
     var exit = target.copier().run(program, InputStream.nullInputStream(), out);

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.DiskBudget;
+import skep.base.Inodes;
 import skep.client.ApiException;
 import skep.client.TransferGrant;
 import skep.client.TransferRequest;
@@ -119,7 +120,7 @@ final class NodeFilesTest {
   void a_comparison_ends_with_the_leaders_refusal_unless_nothing_has_changed() throws IOException {
     var trees = new SampleTrees();
     var data = Files.createDirectories(directory.resolve("volume/_data"));
-    var space = new TreeSpace(data, () -> new DiskBudget(1L << 30, 1L << 30, 0));
+    var space = new TreeSpace(data, () -> new DiskBudget(1L << 30, 1L << 30, 0, Inodes.UNLIMITED));
     new VolumeSync(data).fill(1, trees.of("a=1 b=~2"), new TreeWriter(trees, 0, space));
     var params = Map.of(TreeExchange.VOLUME, "volume", NodeFiles.REFUSAL, "for administrators");
     var request = new TransferRequest("n1", TreeExchange.COMPARE, params);

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import skep.base.Directories;
 import skep.base.DiskBudget;
 import skep.base.DiskBudget.DiskUse;
+import skep.base.Inodes;
 import skep.cluster.seal.SealKey;
 import skep.tree.FileTree;
 import skep.tree.FileTree.EntryKind;
@@ -74,7 +75,7 @@ final class TreeStoreTest {
     for (int size : new int[] {0, 65_535, 65_536, 65_537, 131_072}) {
       var tree = put(trees.of(Map.of("hunter2", "hunter2", "b", "x".repeat(size))));
       assertThat(store.find(tree.id())).contains(tree);
-      store.unpack(tree, 0);
+      store.unpack(tree, store, 0);
       assertThat(store.unpacked().resolve(tree.id() + "/b")).hasContent("x".repeat(size));
     }
     assertThat(files())
@@ -107,7 +108,7 @@ final class TreeStoreTest {
     var blob = files().stream().filter(f -> f.endsWith(tree.at("a").content())).findAny();
     Files.write(blob.orElseThrow(), new byte[(int) Files.size(blob.get())]);
 
-    assertThatThrownBy(() -> store.unpack(tree, 0)).hasMessageContaining("damaged");
+    assertThatThrownBy(() -> store.unpack(tree, store, 0)).hasMessageContaining("damaged");
     assertThat(store.isUnpacked(tree.id())).isFalse();
     assertThat(store.has(tree.id())).isFalse();
   }
@@ -118,7 +119,7 @@ final class TreeStoreTest {
     var mounted = put(trees.of("a=shared b=mounted"));
     var unused = put(trees.of("a=shared b=unused"));
     for (var tree : List.of(kept, mounted, unused)) {
-      store.unpack(tree, 0);
+      store.unpack(tree, store, 0);
     }
     store.sweep(Set.of(), Set.of());
     assertThat(store.hasManifest(unused.id())).isTrue();
@@ -168,7 +169,7 @@ final class TreeStoreTest {
     assertThat(Directories.list(root)).hasSize(1).doesNotContain(old);
     var after = new TreeStore(root, keys.getFirst(), () -> now);
     assertThat(after.find(during.id())).contains(during);
-    after.unpack(after.find(tree.id()).orElseThrow(), 0);
+    after.unpack(after.find(tree.id()).orElseThrow(), after, 0);
     assertThat(after.unpacked().resolve(tree.id() + "/b")).hasContent("x".repeat(131_072));
   }
 
@@ -238,7 +239,7 @@ final class TreeStoreTest {
 
     assertThat(Directories.list(root)).hasSize(1);
     var after = new TreeStore(root, keys.getFirst(), () -> now);
-    after.unpack(after.find(tree.id()).orElseThrow(), 0);
+    after.unpack(after.find(tree.id()).orElseThrow(), after, 0);
     assertThat(after.unpacked().resolve(tree.id() + "/a")).hasContent("first");
     assertThat(after.unpacked().resolve(tree.id() + "/b")).hasContent("second");
   }
@@ -270,7 +271,7 @@ final class TreeStoreTest {
   private DiskBudget smallDisk(long foreign) {
     try {
       long used = files().stream().mapToLong(file -> file.toFile().length()).sum();
-      return new DiskBudget(4 << 20, (4 << 20) - foreign - used, 0);
+      return new DiskBudget(4 << 20, (4 << 20) - foreign - used, 0, Inodes.UNLIMITED);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -367,7 +368,8 @@ final class TreeStoreTest {
     List.of("a", "b", "c", "d").forEach(name -> files.put(name, "x".repeat(1 << 20)));
     var tree = put(trees.of(files));
 
-    assertThatThrownBy(() -> store.unpack(tree, 0)).hasMessageContaining("except for its reserve");
+    assertThatThrownBy(() -> store.unpack(tree, store, 0))
+        .hasMessageContaining("except for its reserve");
     assertThat(store.unpacked()).isEmptyDirectory();
   }
 

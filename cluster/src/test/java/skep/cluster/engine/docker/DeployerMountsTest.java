@@ -29,6 +29,7 @@ import skep.cluster.api.FakeNode;
 import skep.cluster.api.SampleDeployer;
 import skep.cluster.api.SampleSwarm;
 import skep.cluster.api.server.SwarmApi;
+import skep.cluster.api.users.UserEndpoints.LoginAccount;
 import skep.cluster.data.files.NodeFiles;
 import skep.cluster.engine.TaskNetworks;
 import skep.cluster.seal.SealKey;
@@ -113,7 +114,7 @@ class DeployerMountsTest {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", this::respond);
     server.start();
-    engine = DockerEngine.at(URI.create("tcp://127.0.0.1:" + server.getAddress().getPort()), "c1");
+    engine = DockerEngines.at(URI.create("tcp://127.0.0.1:" + server.getAddress().getPort()), "c1");
     var described = engine.describe().join().withLevel(Feature.LEVEL);
     manager.write(SampleSwarm::fill);
     manager.write(
@@ -130,7 +131,8 @@ class DeployerMountsTest {
             (_, _, _) -> CompletableFuture.failedFuture(ControlException.noLeader()),
             InstantSource.system(),
             Runnable::run,
-            "test");
+            "test",
+            LoginAccount.NONE);
     var none =
         new Transfers(
             "n1",

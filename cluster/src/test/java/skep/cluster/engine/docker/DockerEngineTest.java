@@ -31,6 +31,7 @@ import skep.cluster.engine.HealthCheckContract;
 import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.engine.TaskContainer.Phase;
+import skep.cluster.engine.TaskNetworks;
 import skep.cluster.engine.TaskStreams.LogPiece;
 import skep.cluster.engine.TaskStreams.LogRequest;
 import skep.cluster.engine.TaskStreamsContract;
@@ -55,7 +56,7 @@ class DockerEngineTest implements TaskStreamsContract, HealthCheckContract {
     var missing = DockerHost.missing();
     assumeTrue(missing.isEmpty(), () -> missing.orElse(""));
     host = DockerHost.start();
-    engine = DockerEngine.at(host.socket(), "swarm-of-this-test");
+    engine = DockerEngines.at(host.socket(), "swarm-of-this-test");
   }
 
   @AfterAll
@@ -155,9 +156,11 @@ class DockerEngineTest implements TaskStreamsContract, HealthCheckContract {
 
   @Test
   void a_container_of_another_swarm_does_not_exist_for_it() throws Exception {
-    try (var other = DockerEngine.at(host.socket(), "another-swarm")) {
+    try (var other = DockerEngines.at(host.socket(), "another-swarm")) {
       var id =
-          EngineContract.get(other.create(EngineContract.task("foreign", lasting()))).containerId();
+          EngineContract.get(
+                  other.create(EngineContract.task("foreign", lasting()), TaskNetworks.NONE))
+              .containerId();
 
       assertThat(EngineContract.get(engine.containers()))
           .noneMatch(found -> found.containerId().equals(id));
@@ -168,12 +171,16 @@ class DockerEngineTest implements TaskStreamsContract, HealthCheckContract {
   @Test
   void it_finds_containers_that_others_attach_to_its_networks() throws Exception {
     var subnet = new BridgeSubnet("10.213.8.0/24", "10.213.8.1", "10.213.8.128/29");
-    var network = new BridgeNetwork("n8", "plain", "sk-21308", List.of(subnet), 1450, false, true);
+    var network =
+        new BridgeNetwork(
+            "n8", "plain", "sk-21308", List.of(subnet), 1450, false, true, new TreeMap<>());
     EngineContract.get(engine.createNetwork(network));
     var changes = new LinkedBlockingQueue<String>();
-    try (var other = DockerEngine.at(host.socket(), "another-swarm");
+    try (var other = DockerEngines.at(host.socket(), "another-swarm");
         var _ = engine.watchNetworks(() -> changes.add("changed"))) {
-      var made = EngineContract.get(other.create(EngineContract.task("plain", lasting())));
+      var made =
+          EngineContract.get(
+              other.create(EngineContract.task("plain", lasting()), TaskNetworks.NONE));
       EngineContract.get(other.start(made.containerId()));
       changes.clear();
 
@@ -192,7 +199,9 @@ class DockerEngineTest implements TaskStreamsContract, HealthCheckContract {
       assertThat(EngineContract.get(engine.plainContainers())).isEmpty();
       EngineContract.get(other.remove(made.containerId()));
 
-      made = EngineContract.get(other.create(EngineContract.task("new", lasting())));
+      made =
+          EngineContract.get(
+              other.create(EngineContract.task("new", lasting()), TaskNetworks.NONE));
       place = new Connection("plain", made.containerId(), List.of(), List.of());
       EngineContract.get(engine.connect(place));
       var starting = EngineContract.get(engine.startingContainers()).getFirst();
@@ -208,7 +217,8 @@ class DockerEngineTest implements TaskStreamsContract, HealthCheckContract {
 
   @Test
   void a_task_is_not_attached_by_hand() throws Exception {
-    var made = EngineContract.get(engine.create(EngineContract.task("own", lasting())));
+    var made =
+        EngineContract.get(engine.create(EngineContract.task("own", lasting()), TaskNetworks.NONE));
     var place = new Connection("bridge", made.containerId(), List.of(), List.of());
 
     assertThat(EngineContract.failure(engine.disconnect(place, true)).getMessage())
@@ -222,7 +232,7 @@ class DockerEngineTest implements TaskStreamsContract, HealthCheckContract {
     var task = EngineContract.task("in-" + network, lasting());
     var target = new NetworkTarget(network, List.of(), new TreeMap<>());
     var inside = task.withSpec(task.spec().withNetworks(List.of(target)));
-    var id = EngineContract.get(engine.create(inside)).containerId();
+    var id = EngineContract.get(engine.create(inside, TaskNetworks.NONE)).containerId();
 
     assertThat(inspected(id).at("HostConfig.NetworkMode").text()).isEqualTo(network);
     EngineContract.get(engine.remove(id));
@@ -258,7 +268,9 @@ class DockerEngineTest implements TaskStreamsContract, HealthCheckContract {
         ModelJson.read(ContainerSpec.class, json)
             .withImage(image.image())
             .withCommand(image.command());
-    var id = EngineContract.get(engine.create(EngineContract.task("options", spec))).containerId();
+    var id =
+        EngineContract.get(engine.create(EngineContract.task("options", spec), TaskNetworks.NONE))
+            .containerId();
 
     var made = inspected(id);
     EngineContract.get(engine.remove(id));
@@ -289,7 +301,8 @@ class DockerEngineTest implements TaskStreamsContract, HealthCheckContract {
   void a_command_that_does_not_exist_fails_in_the_engines_words() throws Exception {
     var spec = ContainerSpec.ofImage(DockerHost.IMAGE).withCommand(List.of("/nosuch"));
     var id =
-        EngineContract.get(engine.create(EngineContract.task("nocommand", spec))).containerId();
+        EngineContract.get(engine.create(EngineContract.task("nocommand", spec), TaskNetworks.NONE))
+            .containerId();
     var error = EngineContract.failure(engine.start(id));
 
     assertThat(error.kind()).isEqualTo(EngineException.Kind.REFUSED);

@@ -35,6 +35,7 @@ import skep.base.testing.Await;
 import skep.client.ImageVolumes;
 import skep.client.VolumeUsage;
 import skep.cluster.engine.EngineVolumes;
+import skep.cluster.engine.TaskNetworks;
 import skep.core.volumes.InPlaceVolumes;
 import skep.model.ContainerSpec;
 import skep.model.ModelJson;
@@ -60,7 +61,7 @@ class DockerVolumesTest {
         "root".equals(System.getProperty("user.name")) && DockerHost.missing().isEmpty(),
         "needs root, dockerd and busybox");
     host = DockerHost.startPrivate();
-    engine = DockerEngine.at(host.socket(), SWARM);
+    engine = DockerEngines.at(host.socket(), SWARM);
     var config =
         DefaultDockerClientConfig.createDefaultConfigBuilder()
             .withDockerHost(host.socket().toString())
@@ -208,7 +209,9 @@ class DockerVolumesTest {
     host.docker("commit base declaring:1");
     var spec = ContainerSpec.ofImage("declaring:1").withCommand(List.of("busybox", "sleep", "600"));
     for (var volume : List.of("named", "")) {
-      var id = get(engine.create(task("t" + volume, mounting(volume, spec)))).containerId();
+      var id =
+          get(engine.create(task("t" + volume, mounting(volume, spec)), TaskNetworks.NONE))
+              .containerId();
       get(engine.start(id));
 
       assertThat(get(engine.volumes().imageVolumes()))

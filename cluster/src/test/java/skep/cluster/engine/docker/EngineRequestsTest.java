@@ -26,7 +26,8 @@ import skep.model.ContainerSpec;
 class EngineRequestsTest {
   private static final TaskNetworks NETWORKS =
       new TaskNetworks(
-          List.of(new NetworkAddress("net", List.of("10.0.1.2"), false)), List.of("10.0.1.254"));
+          List.of(new NetworkAddress("net", List.of("10.0.1.2"), false, List.of())),
+          List.of("10.0.1.254"));
 
   private final List<String> requests = new CopyOnWriteArrayList<>();
   private final CompletableFuture<HttpExchange> events = new CompletableFuture<>();
@@ -47,7 +48,7 @@ class EngineRequestsTest {
     respond("/images", "{\"Id\": \"sha256:1\"}");
     respond("/containers", container);
     mock.server().createContext("/events", events::complete);
-    engine = DockerEngine.at(mock.config().getDockerHost(), "swarm");
+    engine = DockerEngines.at(mock.config().getDockerHost(), "swarm");
   }
 
   @AfterEach

@@ -76,7 +76,7 @@ class VerifyCommandTest {
     TestCopier.requireProgram("restic");
     WeakRepository.create(directory.resolve("repo"), "hush");
     var host = DockerHost.startPrivate();
-    engine = DockerEngine.at(host.socket(), SWARM);
+    engine = DockerEngines.at(host.socket(), SWARM);
     node = new TestCopier("n1", directory.resolve("node"));
     backups =
         new NodeBackups(

@@ -30,7 +30,9 @@ class EmbeddedEngineTest implements TaskStreamsContract {
        "Services":[{"ID":"s2","Name":"api","VirtualIPs":["10.0.1.3"],
          "Tasks":[{"ID":"api","Slot":"1","IPs":["10.0.1.8"]}]}]}]}""";
 
-  @AutoClose private final EmbeddedEngine engine = new EmbeddedEngine("host1", "0.1");
+  @AutoClose
+  private final EmbeddedEngine engine =
+      new EmbeddedEngine("host1", "0.1", new ConcurrentHashMap<>());
 
   @Override
   public Engine engine() {

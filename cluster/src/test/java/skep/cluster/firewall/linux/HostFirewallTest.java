@@ -23,7 +23,7 @@ class HostFirewallTest {
   private static final PublishedPort WEB = PublishedPort.tcp(8080);
   private static final IngressTable TABLE =
       new IngressTable(
-          1, List.of(new PortRoute(WEB, "s1", "web", 80, RouteOptions.NONE, List.of())));
+          1, List.of(new PortRoute(WEB, "s1", "web", 80, RouteOptions.NONE, List.of(), 0)));
 
   private final FakeUfw host = new FakeUfw();
   private final HostFirewall firewall = new HostFirewall(host);
@@ -108,7 +108,8 @@ class HostFirewallTest {
   @CsvSource({"127.0.0.1, 0", "0.0.0.0, 1", "::, 1"})
   void only_a_port_for_other_hosts_is_opened(String ip, int opened) {
     var options = new RouteOptions(false, false, false, List.of(ip));
-    var table = TABLE.withRoutes(List.of(new PortRoute(WEB, "s1", "web", 80, options, List.of())));
+    var table =
+        TABLE.withRoutes(List.of(new PortRoute(WEB, "s1", "web", 80, options, List.of(), 0)));
 
     assertThat(FirewallState.listening(table, List.of())).hasSize(opened);
   }

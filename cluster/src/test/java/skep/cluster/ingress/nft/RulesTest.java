@@ -31,7 +31,7 @@ class RulesTest {
       GatewayMask.rules(
           List.of(new TaskSocket("10.0.1.5", "tcp", 25), new TaskSocket("fd00::5", "udp", 53)),
           new HostAddresses(List.of()));
-  private static final RouteOptions ACCELERATED = new RouteOptions(false, false, true);
+  private static final RouteOptions ACCELERATED = new RouteOptions(false, false, true, List.of());
   private static final PublishedPort WEB = PublishedPort.tcp(8000);
   private static final List<Port> PORTS =
       List.of(
@@ -40,7 +40,8 @@ class RulesTest {
               List.of(
                   new Destination("172.17.0.2", 80, true),
                   new Destination("10.0.0.12", 30001, false))),
-          new Port(PublishedPort.udp(53), List.of(new Destination("10.0.0.12", 30002, false))));
+          new Port(
+              new PublishedPort(53, "udp"), List.of(new Destination("10.0.0.12", 30002, false))));
 
   @Test
   void a_port_that_the_hosts_firewall_filters_is_left_to_the_proxy() {
@@ -133,7 +134,10 @@ class RulesTest {
   @Test
   void a_task_of_this_node_is_reached_in_its_container() {
     var table =
-        table(route(ACCELERATED, new Backend("a", "here", "10.0.0.11", 9, "172.17.0.2", 80)));
+        table(
+            route(
+                ACCELERATED,
+                new Backend("a", "here", "10.0.0.11", 9, "172.17.0.2", 80, ClientAddress.GATEWAY)));
 
     assertThat(Acceleration.of(table, "here", Set.of(WEB)).ports())
         .containsExactly(new Port(WEB, List.of(new Destination("172.17.0.2", 80, true))));
@@ -141,9 +145,17 @@ class RulesTest {
 
   @Test
   void what_the_kernel_cannot_do_is_reported_and_left_to_the_proxy() {
-    var header = table(route(new RouteOptions(true, false, true), remote("a")));
-    var ipv6 = table(route(ACCELERATED, new Backend("a", "there", "fd00::1", 9, "", 0)));
-    var hidden = table(route(ACCELERATED, new Backend("a", "here", "10.0.0.11", 9, "", 0)));
+    var header = table(route(new RouteOptions(true, false, true, List.of()), remote("a")));
+    var ipv6 =
+        table(
+            route(
+                ACCELERATED,
+                new Backend("a", "there", "fd00::1", 9, "", 0, ClientAddress.GATEWAY)));
+    var hidden =
+        table(
+            route(
+                ACCELERATED,
+                new Backend("a", "here", "10.0.0.11", 9, "", 0, ClientAddress.GATEWAY)));
 
     for (var table : List.of(header, ipv6, hidden)) {
       var acceleration = Acceleration.of(table, "here", Set.of(WEB));
@@ -176,7 +188,7 @@ class RulesTest {
     assertThat(lacking.problems())
         .extracting(PortProblem::kind)
         .containsExactly(PortProblem.Kind.DEGRADED);
-    var strict = table(route(new RouteOptions(false, true, false), KEEPING));
+    var strict = table(route(new RouteOptions(false, true, false, List.of()), KEEPING));
     assertThat(ClientSources.lacking(strict, "here", "no nft").table().routes()).isEmpty();
   }
 
@@ -208,10 +220,10 @@ class RulesTest {
   }
 
   private static PortRoute route(RouteOptions options, Backend... backends) {
-    return new PortRoute(WEB, "s1", "web", 80, options, List.of(backends));
+    return new PortRoute(WEB, "s1", "web", 80, options, List.of(backends), 0);
   }
 
   private static Backend remote(String task) {
-    return new Backend(task, "there", "10.0.0.12", 30001, "", 0);
+    return new Backend(task, "there", "10.0.0.12", 30001, "", 0, ClientAddress.GATEWAY);
   }
 }

@@ -14,7 +14,7 @@ import skep.ingress.table.IngressTable.PublishedPort;
 class TaskPortGuardTest {
   private static final String RULES =
       TaskPortGuard.rules(
-          new TreeSet<>(List.of(PublishedPort.tcp(32768), PublishedPort.udp(32769))),
+          new TreeSet<>(List.of(PublishedPort.tcp(32768), new PublishedPort(32769, "udp"))),
           new TreeSet<>(List.of("192.0.2.1", "192.0.2.2", "fd00:0:0:0:0:0:0:1")));
 
   @Test
@@ -66,6 +66,6 @@ class TaskPortGuardTest {
     assertThat(TaskPortGuard.blockedSources(listed))
         .containsExactly(
             new BlockedSource("192.0.2.9", PublishedPort.tcp(32768), 2),
-            new BlockedSource("fd00::9", PublishedPort.udp(32769), 1));
+            new BlockedSource("fd00::9", new PublishedPort(32769, "udp"), 1));
   }
 }

@@ -91,7 +91,15 @@ final class OverlayResolverBenchmark {
         var tasks = List.of(OverlayResolverTest.task("t" + s, "1", prefix + (100 + s)));
         services.add(
             new OverlayService(
-                "s" + s, "service" + s, List.of(), List.of(prefix + (2 + s)), tasks));
+                "s" + s,
+                "service" + s,
+                List.of(),
+                List.of(prefix + (2 + s)),
+                tasks,
+                "",
+                List.of(),
+                List.of(),
+                false));
       }
       networks.add(
           OverlayResolverTest.network(

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -51,13 +52,33 @@ class OverlayResolverTest {
           "web",
           List.of("www"),
           List.of(APP + "2"),
-          List.of(task("t1", "1", APP + "21"), task("t2", "2", APP + "22")));
+          List.of(task("t1", "1", APP + "21"), task("t2", "2", APP + "22")),
+          "",
+          List.of(),
+          List.of(),
+          false);
   private static final OverlayService API =
       new OverlayService(
-          "s-api", "Api", List.of(), List.of(), List.of(task("t3", "1", APP + "31")));
+          "s-api",
+          "Api",
+          List.of(),
+          List.of(),
+          List.of(task("t3", "1", APP + "31")),
+          "",
+          List.of(),
+          List.of(),
+          false);
   private static final OverlayService DB =
       new OverlayService(
-          "s-db", "db", List.of(), List.of(BACK + "2"), List.of(task("t4", "1", BACK + "41")));
+          "s-db",
+          "db",
+          List.of(),
+          List.of(BACK + "2"),
+          List.of(task("t4", "1", BACK + "41")),
+          "",
+          List.of(),
+          List.of(),
+          false);
 
   static final OverlayResolver.Opener HERE =
       new OverlayResolver.Opener() {
@@ -182,7 +203,11 @@ class OverlayResolverTest {
   void many_addresses_are_cut_in_a_datagram_and_whole_by_tcp() throws IOException {
     var tasks =
         IntStream.range(0, 100).mapToObj(i -> task("t" + i, "" + i, APP + (30 + i))).toList();
-    serve(List.of(new OverlayService("s", "many", List.of(), List.of(), tasks)), true);
+    serve(
+        List.of(
+            new OverlayService(
+                "s", "many", List.of(), List.of(), tasks, "", List.of(), List.of(), false)),
+        true);
 
     assertThat(ask("many", DnsQuery.A).split(" ")).hasSize(31).startsWith("cut");
     assertThat(askByTcp("many").split(" ")).hasSize(100);
@@ -313,14 +338,16 @@ class OverlayResolverTest {
             false,
             4789,
             true,
-            true),
+            true,
+            Optional.empty(),
+            Optional.empty()),
         List.of(new OverlayMember("n1", List.of(prefix + "254"), List.of())),
         services,
         containers);
   }
 
   static OverlayTask task(String id, String slot, String ip) {
-    return new OverlayTask(id, slot, "c-" + id, List.of(ip));
+    return new OverlayTask(id, slot, "c-" + id, List.of(ip), "");
   }
 
   /// What a task in `app` and `back` is answered.

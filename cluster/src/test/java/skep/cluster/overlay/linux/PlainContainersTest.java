@@ -99,7 +99,9 @@ class PlainContainersTest {
 
   private static OverlayTable table(String prefix, int task) {
     var tasks = List.of(OverlayResolverTest.task("t" + task, "1", prefix + task));
-    var service = new OverlayService("s", "web", List.of(), List.of(), tasks);
+    var service =
+        new OverlayService(
+            "s", "web", List.of(), List.of(), tasks, "", List.of(), List.of(), false);
     var network = OverlayResolverTest.network("net1", "app", prefix, List.of(service), List.of());
     return new OverlayTable(task, List.of(), List.of(network));
   }

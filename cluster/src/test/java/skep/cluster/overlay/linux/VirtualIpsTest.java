@@ -176,7 +176,9 @@ class VirtualIpsTest {
   private static OverlayTable table(String... tasks) {
     var running =
         Stream.of(tasks).map(ip -> OverlayResolverTest.task("t" + ip, "1", PREFIX + ip)).toList();
-    var service = new OverlayService("s", "web", List.of(), List.of(PREFIX + "2"), running);
+    var service =
+        new OverlayService(
+            "s", "web", List.of(), List.of(PREFIX + "2"), running, "", List.of(), List.of(), false);
     return new OverlayTable(
         1,
         List.of(),

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import skep.cluster.agent.Ingress;
@@ -24,7 +25,9 @@ import skep.cluster.stats.StatsFrame;
 import skep.cluster.stats.node.NodeRecorder.RecorderSources;
 
 class NodeRecorderTest {
-  @AutoClose private final EmbeddedEngine engine = new EmbeddedEngine("a", "test");
+  @AutoClose
+  private final EmbeddedEngine engine = new EmbeddedEngine("a", "test", new ConcurrentHashMap<>());
+
   private final List<String> minutes = new ArrayList<>();
   private Instant now = Instant.EPOCH;
   private boolean isAgentBroken;

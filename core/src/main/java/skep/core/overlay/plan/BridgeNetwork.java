@@ -36,17 +36,6 @@ public record BridgeNetwork(
     subnets = List.copyOf(subnets);
   }
 
-  public BridgeNetwork(
-      String networkId,
-      String name,
-      String bridge,
-      List<BridgeSubnet> subnets,
-      int mtu,
-      boolean isInternal,
-      boolean isAttachable) {
-    this(networkId, name, bridge, subnets, mtu, isInternal, isAttachable, new TreeMap<>());
-  }
-
   public static BridgeNetwork of(OverlayNetwork network, OverlayMember self) {
     var settings = network.settings();
     var subnets = new java.util.ArrayList<BridgeSubnet>();

@@ -62,11 +62,6 @@ public record OverlayChange(
     }
   }
 
-  /// The whole of `table`.
-  public static OverlayChange whole(OverlayTable table) {
-    return between(OverlayTable.EMPTY, table);
-  }
-
   public static OverlayChange between(OverlayTable before, OverlayTable after) {
     var old = byId(before.networks(), OverlayNetwork::id);
     return new OverlayChange(

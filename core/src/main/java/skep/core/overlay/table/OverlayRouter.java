@@ -262,7 +262,7 @@ public final class OverlayRouter {
     return service.taskAddresses().stream()
         .filter(ip -> ip.networkId().equals(network))
         .map(ip -> List.of(IpRange.withoutLength(ip.address())))
-        .map(ips -> new OverlayTask(service.id(), "1", "", ips))
+        .map(ips -> new OverlayTask(service.id(), "1", "", ips, ""))
         .toList();
   }
 

@@ -82,16 +82,6 @@ public record OverlayTable(
       @Json.Property("PortTunnelMTU") int portTunnelMtu,
       @Json.Property("Sources") List<String> sources) {
 
-    /// With one address.
-    public OverlayNode(String id, String address, int number, String tunnelKey, int portTunnelMtu) {
-      this(id, address, number, tunnelKey, portTunnelMtu, List.of());
-    }
-
-    /// Without a tunnel for published ports.
-    public OverlayNode(String id, String address, int number, String tunnelKey) {
-      this(id, address, number, tunnelKey, 0);
-    }
-
     @Json.Creator
     public OverlayNode {
       id = Fields.need(id, "ID");
@@ -160,33 +150,6 @@ public record OverlayTable(
       @Json.Property("Project") Optional<String> project,
       @Json.Property("Key") Optional<String> key) {
     private static final int DEFAULT_PORT = 4789;
-
-    /// Of a network that no project has.
-    public OverlaySettings(
-        String name,
-        int vxlanId,
-        List<OverlaySubnet> subnets,
-        int mtu,
-        boolean isInternal,
-        boolean isAttachable,
-        boolean isEncrypted,
-        int port,
-        boolean isMtuStored,
-        boolean avoidsRoutes) {
-      this(
-          name,
-          vxlanId,
-          subnets,
-          mtu,
-          isInternal,
-          isAttachable,
-          isEncrypted,
-          port,
-          isMtuStored,
-          avoidsRoutes,
-          Optional.empty(),
-          Optional.empty());
-    }
 
     @Json.Creator
     public OverlaySettings {
@@ -261,16 +224,6 @@ public record OverlayTable(
       @Json.Property("Stopping") List<OverlayTask> stopping,
       @Json.Property("Compose") boolean isCompose) {
 
-    /// In no stack, and with healthy tasks only.
-    public OverlayService(
-        String id,
-        String name,
-        List<String> aliases,
-        List<String> virtualIps,
-        List<OverlayTask> tasks) {
-      this(id, name, aliases, virtualIps, tasks, "", List.of(), List.of(), false);
-    }
-
     @Json.Creator
     public OverlayService {
       id = Fields.need(id, "ID");
@@ -303,11 +256,6 @@ public record OverlayTable(
       @Json.Property("Container") String containerId,
       @Json.Property("IPs") List<String> ips,
       @Json.Property("Hostname") String hostname) {
-
-    /// With the default hostname.
-    public OverlayTask(String id, String slot, String containerId, List<String> ips) {
-      this(id, slot, containerId, ips, "");
-    }
 
     @Json.Creator
     public OverlayTask {

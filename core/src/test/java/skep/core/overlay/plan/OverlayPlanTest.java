@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +32,9 @@ class OverlayPlanTest {
     var nodes = new ArrayList<OverlayNode>();
     var in = new ArrayList<OverlayMember>();
     for (int i = 1; i <= members; i++) {
-      nodes.add(new OverlayNode("n" + i, "192.0.2." + i, i, isEncrypted ? "key" + i + "=" : ""));
+      nodes.add(
+          new OverlayNode(
+              "n" + i, "192.0.2." + i, i, isEncrypted ? "key" + i + "=" : "", 0, List.of()));
       in.add(new OverlayMember("n" + i, List.of("10.0.1.25" + (5 - i)), List.of()));
     }
     var settings =
@@ -45,7 +48,9 @@ class OverlayPlanTest {
             isEncrypted,
             4789,
             true,
-            true);
+            true,
+            Optional.empty(),
+            Optional.empty());
     return new OverlayTable(
         1, nodes, List.of(new OverlayNetwork("net1", settings, in, List.of(), List.of())));
   }
@@ -155,9 +160,9 @@ class OverlayPlanTest {
   void the_tunnel_for_published_ports_leads_to_all_nodes_that_can_encrypt() {
     var nodes =
         List.of(
-            new OverlayNode("n1", "192.0.2.1", 1, "key1=", 1420),
-            new OverlayNode("n2", "192.0.2.2", 2, "key2=", 1420),
-            new OverlayNode("n3", "192.0.2.3", 3, "", 1420));
+            new OverlayNode("n1", "192.0.2.1", 1, "key1=", 1420, List.of()),
+            new OverlayNode("n2", "192.0.2.2", 2, "key2=", 1420, List.of()),
+            new OverlayNode("n3", "192.0.2.3", 3, "", 1420, List.of()));
     var table = new OverlayTable(1, nodes, List.of());
 
     var tunnel = Tunnel.of(table.of("n1"), "n1").orElseThrow();
@@ -187,7 +192,9 @@ class OverlayPlanTest {
             false,
             0,
             true,
-            avoidsRoutes);
+            avoidsRoutes,
+            Optional.empty(),
+            Optional.empty());
     return new OverlayTable(
         1,
         table(2).nodes(),
@@ -233,7 +240,9 @@ class OverlayPlanTest {
     var table =
         new OverlayTable(
             1,
-            List.of(new OverlayNode("n1", address, 1, ""), new OverlayNode("n2", peer, 2, "")),
+            List.of(
+                new OverlayNode("n1", address, 1, "", 0, List.of()),
+                new OverlayNode("n2", peer, 2, "", 0, List.of())),
             table(2).networks());
     var host = "2: eth0    %s scope global\n".formatted(own);
     var device =
@@ -322,7 +331,14 @@ class OverlayPlanTest {
                 Map.of(
                     "old1",
                     new BridgeNetwork(
-                        "old1", "app", old.bridge(), old.subnets(), 1450, false, false))),
+                        "old1",
+                        "app",
+                        old.bridge(),
+                        old.subnets(),
+                        1450,
+                        false,
+                        false,
+                        new TreeMap<>()))),
             has.devices(),
             has.peers(),
             has.legs(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import skep.core.overlay.table.OverlayTable.OverlayContainer;
 import skep.core.overlay.table.OverlayTable.OverlayMember;
@@ -36,7 +37,7 @@ class OverlayTableTest {
 
   @Test
   void the_names_in_json_are_constants() {
-    var whole = OverlayChange.whole(table(7, 1, 1, "10.0.0.21"));
+    var whole = OverlayChange.between(OverlayTable.EMPTY, table(7, 1, 1, "10.0.0.21"));
 
     assertThat(ModelJson.write(whole)).isEqualTo(JSON);
     assertThat(ModelJson.read(OverlayChange.class, JSON)).isEqualTo(whole);
@@ -89,7 +90,7 @@ class OverlayTableTest {
   @Test
   void a_whole_table_is_the_first_or_refused() {
     var table = table(7, 1, 1, "10.0.0.21");
-    var whole = OverlayChange.whole(table);
+    var whole = OverlayChange.between(OverlayTable.EMPTY, table);
 
     assertThat(whole.applyTo(OverlayTable.EMPTY)).isEqualTo(table);
     assertThatThrownBy(() -> whole.applyTo(table(8, 1, 1, "10.0.0.22")))
@@ -117,7 +118,11 @@ class OverlayTableTest {
                 "web" + s,
                 List.of("www"),
                 List.of(subnet + "2"),
-                List.of(new OverlayTask("t" + s, "1", "0123456789ab", List.of(ip)))));
+                List.of(new OverlayTask("t" + s, "1", "0123456789ab", List.of(ip), "")),
+                "",
+                List.of(),
+                List.of(),
+                false));
       }
       made.add(
           new OverlayNetwork(
@@ -132,13 +137,16 @@ class OverlayTableTest {
                   false,
                   4789,
                   true,
-                  true),
+                  true,
+                  Optional.empty(),
+                  Optional.empty()),
               List.of(new OverlayMember("n1", List.of(subnet + "254"), List.of(subnet + "128/29"))),
               inside,
               List.of(
                   new OverlayContainer(
                       "ba9876543210", "n1", List.of("shell"), List.of(subnet + "129")))));
     }
-    return new OverlayTable(version, List.of(new OverlayNode("n1", "192.0.2.11", 0, "")), made);
+    return new OverlayTable(
+        version, List.of(new OverlayNode("n1", "192.0.2.11", 0, "", 0, List.of())), made);
   }
 }

@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import skep.client.DaemonDialer;
 import skep.client.TransferStream;
@@ -87,7 +88,8 @@ public final class InProcessCopier implements DaemonDialer {
     }
     var words = new ArrayList<>(List.of("-c", restic, "restic"));
     words.addAll(program.arguments());
-    var script = new CopierProgram(Tool.SH, words, program.environment(), program.files());
+    var script =
+        new CopierProgram(Tool.SH, words, program.environment(), program.files(), Optional.empty());
     return ModelJson.write(new RunCall(script, call.directory()));
   }
 
