@@ -201,8 +201,8 @@ public record Service(
 
   /// The rules for replacing tasks now; a rollback has its own.
   public UpdateConfig updateRules() {
-    boolean isRollback = updateStatus.filter(UpdateStatus::isRollback).isPresent();
-    return (isRollback ? spec.rollbackConfig() : spec.updateConfig()).orElse(UpdateConfig.DEFAULT);
+    var config = rollout().isRollback() ? spec.rollbackConfig() : spec.updateConfig();
+    return config.orElse(UpdateConfig.DEFAULT);
   }
 
   /// When this job runs; empty for other services, and for a job that runs when it is changed.
@@ -238,15 +238,21 @@ public record Service(
         : template;
   }
 
+  /// Where its rollout stands, as far as the service alone tells.
+  public RolloutState rollout() {
+    return new RolloutState.Forms(this, Optional.empty()).state();
+  }
+
   /// The spec that runs while the service is held.
   public Optional<ServiceSpec> servingSpec() {
-    return hold.flatMap(DeployHold::serving);
+    return rollout().keptByHold();
   }
 
   /// The spec whose ports, routes and networks apply. That is the serving one while the held one
   /// has other container ports or networks, or no routes any more.
   public ServiceSpec reachedSpec() {
-    return servingSpec()
+    return rollout()
+        .keptByHold()
         .filter(
             old ->
                 !containerPorts(withSpec(old).taskEndpoint()).equals(containerPorts(taskEndpoint()))
@@ -342,7 +348,8 @@ public record Service(
   /// Ids of its networks, secrets and configs.
   @Override
   public List<String> uses() {
-    return servingSpec()
+    return rollout()
+        .keptByHold()
         .map(old -> Stream.concat(uses(spec).stream(), uses(old).stream()).distinct().toList())
         .orElseGet(() -> uses(spec));
   }

@@ -11,6 +11,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import skep.model.ComposeLabels;
 import skep.model.Node;
+import skep.model.RolloutState.Held;
 import skep.model.RunState;
 import skep.model.ScheduleStatus;
 import skep.model.Service;
@@ -324,14 +325,13 @@ public record ServiceHealth(
   }
 
   private static Optional<ServiceState> updating(Service service) {
-    var hold = service.hold().filter(found -> found.released().index() > 0);
-    if (hold.isPresent()) {
-      return Optional.of(hold.get().hasFailed() ? ServiceState.PAUSED : ServiceState.UPDATING);
+    var rollout = service.rollout();
+    if (rollout instanceof Held(var hold, _) && hold.released().index() > 0) {
+      return Optional.of(hold.hasFailed() ? ServiceState.PAUSED : ServiceState.UPDATING);
+    } else if (rollout.isPaused()) {
+      return Optional.of(ServiceState.PAUSED);
     }
-    return service
-        .updateStatus()
-        .filter(update -> update.isActive() || update.isPaused())
-        .map(update -> update.isActive() ? ServiceState.UPDATING : ServiceState.PAUSED);
+    return rollout.isUpdating() ? Optional.of(ServiceState.UPDATING) : Optional.empty();
   }
 
   /// The tasks of each slot, the current one first.
@@ -493,14 +493,14 @@ public record ServiceHealth(
   /// Whether the state is that of an update that is paused, or waits for a dependency.
   public boolean isUpdateStopped() {
     return state == ServiceState.PAUSED
-        || (state == ServiceState.UPDATING && service.hold().isPresent());
+        || (state == ServiceState.UPDATING && service.rollout().isHeld());
   }
 
   /// The message of the last update. Docker's names a failed task by its id; this one has the
   /// task's name and error, as long as the task is known.
   public String updateMessage() {
-    if (service.hold().isPresent()) {
-      return "the update " + service.hold().get().message();
+    if (service.rollout() instanceof Held(var hold, _)) {
+      return "the update " + hold.message();
     }
     var message = service.updateStatus().map(UpdateStatus::message).orElse("");
     int at = message.indexOf(" due to failure or early termination of task ");

@@ -3,6 +3,7 @@ package skep.view;
 import java.time.Duration;
 import java.time.Instant;
 import skep.model.Service;
+import skep.model.Service.UpdateStatus;
 import skep.view.ServiceHealth.ServiceState;
 
 /// Decides whether a service's last update is the likely cause of its trouble. Only then does any
@@ -21,7 +22,7 @@ public final class UpdateBlame {
     var service = health.service();
     // A scheduled job runs long after its update, or was updated to fix the failed run.
     if (service.schedule().isPresent()
-        || service.hold().isPresent()
+        || service.rollout().isHeld()
         || health.isHeld()
         || health.isInitializing()
         || health.trouble().filter(TaskHealth::isInterrupted).isPresent()) {
@@ -48,15 +49,11 @@ public final class UpdateBlame {
             .map(before -> before.taskTemplate().withForceUpdate(template.forceUpdate()))
             .filter(before -> !before.equals(template))
             .isPresent();
+    var completed = service.updateStatus().flatMap(UpdateStatus::completedAt);
+    boolean isProven = completed.filter(end -> end.plus(PROBATION).isBefore(time)).isPresent();
     return changesTasks
-        && service.updateStatus().stream()
-            .noneMatch(
-                update ->
-                    update.isRollback()
-                        || update
-                            .completedAt()
-                            .filter(end -> !update.isPaused() && end.plus(PROBATION).isBefore(time))
-                            .isPresent());
+        && !service.rollout().isRollback()
+        && (service.rollout().isPaused() || !isProven);
   }
 
   private static boolean changesImage(Service service) {

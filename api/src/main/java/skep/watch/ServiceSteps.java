@@ -24,7 +24,7 @@ final class ServiceSteps {
     var steps = new ArrayList<ProblemStep>();
     var failed = health.trouble().map(TaskHealth::task);
     boolean isKilled = failed.filter(OomText::isFatal).isPresent();
-    if (health.service().hold().isPresent()) {
+    if (health.service().rollout().isHeld()) {
       steps.add(StepKind.REPAIR_DEPENDENCY.of(name));
     } else if (health.isHeld()) {
       data.volumesOf(name).forEach(volume -> steps.add(StepKind.RECOVER_VOLUME.of(volume.name())));

@@ -13,7 +13,6 @@ import skep.core.canary.Trials;
 import skep.core.routing.IngressRouter;
 import skep.core.store.ClusterState;
 import skep.ingress.table.CanaryReport;
-import skep.model.Canary;
 import skep.model.CanaryCounts;
 import skep.model.CanaryProgress.CanaryOutcome;
 import skep.model.ClusterObject.Version;
@@ -127,7 +126,8 @@ final class CanaryTally {
   /// A leader that was away may have sent the nodes their tables only now. Too few visitors are
   /// then no result yet.
   private boolean hasWatched(ClusterState state, String id, CanaryCounts sum, Instant now) {
-    var rule = state.object(Canary.KIND, id).orElseThrow().progress().rule();
+    var rule =
+        Trials.of(state, state.service(id).orElseThrow()).canary().orElseThrow().progress().rule();
     var time = rule.duration().compareTo(WATCH_MAX) < 0 ? rule.duration() : WATCH_MAX;
     return CanaryJudge.outcome(sum, rule.percent()) != CanaryOutcome.TOO_FEW_REQUESTS
         || !now.isBefore(watchedSince.plus(time));
@@ -143,8 +143,8 @@ final class CanaryTally {
 
   /// A visitor that several nodes or routes name counts once.
   private static CanaryCounts sum(ClusterState state, String id, NodeCounts counts) {
-    int percent =
-        state.object(Canary.KIND, id).map(canary -> canary.progress().rule().percent()).orElse(0);
+    var canary = state.service(id).flatMap(service -> Trials.of(state, service).canary());
+    int percent = canary.map(it -> it.progress().rule().percent()).orElse(0);
     var sum = CanaryCounts.NONE;
     var named = new TreeMap<Long, VisitorCounts>();
     for (var report : counts.byNode().values().stream().flatMap(List::stream).toList()) {
@@ -179,7 +179,7 @@ final class CanaryTally {
 
   private void follow(ClusterState state) {
     byService.entrySet().removeIf(it -> !isOpen(state, it.getKey(), it.getValue().specVersion()));
-    for (var canary : state.all(Canary.KIND).values()) {
+    for (var canary : Trials.canaries(state)) {
       if (Canaries.open(state, canary.id(), canary.specVersion()).isPresent()) {
         var _ = counts(canary.id(), canary.specVersion());
       }

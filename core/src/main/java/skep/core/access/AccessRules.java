@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.core.access.Need.NeedKind;
 import skep.core.routing.IngressRouter;
@@ -203,11 +204,15 @@ public final class AccessRules {
       case Network network -> {
         if (isOwn(old, now) && old.isEmpty()) {
           network(network);
+        } else if (now.isEmpty() || network.isLeaving()) {
+          removed(network);
         }
       }
       case StoredFile file -> {
         if (isOwn(old, now) && now.isPresent() && held.isShared(file.name())) {
           forAdmins(subject + ", which others or backups use");
+        } else if (now.isEmpty()) {
+          removed(file);
         }
       }
       // Written together with its secret or config.
@@ -234,6 +239,15 @@ public final class AccessRules {
           now.ifPresent(it -> isGranted("stack " + it.name(), it.name()));
       default -> forAdmins(subject);
     }
+  }
+
+  /// A removal itself ignores old versions, which cannot start again without their networks and
+  /// files.
+  private void removed(ClusterObject object) {
+    held.others()
+        .filter(it -> it.uses().contains(object.id()) && held.after.service(it.id()).isPresent())
+        .findFirst()
+        .ifPresent(it -> forAdmins(subject(object) + ", which service " + it.name() + " uses"));
   }
 
   /// A host name needs its grant, because the maintenance also covers routes that come later.
@@ -472,12 +486,10 @@ public final class AccessRules {
   /// A pushed name hides the registry's image from every service.
   private void tag(String name) {
     var repository = Owners.repository(name);
-    var users =
-        held.before.services().values().stream()
-            .filter(
-                service -> Owners.repository(Holdings.imageOf(service.spec())).equals(repository))
-            .toList();
-    var other = users.stream().filter(service -> !held.mayChange(service)).findFirst();
+    Predicate<Service> runsIt =
+        it -> Owners.repository(Holdings.imageOf(it.spec())).equals(repository);
+    var users = held.before.services().values().stream().filter(runsIt).toList();
+    var other = held.others().filter(runsIt).findFirst();
     boolean isNamesake = held.namesake(repository, "-_").isPresent();
     var holder = held.tagged(name);
     if (other.isPresent()) {

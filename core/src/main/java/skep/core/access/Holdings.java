@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import skep.core.canary.Trials;
 import skep.core.revisions.Revisions;
 import skep.core.routing.PageConfigs;
 import skep.core.store.ClusterState;
@@ -16,7 +17,6 @@ import skep.model.ClusterObject.ObjectKind;
 import skep.model.ProjectVariables;
 import skep.model.PushedImage;
 import skep.model.Service;
-import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec;
 import skep.model.StackOrigin;
 import skep.model.User;
@@ -36,6 +36,7 @@ final class Holdings {
   private final SortedMap<String, List<Need>> privileges = new TreeMap<>();
   private final SortedMap<String, Set<String>> inherited = new TreeMap<>();
   private @Nullable NestedMounts nestedMounts;
+  private @Nullable List<Service> others;
 
   /// @param after has the networks, secrets and configs that the request creates
   Holdings(User user, ClusterState before, ClusterState after) {
@@ -79,36 +80,34 @@ final class Holdings {
   List<Need> privileges(Service service) {
     return privileges.computeIfAbsent(
         service.id(),
-        id ->
-            Stream.concat(
-                    Stream.concat(current(service), rollbackTarget(service).stream()),
-                    before.tasksOfService(id).values().stream()
-                        .filter(task -> !task.state().isTerminal())
-                        .map(task -> service.spec().withTaskTemplate(task.spec())))
-                .distinct()
+        _ ->
+            Trials.of(before, service).specsInUse().stream()
                 .flatMap(spec -> new ServiceNeeds(this, spec).privileges().stream())
                 .distinct()
                 .toList());
   }
 
-  /// A running update can return to the previous spec without a request.
-  static Optional<ServiceSpec> rollbackTarget(Service service) {
-    return service.updateStatus().filter(it -> it.state().equals(UpdateStatus.UPDATING)).isPresent()
-        ? service.previousSpec()
-        : Optional.empty();
-  }
-
+  /// The specs whose needs the stack inherits. A version on its way out passes nothing on, or a
+  /// failed update would undo a withdrawal.
   private static Stream<ServiceSpec> current(Service service) {
-    return Stream.concat(Stream.of(service.spec()), service.servingSpec().stream());
+    return Stream.concat(Stream.of(service.spec()), service.rollout().keptByHold().stream());
   }
 
   boolean mayChange(Service service) {
     return has(Owners.stackOf(service.spec())) && privileges(service).isEmpty();
   }
 
-  /// The services of other stacks, and privileged ones.
+  /// The services of other stacks, and privileged ones, each once for every spec that it has in
+  /// use.
   Stream<Service> others() {
-    return before.services().values().stream().filter(service -> !mayChange(service));
+    if (others == null) {
+      others =
+          before.services().values().stream()
+              .filter(service -> !mayChange(service))
+              .flatMap(it -> Trials.of(before, it).specsInUse().stream().map(it::withSpec))
+              .toList();
+    }
+    return others.stream();
   }
 
   /// Whether a service of the stack that the user may change has this need already.
@@ -152,8 +151,7 @@ final class Holdings {
   boolean isShared(String file) {
     var specs = before.services().values().stream().map(Service::spec);
     return others()
-            .flatMap(Holdings::current)
-            .flatMap(spec -> spec.taskTemplate().containerSpec().files().stream())
+            .flatMap(other -> other.spec().taskTemplate().containerSpec().files().stream())
             .anyMatch(use -> use.name().equals(file))
         || others().anyMatch(other -> PageConfigs.named(other).containsValue(file))
         || before.all(VolumeBackup.KIND).values().stream()

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.core.canary.Trials;
 import skep.core.store.ClusterState;
 import skep.core.volumes.SubpathBinds;
 import skep.core.volumes.TypedMount;
@@ -39,12 +40,8 @@ final class NestedMounts {
     oldNode = before.nodes().values().stream().filter(SubpathBinds::areUsedOn).findFirst();
     if (oldNode.isPresent()) {
       for (var service : after.services().values()) {
-        Stream.of(
-                Optional.of(service.spec()),
-                service.servingSpec(),
-                Holdings.rollbackTarget(service))
-            .flatMap(Optional::stream)
-            .forEach(spec -> all.addAll(mounts(spec.name(), spec.taskTemplate())));
+        var specs = Trials.of(after, service).specsInUse();
+        specs.forEach(spec -> all.addAll(mounts(spec.name(), spec.taskTemplate())));
       }
       before.all(Task.KIND).values().stream()
           .filter(task -> !task.state().isTerminal())

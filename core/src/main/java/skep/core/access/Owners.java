@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import skep.core.canary.Trials;
 import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
 import skep.core.store.StoreAction;
@@ -51,8 +52,9 @@ public final class Owners {
     stored.addAll(state.all(Volume.KIND).keySet());
     state.all(NodeVolumes.KIND).values().forEach(list -> stored.addAll(list.copies().keySet()));
     for (var service : state.services().values()) {
-      Stream.concat(Stream.of(service.spec()), service.servingSpec().stream())
+      Trials.of(state, service).specsInUse().stream()
           .flatMap(Owners::sources)
+          .distinct()
           .forEach(source -> mounted.add(new Mounted(service, source, pattern(source))));
     }
   }

@@ -153,7 +153,7 @@ final class RouteNeeds {
   /// The labels of others, and those that imported middlewares stand for.
   private Stream<SortedMap<String, String>> ofOthers() {
     return Stream.concat(
-            held.others().flatMap(other -> Holdings.labelSets(other.reachedSpec())),
+            held.others().flatMap(other -> Holdings.labelSets(other.spec())),
             held.before.all(Middleware.KIND).values().stream().map(Middleware::asLabels))
         .filter(RouteLabels::areIn);
   }
@@ -244,7 +244,7 @@ final class RouteNeeds {
         held.others()
             .flatMap(
                 other ->
-                    Holdings.labelSets(other.reachedSpec())
+                    Holdings.labelSets(other.spec())
                         .flatMap(labels -> RouteLabels.authServers(labels).stream())
                         .filter(
                             it ->

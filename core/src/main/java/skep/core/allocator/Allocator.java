@@ -89,7 +89,7 @@ public final class Allocator implements Reconciler {
         && service.spec().taskTemplate().networkIds().isEmpty()) {
       return "";
     }
-    if (service.hold().isPresent() && !service.reachedSpec().equals(service.spec())) {
+    if (service.rollout().isHeld() && !service.reachedSpec().equals(service.spec())) {
       return "";
     }
     var given = PublishedPorts.give(draft.state(), service);

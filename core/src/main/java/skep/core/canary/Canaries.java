@@ -2,7 +2,6 @@ package skep.core.canary;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
@@ -10,8 +9,6 @@ import skep.model.Canary;
 import skep.model.CanaryCounts;
 import skep.model.CanaryProgress.CanaryOutcome;
 import skep.model.ClusterObject.Version;
-import skep.model.Service;
-import skep.model.Task;
 
 /// Reads the canaries of services, and records their counts.
 public final class Canaries {
@@ -20,32 +17,11 @@ public final class Canaries {
 
   private Canaries() {}
 
-  /// The canary that keeps the service's rollout from going on: one that is open, or has failed.
-  public static Optional<Canary> of(ClusterState state, Service service) {
-    return state
-        .object(Canary.KIND, service.id())
-        .filter(canary -> canary.specVersion().equals(service.specVersion()))
-        .filter(canary -> canary.progress().isOpen() || hasFailed(canary));
-  }
-
-  public static boolean hasFailed(Canary canary) {
-    return canary.progress().outcome() == CanaryOutcome.FAILED;
-  }
-
-  /// The tasks that get only a canary's share of the requests, also while no old task serves.
-  public static List<Task> onTrial(ClusterState state, Service service) {
-    return of(state, service).isEmpty()
-        ? List.of()
-        : state.tasksOfService(service.id()).values().stream()
-            .filter(task -> !service.isOutdated(task, state::node))
-            .toList();
-  }
-
   /// The service's canary if it is open, and of this version.
   public static Optional<Canary> open(ClusterState state, String serviceId, Version specVersion) {
     return state
         .service(serviceId)
-        .flatMap(service -> of(state, service))
+        .flatMap(service -> Trials.of(state, service).canary())
         .filter(canary -> canary.specVersion().equals(specVersion) && canary.progress().isOpen());
   }
 

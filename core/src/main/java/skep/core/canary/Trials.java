@@ -2,23 +2,25 @@ package skep.core.canary;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
+import skep.model.Canary;
 import skep.model.CanaryCounts;
 import skep.model.CanaryProgress.CanaryOutcome;
 import skep.model.ClusterObject.Version;
 import skep.model.Comparison;
+import skep.model.Deployment.ServiceRollout;
 import skep.model.Feature;
+import skep.model.RolloutState;
 import skep.model.Service;
-import skep.model.ServiceSpec;
 import skep.model.Task;
-import skep.model.Task.TaskState;
 import skep.model.Trial;
 import skep.spec.StartTimeout;
 
-/// Reads the trials of services, and records what their comparisons show.
+/// Fetches the stored canaries and trials, and records what comparisons show.
 public final class Trials {
   /// How long old tasks stay for more requests when the new ones seem worse.
   private static final Duration DOUBT_TIME = Duration.ofSeconds(30);
@@ -29,35 +31,42 @@ public final class Trials {
     return state.managersWithout(Feature.TRIALS).isEmpty();
   }
 
-  /// The trial of the service's current version.
-  public static Optional<Trial> of(ClusterState state, Service service) {
-    return state
-        .object(Trial.KIND, service.id())
-        .filter(trial -> trial.specVersion().equals(service.specVersion()));
+  /// The service's rollout with its canary and trial, which [Service#rollout] lacks.
+  public static RolloutState of(ClusterState state, Service service) {
+    var id = service.id();
+    var tasks = state.tasksOfService(id).values();
+    return RolloutState.of(
+        service, state.object(Canary.KIND, id), state.object(Trial.KIND, id), tasks, state::node);
   }
 
-  public static Optional<Comparison> comparison(ClusterState state, Service service) {
-    return of(state, service).flatMap(Trial::comparison);
+  /// All stored canaries, for loops that visit them. Only [#of] tells whether one has an effect.
+  public static Collection<Canary> canaries(ClusterState state) {
+    return state.all(Canary.KIND).values();
   }
 
-  /// The spec that serves while the current version is held, has a canary, is being rolled out or
-  /// is paused. Refills, holds and automatic rollbacks all start from it. An update that began
-  /// before trials were stored has the spec of the tasks that still run.
-  public static Optional<ServiceSpec> servingSpec(ClusterState state, Service service) {
-    boolean isKnown =
-        Canaries.of(state, service).isPresent()
-            || of(state, service).filter(Trial::previousServes).isPresent();
-    return service
-        .servingSpec()
-        .or(() -> service.previousSpec().filter(spec -> isKnown || runs(state, service, spec)));
+  /// The same for trials.
+  public static Collection<Trial> all(ClusterState state) {
+    return state.all(Trial.KIND).values();
   }
 
-  private static boolean runs(ClusterState state, Service service, ServiceSpec previous) {
-    return service.rules().triesNewVersions()
-        && !service.spec().mode().isJob()
-        && oldTasks(state, service).stream()
-            .filter(task -> task.containerState() == TaskState.RUNNING)
-            .anyMatch(task -> !service.withSpec(previous).isOutdated(task, state::node));
+  /// Copies the results of the rollout's version, which its service may have left in this pass. A
+  /// comparison that has ended waits for nothing.
+  public static ServiceRollout withResults(
+      ServiceRollout rollout, ClusterState before, ClusterState after) {
+    var canary =
+        after
+            .object(Canary.KIND, rollout.id())
+            .or(() -> before.object(Canary.KIND, rollout.id()))
+            .filter(found -> found.specVersion().equals(rollout.specVersion()))
+            .map(Canary::progress);
+    var comparison =
+        after
+            .object(Trial.KIND, rollout.id())
+            .filter(trial -> trial.specVersion().equals(rollout.specVersion()))
+            .flatMap(Trial::comparison);
+    return rollout
+        .withCanary(canary.or(rollout::canary))
+        .withComparison(comparison.or(() -> rollout.comparison().map(Comparison::ended)));
   }
 
   /// The tasks of earlier versions that run, or are to.
@@ -79,8 +88,9 @@ public final class Trials {
     return state
         .service(serviceId)
         .filter(service -> service.specVersion().equals(specVersion))
-        .filter(service -> Canaries.of(state, service).isEmpty())
-        .flatMap(service -> of(state, service))
+        .map(service -> of(state, service))
+        .filter(rollout -> rollout.canary().isEmpty())
+        .flatMap(RolloutState::trial)
         .filter(trial -> trial.comparison().filter(it -> !it.hasFailed()).isPresent());
   }
 
@@ -114,11 +124,9 @@ public final class Trials {
 
   /// Whether the old tasks have to stay, because the comparison may still take the new version
   /// back. A time far ahead was written by a leader with a wrong clock.
-  public static boolean keepsOldTasks(Comparison comparison, Instant now) {
-    return comparison.awaitsUrl()
-        || comparison
-            .doubtedUntil()
-            .filter(until -> until.isAfter(now) && !until.isAfter(now.plus(DOUBT_TIME)))
-            .isPresent();
+  public static boolean keepsOldTasks(Optional<Comparison> comparison, Instant now) {
+    var doubt = comparison.flatMap(Comparison::doubtedUntil);
+    return comparison.filter(Comparison::awaitsUrl).isPresent()
+        || doubt.filter(end -> end.isAfter(now) && !end.isAfter(now.plus(DOUBT_TIME))).isPresent();
   }
 }

@@ -15,7 +15,6 @@ import skep.core.revisions.RevisionTrust;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.urls.UrlTargets;
-import skep.model.Canary;
 import skep.model.Comparison;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
@@ -23,7 +22,6 @@ import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
 import skep.model.Limits;
 import skep.model.Service;
-import skep.model.Trial;
 import skep.model.UrlCheck;
 import skep.model.UrlCheck.UrlOutcome;
 
@@ -130,8 +128,11 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
 
   private ServiceRollout judged(ServiceRollout rollout, PlanBuilder plan) {
     var service = after.service(rollout.id());
-    var followed =
-        withTrial(Rollouts.followed(withTrial(rollout), before.service(rollout.id()), service));
+    // A trial that fails is copied before the rollout follows the rollback, and that of a restart
+    // afterwards.
+    var copied = Trials.withResults(rollout, before, after);
+    var moved = Rollouts.followed(copied, before.service(rollout.id()), service);
+    var followed = Trials.withResults(moved, before, after);
     if (followed.phase().isOver() || !dirty.services().contains(rollout.id())) {
       return followed;
     }
@@ -143,25 +144,6 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
     }
     judge.wakeAt(next).ifPresent(time -> plan.wakeAt(rollout.id(), time));
     return next.phase().isFailure() ? next.withReason(masked(next.reason(), service.get())) : next;
-  }
-
-  /// A trial that fails is copied before the rollout follows the rollback, and that of a restart
-  /// afterwards. A comparison that has ended waits for nothing.
-  private ServiceRollout withTrial(ServiceRollout rollout) {
-    var canary =
-        after
-            .object(Canary.KIND, rollout.id())
-            .or(() -> before.object(Canary.KIND, rollout.id()))
-            .filter(found -> found.specVersion().equals(rollout.specVersion()))
-            .map(Canary::progress);
-    var comparison =
-        after
-            .object(Trial.KIND, rollout.id())
-            .filter(trial -> trial.specVersion().equals(rollout.specVersion()))
-            .flatMap(Trial::comparison);
-    return rollout
-        .withCanary(canary.or(rollout::canary))
-        .withComparison(comparison.or(() -> rollout.comparison().map(Comparison::ended)));
   }
 
   /// An Engine's error may quote a command or a variable, and viewers may read the verdict.

@@ -82,7 +82,7 @@ public final class Deployments {
   }
 
   public static boolean isSettled(Service service, ServiceState state) {
-    return service.hold().isEmpty()
+    return !service.rollout().isHeld()
         && state.isSettled()
         && (state != ServiceState.RUNNING || !service.spec().runsToEnd());
   }

@@ -17,6 +17,9 @@ import skep.model.DeployHold;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
 import skep.model.Node;
+import skep.model.RolloutState;
+import skep.model.RolloutState.Held;
+import skep.model.RolloutState.Paused;
 import skep.model.ScheduleStatus;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
@@ -60,6 +63,7 @@ public final class RolloutJudge {
   }
 
   private final Service service;
+  private final RolloutState state;
   private final Collection<Task> tasks;
   private final Function<String, Optional<Node>> nodes;
   private final Instant now;
@@ -73,11 +77,12 @@ public final class RolloutJudge {
       Function<String, Optional<Node>> nodes,
       Instant now) {
     this.service = service;
+    this.state = service.rollout();
     this.tasks = tasks;
     this.nodes = nodes;
     this.now = now;
     var counted =
-        isOneShot(service) || service.hold().isPresent()
+        isOneShot(service) || state.isHeld()
             ? tasks
             : tasks.stream().filter(task -> !service.isOutdated(task, nodes)).toList();
     this.health = ServiceHealth.of(service, TaskHealth.of(counted, nodes), nodes, now);
@@ -111,7 +116,7 @@ public final class RolloutJudge {
     if (rollout.phase().isOver()) {
       return rollout;
     }
-    var next = step(rollout.withIsUpdate(rollout.isUpdate() || isUpdating()), goal);
+    var next = step(rollout.withIsUpdate(rollout.isUpdate() || state.isUpdating()), goal);
     if (rollout.phase() != RolloutPhase.ROLLING_BACK || next.phase().isFailure()) {
       return next;
     }
@@ -162,8 +167,8 @@ public final class RolloutJudge {
     if (ComposeLabels.isCreated(service.labels())) {
       return at(rollout, RolloutPhase.SUCCEEDED);
     }
-    if (service.hold().isPresent()) {
-      return held(rollout, service.hold().get(), goal);
+    if (state instanceof Held(var hold, _)) {
+      return held(rollout, hold, goal);
     }
     var earlierRun = tasks.stream().filter(task -> EarlierRuns.isLeftToEnd(service, task, nodes));
     if (earlierRun.findAny().isPresent()) {
@@ -178,17 +183,17 @@ public final class RolloutJudge {
       var hint = "`skep start %s` starts it".formatted(service.name());
       return ended(rollout, RolloutPhase.REPLACED, service.name() + " is stopped", hint);
     }
-    var paused = service.updateStatus().filter(UpdateStatus::isPaused);
+
     if (goal == RolloutGoal.REPLICAS && keepsOldVersion()) {
       return scaled(rollout);
     }
-    if (paused.isPresent()) {
+    if (state instanceof Paused(var status, _)) {
       var hint =
           hasFailedVisitors(rollout)
               ? "it has data, so it was not taken back; `skep rollback -p %s` does that"
                   .formatted(service.stack())
               : waysOn(health);
-      return failed(rollout, pauseReason(paused.get()), hint);
+      return failed(rollout, pauseReason(status), hint);
     }
     return overdue(rollout).orElseGet(() -> converging(rollout, goal));
   }
@@ -196,8 +201,8 @@ public final class RolloutJudge {
   /// Whether the service's replicas get the old version: during a canary, or in a paused update.
   private boolean keepsOldVersion() {
     return service.rules().triesNewVersions()
-        && service.updateStatus().stream()
-            .anyMatch(update -> update.isPaused() || StatusTexts.isCanary(update.message()))
+        && (state.isPaused()
+            || service.updateStatus().stream().anyMatch(it -> StatusTexts.isCanary(it.message())))
         && (Rollouts.isStopped(service)
             || tasks.stream().anyMatch(task -> task.isLive() && service.isOutdated(task, nodes)));
   }
@@ -232,7 +237,7 @@ public final class RolloutJudge {
 
   public static String waysOutOfHold(Service service) {
     var again = "run `skep up` to try again";
-    return service.hold().filter(hold -> hold.stackRevision() > 0).isPresent()
+    return service.rollout().hold().filter(hold -> hold.stackRevision() > 0).isPresent()
         ? again + ", or `skep stack rollback %s` to go back".formatted(service.stack())
         : again;
   }
@@ -306,11 +311,7 @@ public final class RolloutJudge {
   private boolean willRollBack(TaskHealth row) {
     return !StartTimeout.hasData(row.task().spec())
         && service.updateRules().failureAction().equals("rollback")
-        && isUpdating();
-  }
-
-  private boolean isUpdating() {
-    return service.updateStatus().filter(UpdateStatus::isActive).isPresent();
+        && state.isUpdating();
   }
 
   private ServiceRollout converging(ServiceRollout rollout, RolloutGoal goal) {
@@ -339,11 +340,10 @@ public final class RolloutJudge {
     // A time ahead was written by a leader with a wrong clock.
     var since = rollout.stableSince().filter(time -> !time.isAfter(now)).orElse(now);
     // The update of a `skep up` service can still fail, or has old tasks that serve.
-    boolean isCompared =
-        rollout.comparison().filter(it -> Trials.keepsOldTasks(it, now)).isPresent();
+    boolean isCompared = Trials.keepsOldTasks(rollout.comparison(), now);
     boolean isHandingOver =
         service.rules().handsOver()
-            && isUpdating()
+            && state.isUpdating()
             && (isCompared || now.isBefore(handedOver(since)));
     return now.isBefore(since.plus(monitor(service))) || isHandingOver
         ? at(rollout, RolloutPhase.VERIFYING).withStableSince(Optional.of(since))
@@ -358,7 +358,7 @@ public final class RolloutJudge {
   private boolean isGivenUp() {
     return health.state() == ServiceState.FAILING
         && health.tasks().stream().noneMatch(row -> row.task().isLive())
-        && !isUpdating()
+        && !state.isUpdating()
         && service.spec().taskTemplate().restartPolicy().condition() == RestartCondition.NONE;
   }
 

@@ -69,9 +69,9 @@ public final class Rollouts {
     if (service.specVersion().equals(rollout.specVersion())) {
       return rollout;
     }
-    var update = service.updateStatus().filter(UpdateStatus::isRollback);
+    boolean isRollback = service.rollout().isRollback();
     // Only an automatic rollback leaves no previous spec.
-    if (update.isPresent() && service.previousSpec().isEmpty()) {
+    if (isRollback && service.previousSpec().isEmpty()) {
       return takenBack(rollout, service);
     }
     if (before
@@ -80,8 +80,7 @@ public final class Rollouts {
         .isPresent()) {
       return rollout.withSpecVersion(service.specVersion()).withStableSince(Optional.empty());
     }
-    return replaced(
-        rollout, update.isPresent() ? "it was rolled back" : "it was given another version");
+    return replaced(rollout, isRollback ? "it was rolled back" : "it was given another version");
   }
 
   /// The rollout once the leader has begun to bring back the previous version of `service`.

@@ -23,7 +23,6 @@ import skep.model.Node.NodeState;
 import skep.model.OomKills;
 import skep.model.ScheduleStatus;
 import skep.model.Service;
-import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
@@ -123,18 +122,13 @@ public final class FailureRecorder {
   }
 
   private void service(Service old, Service service) {
-    var was = old.updateStatus();
-    service
-        .updateStatus()
-        .filter(update -> was.filter(last -> last.state().equals(update.state())).isEmpty())
-        .ifPresent(
-            update -> {
-              if (update.isPaused()) {
-                failedUpdate(service, update.isRollback() ? "rollback paused" : "update paused");
-              } else if (update.isRollback() && was.filter(UpdateStatus::isRollback).isEmpty()) {
-                failedUpdate(service, "update rolled back");
-              }
-            });
+    var was = old.rollout();
+    var is = service.rollout();
+    if (is.isPaused() && !(was.isPaused() && was.isRollback() == is.isRollback())) {
+      failedUpdate(service, is.isRollback() ? "rollback paused" : "update paused");
+    } else if (is.isRollback() && !was.isRollback()) {
+      failedUpdate(service, "update rolled back");
+    }
     var run =
         service.scheduleStatus().filter(status -> status.state() == ScheduleStatus.RunState.FAILED);
     if (run.isPresent() && old.scheduleStatus().filter(ScheduleStatus::isRunning).isPresent()) {

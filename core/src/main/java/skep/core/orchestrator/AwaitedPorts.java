@@ -9,7 +9,6 @@ import skep.core.store.ClusterState;
 import skep.model.PortConfig;
 import skep.model.RolloutLabels;
 import skep.model.Service;
-import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.TaskProbe;
 
@@ -47,8 +46,7 @@ public record AwaitedPorts(List<String> ports) {
   /// A task that had the same spec knows best, as in a rollback. A slot that the update adds takes
   /// the ports of another. After the update, only a task that still runs counts.
   private static Optional<Task> predecessor(ClusterState state, Service service, Task task) {
-    boolean isUpdating =
-        service.updateStatus().filter(update -> update.isActive() || update.isPaused()).isPresent();
+    boolean isUpdating = service.rollout().isUpdating() || service.rollout().isPaused();
     return state.tasksOfService(service.id()).values().stream()
         .filter(other -> other.probe().isPresent() && (isUpdating || other.isLive()))
         .filter(other -> other.specVersion().index() < task.specVersion().index())
@@ -63,11 +61,8 @@ public record AwaitedPorts(List<String> ports) {
   /// A version that never listened may have been broken, unless a rollback asks for it.
   private static boolean isPrecedent(ClusterState state, Service service, Task old) {
     return !service.isOutdated(old, state::node)
-        && (isRollback(service) || !old.probe().orElse(TaskProbe.NONE).ports().isEmpty());
-  }
-
-  private static boolean isRollback(Service service) {
-    return service.updateStatus().filter(UpdateStatus::isRollback).isPresent();
+        && (service.rollout().isRollback()
+            || !old.probe().orElse(TaskProbe.NONE).ports().isEmpty());
   }
 
   static AwaitedPorts after(ClusterState state, Service service, Task old, Task task) {
@@ -89,7 +84,7 @@ public record AwaitedPorts(List<String> ports) {
     // A random port never comes again, and an earlier version may have had another port.
     boolean isUnknown =
         listened.stream().allMatch(AwaitedPorts::isEphemeral)
-            || (isRollback(service) && service.isOutdated(old, state::node));
+            || (service.rollout().isRollback() && service.isOutdated(old, state::node));
     return new AwaitedPorts(
         isUnknown
             ? List.of(ANY)

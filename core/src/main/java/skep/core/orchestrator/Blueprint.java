@@ -4,6 +4,7 @@ import java.util.Comparator;
 import skep.core.routing.AuthServices;
 import skep.core.store.ClusterState;
 import skep.model.ClusterObject.Version;
+import skep.model.RolloutState.Held;
 import skep.model.Service;
 import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task;
@@ -25,18 +26,17 @@ record Blueprint(TaskSpec spec, EndpointSpec endpoint, Version version) {
   /// While a service is held, that is the version that serves. A running task comes before the
   /// stored spec, whose own update may have failed. A newer task of another version was on trial.
   static Blueprint released(ClusterState state, Service service) {
-    var hold = service.hold().filter(found -> found.serving().isPresent());
-    if (hold.isEmpty()) {
+    if (!(service.rollout() instanceof Held(var hold, _)) || hold.serving().isEmpty()) {
       return of(state, service);
     }
-    var serving = service.withSpec(hold.get().serving().get());
+    var serving = service.withSpec(hold.serving().get());
     return state.tasksOfService(service.id()).values().stream()
         .filter(task -> task.isLive() && task.state() == TaskState.RUNNING)
-        .filter(hold.get()::allows)
+        .filter(hold::allows)
         .max(
             Comparator.comparing((Task task) -> !serving.isOutdated(task, state::node))
                 .thenComparing(Task::createdAt))
         .map(Blueprint::of)
-        .orElseGet(() -> of(state, serving.withSpecVersion(hold.get().released())));
+        .orElseGet(() -> of(state, serving.withSpecVersion(hold.released())));
   }
 }

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 import skep.core.canary.Canaries;
+import skep.core.canary.Trials;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.store.ClusterState;
 import skep.model.Canary;
@@ -18,15 +19,13 @@ public final class CanaryReconciler implements Reconciler {
   public Plan reconcile(Inputs inputs) {
     var state = inputs.state();
     var plan = new PlanBuilder();
-    for (var canary : state.all(Canary.KIND).values()) {
+    for (var canary : Trials.canaries(state)) {
       if (!inputs.dirty().services().contains(canary.id())) {
         continue;
       }
-      var service = state.service(canary.id()).filter(it -> Canaries.of(state, it).isPresent());
-      if (service.isEmpty() && hasJustEnded(state, canary)) {
-        continue;
-      }
-      if (service.isEmpty()) {
+      var service = state.service(canary.id());
+      boolean hasEffect = service.flatMap(it -> Trials.of(state, it).canary()).isPresent();
+      if (!hasEffect && !hasJustEnded(state, canary)) {
         plan.remove("canary of %s -> removed".formatted(canary.id()), Canary.KIND, canary.id());
       } else if (canary.progress().isOpen() && !Slot.isUpdateGivenUp(service.get())) {
         var next = next(state, service.get(), canary.progress(), inputs.now());

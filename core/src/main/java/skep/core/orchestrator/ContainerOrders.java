@@ -14,7 +14,6 @@ import skep.model.Feature;
 import skep.model.Node;
 import skep.model.RunState;
 import skep.model.Service;
-import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
@@ -89,8 +88,7 @@ public final class ContainerOrders implements Reconciler {
         && task.spec().restartPolicy().condition() == RestartCondition.ON_FAILURE) {
       return true;
     }
-    var update = state.service(task.serviceId()).flatMap(Service::updateStatus);
-    return update.filter(UpdateStatus::isActive).isPresent()
+    return state.service(task.serviceId()).filter(it -> it.rollout().isUpdating()).isPresent()
         && (!exit.get().isEmpty()
             || state.tasksOfService(task.serviceId()).values().stream()
                 .anyMatch(it -> it.isLive() && it.slot() == task.slot() && !it.equals(task)));

@@ -15,6 +15,6 @@ final class CreatedServices {
   static boolean holds(Service service, Task task) {
     return ComposeLabels.isCreated(service.labels())
         || (task.state() != TaskState.NEW
-            && service.hold().filter(hold -> hold.released().index() == 0).isPresent());
+            && service.rollout().hold().filter(hold -> hold.released().index() == 0).isPresent());
   }
 }

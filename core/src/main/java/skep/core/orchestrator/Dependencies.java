@@ -12,6 +12,7 @@ import skep.core.store.TaskReason;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.DeployHold.Awaited;
+import skep.model.RolloutState.Held;
 import skep.model.Service;
 import skep.model.ServiceSpec.DependencyCondition;
 import skep.model.Task;
@@ -57,12 +58,11 @@ public final class Dependencies implements Reconciler {
     }
     var start =
         service.isReleased() ? TaskReason.NONE : unmet(inputs, service).orElse(TaskReason.NONE);
-    return task ->
-        service
-            .hold()
-            .filter(hold -> !hold.allows(task))
-            .map(hold -> reason(hold.awaited().map(Awaited::service).orElse(""), hold.message()))
-            .orElse(start);
+    if (!(service.rollout() instanceof Held(var hold, _))) {
+      return _ -> start;
+    }
+    var held = reason(hold.awaited().map(Awaited::service).orElse(""), hold.message());
+    return task -> hold.allows(task) ? start : held;
   }
 
   /// Nothing waits for a service that was removed, or for a job's schedule.
@@ -98,7 +98,7 @@ public final class Dependencies implements Reconciler {
       return Optional.empty();
     }
     boolean isOrdered = service.rules().deploysInOrder();
-    if (isOrdered && service.servingSpec().isEmpty() && !hasRun(state, service)) {
+    if (isOrdered && service.rollout().keptByHold().isEmpty() && !hasRun(state, service)) {
       return DeployHolds.awaited(state, service, inputs.now())
           .map(first -> reason(first.service(), first.message()));
     }
@@ -120,7 +120,7 @@ public final class Dependencies implements Reconciler {
   /// run waits only for those that are starting without trouble, as after a reboot.
   private static boolean isComing(Inputs inputs, Service other, DependencyCondition condition) {
     return condition != DependencyCondition.SERVICE_COMPLETED_SUCCESSFULLY
-        && (other.hold().isEmpty() || other.servingSpec().isPresent())
+        && (!other.rollout().isHeld() || other.rollout().keptByHold().isPresent())
         && Readiness.of(inputs.state(), other, condition, false, inputs.now()) == Readiness.PENDING;
   }
 

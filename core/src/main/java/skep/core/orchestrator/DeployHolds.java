@@ -14,9 +14,9 @@ import skep.model.ComposeOrder;
 import skep.model.ComposeOrder.Dependency;
 import skep.model.DeployHold;
 import skep.model.DeployHold.Awaited;
+import skep.model.RolloutState.Held;
 import skep.model.RunState;
 import skep.model.Service;
-import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 
 /// Removes each [DeployHold] when the current versions of the service's dependencies are ready, and
@@ -26,7 +26,7 @@ public final class DeployHolds implements Reconciler {
   public Plan reconcile(Inputs inputs) {
     var plan = new PlanBuilder();
     for (var service : inputs.dirtyServices()) {
-      service.hold().ifPresent(hold -> check(inputs, service, hold, plan));
+      service.rollout().hold().ifPresent(hold -> check(inputs, service, hold, plan));
     }
     return plan.plan();
   }
@@ -53,13 +53,11 @@ public final class DeployHolds implements Reconciler {
     var template = service.spec().taskTemplate();
     return hold.serving()
         .map(spec -> spec.taskTemplate())
-        .map(old -> isRollback(service) ? old.withForceUpdate(template.forceUpdate()) : old)
+        .map(
+            old ->
+                service.rollout().isRollback() ? old.withForceUpdate(template.forceUpdate()) : old)
         .filter(template::isEquivalent)
         .isPresent();
-  }
-
-  private static boolean isRollback(Service service) {
-    return service.updateStatus().filter(UpdateStatus::isRollback).isPresent();
   }
 
   /// Whether a command has taken the replicas of `other`. Nothing waits for a service that was
@@ -124,13 +122,13 @@ public final class DeployHolds implements Reconciler {
 
     /// How the version of `other` that was deployed with the held one was taken away, if it was.
     private Optional<String> withdrawal(Service other) {
-      if (held.hold().isEmpty()) {
+      if (!(held.rollout() instanceof Held(var hold, _))) {
         return Optional.empty();
       }
-      var hold = held.hold().get();
       if (!hold.awaits(other.specVersion())) {
+        boolean isBack = other.rollout().isRollback();
         return Optional.of(
-            isRollback(other) ? "was rolled back" : "no longer has the version that was deployed");
+            isBack ? "was rolled back" : "no longer has the version that was deployed");
       }
       boolean isStoppedByHand =
           state.tasksOfService(other.id()).values().stream()

@@ -5,6 +5,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import skep.core.canary.Trials;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.volumes.ServiceTie;
@@ -47,8 +48,8 @@ public record Dirty(
     var services = new TreeSet<>(state.services().keySet());
     services.addAll(state.tasksOfService().keySet());
     services.addAll(state.all(RemovedService.KIND).keySet());
-    services.addAll(state.all(Canary.KIND).keySet());
-    services.addAll(state.all(Trial.KIND).keySet());
+    Trials.canaries(state).forEach(canary -> services.add(canary.id()));
+    Trials.all(state).forEach(trial -> services.add(trial.id()));
     var nodes = new TreeSet<>(state.nodes().keySet());
     nodes.addAll(state.tasksOfNode().keySet());
     nodes.addAll(state.all(NodeVolumes.KIND).keySet());

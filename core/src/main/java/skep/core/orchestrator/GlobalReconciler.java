@@ -75,7 +75,7 @@ public final class GlobalReconciler implements Reconciler {
 
   private static boolean mayStay(Service service, Node node) {
     return switch (node.spec().availability()) {
-      case ACTIVE -> service.hold().isPresent() || NodeFitness.meetsConstraints(service, node);
+      case ACTIVE -> service.rollout().isHeld() || NodeFitness.meetsConstraints(service, node);
       case PAUSE, DRAIN -> true;
     };
   }

@@ -43,7 +43,7 @@ public final class LostContact implements Reconciler {
             .service(task.serviceId())
             .filter(
                 known ->
-                    known.hold().isPresent()
+                    known.rollout().isHeld()
                         || Slot.isUpdateGivenUp(known)
                         || !known.isOutdated(task, state::node));
     if (service.isEmpty()

@@ -3,10 +3,9 @@ package skep.core.orchestrator;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
-import skep.core.canary.Canaries;
+import skep.core.canary.Trials;
 import skep.core.store.ClusterState;
 import skep.model.Service;
-import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec.DependencyCondition;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -57,13 +56,12 @@ enum Readiness {
           case SERVICE_COMPLETED_SUCCESSFULLY ->
               count(slots, slot -> hasEnded(slot, TaskState.COMPLETE)) >= wanted;
         };
-    if (isMet && !(isDeploy && Canaries.of(state, service).isPresent())) {
+    if (isMet && !(isDeploy && Trials.of(state, service).canary().isPresent())) {
       return MET;
     }
     boolean awaitsEnd = condition == DependencyCondition.SERVICE_COMPLETED_SUCCESSFULLY;
     var open = slots.stream().filter(slot -> !awaitsEnd || !hasEnded(slot, TaskState.COMPLETE));
-    if (service.updateStatus().filter(UpdateStatus::isPaused).isPresent()
-        || open.anyMatch(slot -> hasGivenUp(service, slot, now))) {
+    if (service.rollout().isPaused() || open.anyMatch(slot -> hasGivenUp(service, slot, now))) {
       return FAILED;
     }
     return slots.stream().anyMatch(Readiness::isTroubled) ? TROUBLED : PENDING;

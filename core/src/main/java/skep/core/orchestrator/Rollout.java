@@ -5,11 +5,15 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import skep.core.canary.Canaries;
+import skep.core.canary.Trials;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
+import skep.model.RolloutState.Held;
+import skep.model.RolloutState.InCanary;
+import skep.model.RolloutState.Paused;
+import skep.model.RolloutState.Rolling;
+import skep.model.RolloutState.Settled;
 import skep.model.Service;
-import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -30,17 +34,14 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
   /// @param slots in the order of the update, all needed and none free
   void keep(List<Slot> slots) {
     var keeper = new SlotKeeper(inputs, service, plan);
-    if (service.hold().isPresent()
-        || service.updateStatus().filter(UpdateStatus::isPaused).isPresent()) {
-      slots.forEach(keeper::keep);
-      return;
+    switch (Trials.of(inputs.state(), service)) {
+      case Held _, Paused _ -> slots.forEach(keeper::keep);
+      case InCanary _ -> keepCanary(keeper, slots);
+      case Rolling _, Settled _ -> {
+        var wave = Wave.of(inputs.state(), service, slots, inputs.now(), this::isDue);
+        update(new SlotKeeper(inputs, service, plan, wave), withdrawSurplus(keeper, slots), wave);
+      }
     }
-    if (Canaries.of(inputs.state(), service).isPresent()) {
-      keepCanary(keeper, slots);
-      return;
-    }
-    var wave = Wave.of(inputs.state(), service, slots, inputs.now(), this::isDue);
-    update(new SlotKeeper(inputs, service, plan, wave), withdrawSurplus(keeper, slots), wave);
   }
 
   /// Stops the waiting successors beyond the parallelism. A wave leaves them when the service's

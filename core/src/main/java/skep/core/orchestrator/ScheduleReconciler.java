@@ -55,7 +55,7 @@ public final class ScheduleReconciler implements Reconciler {
       return;
     }
     // A run keeps the template with which it began, so it begins only after a hold.
-    boolean isPutOff = service.hold().isPresent() && !status.isRunning();
+    boolean isPutOff = service.rollout().isHeld() && !status.isRunning();
     boolean isDue =
         !isPutOff && status.nextRun().filter(next -> !next.isAfter(inputs.now())).isPresent();
     boolean isRequested = !isPutOff && status.isRequested();

@@ -2,7 +2,6 @@ package skep.core.orchestrator;
 
 import java.util.Comparator;
 import java.util.Optional;
-import skep.core.canary.Canaries;
 import skep.core.canary.Trials;
 import skep.core.store.ClusterState;
 import skep.model.ClusterObject.Version;
@@ -36,7 +35,7 @@ record ServingVersion(ClusterState state, Service service, Slot slot) {
   /// For the first task of a free slot. The slot of a node that was drained long ago may have a
   /// version that serves no more, so a running task comes first.
   Optional<Blueprint> ofFreeSlot() {
-    if (!keepsOldVersion() || service.hold().isPresent()) {
+    if (!keepsOldVersion() || service.rollout().isHeld()) {
       return ofSuccessor();
     }
     if (slot.newest().isPresent() && ofSuccessor().isEmpty()) {
@@ -53,8 +52,8 @@ record ServingVersion(ClusterState state, Service service, Slot slot) {
 
   /// Whether the slot's task is a canary whose old task has ended or lost its node.
   boolean hasLoneCanary() {
-    return service.hold().isEmpty()
-        && Canaries.of(state, service).isPresent()
+    return !service.rollout().isHeld()
+        && Trials.of(state, service).canary().isPresent()
         && slot.newest().filter(newest -> !isOld(newest)).isPresent()
         && Handover.serving(state, service, slot).isEmpty();
   }
@@ -69,26 +68,27 @@ record ServingVersion(ClusterState state, Service service, Slot slot) {
     if (old.isPresent()) {
       return old.filter(task -> canRunAgain(task.spec())).map(Blueprint::of);
     }
-    boolean isPlanned = Trials.of(state, service).filter(Trial::previousServes).isPresent();
+    boolean isPlanned = Trials.of(state, service).trial().filter(Trial::previousServes).isPresent();
     return isPlanned || !Trials.hasData(service) ? stored() : Optional.empty();
   }
 
   /// The version that serves, when no task of it is left to copy.
   private Optional<Blueprint> stored() {
     var earlier = new Version(service.specVersion().index() - 1);
-    return Trials.servingSpec(state, service)
+    return Trials.of(state, service)
+        .serving()
         .map(spec -> Blueprint.of(state, service.withSpec(spec).withSpecVersion(earlier)))
         .filter(blueprint -> canRunAgain(blueprint.spec()));
   }
 
   private boolean keepsOldVersion() {
-    return Slot.isUpdateGivenUp(service) || Canaries.of(state, service).isPresent();
+    return Slot.isUpdateGivenUp(service) || Trials.of(state, service).canary().isPresent();
   }
 
   /// The old task that `successor` was to replace, if it ended for another reason.
   private Optional<Task> neverReplacedBy(Task successor) {
     return slot.tasks().stream()
-        .filter(_ -> service.hold().isEmpty())
+        .filter(_ -> !service.rollout().isHeld())
         .filter(task -> task.desiredState() == TaskState.SHUTDOWN && isOld(task))
         .max(Comparator.comparing(Task::updatedAt).thenComparing(Task::createdAt))
         .filter(old -> hasOutlasted(old, successor) || hasDiedBeside(old, successor))

@@ -10,7 +10,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import skep.core.store.ClusterState;
 import skep.model.Service;
-import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 
@@ -115,8 +114,7 @@ record Slot(int number, Optional<String> nodeId, List<Task> tasks) {
   /// hold ends the update before it in the same way.
   static boolean isUpdateGivenUp(Service service) {
     return Handover.appliesTo(service)
-        && (service.hold().isPresent()
-            || service.updateStatus().filter(UpdateStatus::isPaused).isPresent());
+        && (service.rollout().isHeld() || service.rollout().isPaused());
   }
 
   /// The task that represents the slot; empty when the slot is free.

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
-import skep.core.canary.Canaries;
 import skep.core.canary.Trials;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
@@ -104,9 +103,7 @@ final class SlotKeeper {
 
   /// Whether a comparison may still take the service's version back.
   boolean keepsOldTasks() {
-    return Trials.comparison(inputs.state(), service)
-        .filter(comparison -> Trials.keepsOldTasks(comparison, inputs.now()))
-        .isPresent();
+    return Trials.keepsOldTasks(Trials.of(inputs.state(), service).comparison(), inputs.now());
   }
 
   /// Creates the first task of a free slot.
@@ -179,7 +176,7 @@ final class SlotKeeper {
   }
 
   private boolean hasCanary() {
-    return Canaries.of(inputs.state(), service).isPresent();
+    return Trials.of(inputs.state(), service).canary().isPresent();
   }
 
   /// Whether `task` may run beside its replacement: in a start-first update, or in a handover.

@@ -9,7 +9,6 @@ import skep.core.store.Draft;
 import skep.core.store.StoreAction;
 import skep.model.Feature;
 import skep.model.Service;
-import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 
 /// Owns [Task#stopTimeout]. A request gives its timeout to all live tasks of the services that it
@@ -79,7 +78,7 @@ public final class StopTimeouts implements Reconciler {
       return false;
     }
     var service = state.service(task.serviceId()).orElseThrow();
-    return service.updateStatus().filter(UpdateStatus::isPaused).isPresent()
-        || (service.hold().isEmpty() && !service.isOutdated(task, state::node));
+    return service.rollout().isPaused()
+        || (!service.rollout().isHeld() && !service.isOutdated(task, state::node));
   }
 }

@@ -1,13 +1,11 @@
 package skep.core.orchestrator;
 
 import java.util.List;
-import skep.core.canary.Canaries;
 import skep.core.canary.Trials;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.store.ClusterState;
 import skep.model.Comparison;
 import skep.model.Service;
-import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Trial;
@@ -20,15 +18,16 @@ public final class TrialReconciler implements Reconciler {
   public Plan reconcile(Inputs inputs) {
     var state = inputs.state();
     var plan = new PlanBuilder();
-    for (var trial : state.all(Trial.KIND).values()) {
+    for (var trial : Trials.all(state)) {
       if (!inputs.dirty().services().contains(trial.id())) {
         continue;
       }
-      var service = state.service(trial.id()).filter(it -> Trials.of(state, it).isPresent());
-      if (service.isPresent() && waits(state, service.get())) {
+      var service = state.service(trial.id());
+      var rollout = service.map(it -> Trials.of(state, it)).filter(it -> it.trial().isPresent());
+      if (rollout.filter(it -> it.isHeld() || it.canary().isPresent()).isPresent()) {
         continue;
       }
-      if (service.isEmpty() || hasTakenOver(state, service.get())) {
+      if (rollout.isEmpty() || hasTakenOver(state, service.get())) {
         plan.remove("trial of %s -> ended".formatted(trial.id()), Trial.KIND, trial.id());
         continue;
       }
@@ -46,10 +45,6 @@ public final class TrialReconciler implements Reconciler {
     return plan.plan();
   }
 
-  private static boolean waits(ClusterState state, Service service) {
-    return service.hold().isPresent() || Canaries.of(state, service).isPresent();
-  }
-
   /// A paused update without tasks has taken nothing over: its service was stopped.
   private static boolean hasTakenOver(ClusterState state, Service service) {
     List<Task> wanted =
@@ -57,7 +52,7 @@ public final class TrialReconciler implements Reconciler {
             .filter(task -> task.desiredState().compareTo(TaskState.RUNNING) <= 0)
             .toList();
     return wanted.stream().noneMatch(task -> service.isOutdated(task, state::node))
-        && !(wanted.isEmpty() && service.updateStatus().filter(UpdateStatus::isPaused).isPresent());
+        && !(wanted.isEmpty() && service.rollout().isPaused());
   }
 
   private static boolean mayHaveWritten(ClusterState state, Service service) {

@@ -10,7 +10,6 @@ import skep.model.PortConfig;
 import skep.model.RolloutLabels;
 import skep.model.RouteLabels;
 import skep.model.Service;
-import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.SharedNetwork;
 import skep.model.Task;
@@ -117,7 +116,7 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
     var labels = RolloutLabels.of(service.labels());
     var spec = service.spec();
     return spec.rollbackConfig()
-        .filter(_ -> service.updateStatus().filter(UpdateStatus::isRollback).isPresent())
+        .filter(_ -> service.rollout().isRollback())
         .filter(config -> config.isStartFirst() || !labels.isRollbackOrderOpen())
         .or(
             () ->

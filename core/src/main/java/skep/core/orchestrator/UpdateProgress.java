@@ -3,12 +3,13 @@ package skep.core.orchestrator;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import skep.core.canary.Canaries;
 import skep.core.canary.Trials;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
 import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
+import skep.model.Canary;
+import skep.model.CanaryProgress.CanaryOutcome;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
@@ -53,22 +54,20 @@ final class UpdateProgress {
   }
 
   private Service next(Service service, List<Slot> slots) {
-    var status = service.updateStatus();
-    if (service.hold().isPresent()
-        || status.filter(UpdateStatus::isPaused).isPresent()
-        || ComposeLabels.isCreated(service.labels())) {
+    var rollout = Trials.of(inputs.state(), service);
+    if (rollout.isHeld() || rollout.isPaused() || ComposeLabels.isCreated(service.labels())) {
       return service;
     }
     long outdated = slots.stream().filter(slot -> isOutdated(service, slot)).count();
-    var canary = Canaries.of(inputs.state(), service);
-    if (status.filter(UpdateStatus::isActive).isEmpty()) {
+    var canary = rollout.canary();
+    if (!rollout.isUpdating()) {
       var begun = UpdateStatus.updating(inputs.now(), placed(service, slots));
       return outdated == 0 && canary.isEmpty()
           ? service
-          : service.withUpdateStatus(Optional.of(withCanary(service, begun)));
+          : service.withUpdateStatus(Optional.of(withCanary(canary, begun)));
     }
-    var active = withCanary(service, status.get());
-    if (canary.filter(Canaries::hasFailed).isPresent()) {
+    var active = withCanary(canary, service.updateStatus().orElseThrow());
+    if (canary.isPresent() && canary.get().progress().outcome() == CanaryOutcome.FAILED) {
       // The rollout first stops a canary that has lost its old task. In a rollback, that canary
       // would count as its slot's old task, and serve until it is replaced.
       return slots.stream().anyMatch(slot -> restoresOldTask(service, slot))
@@ -80,11 +79,10 @@ final class UpdateProgress {
           ": the canary cannot be judged, because the previous version does not run; --canary 0 deploys without one";
       return failed(service, active, why, slots, true);
     }
-    var worse =
-        Trials.comparison(inputs.state(), service).filter(it -> it.takesBack() && it.hasFailed());
+    var worse = rollout.comparison().filter(it -> it.takesBack() && it.hasFailed());
     if (worse.isPresent() && hasRunningOldTask(service)) {
       boolean rollsBack =
-          Trials.servingSpec(inputs.state(), service).isPresent()
+          rollout.serving().isPresent()
               && (canary.isPresent() || !Trials.hasData(service) || asksForRollback(service));
       return failed(service, active, ": " + worse.get().reason(), slots, rollsBack);
     }
@@ -135,8 +133,7 @@ final class UpdateProgress {
   }
 
   /// The message tells clients, which cannot read the canary, why the update waits.
-  private UpdateStatus withCanary(Service service, UpdateStatus status) {
-    var canary = Canaries.of(inputs.state(), service);
+  private UpdateStatus withCanary(Optional<Canary> canary, UpdateStatus status) {
     if (canary.isPresent()) {
       return status.withMessage(StatusTexts.canary(canary.get().progress().rule()));
     }
@@ -167,7 +164,7 @@ final class UpdateProgress {
               .formatted(successor.name(), successor.status().err()));
     }
     var handover = Handover.of(inputs.state(), service, slot);
-    if (Canaries.of(inputs.state(), service).isPresent()) {
+    if (Trials.of(inputs.state(), service).canary().isPresent()) {
       var order = handover.filter(Handover::isPrepared).map(Handover::order);
       if (order.filter(it -> !it.isStartFirst()).isPresent()) {
         return Optional.of(": the canary cannot run beside its old task: " + order.get().reason());

@@ -17,7 +17,6 @@ import skep.model.ComposeOrder;
 import skep.model.Feature;
 import skep.model.RolloutLabels;
 import skep.model.Service;
-import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -43,7 +42,7 @@ record Wave(Optional<Slot> next, Set<String> waiting, boolean keepsOldTasks) {
   /// successors at once.
   static boolean appliesTo(ClusterState state, Service service) {
     var spec = service.spec();
-    boolean isRollback = service.updateStatus().filter(UpdateStatus::isRollback).isPresent();
+    boolean isRollback = service.rollout().isRollback();
     return Handover.appliesTo(service)
         && !setsPace(service, spec.updateConfig(), RolloutLabels.OF_UPDATES)
         && !(isRollback && setsPace(service, spec.rollbackConfig(), RolloutLabels.OF_ROLLBACKS))
@@ -91,9 +90,7 @@ record Wave(Optional<Slot> next, Set<String> waiting, boolean keepsOldTasks) {
       return NONE;
     }
     boolean isProven =
-        hasReady
-            && Trials.comparison(state, service).stream()
-                .noneMatch(comparison -> Trials.keepsOldTasks(comparison, now));
+        hasReady && !Trials.keepsOldTasks(Trials.of(state, service).comparison(), now);
     var memory = new NodeMemory(state, slots);
     var waiting = new TreeSet<String>();
     boolean isObserving = false;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
-import skep.core.canary.Canaries;
+import skep.core.canary.Trials;
 import skep.core.deployments.Rollouts;
 import skep.core.orchestrator.UpdateOrder;
 import skep.core.requests.ControlException.Kind;
@@ -19,7 +19,6 @@ import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Service;
-import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 
@@ -81,9 +80,9 @@ final class CanaryRequests {
 
   /// @return the rule of the canary that has begun
   private Optional<CanaryRule> begin(Service service) {
+    var earlier = before.service(service.id()).flatMap(it -> Trials.of(before, it).canary());
     var restarted =
-        Canaries.of(draft.state(), service)
-            .filter(canary -> !Optional.of(canary).equals(before.object(Canary.KIND, canary.id())));
+        Trials.of(draft.state(), service).canary().filter(it -> !earlier.equals(Optional.of(it)));
     if (restarted.isPresent() && !asksForVersion(service)) {
       return restarted.map(canary -> canary.progress().rule());
     }
@@ -129,7 +128,7 @@ final class CanaryRequests {
     return bringsFiles
         && (asked.isPresent()
             || !Rollouts.isRestart(earlier, service)
-            || earlier.updateStatus().filter(UpdateStatus::isPaused).isPresent());
+            || earlier.rollout().isPaused());
   }
 
   /// A restart brings no new version, unless it tries a failed update again.

@@ -22,8 +22,8 @@ import skep.model.ComposeOrder;
 import skep.model.ContainerOrder.ContainerAction;
 import skep.model.DeployHold;
 import skep.model.Feature;
+import skep.model.RolloutState.Held;
 import skep.model.Service;
-import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec;
 import skep.model.Task;
 
@@ -49,13 +49,14 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
         continue;
       }
       var dependencies = ComposeOrder.of(service.spec()).dependencies().keySet();
+      boolean isHeld = service.rollout().isHeld();
       if (ComposeLabels.isCreated(service.labels())) {
-        service.hold().ifPresent(_ -> release(service));
+        service.rollout().hold().ifPresent(_ -> release(service));
       } else if (dependencies.stream().anyMatch(names::contains)) {
         hold(service, !editsVersions);
-      } else if (service.hold().isPresent() || (!dependencies.isEmpty() && isChanged(service))) {
+      } else if (isHeld || (!dependencies.isEmpty() && isChanged(service))) {
         release(service);
-        if (service.hold().isPresent() && !isChanged(service) && !isIn(restarts, service)) {
+        if (isHeld && !isChanged(service) && !isIn(restarts, service)) {
           restarts.add(update(service, "no longer waits for its dependencies"));
         }
       }
@@ -107,7 +108,7 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
   List<StackChange> rolledBack(String stack, long revision, Collection<String> names) {
     members(stack).stream()
         .filter(service -> names.contains(service.name()) && !isOneShot(service))
-        .filter(service -> service.hold().filter(h -> revision <= h.stackRevision()).isPresent())
+        .filter(it -> it.rollout() instanceof Held(var hold, _) && revision <= hold.stackRevision())
         .forEach(this::release);
     var restarts = restart(stack, _ -> true, other -> isUpdated(other) && !isOneShot(other));
     members(stack).stream()
@@ -135,10 +136,9 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
   /// @param keepsVersions whether the change is one of variables or of the data of secrets
   void followChanges(String stack, boolean keepsVersions) {
     for (var service : members(stack)) {
-      if (service.hold().isEmpty()) {
+      if (!(service.rollout() instanceof Held(var hold, _))) {
         continue;
       }
-      var hold = service.hold().get();
       var changed =
           Dependencies.allOf(draft.state(), service).stream()
               .filter(other -> !hold.awaits(other.specVersion()))
@@ -153,7 +153,7 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
   private boolean mayFollow(DeployHold hold, Service dependency, boolean keepsVersions) {
     var old = before.service(dependency.id()).filter(known -> hold.awaits(known.specVersion()));
     return old.isPresent()
-        && dependency.updateStatus().filter(UpdateStatus::isRollback).isEmpty()
+        && !dependency.rollout().isRollback()
         && (keepsVersions
             || Rollouts.isRestart(old.get(), dependency)
             || hasSucceeded(old.get(), dependency.updatedAt()));
@@ -168,9 +168,8 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
     before
         .service(service.id())
         .filter(old -> !old.rules().deploysInOrder() && !isChanged(service))
-        .flatMap(Service::updateStatus)
-        .filter(UpdateStatus::isPaused)
-        .ifPresent(paused -> draft.put(service.withUpdateStatus(Optional.of(paused))));
+        .filter(old -> old.rollout().isPaused())
+        .ifPresent(old -> draft.put(service.withUpdateStatus(old.updateStatus())));
   }
 
   /// None while a manager would drop a hold.
@@ -199,7 +198,7 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
           && !isChanged(service)
           && service.schedule().isEmpty()
           && !ComposeLabels.isCreated(service.labels())
-          && service.updateStatus().filter(UpdateStatus::isPaused).isEmpty()) {
+          && !service.rollout().isPaused()) {
         var template = service.spec().taskTemplate();
         handler
             .services()
@@ -227,16 +226,11 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
   /// @param renews whether a hold that it has waits for its dependencies' current versions from now
   private void hold(Service service, boolean renews) {
     var now = draft.nextVersion();
-    var hold =
-        service
-            .hold()
-            .map(known -> renews ? known.renewed(now) : known)
-            .or(
-                () ->
-                    isChanged(service) || wasCreated(service)
-                        ? Optional.of(first(service, now))
-                        : Optional.empty());
-    hold.ifPresent(_ -> draft.put(service.withHold(hold)));
+    if (service.rollout() instanceof Held(var hold, _)) {
+      draft.put(service.withHold(Optional.of(renews ? hold.renewed(now) : hold)));
+    } else if (isChanged(service) || wasCreated(service)) {
+      draft.put(service.withHold(Optional.of(first(service, now))));
+    }
   }
 
   /// The earlier version of a job or one-shot does not run again.
@@ -245,7 +239,7 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
     var serving =
         old.filter(known -> Dependencies.hasRun(before, known))
             .filter(_ -> !service.spec().mode().isJob() && !isOneShot(service))
-            .map(known -> Trials.servingSpec(before, known).orElse(known.spec()));
+            .map(known -> Trials.of(before, known).serving().orElse(known.spec()));
     return new DeployHold(
         serving,
         old.map(Service::specVersion).orElse(Version.NONE),

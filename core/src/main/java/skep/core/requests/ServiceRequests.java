@@ -142,15 +142,15 @@ final class ServiceRequests {
     boolean staysPaused =
         !isTemplateChanged
             && !isRollback
-            && service.updateStatus().filter(UpdateStatus::isPaused).isPresent()
+            && service.rollout().isPaused()
             && !given.mode().equals(service.spec().mode())
             && Revisions.isSame(service.spec(), given)
-            && Trials.servingSpec(before, service).isPresent();
+            && Trials.of(before, service).serving().isPresent();
     var changed =
         (staysPaused ? service : begun(service, isRollback))
             .withPreviousSpec(Optional.of(ComposeLabels.withoutCreated(previous)))
             .withSpec(given)
-            .withHold(service.hold().map(hold -> hold.withAwaited(Optional.empty())))
+            .withHold(service.rollout().hold().map(hold -> hold.withAwaited(Optional.empty())))
             .withUpdatedAt(now);
     var next = isTemplateChanged ? changed.withSpecVersion(draft.nextVersion()) : changed;
     draft.put(SourceAddresses.changed(draft.state(), service, next));

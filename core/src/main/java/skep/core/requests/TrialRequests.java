@@ -2,7 +2,6 @@ package skep.core.requests;
 
 import java.time.Instant;
 import java.util.Optional;
-import skep.core.canary.Canaries;
 import skep.core.canary.Trials;
 import skep.core.deployments.Rollouts;
 import skep.core.deployments.VisitorTerms;
@@ -15,6 +14,7 @@ import skep.model.Canary;
 import skep.model.ClusterObject.Version;
 import skep.model.Comparison;
 import skep.model.RolloutLabels;
+import skep.model.RolloutState.Held;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.Task.TaskState;
@@ -32,23 +32,20 @@ record TrialRequests(Draft draft, Instant now) {
   static Optional<ServiceSpec> previousSpec(
       ClusterState state, Service service, ServiceSpec given) {
     boolean isScaled = Revisions.isSame(service.spec(), given);
-    return Trials.servingSpec(state, service)
-        .filter(
-            spec ->
-                service.servingSpec().isPresent()
-                    || !spec.taskTemplate().isEquivalent(given.taskTemplate()))
+    boolean isKept = service.rollout().keptByHold().isPresent();
+    return Trials.of(state, service)
+        .serving()
+        .filter(spec -> isKept || !spec.taskTemplate().isEquivalent(given.taskTemplate()))
         .map(spec -> isScaled ? Revisions.withReplicasOf(spec, given) : spec)
         .or(() -> beforeHold(service, given));
   }
 
   /// For a held service of which nothing runs. One that has never run gets `given` itself.
   private static Optional<ServiceSpec> beforeHold(Service service, ServiceSpec given) {
-    return service.spec().runsToEnd()
-        ? Optional.empty()
-        : service
-            .hold()
-            .flatMap(
-                hold -> hold.released().index() == 0 ? Optional.of(given) : service.previousSpec());
+    if (service.spec().runsToEnd() || !(service.rollout() instanceof Held(var hold, _))) {
+      return Optional.empty();
+    }
+    return hold.released().index() == 0 ? Optional.of(given) : service.previousSpec();
   }
 
   /// Begins the trial of the version that `next` has. An edit of a version on trial begins its
@@ -57,23 +54,24 @@ record TrialRequests(Draft draft, Instant now) {
   ///
   /// @param before the state with `old`
   void changed(ClusterState before, Service old, Service next, boolean isRollback) {
-    var serving = Trials.servingSpec(before, old);
+    var rollout = Trials.of(before, old);
+    var serving = rollout.serving();
     if (old.specVersion().equals(next.specVersion())
         || isRollback
         || Rollouts.isRestart(serving.map(old::withSpec).orElse(old), next)) {
       return;
     }
-    Canaries.of(before, old)
-        .ifPresent(canary -> draft.put(Canary.begun(next, canary.progress().rule(), now)));
+    rollout.canary().ifPresent(it -> draft.put(Canary.begun(next, it.progress().rule(), now)));
     if (next.stack().isEmpty() || next.spec().runsToEnd() || !Trials.canStore(before)) {
       return;
     }
     boolean oldRuns =
-        old.hold().isEmpty()
+        !rollout.isHeld()
             && before.tasksOfService(old.id()).values().stream()
                 .anyMatch(task -> task.isLive() && task.containerState() == TaskState.RUNNING);
     var comparison =
-        Trials.comparison(before, old)
+        rollout
+            .comparison()
             .map(
                 known ->
                     known.hasFailed() && image(old).equals(image(next))
@@ -105,8 +103,10 @@ record TrialRequests(Draft draft, Instant now) {
   void deployed(ClusterState before, String stack, VisitorTerms terms, boolean edits) {
     var state = draft.state();
     for (var service : Revisions.servicesOf(state, stack)) {
+      var earlier = before.service(service.id()).flatMap(it -> Trials.of(before, it).trial());
       Trials.of(state, service)
-          .filter(trial -> !Optional.of(trial).equals(before.object(Trial.KIND, trial.id())))
+          .trial()
+          .filter(trial -> !earlier.equals(Optional.of(trial)))
           .filter(trial -> !edits || trial.comparison().filter(Comparison::hasFailed).isEmpty())
           .ifPresent(trial -> draft.put(trial.withComparison(comparison(state, service, terms))));
     }
@@ -114,7 +114,7 @@ record TrialRequests(Draft draft, Instant now) {
 
   private static Optional<Comparison> comparison(
       ClusterState state, Service service, VisitorTerms terms) {
-    boolean hasCanary = Canaries.of(state, service).isPresent();
+    boolean hasCanary = Trials.of(state, service).canary().isPresent();
     boolean overlaps =
         Trials.oldTasks(state, service).stream()
             .anyMatch(

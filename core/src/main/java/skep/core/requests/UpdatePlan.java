@@ -8,7 +8,6 @@ import skep.core.orchestrator.Handover;
 import skep.core.orchestrator.UpdateOrder;
 import skep.core.store.ClusterState;
 import skep.model.Service;
-import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 
@@ -32,8 +31,9 @@ final class UpdatePlan {
 
   /// Whether the service's update has failed and the old version still serves.
   static boolean isUnfinished(ClusterState state, Service service) {
-    return service.updateStatus().filter(UpdateStatus::isPaused).isPresent()
-        && (replaced(state, service).isPresent() || Trials.servingSpec(state, service).isPresent());
+    var rollout = Trials.of(state, service);
+    return rollout.isPaused()
+        && (replaced(state, service).isPresent() || rollout.serving().isPresent());
   }
 
   private static Optional<Task> replaced(ClusterState state, Service service) {

@@ -39,7 +39,7 @@ public final class Releases {
   /// The stack's revisions with versions of this service that have not replaced the one that
   /// serves. Those that an earlier version of skep has stored carry no mark.
   private Stream<Long> onTrial(List<ServiceRevision> member) {
-    return Trials.servingSpec(state, serviceOf(member)).stream()
+    return Trials.of(state, serviceOf(member)).serving().stream()
         .filter(serving -> member.stream().anyMatch(each -> isAlike(each, serving)))
         .flatMap(serving -> member.reversed().stream().takeWhile(each -> !isAlike(each, serving)))
         .map(ServiceRevision::stackNumber);
@@ -94,7 +94,7 @@ public final class Releases {
     if (service.spec().runsToEnd()) {
       return Optional.empty();
     }
-    var spec = Trials.servingSpec(state, service).orElse(service.spec());
+    var spec = Trials.of(state, service).serving().orElse(service.spec());
     return succeeded.stream()
         .filter(number -> history.at(member, number).filter(it -> isAlike(it, spec)).isPresent())
         .findFirst()
@@ -111,7 +111,7 @@ public final class Releases {
       boolean hasRun =
           member.stream()
               .filter(each -> each.stackNumber() > number)
-              .filter(each -> service.hold().isEmpty() || !each.equals(member.getLast()))
+              .filter(each -> !service.rollout().isHeld() || !each.equals(member.getLast()))
               .filter(each -> each.source().filter(source -> source.isRollback()).isEmpty())
               .anyMatch(each -> then.filter(each.spec().taskTemplate()::isEquivalent).isEmpty());
       if (hasRun && ComposeOrder.of(service.spec()).isOneShot()) {

@@ -8,7 +8,6 @@ import skep.model.Deployment.DeploymentCause;
 import skep.model.Feature;
 import skep.model.RevisionSource;
 import skep.model.Service;
-import skep.model.Service.UpdateStatus;
 import skep.model.StackOrigin;
 
 /// Tells what made the revisions of one pass.
@@ -22,8 +21,7 @@ record RevisionSources(ClusterState before, ClusterState after, Predicate<Servic
     if (!after.managersWithout(Feature.STACK_ORIGINS).isEmpty()) {
       return Optional.empty();
     }
-    if (isAskedBack.test(service)
-        || service.updateStatus().filter(UpdateStatus::isRollback).isPresent()) {
+    if (isAskedBack.test(service) || service.rollout().isRollback()) {
       // The revision to which a stack returns may be removed before this one.
       return RevisionTrust.deployments(after, service.stack()).stream()
           .filter(each -> each.revision() == 0 && each.cause() == DeploymentCause.ROLLBACK)

@@ -85,8 +85,8 @@ public final class RevisionTrust {
         RunState.of(service) instanceof RunState.ScaledToZero zero
             && (zero.wasStopped() || service.spec().setByCommand().contains(Revisions.REPLICAS));
     var before = Revisions.stored(draft.state(), service.id()).reversed().stream().skip(1).limit(1);
-    boolean isRollback = service.updateStatus().filter(UpdateStatus::isRollback).isPresent();
-    if (!isStopped || (!isRollback && before.allMatch(ServiceRevision::isTrusted))) {
+    if (!isStopped
+        || (!service.rollout().isRollback() && before.allMatch(ServiceRevision::isTrusted))) {
       trust(draft, service);
     }
   }

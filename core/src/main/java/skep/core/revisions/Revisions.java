@@ -148,7 +148,8 @@ public final class Revisions {
   /// The spec, the previous spec and the one that serves during a hold, which no limit on revisions
   /// removes.
   public static Stream<ServiceSpec> ownSpecs(Service service) {
-    return Stream.of(Optional.of(service.spec()), service.previousSpec(), service.servingSpec())
+    var held = service.rollout().keptByHold();
+    return Stream.of(Optional.of(service.spec()), service.previousSpec(), held)
         .flatMap(Optional::stream);
   }
 

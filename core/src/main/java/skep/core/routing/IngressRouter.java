@@ -9,7 +9,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import skep.core.canary.Canaries;
 import skep.core.canary.Trials;
 import skep.core.store.ClusterState;
 import skep.ingress.table.CanaryRoute;
@@ -207,7 +206,8 @@ public final class IngressRouter {
         old.isEmpty() && trusted(state, service).stream().anyMatch(task -> isServing(state, task));
     var backends = isNewPort ? fresh : old;
     var canary =
-        Canaries.of(state, service)
+        Trials.of(state, service)
+            .canary()
             .filter(_ -> !old.isEmpty() && !fresh.isEmpty())
             .map(it -> new CanaryRoute(it.specVersion(), it.progress().rule().percent(), fresh));
     int holdMillis = PlannedGaps.holdMillis(state, service, backends);
@@ -240,9 +240,14 @@ public final class IngressRouter {
             new ComparedRoute(service.specVersion(), comparison.get().followsVisitors(), fresh));
   }
 
-  /// The tasks that get a share of the requests of routes, and no other traffic.
+  /// The tasks that get a share of the requests of routes, and no other traffic, also while no old
+  /// task serves.
   public static List<Task> canaries(ClusterState state, Service service) {
-    return Canaries.onTrial(state, service);
+    return Trials.of(state, service).canary().isEmpty()
+        ? List.of()
+        : state.tasksOfService(service.id()).values().stream()
+            .filter(task -> !service.isOutdated(task, state::node))
+            .toList();
   }
 
   /// The service's tasks without its [#canaries].

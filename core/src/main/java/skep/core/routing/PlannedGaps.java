@@ -10,7 +10,6 @@ import skep.ingress.table.IngressTable.Backend;
 import skep.model.ComposeLabels;
 import skep.model.Node.NodeState;
 import skep.model.Service;
-import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
@@ -35,7 +34,7 @@ final class PlannedGaps {
   /// A task without a health check runs before it listens. So an update can leave a gap although
   /// the table always has a task.
   private static boolean areAllNew(ClusterState state, Service service, List<Backend> backends) {
-    return isUpdating(service)
+    return service.rollout().isUpdating()
         && backends.stream()
             .flatMap(backend -> state.task(backend.taskId()).stream())
             .allMatch(task -> task.specVersion().equals(service.specVersion()));
@@ -64,7 +63,7 @@ final class PlannedGaps {
       return false;
     }
     return predecessor.filter(task -> wasStoppedBySkep(state, task)).isPresent()
-        || (isUpdating(service) && successor.get().attempt() == 0);
+        || (service.rollout().isUpdating() && successor.get().attempt() == 0);
   }
 
   /// Without the tasks that are being removed.
@@ -96,9 +95,5 @@ final class PlannedGaps {
             .flatMap(state::node)
             .filter(node -> node.status().state() != NodeState.DOWN)
             .isPresent();
-  }
-
-  private static boolean isUpdating(Service service) {
-    return service.updateStatus().filter(UpdateStatus::isActive).isPresent();
   }
 }

@@ -389,7 +389,7 @@ final class CanariesTest {
     update(spec -> spec.withTaskTemplate(spec.taskTemplate().withImage("web:2b")));
 
     assertThat(images("web")).containsExactly("web:1", "web:1", "web:2b");
-    assertThat(Canaries.of(world.state(), service("web")).orElseThrow().progress().counts())
+    assertThat(Trials.of(world.state(), service("web")).canary().orElseThrow().progress().counts())
         .isEqualTo(CanaryCounts.NONE);
     count(BAD);
     assertThat(images("web")).containsExactly("web:1", "web:1");

@@ -3,7 +3,6 @@ package skep.project.image;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.TaskImage;
 import skep.view.ServiceHealth;
@@ -15,18 +14,18 @@ public record TestedImage(ServiceHealth health) {
   /// Why the service does not show that its image works, as the end of a sentence.
   public Optional<String> fault() {
     var service = health.service();
-    var update = service.updateStatus();
-    if (update.filter(UpdateStatus::isPaused).isPresent()) {
+
+    if (service.rollout().isPaused()) {
       return Optional.of("has a failed update");
     }
     // Only an automatic rollback clears the previous spec.
-    if (update.filter(UpdateStatus::isRollback).isPresent() && service.previousSpec().isEmpty()) {
+    if (service.rollout().isRollback() && service.previousSpec().isEmpty()) {
       return Optional.of(
           "was rolled back after a failed update; `skep restart %s` accepts the earlier version"
               .formatted(service.name()));
     }
     boolean isJob = service.spec().mode().isJob();
-    if (service.hold().isPresent()
+    if (service.rollout().isHeld()
         || (!isJob
             && health.updated() < health.running()
             && health.state() != ServiceState.COMPLETE)) {

@@ -174,10 +174,8 @@ public final class RolloutWatch implements AutoCloseable {
   }
 
   private static boolean isBeingTakenBack(Service service) {
-    return service
-        .updateStatus()
-        .filter(update -> update.isActive() && StatusTexts.isAutomaticRollback(update.message()))
-        .isPresent();
+    return service.rollout().isUpdating()
+        && StatusTexts.isAutomaticRollback(service.updateStatus().orElseThrow().message());
   }
 
   /// None before the first refresh that succeeded.
@@ -212,7 +210,7 @@ public final class RolloutWatch implements AutoCloseable {
   private static boolean awaitsDependency(RolloutRow row) {
     return row.health()
         .filter(health -> health.service().rules().deploysInOrder())
-        .filter(health -> health.service().hold().isEmpty())
+        .filter(health -> !health.service().rollout().isHeld())
         .flatMap(ServiceHealth::trouble)
         .filter(task -> task.task().status().cause().kind() == CauseKind.DEPENDENCY)
         .isPresent();

@@ -19,7 +19,6 @@ import skep.core.deployments.RolloutJudge.RolloutGoal;
 import skep.core.orchestrator.ContainerOrders;
 import skep.model.ComposeOrder;
 import skep.model.Service;
-import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec.DependencyCondition;
 import skep.model.Task;
 import skep.project.rollout.AwaitedService;
@@ -417,7 +416,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
               return dependency != null
                   && dependency.restarts()
                   && other.schedule().isEmpty()
-                  && other.updateStatus().filter(UpdateStatus::isPaused).isEmpty();
+                  && !other.rollout().isPaused();
             })
         .toList();
   }

@@ -19,6 +19,7 @@ import skep.client.ApiPath;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.PortConfig;
+import skep.model.RolloutState.Held;
 import skep.model.Service;
 import skep.model.ServiceRules;
 import skep.model.Task;
@@ -130,11 +131,9 @@ public final class TaskRows {
 
   /// The tasks of a held update are old ones that run, and show nothing of it.
   private static void warnOfHold(CommandContext context, Service service) {
-    service
-        .hold()
-        .filter(hold -> hold.serving().isPresent())
-        .ifPresent(
-            hold -> context.warn(SafeText.line(service.name() + ": the update " + hold.message())));
+    if (service.rollout() instanceof Held(var hold, _) && hold.serving().isPresent()) {
+      context.warn(SafeText.line(service.name() + ": the update " + hold.message()));
+    }
   }
 
   /// A worker does not know the other nodes: their ids have to do.

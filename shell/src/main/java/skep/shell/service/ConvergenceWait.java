@@ -9,7 +9,6 @@ import skep.core.deployments.RolloutJudge;
 import skep.core.deployments.RolloutJudge.RolloutGoal;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
-import skep.model.Service.UpdateStatus;
 import skep.project.rollout.AwaitedService;
 import skep.project.rollout.RolloutWatch;
 import skep.project.rollout.RolloutWatch.RolloutRow;
@@ -123,7 +122,8 @@ public final class ConvergenceWait {
     }
     var health = row.health().orElseThrow();
     var update = health.service().updateStatus();
-    if (!isRollbackShown && update.filter(it -> it.isRollback() && it.isActive()).isPresent()) {
+    var state = health.service().rollout();
+    if (!isRollbackShown && state.isRollback() && state.isUpdating()) {
       screen.say("rollback: " + update.get().message());
       isRollbackShown = true;
     }
@@ -134,8 +134,8 @@ public final class ConvergenceWait {
       throw new UserError(Exit.FAILED, message, rollout.hint());
     }
     RolloutText.line(row).ifPresentOrElse(this::sayOnce, () -> show(rollout, health));
-    if (rollout.phase().isOver()
-        && update.filter(it -> it.state().equals(UpdateStatus.ROLLED_BACK)).isPresent()) {
+    boolean isRolledBack = state.isRollback() && !state.isUpdating() && !state.isPaused();
+    if (rollout.phase().isOver() && isRolledBack) {
       screen.say("rollback: " + update.get().message());
     }
     return rollout.phase().isOver();
@@ -158,10 +158,9 @@ public final class ConvergenceWait {
     } else if (!service.spec().mode().isReplicated() && health.desired() == 0) {
       screen.show(health, "overall progress: waiting for new tasks", "");
     } else {
-      boolean isRollback = service.updateStatus().filter(UpdateStatus::isRollback).isPresent();
       screen.show(
           health,
-          (isRollback ? "rolling back update: " : "overall progress: ")
+          (service.rollout().isRollback() ? "rolling back update: " : "overall progress: ")
               + "%d out of %d tasks".formatted(health.running(), health.desired()),
           verification(rollout, health));
     }

@@ -85,7 +85,7 @@ public record KeptContainers(CommandContext context) {
 
   private boolean keepsExited(Service service) {
     if (!service.rules().keepsContainer()
-        || service.hold().isPresent()
+        || service.rollout().isHeld()
         || service.schedule().isPresent()) {
       return false;
     }

@@ -4,7 +4,7 @@ import skep.core.deployments.RolloutJudge;
 import skep.model.CanaryProgress;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
-import skep.model.Service.UpdateStatus;
+import skep.model.RolloutState;
 import skep.project.rollout.RolloutWatch.RolloutRow;
 import skep.shell.kit.LiveTable.TableRow;
 import skep.view.ServiceHealth;
@@ -83,8 +83,7 @@ public final class RolloutSteps {
   /// For example `shop_web was rolled back: the canary failed 5 of 7 requests`.
   public static String failure(RolloutRow row) {
     var name = row.rollout().name();
-    var paused =
-        row.health().flatMap(it -> it.service().updateStatus()).filter(UpdateStatus::isPaused);
+    var paused = row.health().map(it -> it.service().rollout()).filter(RolloutState::isPaused);
     var what =
         switch (row.rollout().phase()) {
           case ROLLED_BACK -> name + " was rolled back";
@@ -92,10 +91,8 @@ public final class RolloutSteps {
           case REPLACED -> name + " was changed by another command";
           default ->
               paused
-                  .map(
-                      it ->
-                          "the %s of %s is paused"
-                              .formatted(it.isRollback() ? "rollback" : "update", name))
+                  .map(it -> it.isRollback() ? "rollback" : "update")
+                  .map(kind -> "the %s of %s is paused".formatted(kind, name))
                   .orElse(name + " failed");
         };
     var cause = cause(row);

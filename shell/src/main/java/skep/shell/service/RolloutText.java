@@ -181,7 +181,7 @@ public final class RolloutText {
       return;
     }
     var health = row.health().get();
-    if (health.service().hold().isPresent()) {
+    if (health.service().rollout().isHeld()) {
       context.warn(
           "warning: %s runs its previous version: %s"
               .formatted(health.name(), health.updateMessage()));

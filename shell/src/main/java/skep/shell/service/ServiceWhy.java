@@ -26,9 +26,9 @@ import skep.model.Network;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
+import skep.model.RolloutState.Held;
 import skep.model.RunState;
 import skep.model.Service;
-import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
@@ -127,12 +127,13 @@ public final class ServiceWhy {
       return finish(findings.problems());
     }
     boolean isExplained = !findings.incidents().isEmpty();
-    service.hold().filter(_ -> health.isUpdateStopped()).ifPresent(it -> hold(it, isExplained));
-    service
-        .updateStatus()
-        .filter(UpdateStatus::isPaused)
-        .map(_ -> health.updateMessage())
-        .ifPresent(message -> line(message.contains("paused") ? message : "paused: " + message));
+    if (service.rollout() instanceof Held(var hold, _) && health.isUpdateStopped()) {
+      hold(hold, isExplained);
+    }
+    if (service.rollout().isPaused()) {
+      var message = health.updateMessage();
+      line(message.contains("paused") ? message : "paused: " + message);
+    }
     var slots =
         health.slots().stream()
             .filter(slot -> !slot.getFirst().task().desiredState().isTerminal())

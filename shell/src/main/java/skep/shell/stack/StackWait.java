@@ -23,7 +23,6 @@ import skep.model.ComposeOrder;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
-import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.project.rollout.AwaitedService;
@@ -309,9 +308,9 @@ public final class StackWait {
     if (!service.specVersion().equals(rollout.specVersion())
         || List.of(RolloutPhase.ROLLING_BACK, RolloutPhase.ROLLED_BACK, RolloutPhase.REPLACED)
             .contains(rollout.phase())
-        || service.hold().isPresent()
+        || service.rollout().isHeld()
         || ComposeOrder.of(service.spec()).isOneShot()
-        || service.updateStatus().filter(UpdateStatus::isRollback).isPresent()) {
+        || service.rollout().isRollback()) {
       return false;
     }
     var current = health.get().tasks().stream().map(TaskHealth::task).toList();

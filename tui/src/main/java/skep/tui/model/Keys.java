@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import skep.model.Service;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.keys.Key;
@@ -16,7 +15,6 @@ import skep.tui.lists.Table;
 import skep.tui.lists.Table.Column;
 import skep.tui.lists.TroubleTable;
 import skep.tui.model.DashUpdate.DashStep;
-import skep.view.ServiceHealth;
 
 /// Keys while nothing lies over the view. None of them changes the swarm.
 final class Keys {
@@ -525,9 +523,8 @@ final class Keys {
       return sight
           .health()
           .service(service.id())
-          .map(ServiceHealth::service)
-          .flatMap(Service::updateStatus)
-          .filter(update -> update.isActive() || update.isPaused())
+          .map(health -> health.service().rollout())
+          .filter(rollout -> rollout.isUpdating() || rollout.isPaused())
           .isPresent();
     }
 

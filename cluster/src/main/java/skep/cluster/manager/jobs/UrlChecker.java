@@ -89,7 +89,7 @@ public final class UrlChecker implements Store.Listener {
 
   @Override
   public void applied(ClusterState before, ClusterState after, Batch batch) {
-    if (leader.isReady() && (batch.isAbout(Deployment.KIND) || !after.all(Trial.KIND).isEmpty())) {
+    if (leader.isReady() && (batch.isAbout(Deployment.KIND) || !Trials.all(after).isEmpty())) {
       plan(Duration.ZERO);
     }
   }
@@ -129,7 +129,7 @@ public final class UrlChecker implements Store.Listener {
         start(deployment.id(), check -> check.ofDeployment(deployment.id()));
       }
     }
-    for (var trial : state.all(Trial.KIND).values()) {
+    for (var trial : Trials.all(state)) {
       if (awaiting(trial).isPresent()) {
         start(trial.id() + " " + trial.specVersion().index(), check -> check.ofTrial(trial));
       }
@@ -146,7 +146,7 @@ public final class UrlChecker implements Store.Listener {
     return state
         .service(trial.id())
         .filter(service -> service.specVersion().equals(trial.specVersion()))
-        .filter(it -> Trials.comparison(state, it).filter(Comparison::awaitsUrl).isPresent())
+        .filter(it -> Trials.of(state, it).comparison().filter(Comparison::awaitsUrl).isPresent())
         .filter(
             service ->
                 state.tasksOfService(service.id()).values().stream()
@@ -251,11 +251,11 @@ public final class UrlChecker implements Store.Listener {
     }
 
     private Optional<Comparison> comparison(Trial trial) {
-      return awaiting(trial).flatMap(service -> Trials.comparison(store.state(), service));
+      return awaiting(trial).flatMap(service -> Trials.of(store.state(), service).comparison());
     }
 
     private CompletableFuture<String> update(Trial trial, Optional<Comparison> next) {
-      var current = store.state().object(Trial.KIND, trial.id());
+      var current = awaiting(trial).flatMap(service -> Trials.of(store.state(), service).trial());
       return write(
           next.filter(it -> !next.equals(comparison(trial)))
               .flatMap(it -> current.map(stored -> stored.with(it, loop.now()))));
