@@ -299,16 +299,16 @@ public final class NoticeReconciler {
             .findFirst()
             .map(task -> CauseText.of(health, task))
             .orElse(update.message());
-    switch (update.state()) {
-      case UpdateStatus.COMPLETED -> tell(service, "updated", "is updated, its image is " + image);
-      case UpdateStatus.PAUSED -> tell(service, "update-paused", "has a paused update: " + why);
-      case UpdateStatus.ROLLED_BACK ->
-          tell(service, "rolled-back", "is rolled back, its image is " + image);
-      case UpdateStatus.ROLLBACK_PAUSED ->
-          tell(service, "rollback-paused", "has a paused rollback: " + why);
-      default -> {
-        return false;
-      }
+    var rollout = service.rollout();
+    if (rollout.isUpdating()) {
+      return false;
+    } else if (rollout.isPaused()) {
+      var what = rollout.isRollback() ? "rollback" : "update";
+      tell(service, what + "-paused", "has a paused " + what + ": " + why);
+    } else if (rollout.isRollback()) {
+      tell(service, "rolled-back", "is rolled back, its image is " + image);
+    } else {
+      tell(service, "updated", "is updated, its image is " + image);
     }
     return true;
   }

@@ -198,7 +198,7 @@ public record RevisionCommands(String noun) {
       CommandContext context, String stack, List<RevisionInfo> revisions) {
     long newest =
         context.list(Service.class, Stacks.servicesOf(stack)).stream()
-            .flatMap(service -> service.hold().stream())
+            .flatMap(service -> service.rollout().hold().stream())
             .filter(hold -> hold.serving().isPresent())
             .map(DeployHold::stackRevision)
             .reduce(revisions.getLast().number() - 1, Math::min);
