@@ -92,7 +92,7 @@ public final class ServedRoute {
   }
 
   /// Ids of tasks that are no longer in the table and have not answered all requests yet.
-  List<String> awaited() {
+  public List<String> awaited() {
     return targets()
         .filter(target -> target.isLeaving() && target.isAwaited())
         .map(Target::taskId)
@@ -135,7 +135,7 @@ public final class ServedRoute {
     totalMicros.addAndGet(nanos / 1_000);
   }
 
-  RouteCounters counters() {
+  public RouteCounters counters() {
     var traffic = requests.traffic();
     return new RouteCounters(
         route.match(),

@@ -97,6 +97,21 @@ final class SimCluster {
     initialise(cluster, key, joining);
   }
 
+  /// One manager and workers, whose names are IP addresses, as the proxy's code needs them.
+  static SimCluster withAddresses(SimScheduler world, int hostCount) {
+    var addresses = IntStream.rangeClosed(1, hostCount).mapToObj(n -> "192.0.2." + n).toList();
+    var cluster =
+        new SimCluster(
+            world,
+            addresses,
+            List.of(addresses.getFirst()),
+            firstCluster(world.now()),
+            RootKey.first(world.now(), "cert", "key", ""),
+            NodeDescription.UNKNOWN);
+    cluster.hosts.values().forEach(Host::startAgent);
+    return cluster;
+  }
+
   private static List<String> names(int count) {
     return IntStream.rangeClosed(1, count).mapToObj(number -> "h" + number).toList();
   }

@@ -109,6 +109,11 @@ final class SimEngine implements Engine {
     }
   }
 
+  /// The container's program has opened port 80.
+  void listen(String containerId) {
+    listening.add(containerId);
+  }
+
   Map<String, TaskContainer> all() {
     return containers;
   }

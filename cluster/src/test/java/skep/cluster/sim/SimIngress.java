@@ -3,6 +3,7 @@ package skep.cluster.sim;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +16,7 @@ import skep.ingress.table.CanaryReport;
 import skep.ingress.table.CanaryRoute;
 import skep.ingress.table.IngressFacts.PortCounters;
 import skep.ingress.table.IngressFacts.PortFault;
+import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.HttpRoute;
@@ -42,11 +44,17 @@ final class SimIngress implements Ingress {
   private final SimVisitors visitors;
   private final TreeMap<Match, ServedRoute> routes = new TreeMap<>();
   private IngressTable table = IngressTable.EMPTY;
+  private Optional<Ingress> proxy = Optional.empty();
 
   SimIngress(SimScheduler world, String host, SimVisitors visitors) {
     this.visitors = visitors;
     this.world = world;
     this.random = world.random("ingress " + host + " " + world.eventCount());
+  }
+
+  /// From now on `counting` gets the tables and reports the requests, in place of [SimVisitors].
+  void serveWith(Ingress counting) {
+    proxy = Optional.of(counting);
   }
 
   /// What connections go by now.
@@ -67,15 +75,30 @@ final class SimIngress implements Ingress {
         Duration.ofMillis(1 + random.nextInt(random.nextInt(20) == 0 ? 2_000 : 20)),
         () -> {
           table = next;
+          var _ = proxy.map(it -> it.serve(next));
           done.complete(List.of());
         });
     return done;
   }
 
-  /// Each route with a version on trial has had some more requests since the last call. The proxy's
-  /// own code divides and counts them.
+  @Override
+  public List<String> awaited() {
+    return proxy.map(Ingress::awaited).orElse(List.of());
+  }
+
+  @Override
+  public List<RouteCounters> routes() {
+    return proxy.map(Ingress::routes).orElse(List.of());
+  }
+
   @Override
   public List<CanaryReport> canaries() {
+    return proxy.map(Ingress::canaries).orElseGet(this::visitTrials);
+  }
+
+  /// Each route with a version on trial has had some more requests since the last call. The proxy's
+  /// own code divides and counts them.
+  private List<CanaryReport> visitTrials() {
     var reports = new ArrayList<CanaryReport>();
     for (var route : table.httpRoutes()) {
       if (route.isOnTrial() && route.spec().targetPort() != 0) {

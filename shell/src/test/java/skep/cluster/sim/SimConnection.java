@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,6 +26,8 @@ import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.Outages;
+import skep.client.TransferRequest;
+import skep.client.TransferStream;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ApiResponse.Body;
@@ -59,6 +62,7 @@ final class SimConnection implements Api, Pacer {
   /// Passes between the first read of the services and the next request, like a build.
   private Duration stall;
 
+  private Optional<Function<TransferRequest, TransferStream>> tasks = Optional.empty();
   private int writes;
   private long leaderResponses;
 
@@ -84,16 +88,37 @@ final class SimConnection implements Api, Pacer {
     this.preferredManager = random.nextInt(6);
   }
 
-  /// `up` is shown no routes: it would send a request to each, and simulated programs have no
-  /// sockets.
+  /// Lets the command connect to tasks through `connector`, and takes its stall away.
+  SimConnection reaching(Function<TransferRequest, TransferStream> connector) {
+    tasks = Optional.of(connector);
+    stall = Duration.ZERO;
+    return this;
+  }
+
+  /// With a distant daemon, `up` would try a published port through a real socket.
+  @Override
+  public boolean isLocal() {
+    return tasks.isPresent();
+  }
+
+  @Override
+  public TransferStream transfer(TransferRequest request) {
+    return tasks.map(it -> it.apply(request)).orElseGet(() -> Api.super.transfer(request));
+  }
+
+  /// An `up` that cannot reach tasks is shown no routes, because it would send a request to each.
   @Override
   public String get(ApiPath path) {
     var request = request("GET", path, "");
-    if (command.kind == UserCommand.Kind.UP && request.path().equals("/skep/routes")) {
+    if (tasks.isEmpty()
+        && command.kind == UserCommand.Kind.UP
+        && request.path().equals("/skep/routes")) {
       return "[]";
     }
     var query = new TreeMap<>(request.query());
-    query.computeIfPresent(StackRead.PARAMETER, (_, reads) -> withoutRoutes(reads));
+    if (tasks.isEmpty()) {
+      query.computeIfPresent(StackRead.PARAMETER, (_, reads) -> withoutRoutes(reads));
+    }
     var response = call(request.withQuery(query), false).response();
     if ("true".equals(response.headers().get("Skep-Linearizable"))) {
       leaderResponses++;

@@ -22,6 +22,7 @@ import skep.core.requests.ControlException;
 import skep.core.requests.ControlRequest;
 import skep.core.store.ClusterState;
 import skep.core.urls.ProbeReply;
+import skep.core.urls.ProbeRequest;
 import skep.ingress.table.IngressFacts;
 import skep.ingress.table.IngressTable.Backend;
 import skep.model.HistoryEntry.Author;
@@ -32,14 +33,15 @@ final class SimDaemons {
   private final SimScheduler world;
   private final SimCluster cluster;
   private final Map<String, Daemon> daemons = new TreeMap<>();
-  private final SimContainers containers;
+  private final UrlChecker.UrlClient tasks;
   private int requests;
   private Instant writingUntil = Instant.MIN;
 
-  SimDaemons(SimScheduler world, SimCluster cluster, SimContainers containers) {
+  /// @param tasks gets the requests of the leader that reach a task
+  SimDaemons(SimScheduler world, SimCluster cluster, UrlChecker.UrlClient tasks) {
     this.world = world;
     this.cluster = cluster;
-    this.containers = containers;
+    this.tasks = tasks;
     cluster.onManagerStart(this::started);
   }
 
@@ -49,23 +51,23 @@ final class SimDaemons {
             manager.loop(),
             manager.store(),
             manager.leader(),
-            (task, _, _) -> reply(manager.host(), task),
+            (task, request, timeout) -> reply(manager.host(), task, request, timeout),
             () -> String.valueOf(++requests),
             manager.dispatcher()::ingressServed)
         .start();
   }
 
-  private CompletableFuture<ProbeReply> reply(String from, Backend task) {
-    var reply = new CompletableFuture<ProbeReply>();
+  private CompletableFuture<ProbeReply> reply(
+      String from, Backend task, ProbeRequest request, Duration timeout) {
+    var arrived = new CompletableFuture<Void>();
     boolean isReached = cluster.network().areConnected(from, task.address());
-    world.schedule(
-        Duration.ofMillis(isReached ? 10 : 5_000),
-        () ->
-            reply.complete(
-                isReached
-                    ? containers.reply(task.taskId())
-                    : new ProbeReply.NoConnection("Connect timed out")));
-    return reply;
+    world.schedule(Duration.ofMillis(isReached ? 10 : 5_000), () -> arrived.complete(null));
+    return arrived.thenCompose(
+        _ ->
+            isReached
+                ? tasks.get(task, request, timeout)
+                : CompletableFuture.completedFuture(
+                    new ProbeReply.NoConnection("Connect timed out")));
   }
 
   /// The managers that accept requests. One that replays its log does not listen yet.

@@ -17,12 +17,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,20 +33,10 @@ import skep.cluster.sim.UserCommand.Kind;
 import skep.cluster.sim.UserInvariants.Check;
 import skep.cluster.sim.UserScript.Situation;
 import skep.model.Canary;
-import skep.shell.Commands;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.CommandContext.NodeEntry;
-import skep.shell.kit.CommandTable;
-import skep.shell.kit.Console;
-import skep.shell.kit.Shell;
-import skep.shell.names.ProjectFinder;
-import skep.shell.names.ShortNames;
-import skep.text.ShellWords;
 
 /// One seed: two users run random commands on one project, while hosts and connections fail. Then
 /// everything heals, and a good release has to deploy.
 final class UserRun {
-  private static final CommandTable TABLE = Commands.table();
   private static final int COMMANDS = 14;
   private static final int UP_PERCENT = 44;
   private static final int SECRET_UPDATE = 59;
@@ -92,7 +82,11 @@ final class UserRun {
     project = new SimProject(directory, new Random(random.nextLong()), seed % 4 != 1);
     script = new UserScript(world);
     containers = new SimContainers(world, project, script);
-    daemons = new SimDaemons(world, cluster, containers);
+    daemons =
+        new SimDaemons(
+            world,
+            cluster,
+            (task, _, _) -> CompletableFuture.completedFuture(containers.reply(task.taskId())));
     invariants = new UserInvariants(world, cluster, project, containers, script, checks);
     maintenance = new MaintenanceOracle(world, invariants, script);
     containers.runIn(cluster, invariants);
@@ -500,12 +494,7 @@ final class UserRun {
               Optional.ofNullable(thread).orElseThrow(),
               command,
               () -> world.now().isBefore(cutOffUntil));
-      var environment = Map.of("PWD", command.release.directory().toString(), "HOME", "/nowhere");
-      var console = new Console(out, out, false, environment, Console.Keyboard.NOBODY);
-      var context =
-          new CommandContext(console, connection, connection, () -> {}, NO_NODE, () -> "1.2.3");
-      return new Shell(TABLE, context, ShortNames.resolver(ProjectFinder.LOCAL))
-          .run(ShellWords.split(command.line));
+      return SimShell.run(connection, command, out);
     }
 
     private void end(UserCommand command, String output, Runnable then) {
@@ -539,17 +528,4 @@ final class UserRun {
       }
     }
   }
-
-  private static final NodeEntry NO_NODE =
-      new NodeEntry() {
-        @Override
-        public int daemon(List<String> arguments) {
-          throw new UnsupportedOperationException("no simulated command starts a daemon");
-        }
-
-        @Override
-        public int demo(List<String> arguments) {
-          throw new UnsupportedOperationException("no simulated command starts a demo");
-        }
-      };
 }

@@ -1,0 +1,181 @@
+package skep.cluster.sim;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import skep.cluster.sim.AppCell.Expected;
+import skep.cluster.sim.AppRun.Wrong;
+
+/// Runs cells of the table of applications, and sums up their results.
+final class AppTable {
+  static final long SEED = Long.getLong("skep.seed", 1);
+
+  private static final boolean IS_VERBOSE = Boolean.getBoolean("skep.verbose");
+  private static final int REPORTS_MAX = Integer.getInteger("skep.reports", 3);
+
+  /// Fewer than one of so many good versions may fail.
+  private static final int GOOD_PER_FAILURE = 200;
+
+  /// A row fails regularly if more than one of so many of its cells do, and more than two.
+  private static final int CELLS_PER_FAILURE = 50;
+
+  private final Path directory;
+  private final List<Result> results = new ArrayList<>();
+  private final long startNanos = System.nanoTime();
+
+  /// @param transcript empty if nothing was wrong
+  private record Result(AppCell cell, long seed, Map<Wrong, String> wrongs, String transcript) {
+    boolean isWrong() {
+      return !wrongs.isEmpty();
+    }
+
+    boolean mayBeChance() {
+      return cell.isNoisy() && wrongs.keySet().equals(Set.of(Wrong.GOOD_FAILS));
+    }
+
+    String report() {
+      return """
+          %s: %s
+            the application: %s
+            replay: ./mvnw -q -pl shell -am test -Pslow -Dtest='WholeApplicationTableTest#every*' \
+          -Dsurefire.failIfNoSpecifiedTests=false \
+          -Dskep.row=%s -Dskep.shape=%s -Dskep.cell=%s -Dskep.seed=%d
+          %s"""
+          .formatted(
+              cell,
+              wrongs.isEmpty() ? "right" : wrongs,
+              cell.row().source(),
+              cell.row().name(),
+              cell.shape().word(),
+              cell.variant(),
+              seed,
+              transcript);
+    }
+  }
+
+  AppTable(Path directory) {
+    this.directory = directory;
+  }
+
+  /// The cells that `-Dskep.row`, `-Dskep.shape`, `-Dskep.cell` and `-Dskep.each` select.
+  static List<AppCell> selected() {
+    var cells = new ArrayList<AppCell>();
+    for (var row : Applications.ALL) {
+      for (var shape : AppShape.values()) {
+        if (isSelected("skep.row", row.name()) && isSelected("skep.shape", shape.word())) {
+          var own = new ArrayList<>(AppCell.of(row, shape));
+          own.removeIf(cell -> !isSelected("skep.cell", cell.variant()));
+          Collections.shuffle(own, new Random((row.name() + shape.word()).hashCode() + SEED));
+          own.stream().limit(Long.getLong("skep.each", own.size())).forEach(cells::add);
+        }
+      }
+    }
+    return cells;
+  }
+
+  private static boolean isSelected(String property, String name) {
+    return List.of(System.getProperty(property, name).split(",")).contains(name);
+  }
+
+  void run(List<AppCell> cells, long seed) {
+    // Virtual threads take turns faster among themselves than with a platform thread.
+    CompletableFuture.runAsync(
+            () -> cells.forEach(cell -> run(cell, seed)), Thread::startVirtualThread)
+        .join();
+  }
+
+  private void run(AppCell cell, long seed) {
+    var run = new AppRun(cell, seed, directory);
+    var wrongs = run.run();
+    var transcript = wrongs.isEmpty() && !IS_VERBOSE ? "" : run.transcript();
+    results.add(new Result(cell, seed, wrongs, transcript));
+    if (IS_VERBOSE) {
+      System.out.println(results.getLast().report());
+    }
+  }
+
+  /// Prints the summary. Every cell must be right, except that chance may fail a rare good version
+  /// that shares a fault with the old one.
+  void assertRight() {
+    assertThat(results).as("the selected cells").isNotEmpty();
+    System.out.print(summary());
+    boolean isRare =
+        count(Result::mayBeChance) * GOOD_PER_FAILURE
+            < count(it -> it.cell().expected() == Expected.SUCCEEDS);
+    var wrong =
+        results.stream()
+            .filter(Result::isWrong)
+            .filter(it -> !(it.mayBeChance() && isRare && !failsRegularly(it.cell().row())))
+            .toList();
+    assertThat(wrong.size())
+        .withFailMessage(
+            () ->
+                "%d cells are wrong; the first ones:\n%s"
+                    .formatted(
+                        wrong.size(),
+                        wrong.stream()
+                            .limit(REPORTS_MAX)
+                            .map(Result::report)
+                            .collect(joining("\n"))))
+        .isZero();
+  }
+
+  private boolean failsRegularly(Application row) {
+    Predicate<Result> isOfRow = it -> it.cell().row().name().equals(row.name());
+    return count(isOfRow.and(Result::mayBeChance))
+        > Math.max(2, count(isOfRow) / CELLS_PER_FAILURE);
+  }
+
+  private long count(Predicate<Result> condition) {
+    return results.stream().filter(condition).count();
+  }
+
+  private String summary() {
+    var text = new StringBuilder("%-22s".formatted("wrong cells"));
+    Stream.of(AppShape.values()).forEach(shape -> text.append("%-13s".formatted(shape.word())));
+    text.append('\n');
+    for (var name : results.stream().map(it -> it.cell().row().name()).distinct().toList()) {
+      text.append("%-22s".formatted(name));
+      Stream.of(AppShape.values()).forEach(it -> text.append("%-13s".formatted(field(name, it))));
+      text.append('\n');
+    }
+    for (var wrong : Wrong.values()) {
+      long cells = count(it -> it.wrongs().containsKey(wrong));
+      text.append(cells == 0 ? "" : "%c %5d  %s\n".formatted(wrong.letter, cells, wrong.meaning));
+    }
+    return text
+        + "%d of %d cells are wrong; %d must succeed and %d must fail; %d ms for each\n"
+            .formatted(
+                count(Result::isWrong),
+                results.size(),
+                count(it -> it.cell().expected() == Expected.SUCCEEDS),
+                count(it -> it.cell().expected() == Expected.FAILS),
+                (System.nanoTime() - startNanos) / 1_000_000 / results.size());
+  }
+
+  /// For example `G4 V2`: the cells for each way of being wrong. A dot says that all are right.
+  private String field(String row, AppShape shape) {
+    var own =
+        results.stream()
+            .filter(it -> it.cell().shape() == shape && it.cell().row().name().equals(row))
+            .toList();
+    var parts = new ArrayList<String>();
+    for (var wrong : Wrong.values()) {
+      long cells = own.stream().filter(it -> it.wrongs().containsKey(wrong)).count();
+      if (cells > 0) {
+        parts.add(wrong.letter + Long.toString(cells));
+      }
+    }
+    return own.isEmpty() ? "" : parts.isEmpty() ? "." : String.join(" ", parts);
+  }
+}

@@ -1,0 +1,36 @@
+package skep.cluster.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import skep.cluster.sim.AppCell.Expected;
+
+/// A release of each of the [Applications] gets the verdict that the rule of [AppCell] demands.
+/// [WholeApplicationTableTest] runs the other cells, and names the options.
+class ApplicationTableTest {
+  @TempDir Path directory;
+
+  /// The rows take turns through the columns and their variants, and prefer a cell whose verdict is
+  /// fixed.
+  @Test
+  void one_cell_of_each_row_is_right() {
+    var shapes = AppShape.values();
+    var cells = new ArrayList<AppCell>();
+    for (var row : Applications.ALL) {
+      int turn = cells.size();
+      var all = AppCell.of(row, shapes[turn % shapes.length]);
+      var fixed = all.stream().filter(cell -> cell.expected() != Expected.EITHER).toList();
+      var choice = fixed.isEmpty() ? all : fixed;
+      cells.add(choice.get(turn * 5 % choice.size()));
+    }
+    var table = new AppTable(directory);
+
+    table.run(cells, AppTable.SEED);
+
+    assertThat(cells).extracting(AppCell::shape).contains(shapes);
+    table.assertRight();
+  }
+}

@@ -1,0 +1,44 @@
+package skep.cluster.sim;
+
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Map;
+import skep.shell.Commands;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.CommandContext.NodeEntry;
+import skep.shell.kit.CommandTable;
+import skep.shell.kit.Console;
+import skep.shell.kit.Shell;
+import skep.shell.names.ProjectFinder;
+import skep.shell.names.ShortNames;
+import skep.text.ShellWords;
+
+/// Runs a real command over a [SimConnection].
+final class SimShell {
+  private static final CommandTable TABLE = Commands.table();
+
+  private static final NodeEntry NO_NODE =
+      new NodeEntry() {
+        @Override
+        public int daemon(List<String> arguments) {
+          throw new UnsupportedOperationException("no simulated command starts a daemon");
+        }
+
+        @Override
+        public int demo(List<String> arguments) {
+          throw new UnsupportedOperationException("no simulated command starts a demo");
+        }
+      };
+
+  private SimShell() {}
+
+  /// @return the exit code
+  static int run(SimConnection connection, UserCommand command, PrintStream out) {
+    var environment = Map.of("PWD", command.release.directory().toString(), "HOME", "/nowhere");
+    var console = new Console(out, out, false, environment, Console.Keyboard.NOBODY);
+    var context =
+        new CommandContext(console, connection, connection, () -> {}, NO_NODE, () -> "1.2.3");
+    return new Shell(TABLE, context, ShortNames.resolver(ProjectFinder.LOCAL))
+        .run(ShellWords.split(command.line));
+  }
+}

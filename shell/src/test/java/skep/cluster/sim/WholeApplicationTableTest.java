@@ -1,0 +1,42 @@
+package skep.cluster.sim;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Runs every cell of the table of applications in virtual time; see [Applications], [AppShape],
+/// [AppCell] and [AppRun].
+///
+/// `-Dskep.row=plain,hangs`, `-Dskep.shape=route` and `-Dskep.cell=4-much-canary` select cells, and
+/// `-Dskep.seed=N` the seed. `-Dskep.each=N` runs only N cells of each row and column.
+/// `-Dskep.reports=N` prints the commands of the first N wrong cells, and `-Dskep.verbose=true`
+/// those of all cells. `many_seeds` runs `-Dskep.seeds=N` seeds.
+@Tag("slow")
+class WholeApplicationTableTest {
+  @TempDir Path directory;
+
+  @Test
+  @Timeout(60 * 60)
+  void every_cell_is_right() {
+    var table = new AppTable(directory);
+
+    table.run(AppTable.selected(), AppTable.SEED);
+
+    table.assertRight();
+  }
+
+  @Test
+  @Tag("long")
+  @Timeout(24 * 60 * 60)
+  void many_seeds_fail_few_good_versions_and_pass_no_bad_one() {
+    var table = new AppTable(directory);
+
+    for (long i = 0; i < Long.getLong("skep.seeds", 10); i++) {
+      table.run(AppTable.selected(), AppTable.SEED + i);
+    }
+
+    table.assertRight();
+  }
+}
