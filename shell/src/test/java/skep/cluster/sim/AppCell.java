@@ -68,6 +68,12 @@ record AppCell(Application row, AppShape shape, int replicas, Traffic traffic, b
         .formatted(replicas, traffic.name().toLowerCase(Locale.ROOT), hasCanary ? "-canary" : "");
   }
 
+  /// Whether old tasks serve beside the new ones, so that a version can be taken back. By the
+  /// manual's table, a single replica without a route or a published port stops first.
+  boolean startsFirst() {
+    return shape != AppShape.VOLUME && (shape != AppShape.PROXY || replicas > 1);
+  }
+
   Expected expected() {
     return row.flaw()
         .map(flaw -> canBeShown(flaw) ? Expected.FAILS : Expected.EITHER)
@@ -87,13 +93,13 @@ record AppCell(Application row, AppShape shape, int replicas, Traffic traffic, b
         : probeShows(flaw) || visitorsShow(flaw);
   }
 
-  /// Behind the project's proxy, half of the probe's requests reach an old task.
+  /// Behind the project's proxy, half of the probe's requests reach the old tasks while they run.
   private boolean probeShows(Flaw flaw) {
-    return flaw.ofProbe() * (shape == AppShape.PROXY ? 0.5 : 1) >= PROBE_SHARE;
+    return flaw.ofProbe() * (shape == AppShape.PROXY && startsFirst() ? 0.5 : 1) >= PROBE_SHARE;
   }
 
   private boolean visitorsShow(Flaw flaw) {
-    double share = hasCanary ? CANARY_SHARE : shape.startsFirst() ? 0.5 : 1;
+    double share = hasCanary ? CANARY_SHARE : startsFirst() ? 0.5 : 1;
     long seconds = (hasCanary ? CANARY_TIME : OBSERVATION).minus(flaw.delay()).toSeconds();
     double requests = shape.hasRoute() ? traffic.rate * seconds * share : 0;
     return requests * flaw.ofRequests() >= ENOUGH_REQUESTS

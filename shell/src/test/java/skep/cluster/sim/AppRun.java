@@ -191,11 +191,11 @@ final class AppRun {
     var shape = cell.shape();
     if (up.hasSucceeded()) {
       awaitVersion(shape.changed(), NEW);
-    } else if (!shape.startsFirst()) {
+    } else if (shape == AppShape.VOLUME) {
       world.runFor(Duration.ofSeconds(5));
       require(
           !tasks.hasOldVersionReturned(), Wrong.RUNS, "the old version has returned to its data");
-    } else if (cell.expected() == Expected.FAILS) {
+    } else if (cell.expected() == Expected.FAILS && cell.startsFirst()) {
       awaitVersion(endsTask() ? List.of(AppShape.WEB) : shape.takenBack(), OLD);
     } else {
       world.runUntil(() -> !tasks.versions(AppShape.WEB).contains(NEW), SETTLING);
@@ -225,9 +225,10 @@ final class AppRun {
         (succeeded > 1) == (first.hasSucceeded() || second.hasSucceeded()),
         Wrong.WORDS,
         "`releases` and the exit codes disagree");
-    if (cell.expected() == Expected.FAILS && !endsTask() && wrongs.isEmpty()) {
+    boolean isFixed = cell.startsFirst() || cell.shape() == AppShape.VOLUME;
+    if (isFixed && cell.expected() == Expected.FAILS && !endsTask() && wrongs.isEmpty()) {
       require(
-          releases.contains("rolled back") == cell.shape().startsFirst(),
+          releases.contains("rolled back") == cell.startsFirst(),
           Wrong.WORDS,
           "`releases` does not tell rightly whether the version was rolled back");
     }

@@ -35,14 +35,9 @@ enum AppShape {
     return this != PORT;
   }
 
-  /// Whether old tasks serve beside the new ones, so that a version can be taken back.
-  boolean startsFirst() {
-    return this != VOLUME;
-  }
-
   /// Whether skep's proxy chooses between the two versions for each visitor.
   boolean dividesVisitors() {
-    return hasRoute() && startsFirst() && this != PROXY;
+    return hasRoute() && this != VOLUME && this != PROXY;
   }
 
   /// The services that get a new version and keep running.

@@ -1,6 +1,5 @@
 package skep.cluster.sim;
 
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -21,7 +20,7 @@ final class AppTable {
   static final long SEED = Long.getLong("skep.seed", 1);
 
   private static final boolean IS_VERBOSE = Boolean.getBoolean("skep.verbose");
-  private static final int REPORTS_MAX = Integer.getInteger("skep.reports", 3);
+  private static final int REPORTS_MAX = Integer.getInteger("skep.reports", 0);
 
   /// Fewer than one of so many good versions may fail.
   private static final int GOOD_PER_FAILURE = 200;
@@ -117,16 +116,10 @@ final class AppTable {
             .filter(Result::isWrong)
             .filter(it -> !(it.mayBeChance() && isRare && !failsRegularly(it.cell().row())))
             .toList();
+    wrong.stream().limit(REPORTS_MAX).map(Result::report).forEach(System.out::println);
     assertThat(wrong.size())
         .withFailMessage(
-            () ->
-                "%d cells are wrong; the first ones:\n%s"
-                    .formatted(
-                        wrong.size(),
-                        wrong.stream()
-                            .limit(REPORTS_MAX)
-                            .map(Result::report)
-                            .collect(joining("\n"))))
+            () -> "%d cells are wrong, first %s".formatted(wrong.size(), wrong.getFirst().report()))
         .isZero();
   }
 

@@ -14,17 +14,21 @@ class ApplicationTableTest {
   @TempDir Path directory;
 
   /// The rows take turns through the columns and their variants, and prefer a cell whose verdict is
-  /// fixed.
+  /// fixed. Four replicas take twice as long, so only every fifth row has them.
   @Test
   void one_cell_of_each_row_is_right() {
     var shapes = AppShape.values();
     var cells = new ArrayList<AppCell>();
     for (var row : Applications.ALL) {
       int turn = cells.size();
-      var all = AppCell.of(row, shapes[turn % shapes.length]);
+      int replicas = turn % 5 == 4 ? 4 : 1;
+      var all =
+          AppCell.of(row, shapes[turn % shapes.length]).stream()
+              .filter(cell -> cell.replicas() == replicas)
+              .toList();
       var fixed = all.stream().filter(cell -> cell.expected() != Expected.EITHER).toList();
       var choice = fixed.isEmpty() ? all : fixed;
-      cells.add(choice.get(turn * 5 % choice.size()));
+      cells.add(choice.get(turn % choice.size()));
     }
     var table = new AppTable(directory);
 
