@@ -25,6 +25,7 @@ import skep.ingress.table.IngressFacts.PortFault;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.HttpRoute;
+import skep.ingress.tls.HostCertificates;
 
 /// One node's proxy without sockets. It calls the real code that chooses tasks and counts requests,
 /// at the same points as `Exchange` and `TaskConnector` do; the methods here have their names. When
@@ -47,7 +48,7 @@ final class SimProxy implements Ingress {
   SimProxy(SimScheduler world, String nodeId, AppTasks tasks) {
     this.world = world;
     this.tasks = tasks;
-    this.settings = DataPathSettings.of(nodeId, _ -> {});
+    this.settings = DataPathSettings.of(nodeId, _ -> {}, HostCertificates.none());
     this.random = new Random(world.random("proxy " + nodeId).nextLong());
   }
 
