@@ -1,12 +1,15 @@
 package skep.common;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.client.MountSources;
 import skep.client.SwarmReads;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
+import skep.tree.TreeExchange;
 
 /// Docker's Engine API as a command sees it: JSON in, JSON out. Each call throws
 /// [skep.client.ApiException] when refused and [skep.client.UnreachableException] when nobody
@@ -49,6 +52,17 @@ public interface Api {
     return path.toString()
         .matches(
             "/skep/(mount-sources|registry-pull|images/resolve|stacks/[^/?]+/access)(\\?.*)?|.*[?&]dryRun=1(&.*)?");
+  }
+
+  /// The same for a transfer. A pull only fills a node's cache.
+  static boolean isQuestion(TransferRequest request) {
+    return List.of(
+            TreeExchange.COMPARE,
+            TreeExchange.GET,
+            TreeExchange.MISSING,
+            MountSources.USER,
+            MountSources.PULL)
+        .contains(request.kind());
   }
 
   /// Lines that come as time goes by.

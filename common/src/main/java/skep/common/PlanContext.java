@@ -1,9 +1,12 @@
 package skep.common;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import skep.client.ApiPath;
+import skep.client.TransferRequest;
+import skep.client.TransferStream;
 import skep.model.ModelJson;
 import skep.text.JsonText;
 import skep.text.Value;
@@ -16,13 +19,24 @@ public interface PlanContext {
   /// The response to a POST that changes nothing, see [Api#isQuestion].
   String query(ApiPath path, String json);
 
+  /// Opens a transfer that changes nothing, see [Api#isQuestion].
+  TransferStream query(TransferRequest request);
+
   /// See [Api#prefetch].
   void prefetch(ApiPath... paths);
 
   /// Where the daemon is, for people.
   String place();
 
+  /// See [Api#title].
+  String title();
+
+  /// Whether the daemon is this machine's.
+  boolean isLocal();
+
   Instant now();
+
+  void pause(Duration length) throws InterruptedException;
 
   /// The variables of the caller's process.
   Map<String, String> environment();
@@ -35,7 +49,7 @@ public interface PlanContext {
 
   boolean canAsk();
 
-  /// Only if it [#canAsk].
+  /// A question for the user may come only if it [#canAsk].
   <T> T answer(Question<T> question);
 
   /// A document of the API with all of its fields, to be shown or edited.

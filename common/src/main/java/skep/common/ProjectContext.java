@@ -1,7 +1,10 @@
 package skep.common;
 
+import java.time.Duration;
 import java.time.Instant;
 import skep.client.ApiPath;
+import skep.client.TransferRequest;
+import skep.client.TransferStream;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -27,6 +30,14 @@ public interface ProjectContext extends PlanContext {
   }
 
   @Override
+  default TransferStream query(TransferRequest request) {
+    if (!Api.isQuestion(request)) {
+      throw new IllegalArgumentException(request.kind() + " may change the swarm");
+    }
+    return api().transfer(request);
+  }
+
+  @Override
   default void prefetch(ApiPath... paths) {
     api().prefetch(paths);
   }
@@ -34,6 +45,21 @@ public interface ProjectContext extends PlanContext {
   @Override
   default String place() {
     return api().place();
+  }
+
+  @Override
+  default String title() {
+    return api().title();
+  }
+
+  @Override
+  default boolean isLocal() {
+    return api().isLocal();
+  }
+
+  @Override
+  default void pause(Duration length) throws InterruptedException {
+    pacer().pause(length);
   }
 
   @Override
@@ -58,7 +84,7 @@ public interface ProjectContext extends PlanContext {
 
   @Override
   default <T> T answer(Question<T> question) {
-    return question.ask(ui());
+    return question.ask(this);
   }
 
   /// @return the response; nothing when it is empty

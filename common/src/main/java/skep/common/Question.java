@@ -2,41 +2,50 @@ package skep.common;
 
 import skep.common.UserInterface.DataDecision;
 
-/// What a planner cannot decide. Equal questions have one answer in a run.
+/// What a planner cannot decide, or cannot find out without an effect. Equal questions have one
+/// answer in a run.
 ///
 /// @param <T> the answer
-public sealed interface Question<T> {
-  T ask(UserInterface ui);
+public interface Question<T> {
+  T ask(ProjectContext context);
 
   /// Whether a new project is to run in its directory.
   record InPlace() implements Question<Boolean> {
     @Override
-    public Boolean ask(UserInterface ui) {
-      return ui.choosesInPlace();
+    public Boolean ask(ProjectContext context) {
+      return context.ui().choosesInPlace();
+    }
+  }
+
+  /// Whether a command may change a stack that came from elsewhere, or last went to another swarm.
+  record ChangeForeign(String command, String stack, String swarm) implements Question<Boolean> {
+    @Override
+    public Boolean ask(ProjectContext context) {
+      return context.ui().confirmsOrigin(command, stack, swarm);
     }
   }
 
   /// Whether so many bytes of files may be sent.
   record Upload(long bytes) implements Question<Boolean> {
     @Override
-    public Boolean ask(UserInterface ui) {
-      return ui.confirmsUpload();
+    public Boolean ask(ProjectContext context) {
+      return context.ui().confirmsUpload();
     }
   }
 
   /// What becomes of data that a rename would leave behind.
   record KeepData(String finding, boolean canKeep) implements Question<DataDecision> {
     @Override
-    public DataDecision ask(UserInterface ui) {
-      return ui.decideOnData(canKeep);
+    public DataDecision ask(ProjectContext context) {
+      return context.ui().decideOnData(canKeep);
     }
   }
 
   /// Whether a release that has not succeeded may be deployed.
   record DeployFailed(String stack, long revision) implements Question<Boolean> {
     @Override
-    public Boolean ask(UserInterface ui) {
-      return ui.confirmsFailedRelease();
+    public Boolean ask(ProjectContext context) {
+      return context.ui().confirmsFailedRelease();
     }
   }
 }

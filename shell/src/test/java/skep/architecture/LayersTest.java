@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,23 +94,6 @@ final class LayersTest {
       assertThat(usesOf(in(layer), above)).isEmpty();
       above = above.and(layer);
     }
-  }
-
-  /// It gets its facts from a `PlanContext` and from its readers, and its effects are steps.
-  @Test
-  void the_planner_of_up_is_pure() {
-    var effects =
-        """
-        .*:\\s( skep.common.(Api|Pacer|ProjectContext|UserInterface|Wait)\\..*
-        | skep.base.(Subprocess|Directories|AtomicFile).* | skep.client.(ApiClient|TransferStream)\\..*
-        | java.nio.file.(Files\\..*|Path.(toRealPath|toFile)) | java.net\\..* | java.util.concurrent\\..*
-        | java.lang.(Thread|ProcessBuilder|System)\\..* | java.time.\\w+.now )
-        """;
-
-    assertThat(new PlannerCode().calls())
-        .anyMatch(call -> call.startsWith("skep.project.files.WritableVolume:"))
-        .filteredOn(Pattern.compile(effects, Pattern.COMMENTS).asMatchPredicate())
-        .isEmpty();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package skep.project.data;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -18,8 +19,9 @@ import skep.text.ImageName;
 /// @param source the volume's name, which may contain the slot's template
 /// @param subpath the mounted part of a directory's volume
 /// @param image without tag and digest; empty if it is not known
-public record DataMount(
-    String service, String target, String source, String subpath, String image) {
+@RecordBuilder
+public record DataMount(String service, String target, String source, String subpath, String image)
+    implements DataMountBuilder.With {
   static final String SLOT = "{{.Task.Slot}}";
 
   private static final String NUMBER = "([1-9]\\d*)";
@@ -97,10 +99,6 @@ public record DataMount(
 
   boolean hasPlaceOf(DataMount other) {
     return service.equals(other.service) && isAt(other.target);
-  }
-
-  DataMount withSource(String other) {
-    return new DataMount(service, target, other, subpath, image);
   }
 
   static String shown(String source) {

@@ -7,16 +7,11 @@ import java.util.stream.Stream;
 import skep.compose.ComposeApp;
 import skep.model.ServiceSpec;
 import skep.project.data.VolumeCensus.FormerMount;
-import skep.project.stack.SpecJson;
 import skep.spec.ProjectVolume;
 
 /// Finds the projects whose data a new project would mount if it had their name. Pure.
 record EarlierProjects(
     VolumeCensus swarm, ComposeApp app, SortedMap<String, ServiceSpec> services) {
-  EarlierProjects(VolumeCensus swarm, ComposeApp app) {
-    this(swarm, app, SpecJson.read(app.specs()));
-  }
-
   /// @return their mounts, by project
   SortedMap<String, List<DataMount>> find() {
     var found = new TreeMap<String, List<DataMount>>();

@@ -22,6 +22,7 @@ import skep.compose.ComposeProject.Source;
 import skep.compose.ProjectOptions;
 import skep.model.VolumeInfo;
 import skep.project.data.DataChoice.DataQuestion;
+import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
 
 /// Chooses the stack of a project. That is Compose's name for it, unless the project has its data
@@ -240,7 +241,7 @@ public final class ProjectName {
         || !stack.equals(app.name())) {
       return;
     }
-    var projects = new EarlierProjects(swarm, app);
+    var projects = new EarlierProjects(swarm, app, SpecJson.read(app.specs()));
     var found = projects.find();
     // A directory may be renamed together with its volumes or services.
     projects

@@ -9,22 +9,21 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.ProjectChange;
 import skep.client.ProjectChange.ServicesSource;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.compose.ComposeApp;
 import skep.compose.ProjectOptions.StoredVariables;
 import skep.model.ProjectVariables;
-import skep.project.stack.StackWrite;
 
 /// The stored variables as one command sees them. Those of a project are read once, so all its
 /// readings agree. They go only to the Compose loader, never into the command's environment.
 public final class SwarmVariables implements StoredVariables {
-  private final ProjectContext context;
+  private final PlanContext context;
   private final SortedMap<String, ProjectVariables> known = new TreeMap<>();
 
   /// By project: variables from a backup that only this command sees.
   private final SortedMap<String, SortedMap<String, String>> assumed = new TreeMap<>();
 
-  public SwarmVariables(ProjectContext context) {
+  public SwarmVariables(PlanContext context) {
     this.context = context;
   }
 
@@ -66,7 +65,7 @@ public final class SwarmVariables implements StoredVariables {
     }
   }
 
-  /// Lets this command read the project's files with variables from a backup, until [#restore].
+  /// Lets this command read the project's files with variables from a backup, until [#lacking].
   public void assume(String project, SortedMap<String, String> backedUp) {
     assumed.put(project, backedUp);
   }
@@ -76,27 +75,12 @@ public final class SwarmVariables implements StoredVariables {
     return known.computeIfAbsent(project, this::read).values().containsKey(name);
   }
 
-  /// Adds variables from a backup that the project lacks.
-  ///
-  /// @param isDry whether only this command sees them
-  public void restore(String project, SortedMap<String, String> backedUp, boolean isDry) {
+  /// Ends [#assume], and returns the variables of a backup that the project lacks.
+  public SortedMap<String, String> lacking(String project, SortedMap<String, String> backedUp) {
     assumed.clear();
     var lacking = new TreeMap<>(backedUp);
     lacking.keySet().removeAll(of(project).keySet());
-    if (lacking.isEmpty()) {
-      return;
-    }
-    if (isDry) {
-      assume(project, lacking);
-    } else {
-      var deployed = DeployedProject.read(context, project);
-      var plan = new VariablePlan(deployed, lacking, List.of());
-      var _ = new StackWrite(plan.specs()).with(plan.change()).send(context);
-      known.remove(project);
-    }
-    context.line(
-        "%s the variables %s"
-            .formatted(isDry ? "would restore" : "restored", String.join(", ", lacking.keySet())));
+    return lacking;
   }
 
   /// Says where stored variables and local ones disagree.

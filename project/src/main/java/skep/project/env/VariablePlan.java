@@ -27,6 +27,7 @@ import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.SecretReference;
 import skep.project.env.DeployedProject.DeployedPart;
 import skep.project.stack.SpecJson;
+import skep.project.stack.StackWrite;
 import skep.text.ImageName;
 import skep.text.Value;
 
@@ -238,5 +239,10 @@ public final class VariablePlan {
   /// What is not applied, and why; for people.
   public List<String> notes() {
     return List.copyOf(notes);
+  }
+
+  /// The request for a change that names no new image.
+  public StackWrite write() {
+    return new StackWrite(specs()).with(change());
   }
 }

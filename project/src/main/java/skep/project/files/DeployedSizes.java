@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.client.ApiException;
 import skep.client.TransferRequest;
-import skep.common.Api;
+import skep.common.PlanContext;
 import skep.model.ProjectMount;
 import skep.tree.FileTree;
 import skep.tree.TreeExchange;
@@ -21,7 +21,7 @@ final class DeployedSizes implements TreeExchange.TreeSink {
 
   private DeployedSizes() {}
 
-  static Set<Long> of(Api api, SwarmFacts facts) {
+  static Set<Long> of(PlanContext context, SwarmFacts facts) {
     var ids = new TreeSet<String>();
     for (var mount : facts.allMounts()) {
       ProjectMount.shippedTree(mount).ifPresent(ids::add);
@@ -32,7 +32,7 @@ final class DeployedSizes implements TreeExchange.TreeSink {
       var request =
           new TransferRequest(
               TransferRequest.LEADER, TreeExchange.GET, Map.of(TreeExchange.TREE, id));
-      try (var stream = api.transfer(request)) {
+      try (var stream = context.query(request)) {
         new TreeExchange(stream.in(), stream.out()).receive(sink, true);
       } catch (IOException | ApiException _) {
         // The swarm has lost the tree, so its files have to be sent again.

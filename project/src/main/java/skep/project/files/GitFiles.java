@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import skep.base.Subprocess;
+import skep.common.ReadingProgram;
 import skep.common.UserError;
 import skep.tree.FileTree;
 import skep.tree.Utf8Paths;
@@ -42,7 +42,7 @@ record GitFiles(Set<String> paths, Optional<String> problem) {
     var prefix = start.equals(directory) ? "" : Utf8Paths.text(start.relativize(directory)) + "/";
     var command =
         List.of("git", "-c", "core.fsmonitor=false", "ls-files", "-z", "--recurse-submodules");
-    var git = Subprocess.of(command).in(start).timeout(Duration.ofMinutes(5)).run();
+    var git = ReadingProgram.of(command).in(start).timeout(Duration.ofMinutes(5)).run();
     return switch (git.ending()) {
       case EXITED ->
           git.isOk()

@@ -116,13 +116,13 @@ record ImagePulls(NodeReader reader, SwarmFacts facts) {
     sendLogin(node, image(service));
     var request =
         new TransferRequest(node.id(), MountSources.PULL, Map.of(MountSources.WITH_PROGRESS, "1"));
-    try (var stream = reader.context().api().transfer(request)) {
+    try (var stream = reader.context().query(request)) {
       stream.writeText(
           JsonText.write(SpecJson.template(SpecJson.withImage(service.spec(), image(service)))));
       var text = stream.readText();
       var dueAt = Instant.MIN;
       while (!text.startsWith("{")) {
-        var now = reader.context().pacer().now();
+        var now = reader.context().now();
         if (!now.isBefore(dueAt)) {
           dueAt = now.plus(PROGRESS_PERIOD);
           reader
@@ -140,8 +140,7 @@ record ImagePulls(NodeReader reader, SwarmFacts facts) {
     try {
       reader
           .context()
-          .api()
-          .post(
+          .query(
               ApiPath.of("skep", "registry-pull").with("node", node.id()).with("image", image), "");
     } catch (ApiException _) {
       // Earlier versions store no logins, and the pull reports any other failure.

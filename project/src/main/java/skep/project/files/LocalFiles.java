@@ -60,10 +60,6 @@ final class LocalFiles implements BlobSource {
   record LocalListing(
       SortedMap<String, LocalFile> files, SortedMap<String, IOException> unreadable) {}
 
-  LocalFiles(Path project) {
-    this(project, false);
-  }
-
   /// @param includesAll whether `.git` is listed too, as a part of a service's data
   LocalFiles(Path project, boolean includesAll) {
     this.includesAll = includesAll;

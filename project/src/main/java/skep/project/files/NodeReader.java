@@ -15,7 +15,6 @@ import skep.client.MountSources;
 import skep.client.MountSources.NodeSources;
 import skep.client.TransferRequest;
 import skep.common.PlanContext;
-import skep.common.ProjectContext;
 import skep.common.UserError;
 import skep.model.ModelJson;
 import skep.tree.FileTree;
@@ -23,7 +22,7 @@ import skep.tree.SyncReport;
 import skep.tree.TreeExchange;
 
 /// Asks nodes about their paths, images and volumes, for the plan of a project's files.
-public record NodeReader(ProjectContext context) {
+public record NodeReader(PlanContext context) {
   /// Keeps a question within the size of a session's message.
   private static final int QUESTION_CHARS = 6_000;
 
@@ -47,7 +46,7 @@ public record NodeReader(ProjectContext context) {
   /// Gives nodes the time to find a new leader.
   void pause(int attempt) {
     try {
-      context.pacer().pause(PAUSE.multipliedBy(attempt));
+      context.pause(PAUSE.multipliedBy(attempt));
     } catch (InterruptedException _) {
       throw UserError.interrupted("interrupted", "nothing was changed");
     }
@@ -59,7 +58,7 @@ public record NodeReader(ProjectContext context) {
     var someImages = batches(images);
     for (int i = 0; i < Math.max(somePaths.size(), someImages.size()); i++) {
       var question = new MountSources(batch(somePaths, i), batch(someImages, i));
-      var json = context.api().post(ApiPath.of("skep", "mount-sources"), ModelJson.write(question));
+      var json = context.query(ApiPath.of("skep", "mount-sources"), ModelJson.write(question));
       ModelJson.readList(NodeSources.class, json)
           .forEach(each -> responses.merge(each.nodeId(), each, NodeReader::merged));
     }
@@ -96,15 +95,14 @@ public record NodeReader(ProjectContext context) {
   SyncReport compare(String nodeId, String volume, FileTree tree) throws IOException {
     var request =
         new TransferRequest(nodeId, TreeExchange.COMPARE, Map.of(TreeExchange.VOLUME, volume));
-    try (var stream = context.api().transfer(request)) {
+    try (var stream = context.query(request)) {
       return new TreeExchange(stream.in(), stream.out()).compare(tree);
     }
   }
 
   /// The ids of a user in an image that the node has.
   String user(String nodeId, String question) throws IOException {
-    try (var stream =
-        context.api().transfer(new TransferRequest(nodeId, MountSources.USER, Map.of()))) {
+    try (var stream = context.query(new TransferRequest(nodeId, MountSources.USER, Map.of()))) {
       stream.writeText(question);
       return stream.readText();
     }
@@ -112,14 +110,14 @@ public record NodeReader(ProjectContext context) {
 
   /// The sizes of the files that the stack has.
   Set<Long> deployedSizes(SwarmFacts facts) {
-    return DeployedSizes.of(context.api(), facts);
+    return DeployedSizes.of(context, facts);
   }
 
   /// The sizes of the blobs that the leader lacks, by hash.
   SortedMap<String, Long> missing(Collection<FileTree> trees) {
     var missing = new TreeMap<String, Long>();
     var request = new TransferRequest(TransferRequest.LEADER, TreeExchange.MISSING, Map.of());
-    try (var stream = context.api().transfer(request)) {
+    try (var stream = context.query(request)) {
       var exchange = new TreeExchange(stream.in(), stream.out());
       for (var tree : trees) {
         missing.putAll(exchange.askMissing(tree));
@@ -129,11 +127,6 @@ public record NodeReader(ProjectContext context) {
     } catch (IOException e) {
       throw TreeUpload.failed(e);
     }
-  }
-
-  /// The context without the means to write.
-  PlanContext facts() {
-    return context;
   }
 
   /// Whether files keep their owners; see [ContainerUsers].

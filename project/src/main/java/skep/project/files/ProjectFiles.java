@@ -88,7 +88,7 @@ public final class ProjectFiles {
     this.handling = handling;
     this.data = data;
     this.reader = reader;
-    this.context = reader.facts();
+    this.context = reader.context();
     this.given = handling.site().map(site -> InPlaceMounts.placed(specs, site)).orElse(specs);
     this.directory = Path.of(data.app().directory());
     this.mounts = mounts;

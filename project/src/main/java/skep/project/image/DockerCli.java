@@ -20,7 +20,9 @@ import skep.base.Directories;
 import skep.base.ProcessResult;
 import skep.base.Subprocess;
 import skep.common.Exit;
+import skep.common.PlanContext;
 import skep.common.ProjectContext;
+import skep.common.ReadingProgram;
 import skep.common.UserError;
 
 /// The user's own `docker` program, with its context, builder and logins, and a private directory
@@ -123,10 +125,25 @@ public final class DockerCli implements AutoCloseable {
   }
 
   boolean isInstalled() {
-    return find().isPresent();
+    return find(context).isPresent();
   }
 
-  private Optional<String> find() {
+  boolean hasImage(String name) {
+    return hasImage(context, name);
+  }
+
+  /// Whether this machine has the image. That needs no private directory.
+  static boolean hasImage(PlanContext context, String name) {
+    var inspect = find(context).map(it -> ReadingProgram.of(List.of(it, "image", "inspect", name)));
+    try {
+      return inspect.isPresent()
+          && await(inspect.get().environment(context.environment()).noTimeout()).isOk();
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private static Optional<String> find(PlanContext context) {
     return Stream.of(context.environment().getOrDefault("PATH", "").split(File.pathSeparator))
         .map(path -> new File(path.isEmpty() ? "." : path, "docker"))
         .filter(file -> file.isFile() && file.canExecute())
@@ -135,7 +152,7 @@ public final class DockerCli implements AutoCloseable {
   }
 
   private String program() {
-    return find()
+    return find(context)
         .orElseThrow(
             () ->
                 new UserError(

@@ -6,6 +6,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.common.PlanContext;
 import skep.common.ProjectContext;
 import skep.compose.StackSpecs;
 import skep.model.ComposeLabels;
@@ -24,7 +25,7 @@ public final class EarlierImages {
   private EarlierImages() {}
 
   /// Pins the services that are not deployed to what they ran, if their tags are the same.
-  static StackSpecs applied(ProjectContext context, StackSpecs specs) {
+  static StackSpecs applied(PlanContext context, StackSpecs specs) {
     var absent = new TreeSet<>(specs.services().keySet());
     if (!absent.isEmpty()) {
       context
@@ -44,7 +45,7 @@ public final class EarlierImages {
   }
 
   /// An image that was pushed under the name meanwhile wins, as it does for a deployed service.
-  private static Value pinned(ProjectContext context, Value spec, KeptImage kept) {
+  private static Value pinned(PlanContext context, Value spec, KeptImage kept) {
     var tagged = SpecJson.image(spec);
     if (!ImageName.isPinned(kept.image(), tagged)) {
       return spec;
@@ -64,7 +65,7 @@ public final class EarlierImages {
   }
 
   /// Whether a digest of this tag is kept for the service.
-  public static boolean has(ProjectContext context, String stack, String service, String tagged) {
+  public static boolean has(PlanContext context, String stack, String service, String tagged) {
     return read(context, stack).stream()
         .anyMatch(
             kept -> kept.service().equals(service) && ImageName.isPinned(kept.image(), tagged));
@@ -80,7 +81,7 @@ public final class EarlierImages {
     }
   }
 
-  static List<KeptImage> read(ProjectContext context, String stack) {
+  static List<KeptImage> read(PlanContext context, String stack) {
     try {
       return context.list(KeptImage.class, path(stack));
     } catch (ApiException e) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.core.images.HostPins;
 import skep.model.Feature;
 import skep.model.Node;
@@ -17,7 +17,7 @@ import skep.text.ImageName;
 import skep.text.Value;
 
 /// Reads the images of the node on which the command runs, through the daemon's socket.
-public record HostEngine(ProjectContext context, Node node) {
+public record HostEngine(PlanContext context, Node node) {
   private static final int NOT_FOUND = 404;
 
   /// @param digests `repository@sha256:...`
@@ -38,7 +38,7 @@ public record HostEngine(ProjectContext context, Node node) {
 
   /// Empty over SSH, on a node without an Engine as in the demo, and while this node or a manager
   /// is too old.
-  public static Optional<HostEngine> find(ProjectContext context) {
+  public static Optional<HostEngine> find(PlanContext context) {
     return new ThisNode(context)
         .find()
         .filter(

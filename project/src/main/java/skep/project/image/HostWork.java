@@ -66,7 +66,7 @@ public record HostWork(
           ids.put(name, Optional.empty());
           open.remove(name);
         } else if (BuildGraph.of(app).builds().containsKey(name)
-            && (open.contains(name) || ProjectImages.isLocal(docker, name))) {
+            && (open.contains(name) || docker.hasImage(name))) {
           context.warn("warning: " + error);
         } else {
           throw new UserError(
@@ -147,7 +147,7 @@ public record HostWork(
       // one.
       var aliases = new TreeMap<String, String>();
       for (var name : names) {
-        if (ProjectImages.isLocal(docker, name)) {
+        if (docker.hasImage(name)) {
           aliases.put(name, localNames.alias(name));
         }
       }

@@ -156,7 +156,7 @@ public record ImageBuild(
   /// The image of this machine, if that makes a build unnecessary; otherwise empty.
   private List<LocalVariant> earlierBuild(DockerCli docker, ImagePusher pusher, String name)
       throws IOException {
-    if (!local.containsKey(name) || !ProjectImages.isLocal(docker, name)) {
+    if (!local.containsKey(name) || !docker.hasImage(name)) {
       return List.of();
     }
     var variants = pusher.usable(name, pusher.fromEngine(name, true));

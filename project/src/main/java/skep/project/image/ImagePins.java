@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.compose.StackSpecs;
 import skep.core.images.HostPins;
 import skep.model.Service;
@@ -17,7 +17,7 @@ import skep.text.Value;
 ///
 /// @param sendsLogins whether the specs get the user's registry logins
 /// @param unresolvedFlag the command's flag that asks no registry, for a hint
-public record ImagePins(ProjectContext context, boolean sendsLogins, String unresolvedFlag) {
+public record ImagePins(PlanContext context, boolean sendsLogins, String unresolvedFlag) {
 
   /// For which images registries are asked for a digest.
   public enum Resolve {
@@ -29,7 +29,7 @@ public record ImagePins(ProjectContext context, boolean sendsLogins, String unre
     NEVER
   }
 
-  public static ImagePins ofProject(ProjectContext context, boolean sendsLogins) {
+  public static ImagePins ofProject(PlanContext context, boolean sendsLogins) {
     return new ImagePins(context, sendsLogins, "--pull never");
   }
 

@@ -15,7 +15,7 @@ import skep.client.ImageRequests.ResolveImages;
 import skep.client.ImageRequests.ResolvedImage;
 import skep.client.ImageRequests.TaggedImage;
 import skep.common.Exit;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.common.UserError;
 import skep.model.ModelJson;
 import skep.model.StatusTexts;
@@ -37,7 +37,7 @@ public final class ImageResolver {
   /// @param unresolvedFlag the command's flag that asks no registry, for a hint
   /// @throws UserError when a registry says that there is no such image
   public ImageResolver(
-      ProjectContext context,
+      PlanContext context,
       Collection<String> images,
       Map<String, String> logins,
       String unresolvedFlag) {
@@ -71,7 +71,7 @@ public final class ImageResolver {
   /// The service's image is the only one.
   ///
   /// @param current its image before the change; none for a new service
-  public static Value pinned(ProjectContext context, Value spec, String... current) {
+  public static Value pinned(PlanContext context, Value spec, String... current) {
     var image = SpecJson.image(spec);
     var login = SpecJson.login(spec);
     Map<String, String> logins =
@@ -86,7 +86,7 @@ public final class ImageResolver {
   /// service without one are replaced, so that their nodes pull.
   ///
   /// @param before the service's spec
-  public static Value updated(ProjectContext context, Value before, Value spec, boolean resolves) {
+  public static Value updated(PlanContext context, Value before, Value spec, boolean resolves) {
     var current = SpecJson.image(before);
     var image = SpecJson.image(spec);
     if (resolves || ImageName.isPinned(current, image)) {
@@ -100,7 +100,7 @@ public final class ImageResolver {
   ///
   /// @param login of `--with-registry-auth`; empty: none
   public static Optional<ResolvedImage> ofRegistry(
-      ProjectContext context, String image, String login) {
+      PlanContext context, String image, String login) {
     var question = new TaggedImage(image, login.isEmpty() ? credentials(context, image) : login);
     return answers(
             context, resolvePath().with("registry", "1"), new ResolveImages(List.of(question)))
@@ -113,10 +113,10 @@ public final class ImageResolver {
   }
 
   private static List<ResolvedImage> answers(
-      ProjectContext context, ApiPath path, ResolveImages questions) {
+      PlanContext context, ApiPath path, ResolveImages questions) {
     try {
       return ModelJson.readList(
-          ResolvedImage.class, context.api().post(path, ModelJson.write(questions)));
+          ResolvedImage.class, context.query(path, ModelJson.write(questions)));
     } catch (ApiException e) {
       if (e.status() == NOT_FOUND) {
         // An earlier version of the daemon, which uses all tags as they are.
@@ -127,7 +127,7 @@ public final class ImageResolver {
   }
 
   /// Asks no credential helper: it may want a passphrase, and most images need no login.
-  private static String credentials(ProjectContext context, String image) {
+  private static String credentials(PlanContext context, String image) {
     try {
       return RegistryAuth.inFile(image, context.environment());
     } catch (UserError _) {
@@ -179,7 +179,7 @@ public final class ImageResolver {
   /// Prints one line for all images with the same reason.
   ///
   /// @param current the images of the services before the change; called only if a registry fails
-  void warnOfFailed(ProjectContext context, Supplier<List<String>> current) {
+  void warnOfFailed(PlanContext context, Supplier<List<String>> current) {
     var failed = failed();
     var known = new TreeSet<>(failed.isEmpty() ? List.<String>of() : current.get());
     var reasons = new TreeMap<String, List<String>>();

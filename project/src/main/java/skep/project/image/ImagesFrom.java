@@ -10,7 +10,7 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.RevisionInfo;
 import skep.common.Exit;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.compose.StackSpecs;
@@ -88,7 +88,7 @@ public final class ImagesFrom {
   }
 
   /// Empty if the managers keep no revisions, or the user may not read them.
-  private static Optional<RevisionInfo> lastRelease(ProjectContext context, String source) {
+  private static Optional<RevisionInfo> lastRelease(PlanContext context, String source) {
     try {
       var path = ApiPath.of("skep", "stacks", source, "revisions");
       return context.list(RevisionInfo.class, path).reversed().stream().findFirst();
@@ -102,7 +102,7 @@ public final class ImagesFrom {
 
   /// By the name of the project's service.
   private static Map<String, TestedImage> tested(
-      ProjectContext context, String source, ComposeApp app) {
+      PlanContext context, String source, ComposeApp app) {
     var services = context.list(Service.class, Stacks.servicesOf(source));
     if (services.isEmpty()) {
       throw new UserError(
@@ -122,8 +122,7 @@ public final class ImagesFrom {
         continue;
       }
       var own = tasks.stream().filter(task -> task.serviceId().equals(service.get().id())).toList();
-      var image =
-          new TestedImage(ServiceHealth.of(service.get(), own, nodes, context.pacer().now()));
+      var image = new TestedImage(ServiceHealth.of(service.get(), own, nodes, context.now()));
       image.fault().ifPresent(fault -> faults.add(twin + " " + fault));
       tested.put(name, image);
     }
@@ -156,7 +155,7 @@ public final class ImagesFrom {
   /// An image that was loaded on the nodes has no digest, and its id differs between Docker's two
   /// image stores. Tasks that run another image under the tag are replaced.
   private static Value withTag(
-      ProjectContext context, Value spec, TestedImage image, List<Service> deployed) {
+      PlanContext context, Value spec, TestedImage image, List<Service> deployed) {
     context.warn(
         "warning: %1$s has no digest, so each node uses its own image of that name; `skep image push %1$s` pins it"
             .formatted(image.reference()));

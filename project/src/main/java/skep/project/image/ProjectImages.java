@@ -28,7 +28,7 @@ import skep.text.Value;
 
 /// Finds out which images of a Compose project have to be built or sent. Used for one run.
 public final class ProjectImages {
-  private final ProjectContext context;
+  private final PlanContext context;
   private final boolean isQuiet;
 
   /// The pinned references of the images that this run has pushed, by name.
@@ -40,7 +40,7 @@ public final class ProjectImages {
   public record ImagePlan(StackSpecs specs, Optional<ImageBuild> build) {}
 
   /// @param isQuiet whether the builder's output is shown only when it fails, even on a terminal
-  public ProjectImages(ProjectContext context, boolean isQuiet) {
+  public ProjectImages(PlanContext context, boolean isQuiet) {
     this.context = context;
     this.isQuiet = isQuiet;
   }
@@ -117,7 +117,7 @@ public final class ProjectImages {
       context.api().delete(SwarmImages.path().with("name", name));
     }
     try (var docker = new DockerCli(context)) {
-      if (isLocal(docker, name)) {
+      if (docker.hasImage(name)) {
         var removal = docker.run("image", "rm", name);
         context.warn(
             removal.isOk()
@@ -148,25 +148,11 @@ public final class ProjectImages {
     if (!lost.isEmpty()) {
       SwarmImages.read(context).images().forEach(use -> lost.removeIf(use.image()::hasTag));
     }
-    if (!lost.isEmpty()) {
-      try (var docker = new DockerCli(context)) {
-        lost.removeIf(name -> !isLocal(docker, name));
-      } catch (IOException e) {
-        throw ImagePusher.failed(String.join(", ", lost), e);
-      }
-    }
+    lost.removeIf(name -> !DockerCli.hasImage(context, name));
     var send = new ImageBuild(app, lost, new TreeMap<>(), false, isQuiet);
     return new ImagePlan(
         app.specs().withServices(pinnedExcept(lost, app.specs(), others)),
         Optional.of(send).filter(_ -> !lost.isEmpty()));
-  }
-
-  static boolean isLocal(DockerCli docker, String name) {
-    try {
-      return docker.isInstalled() && docker.run("image", "inspect", name).isOk();
-    } catch (IOException _) {
-      return false;
-    }
   }
 
   private static SortedMap<String, Value> pinnedExcept(

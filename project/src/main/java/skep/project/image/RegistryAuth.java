@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import skep.base.Failures;
 import skep.base.ProcessResult.Ending;
-import skep.base.Subprocess;
 import skep.common.Exit;
+import skep.common.ReadingProgram;
 import skep.common.UserError;
 import skep.model.Limits;
 import skep.text.ImageName;
@@ -142,7 +142,7 @@ public final class RegistryAuth {
       // The parser's message may quote the password.
       throw failed(helper, registry, "its answer is not JSON");
     } catch (InterruptedException _) {
-      throw new UserError(Exit.INTERRUPTED, helper + " was interrupted", "");
+      throw UserError.interrupted(helper + " was interrupted", "");
     }
   }
 
@@ -150,7 +150,7 @@ public final class RegistryAuth {
   private static String ask(Path program, String registry)
       throws IOException, InterruptedException {
     var result =
-        Subprocess.of(program.toString(), "get")
+        ReadingProgram.of(List.of(program.toString(), "get"))
             .stderr(Redirect.INHERIT)
             .input(registry)
             .timeout(HELPER_LIMIT)

@@ -8,7 +8,7 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.ImageRequests.ResolvedImage;
 import skep.client.PushedImages.ImageUse;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.compose.StackSpecs;
 import skep.model.ComposeLabels;
 import skep.model.ContainerOption;
@@ -24,7 +24,7 @@ import skep.text.Value;
 /// Pins the images that `up` does not build. `--pull always` and `pull_policy: always` ask the
 /// registry, even if a pushed image has the name. For other names it must respond.
 public record RegistryImages(
-    ProjectContext context, List<PushedImage> pushed, List<Service> deployed) {
+    PlanContext context, List<PushedImage> pushed, List<Service> deployed) {
 
   /// @param isByPolicy whether a service's `pull_policy` counts
   public static StackSpecs pinned(
@@ -65,7 +65,7 @@ public record RegistryImages(
         .equals("always");
   }
 
-  static List<PushedImage> pushedImages(ProjectContext context) {
+  static List<PushedImage> pushedImages(PlanContext context) {
     try {
       return context.list(ImageUse.class, ApiPath.of("skep", "images")).stream()
           .map(ImageUse::image)

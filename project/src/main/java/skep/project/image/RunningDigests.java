@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.compose.StackSpecs;
 import skep.model.PushedImage;
 import skep.model.Service;
@@ -24,10 +24,7 @@ public final class RunningDigests {
   /// @param isCreated whether the service with this name is created although it is deployed: as the
   ///   job of a one-off command, or after its removal
   public static StackSpecs applied(
-      ProjectContext context,
-      StackSpecs specs,
-      List<Service> deployed,
-      Predicate<String> isCreated) {
+      PlanContext context, StackSpecs specs, List<Service> deployed, Predicate<String> isCreated) {
     var services = new TreeMap<>(specs.services());
     services.replaceAll(
         (name, spec) -> {
@@ -45,7 +42,7 @@ public final class RunningDigests {
   }
 
   /// The leader pins a pushed name. If this deployment gives `model` a newer digest, that counts.
-  private static Value pinned(ProjectContext context, Value spec, Service model, StackSpecs specs) {
+  private static Value pinned(PlanContext context, Value spec, Service model, StackSpecs specs) {
     var tagged = SpecJson.image(spec);
     var template = model.spec().taskTemplate();
     var image =

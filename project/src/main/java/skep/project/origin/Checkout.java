@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import skep.base.Subprocess;
+import skep.common.ReadingProgram;
 import skep.common.WorkingDirectory;
 import skep.model.RevisionSource;
 import skep.model.StackOrigin.OriginLocation;
@@ -39,7 +39,7 @@ record Checkout(
 
   /// @param real the directory without links
   static Checkout read(Path real, Map<String, String> environment) {
-    var machine = Subprocess.of("uname", "-n").timeout(TIMEOUT).run().stdout().strip();
+    var machine = ReadingProgram.of(List.of("uname", "-n")).timeout(TIMEOUT).run().stdout().strip();
     var directory = throughLink(real, environment);
     var place = git(real, "rev-parse", "--is-shallow-repository", "--show-prefix");
     if (place.isEmpty()) {
@@ -77,7 +77,7 @@ record Checkout(
     var command = new ArrayList<>(List.of("git", "--no-optional-locks"));
     command.addAll(List.of("-c", "core.fsmonitor=false", "-c", "log.showSignature=false"));
     command.addAll(List.of(words));
-    var result = Subprocess.of(command).in(directory).timeout(TIMEOUT).run();
+    var result = ReadingProgram.of(command).in(directory).timeout(TIMEOUT).run();
     return result.isOk() ? Optional.of(result.stdout().stripTrailing()) : Optional.empty();
   }
 

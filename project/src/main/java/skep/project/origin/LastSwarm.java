@@ -11,18 +11,20 @@ import skep.base.Directories;
 import skep.base.Hashes;
 import skep.client.ApiPath;
 import skep.client.SwarmStatus;
+import skep.common.PlanContext;
 import skep.common.ProjectContext;
 import skep.common.UserDirectories;
+import skep.common.UserError.FileTrouble;
 
 /// Remembers on this machine to which swarm a directory last deployed a stack.
 ///
 /// @param file empty for a user without a home directory
-record LastSwarm(Optional<Path> file) {
+public record LastSwarm(Optional<Path> file) {
   /// @param name for people
-  record NamedSwarm(String id, String name) {
-    static NamedSwarm of(ProjectContext context) {
+  public record NamedSwarm(String id, String name) {
+    static NamedSwarm of(PlanContext context) {
       var status = context.get(SwarmStatus.class, ApiPath.of("skep", "status"));
-      var title = context.api().title();
+      var title = context.title();
       var id = status.clusterId();
       return new NamedSwarm(
           id,
@@ -52,10 +54,15 @@ record LastSwarm(Optional<Path> file) {
     }
   }
 
-  void write(NamedSwarm swarm) throws IOException {
-    if (file.isPresent() && !read().equals(Optional.of(swarm))) {
-      Directories.createPrivate(file.get().resolveSibling(".").normalize());
-      AtomicFile.at(file.get()).concurrent().write(swarm.id() + "\n" + swarm.name() + "\n");
+  /// A failure is only a warning, because the deployment is made.
+  public void write(ProjectContext context, NamedSwarm swarm) {
+    try {
+      if (file.isPresent() && !read().equals(Optional.of(swarm))) {
+        Directories.createPrivate(file.get().resolveSibling(".").normalize());
+        AtomicFile.at(file.get()).concurrent().write(swarm.id() + "\n" + swarm.name() + "\n");
+      }
+    } catch (IOException e) {
+      context.warn("warning: cannot remember the swarm of this project: " + FileTrouble.reason(e));
     }
   }
 }

@@ -1,6 +1,5 @@
 package skep.project.origin;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -12,9 +11,9 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.RevisionInfo;
 import skep.common.Exit;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
+import skep.common.Question;
 import skep.common.UserError;
-import skep.common.UserError.FileTrouble;
 import skep.common.WorkingDirectory;
 import skep.compose.ComposeApp;
 import skep.compose.ProjectOptions;
@@ -31,7 +30,7 @@ import skep.view.SafeText;
 /// Stops a command before it changes a stack that came from elsewhere, or one in another swarm than
 /// last time. Used for one run.
 public final class OriginGuard {
-  private final ProjectContext context;
+  private final PlanContext context;
   private final OriginOptions options;
   private final Map<String, String> environment;
   private final String stack;
@@ -48,7 +47,7 @@ public final class OriginGuard {
 
   private Optional<NamedSwarm> swarm = Optional.empty();
 
-  private OriginGuard(ProjectContext context, OriginOptions options, String stack, Path directory) {
+  private OriginGuard(PlanContext context, OriginOptions options, String stack, Path directory) {
     this.context = context;
     this.options = options;
     this.environment = context.environment();
@@ -62,7 +61,7 @@ public final class OriginGuard {
   ///
   /// @throws UserError with exit code 9 if the user has to agree, and has not
   public static OriginGuard check(
-      ProjectContext context, OriginOptions options, String stack, Path directory) {
+      PlanContext context, OriginOptions options, String stack, Path directory) {
     var guard = new OriginGuard(context, options, stack, directory);
     guard.findDoubts();
     guard.decide();
@@ -71,7 +70,7 @@ public final class OriginGuard {
 
   /// The same for the project that `given` selects; empty if it has no Compose file.
   public static Optional<OriginGuard> check(
-      ProjectContext context, OriginOptions options, String stack, ProjectOptions given) {
+      PlanContext context, OriginOptions options, String stack, ProjectOptions given) {
     return ComposeApp.directory(given)
         .map(directory -> check(context, options, stack, Path.of(directory)));
   }
@@ -97,7 +96,8 @@ public final class OriginGuard {
     return source.get();
   }
 
-  private NamedSwarm swarm() {
+  /// The swarm that the command goes to.
+  public NamedSwarm swarm() {
     if (swarm.isEmpty()) {
       swarm = Optional.of(NamedSwarm.of(context));
     }
@@ -110,7 +110,7 @@ public final class OriginGuard {
   }
 
   /// The swarm that commands go to, for people.
-  public static String swarmName(ProjectContext context) {
+  public static String swarmName(PlanContext context) {
     return NamedSwarm.of(context).name();
   }
 
@@ -192,13 +192,9 @@ public final class OriginGuard {
             : !isConfirmed);
   }
 
-  /// Remembers the swarm for the next run from this directory.
-  public void afterUp() {
-    try {
-      lastSwarm.write(swarm());
-    } catch (IOException e) {
-      context.warn("warning: cannot remember the swarm of this project: " + FileTrouble.reason(e));
-    }
+  /// Where this machine remembers the swarm for the next run from this directory.
+  public LastSwarm lastSwarm() {
+    return lastSwarm;
   }
 
   private void findDoubts() {
@@ -244,13 +240,14 @@ public final class OriginGuard {
     }
     var wayOut = "to go on, add --confirm " + stack;
     boolean asks =
-        !doubts.isEmpty() && !isDry && (isOther || !options.assumesYes()) && context.ui().canAsk();
+        !doubts.isEmpty() && !isDry && (isOther || !options.assumesYes()) && context.canAsk();
     if (isOther && !isDry && !asks) {
       throw refused(wayOut);
     }
     doubts.forEach(doubt -> context.warn("warning: " + doubt));
     if (asks) {
-      if (!context.ui().confirmsOrigin(options.command(), stack, swarmName(context))) {
+      if (!context.answer(
+          new Question.ChangeForeign(options.command(), stack, swarmName(context)))) {
         throw new UserError(
             Exit.NEEDS_CONFIRMATION,
             "not confirmed; nothing was changed",

@@ -8,26 +8,22 @@ import java.util.Optional;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.DaemonInfo;
-import skep.client.MountSources;
-import skep.client.MountSources.HostPath;
-import skep.client.MountSources.NodeSources;
 import skep.common.Exit;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
-import skep.model.ModelJson;
 import skep.model.Node;
 import skep.text.Value;
 import skep.tree.Utf8Paths;
 
 /// The node on which the command runs.
-public record ThisNode(ProjectContext context) {
+public record ThisNode(PlanContext context) {
   private static final String COMPOSE_PROJECT = "com.docker.compose.project";
   private static final int NOT_FOUND = 404;
 
   /// Empty if the daemon is reached over SSH.
   public Optional<Node> find() {
-    if (!context.api().isLocal()) {
+    if (!context.isLocal()) {
       return Optional.empty();
     }
     var id = context.get(DaemonInfo.class, ApiPath.of("info")).id();
@@ -50,41 +46,9 @@ public record ThisNode(ProjectContext context) {
   }
 
   /// Whether the node's Engine has this very directory. It may not if the command runs in a
-  /// container, or if the socket is forwarded. Where the user may write, a directory with a random
-  /// name tells it from another one at the same path.
+  /// container, or if the socket is forwarded.
   public boolean sees(Node node, Path directory) {
-    try {
-      if (!Files.isWritable(directory)) {
-        return has(node, directory);
-      }
-      var probe = Files.createTempDirectory(directory, ".skep-probe-");
-      try {
-        return has(node, probe);
-      } finally {
-        Files.delete(probe);
-      }
-    } catch (IOException e) {
-      throw UserError.unreadable(directory, e, "nothing was changed");
-    }
-  }
-
-  private boolean has(Node node, Path path) {
-    var text = Utf8Paths.text(path);
-    var question = ModelJson.write(new MountSources(List.of(text), List.of()));
-    var json = context.api().post(ApiPath.of("skep", "mount-sources"), question);
-    for (var response : ModelJson.readList(NodeSources.class, json)) {
-      if (response.nodeId().equals(node.id())) {
-        if (!response.error().isEmpty()) {
-          throw new UserError(
-              Exit.CONFLICT,
-              "cannot check the project's directory on %s: %s"
-                  .formatted(node.name(), response.error()),
-              "see `skep node ls`; nothing was changed");
-        }
-        return response.at(text).filter(HostPath::exists).isPresent();
-      }
-    }
-    return false;
+    return context.answer(new DirectoryProbe(node.id(), node.name(), directory));
   }
 
   /// Two databases on one directory would destroy it.

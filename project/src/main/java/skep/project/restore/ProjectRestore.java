@@ -1,5 +1,6 @@
 package skep.project.restore;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Instant;
@@ -15,6 +16,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import skep.base.Directories;
 import skep.client.ApiPath;
@@ -44,7 +46,9 @@ import skep.project.data.DataGuard;
 import skep.project.data.ProjectName;
 import skep.project.data.VolumeAliases;
 import skep.project.data.VolumeCensus;
+import skep.project.env.DeployedProject;
 import skep.project.env.SwarmVariables;
+import skep.project.env.VariablePlan;
 import skep.project.files.FileHandling;
 import skep.project.files.GuardedPaths;
 import skep.project.files.NodeReader;
@@ -77,10 +81,13 @@ public final class ProjectRestore {
   /// @param swarm the beginning of the ID of the swarm that made the backups
   /// @param at snapshots after this time are not used
   /// @param skipped volumes that start as they are, or empty
+  @RecordBuilder
   public record RestoreOptions(
-      Optional<String> swarm, Optional<Instant> at, List<String> skipped, boolean isDry) {}
+      Optional<String> swarm, Optional<Instant> at, List<String> skipped, boolean isDry)
+      implements RestoreOptionsBuilder.With {}
 
   private final ProjectContext context;
+  private final Consumer<StackWrite> executor;
   private final RestoreOptions options;
   private final StackSpecs specs;
   private final boolean isDry;
@@ -94,8 +101,13 @@ public final class ProjectRestore {
   private final List<VacantFile> vacant = new ArrayList<>();
 
   /// @param specs with their final mounts
-  private ProjectRestore(ProjectContext context, RestoreOptions options, StackSpecs specs) {
+  private ProjectRestore(
+      ProjectContext context,
+      Consumer<StackWrite> executor,
+      RestoreOptions options,
+      StackSpecs specs) {
     this.context = context;
+    this.executor = executor;
     this.options = options;
     this.specs = specs;
     this.isDry = options.isDry();
@@ -118,6 +130,7 @@ public final class ProjectRestore {
   /// @return `options` with the swarm that was chosen, whose volumes belong to these variables
   public static RestoreOptions variables(
       ProjectContext context,
+      Consumer<StackWrite> executor,
       RestoreOptions options,
       ProjectOptions project,
       SwarmVariables variables)
@@ -129,7 +142,7 @@ public final class ProjectRestore {
     if (specs.isEmpty() || !context.list(Service.class, Stacks.servicesOf(stack)).isEmpty()) {
       return options;
     }
-    var restore = new ProjectRestore(context, options, specs.get());
+    var restore = new ProjectRestore(context, executor, options, specs.get());
     var secrets = ProjectBackup.secretsName(stack);
     var snapshots =
         restore.snapshots(
@@ -139,11 +152,7 @@ public final class ProjectRestore {
     if (snapshots.isEmpty()) {
       return options;
     }
-    return new RestoreOptions(
-        Optional.of(snapshots.getFirst().snapshot().swarm()),
-        options.at(),
-        options.skipped(),
-        options.isDry());
+    return options.withSwarm(Optional.of(snapshots.getFirst().snapshot().swarm()));
   }
 
   /// What a restore needs of the project's plan.
@@ -157,7 +166,9 @@ public final class ProjectRestore {
       FileHandling handling,
       SwarmVariables variables) {}
 
-  public static void run(ProjectContext context, RestoreInputs request) {
+  /// @param executor deploys the repository's credentials and the variables
+  public static void run(
+      ProjectContext context, Consumer<StackWrite> executor, RestoreInputs request) {
     var deployed = request.deployed();
     context.warn("Looking for the volumes of " + request.specs().stack());
     // Only the names of the volumes matter here. The plan that counts follows the restore.
@@ -169,7 +180,7 @@ public final class ProjectRestore {
             deployed,
             request.handling(),
             request.options().isDry());
-    var restore = new ProjectRestore(context, request.options(), files.specs());
+    var restore = new ProjectRestore(context, executor, request.options(), files.specs());
     restore.vacant.addAll(
         VacantFile.all(
             SpecJson.read(request.specs()), SpecJson.read(files.specs()).values(), restore.data));
@@ -227,7 +238,7 @@ public final class ProjectRestore {
         history.at(
             point.timeOfSecrets(
                 plan, history, time -> lacking(history.at(time), secrets, configs, lacksVariable)));
-    variables.restore(stack, takesVariables ? stored.variables() : new TreeMap<>(), isDry);
+    restoreVariables(variables, takesVariables ? stored.variables() : new TreeMap<>());
     if (lacksFiles) {
       var files = new LinkedHashMap<StoredNames, List<FileSpec>>();
       files.put(StoredNames.SECRETS, among(stored.secrets(), StoredNames.SECRETS, secrets));
@@ -454,6 +465,24 @@ public final class ProjectRestore {
     return found.stream().filter(it -> swarm.equals(Optional.of(it.snapshot().swarm()))).toList();
   }
 
+  /// After a dry run, only this command sees them.
+  private void restoreVariables(SwarmVariables variables, SortedMap<String, String> backedUp) {
+    var lacking = variables.lacking(specs.stack(), backedUp);
+    if (lacking.isEmpty()) {
+      return;
+    }
+    if (isDry) {
+      variables.assume(specs.stack(), lacking);
+    } else {
+      var deployed = DeployedProject.read(context, specs.stack());
+      executor.accept(new VariablePlan(deployed, lacking, List.of()).write());
+      variables.forget();
+    }
+    context.line(
+        "%s the variables %s"
+            .formatted(isDry ? "would restore" : "restored", String.join(", ", lacking.keySet())));
+  }
+
   private static SortedMap<String, String> repository(BackupOptions options) {
     var values = new TreeMap<>(options.values());
     values.keySet().retainAll(BackupOptions.REPOSITORY_NAMES);
@@ -481,7 +510,7 @@ public final class ProjectRestore {
     }
     if (!defined.isEmpty()) {
       var document = Value.noFields().with("secrets", new Value.Fields(defined));
-      var _ = new StackWrite(specs.stack(), document).send(context);
+      executor.accept(new StackWrite(specs.stack(), document));
     }
   }
 

@@ -1,5 +1,6 @@
 package skep.project.rollout;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 import skep.model.ClusterObject.Version;
 
@@ -9,8 +10,10 @@ import skep.model.ClusterObject.Version;
 /// @param written that version. A leader of level 43 does not tell it; the first one seen counts
 ///   then
 /// @param isOptional whether its failure is only a warning
+@RecordBuilder
 public record AwaitedService(
-    String id, String name, boolean isTied, Optional<Version> written, boolean isOptional) {
+    String id, String name, boolean isTied, Optional<Version> written, boolean isOptional)
+    implements AwaitedServiceBuilder.With {
 
   /// For a command that gave the service no new template.
   public static AwaitedService anyVersion(String id, String name) {
@@ -20,14 +23,5 @@ public record AwaitedService(
   /// For a command that gave it one.
   public static AwaitedService changed(String id, String name) {
     return new AwaitedService(id, name, true, Optional.empty(), false);
-  }
-
-  /// With the name that the user gave.
-  public AwaitedService withName(String given) {
-    return new AwaitedService(id, given, isTied, written, isOptional);
-  }
-
-  public AwaitedService withOptional(boolean is) {
-    return new AwaitedService(id, name, isTied, written, is);
   }
 }

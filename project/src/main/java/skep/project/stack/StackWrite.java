@@ -34,10 +34,15 @@ public final class StackWrite {
 
   private final ApiPath path;
   private Value document;
-  private boolean hasBasis;
+  private Optional<StackBasis> basis = Optional.empty();
 
   public StackWrite(String stack, Value document) {
-    this.path = ApiPath.of("skep", "stacks", stack);
+    this(ApiPath.of("skep", "stacks", stack), document);
+  }
+
+  /// @param document nothing for a rollback, whose specs the leader has
+  public StackWrite(ApiPath path, Value document) {
+    this.path = path;
     this.document = document;
   }
 
@@ -89,10 +94,10 @@ public final class StackWrite {
     return flag("changeSite", changes);
   }
 
-  /// Makes [#send] throw [OutdatedPlan] if the stack or its variables have changed.
-  public StackWrite plannedOn(StackBasis basis) {
-    basis.token().ifPresent(token -> path.with("basis", token));
-    hasBasis = basis.token().isPresent();
+  /// Makes [#send] throw [OutdatedPlan] if the stack or its variables have changed. The basis
+  /// counts as it is at that time, because earlier steps may renew it.
+  public StackWrite plannedOn(StackBasis planned) {
+    basis = Optional.of(planned);
     return this;
   }
 
@@ -127,6 +132,7 @@ public final class StackWrite {
     return this;
   }
 
+  /// Only the executor of steps calls this.
   public StackChanges send(ProjectContext context) {
     return send(context, text -> context.api().post(path, text));
   }
@@ -139,7 +145,12 @@ public final class StackWrite {
   private StackChanges send(PlanContext context, UnaryOperator<String> post) {
     var services = new LinkedHashMap<>(document.get("services").fields());
     services.replaceAll((_, spec) -> AddressFamilies.fitted(context, spec));
-    var text = JsonText.write(document.withFilled("services", new Value.Fields(services)));
+    var text =
+        document.isPresent()
+            ? JsonText.write(document.withFilled("services", new Value.Fields(services)))
+            : "";
+    var token = basis.flatMap(StackBasis::token);
+    token.ifPresent(it -> path.with("basis", it));
     int bytes = text.getBytes(UTF_8).length;
     if (bytes > Limits.STACK_BYTES_MAX) {
       throw new UserError(
@@ -152,7 +163,7 @@ public final class StackWrite {
     try {
       return ModelJson.read(StackChanges.class, post.apply(text));
     } catch (ApiException e) {
-      if (hasBasis && VersionConflicts.isConflict(e)) {
+      if (token.isPresent() && VersionConflicts.isConflict(e)) {
         throw new OutdatedPlan();
       }
       if (e.status() == NOT_FOUND && "page not found".equals(e.getMessage())) {

@@ -277,7 +277,7 @@ public final class EditedFiles {
     files.upload().map(UpStep.SendFiles::new).ifPresent(steps::add);
     services.replaceAll((_, spec) -> SpecJson.restarted(spec));
     var write = new StackWrite(specs()).editing().judgedBy(VisitorTerms.VERDICT_ONLY);
-    steps.add(new UpStep.Deploy(write.interrupting(true), basis));
+    steps.add(new UpStep.Deploy(write.interrupting(true).plannedOn(basis)));
     try {
       return Stacks.changedServices(new StepExecutor(context).perform(steps).orElseThrow());
     } catch (OutdatedPlan _) {

@@ -18,8 +18,9 @@ import skep.model.StackOrigin.InPlaceSite;
 import skep.project.image.SwarmImages;
 import skep.project.stack.SpecJson;
 
-/// What `up` does differently, or refuses, while nodes run earlier versions of skep.
-record OlderNodes(List<Node> nodes) {
+/// What the planner of `up` does differently, or refuses, while nodes run earlier versions of skep.
+/// The code for files, images, ports and backups checks its own features.
+public record OlderNodes(List<Node> nodes) {
   /// Names of the managers that lack a feature.
   private List<String> managersWithout(Feature feature) {
     return without(feature, Node::isManagerOrToBe);
@@ -35,7 +36,7 @@ record OlderNodes(List<Node> nodes) {
 
   /// Whether the leader follows `depends_on`, and can remove some services of a stack and leave
   /// others.
-  boolean knowComposeRules() {
+  public boolean knowComposeRules() {
     return managersWithout(Feature.ORDERED_DEPLOYS).isEmpty();
   }
 
@@ -118,7 +119,7 @@ record OlderNodes(List<Node> nodes) {
     return managersWithout(Feature.WAVES).isEmpty();
   }
 
-  static OlderNodes of(PlanContext context) {
+  public static OlderNodes of(PlanContext context) {
     return new OlderNodes(context.list(Node.class, ApiPath.of("nodes")));
   }
 }

@@ -1,10 +1,12 @@
 package skep.project.up;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.compose.ComposeFaults.ComposeException;
+import skep.model.Service;
 import skep.project.restore.ProjectRestore;
 import skep.project.restore.ProjectRestore.RestoreOptions;
 import skep.project.stack.FileFaults;
@@ -25,31 +27,33 @@ public final class ProjectUp {
 
   private Optional<RestoreOptions> restore = Optional.empty();
 
-  public ProjectUp(UpTarget target, UpOptions options) {
+  /// @param removal removes the containers of services, for [UpStep.RemoveContainers]
+  public ProjectUp(UpTarget target, UpOptions options, Consumer<List<Service>> removal) {
     this.target = target;
     this.options = options;
     this.planning = new PlanningContext(target.context());
     this.facts = UpFacts.of(planning, target, options);
-    this.executor =
-        new StepExecutor(
-            target.context(),
-            target::write,
-            facts.images().built()::add,
-            facts.images()::addFetched);
+    this.executor = new StepExecutor(new StepExecutor.UpParts(target, facts.images(), removal));
   }
 
-  /// @param show gets each plan before its steps are performed
+  /// @param announce gets each plan before its steps are performed
+  /// @param show gets it next, once the containers that it replaces are removed
   /// @return empty for a dry run
   /// @throws UserError for a refusal, or if other code was deployed meanwhile
-  public Optional<UpResult> run(Consumer<UpPlan> show) {
+  public Optional<UpResult> run(Consumer<UpPlan> announce, Consumer<UpPlan> show) {
     try {
       if (options.restore().isPresent()) {
+        var context = target.context();
         restore =
             Optional.of(
                 ProjectRestore.variables(
-                    target.context(), options.restore().get(), target.given(), target.variables()));
+                    context,
+                    write -> StepExecutor.deploy(context, write),
+                    options.restore().get(),
+                    target.given(),
+                    target.variables()));
       }
-      return deploy(show);
+      return deploy(announce, show);
     } catch (ComposeException e) {
       throw notingRemoval(FileFaults.refused(target.context(), e));
     } catch (UserError e) {
@@ -57,17 +61,20 @@ public final class ProjectUp {
     }
   }
 
-  private Optional<UpResult> deploy(Consumer<UpPlan> show) throws ComposeException {
+  private Optional<UpResult> deploy(Consumer<UpPlan> announce, Consumer<UpPlan> show)
+      throws ComposeException {
     while (true) {
       Optional<PlannedStack> shown = Optional.empty();
       try {
         var plan = plan();
+        announce.accept(plan);
+        // Compose's progress lines come before the plan. A dry run prints them too.
+        var _ = executor.perform(plan.steps(UpStep.RemoveContainers.class::isInstance));
         show.accept(plan);
         shown = plan.stack();
         if (options.isDry()) {
           // Only a restore knows what it would do.
-          var restores =
-              plan.steps().stream().filter(UpStep.RestoreData.class::isInstance).toList();
+          var restores = plan.steps(UpStep.RestoreData.class::isInstance);
           var _ = executor.perform(restores);
           if (!restores.isEmpty()) {
             target
@@ -78,7 +85,7 @@ public final class ProjectUp {
           }
           return Optional.empty();
         }
-        var changes = executor.perform(plan.steps());
+        var changes = executor.perform(plan.steps(it -> !(it instanceof UpStep.RemoveContainers)));
         if (changes.isPresent()) {
           changes.get().warnings().forEach(it -> target.context().warn("warning: " + it));
           var stack = plan.stack().orElseThrow();

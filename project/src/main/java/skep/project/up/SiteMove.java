@@ -28,7 +28,8 @@ public record SiteMove(ProjectContext context) {
   public void forget(String stack) {
     var site = OriginList.site(context, stack);
     if (site.isPresent()) {
-      var _ = new StackWrite(stack, Value.noFields()).changingSite(true).send(context);
+      var _ =
+          StepExecutor.deploy(context, new StackWrite(stack, Value.noFields()).changingSite(true));
       removeUnusedVolumes(new SiteChange(stack, site, Optional.empty()));
       context.line(
           "%s no longer runs in place; the files in %s stay".formatted(stack, site.get().text()));

@@ -23,12 +23,12 @@ public record StackUpdate(
   /// @throws UserError if files were deployed meanwhile, for these have no commit to compare
   public StackChanges deploy(ProjectContext context, StackSpecs specs) {
     if (isDry) {
-      return write(context, specs).send(context);
+      return StepExecutor.deploy(context, write(context, specs));
     }
     var basis = new StackBasis(new SwarmSnapshot(context), specs.stack(), List.of());
     while (true) {
       try {
-        return write(context, specs).plannedOn(basis).send(context);
+        return StepExecutor.deploy(context, write(context, specs).plannedOn(basis));
       } catch (OutdatedPlan _) {
         basis.retry(_ -> false);
       }

@@ -2,14 +2,12 @@ package skep.project.up;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import skep.base.Failures;
 import skep.client.ApiException;
@@ -35,29 +33,30 @@ public final class StepExecutor {
   private static final Duration POLL = Duration.ofMillis(200);
 
   private final ProjectContext context;
-  private final Function<StackWrite, StackChanges> writer;
-  private final Consumer<Map<String, String>> images;
-  private final Consumer<Map<String, Optional<String>>> hostImages;
+  private final Optional<UpParts> up;
   private final SortedSet<String> removed = new TreeSet<>();
   private final SortedMap<String, String> restarted = new TreeMap<>();
   private Optional<StackChanges> changes = Optional.empty();
 
+  /// What the executor needs for the steps that only [UpPlanner] lists.
+  ///
+  /// @param images receives what was pushed, pulled and built
+  /// @param removal removes the containers of services in the order of `compose stop`
+  record UpParts(UpTarget target, UpImages images, Consumer<List<Service>> removal) {}
+
   public StepExecutor(ProjectContext context) {
-    this(context, write -> write.send(context), _ -> {}, _ -> {});
+    this.context = context;
+    this.up = Optional.empty();
   }
 
-  /// @param writer sends a deployment
-  /// @param images receives the references of pushed images, by name
-  /// @param hostImages receives the ids of the images that were pulled or built on this host
-  StepExecutor(
-      ProjectContext context,
-      Function<StackWrite, StackChanges> writer,
-      Consumer<Map<String, String>> images,
-      Consumer<Map<String, Optional<String>>> hostImages) {
-    this.context = context;
-    this.writer = writer;
-    this.images = images;
-    this.hostImages = hostImages;
+  StepExecutor(UpParts up) {
+    this.context = up.target().context();
+    this.up = Optional.of(up);
+  }
+
+  /// Performs a plan whose only step is this write.
+  public static StackChanges deploy(ProjectContext context, StackWrite write) {
+    return new StepExecutor(context).perform(List.of(new UpStep.Deploy(write))).orElseThrow();
   }
 
   /// Stops at a [UpStep.PlanAgain].
@@ -71,11 +70,14 @@ public final class StepExecutor {
 
   private void perform(UpStep step) {
     switch (step) {
-      case UpStep.BuildImages(var build) -> images.accept(build.run(context, false));
-      case UpStep.FetchImages(var work, var quiet) -> hostImages.accept(work.run(context, quiet));
-      case UpStep.RestoreData(var request) -> ProjectRestore.run(context, request);
+      case UpStep.BuildImages(var build) ->
+          up.orElseThrow().images().built().add(build.run(context, false));
+      case UpStep.FetchImages(var work, var quiet) ->
+          up.orElseThrow().images().addFetched(work.run(context, quiet));
+      case UpStep.RestoreData(var request) ->
+          ProjectRestore.run(context, write -> deploy(context, write), request);
       case UpStep.PlanAgain _ -> throw new IllegalStateException("that is up to the caller");
-      case UpStep.RemoveContainers _ -> {}
+      case UpStep.RemoveContainers(var services) -> up.orElseThrow().removal().accept(services);
       case UpStep.SendFiles(var upload) -> upload.send(context);
       case UpStep.CreateHome(var home) ->
           context.api().post(ApiPath.of("skep", "volumes", "create"), ModelJson.write(home));
@@ -96,9 +98,12 @@ public final class StepExecutor {
         var swarm = SwarmImages.read(context);
         references.forEach(reference -> swarm.tag(context, reference));
       }
-      case UpStep.Deploy(var write, var basis) ->
-          changes = Optional.of(writer.apply(write.plannedOn(basis)));
-      case UpStep.RememberSwarm(var guard) -> guard.afterUp();
+      case UpStep.Deploy(var write) -> {
+        var sent = write.send(up.map(it -> it.target().caller()).orElse(context));
+        up.ifPresent(it -> it.target().afterWrite(sent));
+        changes = Optional.of(sent);
+      }
+      case UpStep.RememberSwarm(var guard) -> guard.lastSwarm().write(context, guard.swarm());
       case UpStep.RecordMounts(var data) ->
           label(() -> data.labelsAfter(VolumeCensus.read(context)), false);
       case UpStep.ChangeSite change -> new SiteMove(context).finish(change);

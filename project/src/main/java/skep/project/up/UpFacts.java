@@ -17,7 +17,7 @@ record UpFacts(
     ThisNode here,
     NodeReader nodes,
     UploadConsent consent) {
-  static UpFacts of(PlanningContext context, UpTarget target, UpOptions options) {
+  static UpFacts of(PlanContext context, UpTarget target, UpOptions options) {
     return new UpFacts(
         context,
         target,

@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.compose.ComposeApp;
 import skep.compose.StackSpecs;
 import skep.model.Service;
@@ -38,7 +38,7 @@ import skep.project.up.UpOptions.PullMode;
 /// Reads which images the services of a project get, and which have to be built first. Used for one
 /// run.
 final class UpImages {
-  private final ProjectContext context;
+  private final PlanContext context;
   private final UpOptions options;
   private final ImageOptions images;
   private final ImagePins pins;
@@ -53,7 +53,7 @@ final class UpImages {
   /// Set when it is first needed.
   private Optional<HostImages> host = Optional.empty();
 
-  UpImages(ProjectContext context, UpOptions options) {
+  UpImages(PlanContext context, UpOptions options) {
     this.context = context;
     this.options = options;
     this.images = options.images();

@@ -1,5 +1,6 @@
 package skep.project.up;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import skep.text.Value;
 /// @param restore present if missing volumes, secrets and variables come from backups
 /// @param canary for all changed services, in place of what their files say
 /// @param timeout for the end of a removed service whose data is kept
+@RecordBuilder
 public record UpOptions(
     List<String> named,
     boolean withDependencies,
@@ -42,7 +44,8 @@ public record UpOptions(
     ServiceOverrides overrides,
     Optional<CanaryRule> canary,
     VisitorTerms visitors,
-    Duration timeout) {
+    Duration timeout)
+    implements UpOptionsBuilder.With {
 
   /// @param reuses whether only missing images are built, as Docker Compose does
   /// @param source the stack whose images are released, in place of builds and registries
@@ -92,17 +95,9 @@ public record UpOptions(
       Optional<OneOffRun> oneOff,
       Optional<ExitWatch> watch,
       boolean onlyCreates) {
-    /// For services that start.
-    public ServiceOverrides(
-        SortedMap<String, Long> scale,
-        boolean keepsDeployed,
-        Optional<OneOffRun> oneOff,
-        Optional<ExitWatch> watch) {
-      this(scale, keepsDeployed, oneOff, watch, false);
-    }
-
     public static ServiceOverrides none() {
-      return new ServiceOverrides(new TreeMap<>(), false, Optional.empty(), Optional.empty());
+      return new ServiceOverrides(
+          new TreeMap<>(), false, Optional.empty(), Optional.empty(), false);
     }
   }
 
@@ -115,29 +110,6 @@ public record UpOptions(
   ///
   /// @param decisive the key of the service whose exit code is the result; empty: the first to exit
   public record ExitWatch(Optional<String> decisive) {}
-
-  /// The same options with another wish, if the user has stated none.
-  public UpOptions withDefault(SiteWish wish) {
-    return new UpOptions(
-        named,
-        withDependencies,
-        isDry,
-        prunes,
-        recreates,
-        resets,
-        interrupts,
-        omitsBackups,
-        sharesData,
-        data,
-        images,
-        files,
-        site == SiteWish.UNSTATED ? wish : site,
-        restore,
-        overrides,
-        canary,
-        visitors,
-        timeout);
-  }
 
   /// Whether the run is about this service, and not only about one that depends on it.
   public boolean isNamed(String stack, String service) {

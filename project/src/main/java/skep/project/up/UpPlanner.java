@@ -268,7 +268,7 @@ final class UpPlanner {
             .withCanary(options.canary())
             .judgedBy(options.visitors());
     var steps = new ArrayList<UpStep>();
-    steps.add(new UpStep.Deploy(write, basis));
+    steps.add(new UpStep.Deploy(write.plannedOn(basis)));
     steps.add(new UpStep.RememberSwarm(guard));
     if (data.hasVolumes()) {
       steps.add(new UpStep.RecordMounts(data));

@@ -39,7 +39,7 @@ public record UpRestarts(SortedMap<String, Service> services) {
       Predicate<String> isForced,
       boolean keepsCompleted) {
     var services = new TreeMap<String, Service>();
-    var tasks = new TaskLists(context);
+    var tasks = new TaskLists(context, new TreeMap<>());
     for (var service : deployed) {
       var wanted = specs.services().get(service.name());
       // A restart of a scheduled job would be a run.
@@ -55,10 +55,6 @@ public record UpRestarts(SortedMap<String, Service> services) {
 
   /// Reads a stack's tasks once, and only if a service needs them.
   private record TaskLists(PlanContext context, Map<String, Map<String, List<Task>>> byStack) {
-    TaskLists(PlanContext context) {
-      this(context, new TreeMap<>());
-    }
-
     List<Task> of(Service service) {
       return byStack
           .computeIfAbsent(service.stack(), this::read)

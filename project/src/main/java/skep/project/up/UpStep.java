@@ -52,8 +52,7 @@ public sealed interface UpStep {
   /// Removes all services of a stack that changes its site, and waits until they have ended.
   record TakeDown(String stack, List<Service> services, Duration timeout) implements UpStep {}
 
-  /// Leaves services without replicas, so that the next plan of `compose create` deploys them. That
-  /// command does it when it is shown the plan, because it has the order of `compose stop`.
+  /// Leaves services without replicas, so that the next plan of `compose create` deploys them.
   record RemoveContainers(List<Service> services) implements UpStep {}
 
   /// Removes services whose data goes to others, and waits until nothing writes it.
@@ -77,9 +76,7 @@ public sealed interface UpStep {
   record NameImages(List<String> references) implements UpStep {}
 
   /// The one write that changes services, and the names of their images.
-  ///
-  /// @param basis the leader refuses the write if the stack has changed since
-  record Deploy(StackWrite write, StackBasis basis) implements UpStep {}
+  record Deploy(StackWrite write) implements UpStep {}
 
   /// Notes on this machine which swarm the project went to.
   record RememberSwarm(OriginGuard guard) implements UpStep {}

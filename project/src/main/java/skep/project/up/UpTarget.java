@@ -21,7 +21,6 @@ import skep.project.origin.OriginGuard;
 import skep.project.origin.OriginOptions;
 import skep.project.stack.StackBasis;
 import skep.project.stack.StackBasis.OutdatedPlan;
-import skep.project.stack.StackWrite;
 import skep.project.stack.Stacks;
 
 /// The stack that a project is to be deployed to, after the check of its origin. Used for one run.
@@ -152,13 +151,16 @@ public final class UpTarget {
     return guard != null && guard.includes(source);
   }
 
-  /// Sends the deployment. If it changes nothing, the snapshot stays valid.
-  StackChanges write(StackWrite write) {
-    var changes = write.send(caller);
+  /// Goes past the snapshot, which therefore outlasts a deployment that changes nothing.
+  ProjectContext caller() {
+    return caller;
+  }
+
+  /// Brings the snapshot up to date after a deployment.
+  void afterWrite(StackChanges changes) {
     if (!changes.changes().isEmpty()) {
       refresh(AFTER_WRITE);
     }
-    return changes;
   }
 
   /// Brings the snapshot up to date after a wait.

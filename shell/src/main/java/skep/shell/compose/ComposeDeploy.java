@@ -10,7 +10,6 @@ import skep.project.up.UpOptions;
 import skep.project.up.UpOptions.ServiceOverrides;
 import skep.project.up.UpOptions.SiteWish;
 import skep.project.up.UpResult;
-import skep.project.up.UpStep;
 import skep.project.up.UpTarget;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
@@ -57,14 +56,8 @@ record ComposeDeploy(ComposeStack stack, UpTarget target, UpRun run) {
     return run.deploy(
         target,
         options,
-        plan -> {
-          ComposeProgress.announce(() -> ComposeEvent.of(stack, plan, options));
-          for (var step : plan.steps()) {
-            if (step instanceof UpStep.RemoveContainers(var services)) {
-              ComposeCreate.removeContainers(stack, services);
-            }
-          }
-        });
+        plan -> ComposeProgress.announce(() -> ComposeEvent.of(stack, plan, options)),
+        services -> ComposeCreate.removeContainers(stack, services));
   }
 
   /// @param named keys of the services to deploy with their dependencies; none: all
@@ -77,8 +70,8 @@ record ComposeDeploy(ComposeStack stack, UpTarget target, UpRun run) {
         run.flags()
             .options(
                 named, stack.removesOrphans(), !arguments.isOn("--build"), overrides, visitors);
-    return DockerPlugin.isActive(stack.context())
-        ? options.withDefault(SiteWish.AS_COMPOSE)
+    return DockerPlugin.isActive(stack.context()) && options.site() == SiteWish.UNSTATED
+        ? options.withSite(SiteWish.AS_COMPOSE)
         : options;
   }
 }

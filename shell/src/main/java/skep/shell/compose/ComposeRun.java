@@ -94,7 +94,8 @@ final class ComposeRun {
             new TreeMap<>(),
             false,
             Optional.of(new OneOffRun(key, oneOff.mounts())),
-            Optional.empty());
+            Optional.empty(),
+            false);
     var result = deploy.deploy(deploy.options(List.of(key), overrides));
     if (result.isEmpty()) {
       context.warn(

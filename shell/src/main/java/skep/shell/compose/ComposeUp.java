@@ -192,7 +192,8 @@ final class ComposeUp {
             scale(stack),
             arguments.isOn("--no-recreate"),
             Optional.empty(),
-            attachment.flatMap(AttachedUp::watch));
+            attachment.flatMap(AttachedUp::watch),
+            false);
     var options = deploy.options(recreated(stack), overrides);
     if (overrides.keepsDeployed()) {
       var started = new ComposeLifecycle(stack).start(existing);

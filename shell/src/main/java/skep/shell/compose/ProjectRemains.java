@@ -13,7 +13,7 @@ import skep.model.Service;
 import skep.project.env.DeployedProject;
 import skep.project.env.SwarmVariables;
 import skep.project.env.VariablePlan;
-import skep.project.stack.StackWrite;
+import skep.project.up.StepExecutor;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
 import skep.shell.stack.StackMaintenance;
@@ -64,7 +64,7 @@ record ProjectRemains(List<String> variables, List<String> hosts, boolean isInMa
       context.line("Removing variables " + String.join(", ", variables));
       var project = DeployedProject.read(context, stack);
       var plan = new VariablePlan(project, new TreeMap<>(), variables);
-      var _ = new StackWrite(plan.specs()).with(plan.change()).send(context);
+      var _ = StepExecutor.deploy(context, plan.write());
     }
     if (isInMaintenance) {
       context.line("Ending the maintenance of " + stack);

@@ -128,6 +128,7 @@ public final class Shell {
       }
       return exit;
     } catch (UserError e) {
+      trace(context, e);
       return show(words, Failure.of(e).ifNotFound(resolved.hint()));
     } catch (ApiException e) {
       var failure = isDry ? Failure.ofDryRun(e) : Failure.of(e);
@@ -259,5 +260,15 @@ public final class Shell {
     int format = words.indexOf("--format");
     return words.contains("--format=json")
         || (format >= 0 && format + 1 < words.size() && words.get(format + 1).equals("json"));
+  }
+
+  /// With `SKEP_DEBUG=1`, tells where in the work on a project a refusal comes from.
+  private static void trace(CommandContext context, UserError refusal) {
+    for (var frame : refusal.getStackTrace()) {
+      if ("1".equals(context.environment().get("SKEP_DEBUG"))
+          && frame.getClassName().startsWith("skep.project.")) {
+        context.warn("debug: at %s:%d".formatted(frame.getFileName(), frame.getLineNumber()));
+      }
+    }
   }
 }

@@ -5,7 +5,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.project.env.VariableUpdate;
+import skep.project.up.VariableUpdate;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.LiveTable;

@@ -2,7 +2,6 @@ package skep.shell.project;
 
 import java.util.Optional;
 import java.util.stream.Stream;
-import skep.common.UserError;
 import skep.model.ComposeLabels;
 import skep.project.restore.BackupWarnings;
 import skep.project.stack.Stacks;
@@ -25,22 +24,8 @@ final class PlanPrinter {
     this.isDry = isDry;
   }
 
-  private boolean isDebug() {
-    return "1".equals(context.environment().get("SKEP_DEBUG"));
-  }
-
-  /// With `SKEP_DEBUG=1`, tells where a refusal comes from.
-  void trace(UserError refusal) {
-    Stream.of(refusal.getStackTrace())
-        .filter(frame -> isDebug() && frame.getClassName().contains(".project."))
-        .forEach(
-            frame ->
-                context.warn(
-                    "debug: at %s:%d".formatted(frame.getFileName(), frame.getLineNumber())));
-  }
-
   void print(UpPlan plan) {
-    if (isDebug()) {
+    if ("1".equals(context.environment().get("SKEP_DEBUG"))) {
       plan.steps().forEach(step -> context.warn("debug: step " + step.getClass().getSimpleName()));
     }
     var leaving = Optional.<UpStep.TakeDown>empty();

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import skep.client.RouteInfo;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.model.Service;
 import skep.project.stack.Stacks;
 import skep.project.up.ProjectUp;
 import skep.project.up.UpOptions;
@@ -26,20 +27,25 @@ public record UpRun(CommandContext context, UpFlags flags) {
 
   /// @return empty for a dry run
   public Optional<UpResult> deploy(UpTarget target, UpOptions options) {
-    return deploy(target, options, _ -> {});
+    return deploy(
+        target,
+        options,
+        _ -> {},
+        _ -> {
+          throw new IllegalStateException("only `compose create` removes containers");
+        });
   }
 
   /// @param observer gets each plan before its steps are performed
-  public Optional<UpResult> deploy(UpTarget target, UpOptions options, Consumer<UpPlan> observer) {
+  /// @param removal removes the containers of services
+  public Optional<UpResult> deploy(
+      UpTarget target,
+      UpOptions options,
+      Consumer<UpPlan> observer,
+      Consumer<List<Service>> removal) {
     var shared = context.through(target.context());
     var printer = new PlanPrinter(shared, options.isDry());
-    Optional<UpResult> result;
-    try {
-      result = new ProjectUp(target, options).run(observer.andThen(printer::print));
-    } catch (UserError e) {
-      printer.trace(e);
-      throw e;
-    }
+    var result = new ProjectUp(target, options, removal).run(observer, printer::print);
     if (result.isPresent()) {
       var specs = result.get().specs();
       FirewallWarnings.print(shared, specs.services().keySet());

@@ -16,11 +16,12 @@ import skep.compose.SpecDifference;
 import skep.core.deployments.VisitorTerms;
 import skep.model.DeployHold;
 import skep.model.Deployment;
-import skep.model.ModelJson;
 import skep.model.ReleaseState;
 import skep.model.Service;
 import skep.project.stack.FailedRelease;
+import skep.project.stack.StackWrite;
 import skep.project.stack.Stacks;
+import skep.project.up.StepExecutor;
 import skep.shell.format.HumanTime;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
@@ -162,7 +163,7 @@ public record RevisionCommands(String noun) {
         .forEach(it -> FailedRelease.confirm(context, name, it, asks && !arguments.isOn("--yes")));
     var timeout = arguments.duration("--timeout").orElse(VisitorTerms.DEFAULT_URL_TIMEOUT);
     path.with("urlTimeout", GoDuration.format(timeout));
-    return ModelJson.read(StackChanges.class, context.api().post(path, ""));
+    return StepExecutor.deploy(context, new StackWrite(path, Value.nothing()));
   }
 
   private static boolean restoresSuccess(RevisionInfo revision, List<RevisionInfo> all) {

@@ -124,7 +124,7 @@ public final class StackDeploy {
         .map(
             each ->
                 AwaitedService.changed(each.getValue(), each.getKey())
-                    .withOptional(optional.contains(each.getKey())))
+                    .withIsOptional(optional.contains(each.getKey())))
         .toList();
   }
 

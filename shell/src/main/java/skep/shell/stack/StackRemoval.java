@@ -11,11 +11,11 @@ import skep.common.NewerManagers;
 import skep.common.UserError;
 import skep.compose.StackSpecs;
 import skep.model.ClusterObject;
-import skep.model.Feature;
-import skep.model.Node;
 import skep.model.Task;
 import skep.model.Volume;
 import skep.project.stack.StackWrite;
+import skep.project.up.OlderNodes;
+import skep.project.up.StepExecutor;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.service.ConvergenceWait;
@@ -52,25 +52,16 @@ public final class StackRemoval {
   /// @throws UserError if services are to stay, and a manager would remove them too
   public static StackChanges send(
       CommandContext context, String stack, List<String> staying, boolean isDry) {
-    if (staying.isEmpty()) {
-      return new StackWrite(stack, Value.noFields())
-          .pruning(true, staying)
-          .dry(isDry)
-          .send(context);
-    }
-    if (context.list(Node.class, ApiPath.of("nodes")).stream()
-        .anyMatch(
-            node ->
-                node.isManagerOrToBe()
-                    && node.description().level() < Feature.ORDERED_DEPLOYS.level())) {
+    if (!staying.isEmpty() && !OlderNodes.of(context).knowComposeRules()) {
       throw NewerManagers.tooOld(
           "removing a part of a stack needs a newer version of skep on the managers");
     }
     var none = new TreeMap<String, Value>();
-    return new StackWrite(new StackSpecs(stack, none, none, none, none, List.of()))
-        .pruning(true, staying)
-        .dry(isDry)
-        .send(context);
+    var write =
+        staying.isEmpty()
+            ? new StackWrite(stack, Value.noFields())
+            : new StackWrite(new StackSpecs(stack, none, none, none, none, List.of()));
+    return StepExecutor.deploy(context, write.pruning(true, staying).dry(isDry));
   }
 
   /// @param exit code of the removals

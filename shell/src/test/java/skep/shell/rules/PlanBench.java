@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import skep.client.ApiClient;
 import skep.client.ApiException;
@@ -42,7 +43,8 @@ final class PlanBench implements AutoCloseable {
   final Path root;
   final Map<String, String> environment = new TreeMap<>();
 
-  /// What the node's Engine seems to have: a response for each beginning of a path.
+  /// What the node's Engine seems to have: a response for each beginning of a path. In a response,
+  /// `$NODE` is the ID of the node.
   final Map<String, String> engine = new TreeMap<>();
 
   /// The feature level that all nodes seem to have.
@@ -53,6 +55,9 @@ final class PlanBench implements AutoCloseable {
 
   /// Whether the leader has the endpoint of stacks, whatever its level.
   boolean knowsStacks = true;
+
+  /// A part of the requests for which the daemon has no route.
+  Optional<String> unknown = Optional.empty();
 
   private ApiClient client;
 
@@ -98,6 +103,18 @@ final class PlanBench implements AutoCloseable {
     }
   }
 
+  /// Empty files, as links to a few, which is the quickest way to make them.
+  void manyFiles(String name, int count) throws IOException {
+    var directory = Files.createDirectories(here().path().resolve(name));
+    for (int i = 0; i < count; i++) {
+      var file = directory.resolve("f" + i);
+      var _ =
+          i % 1000 == 0
+              ? Files.createFile(file)
+              : Files.createLink(file, directory.resolve("f" + (i - i % 1000)));
+    }
+  }
+
   /// Changes a file as the service's container would.
   void writeAs(String service, Path file) throws IOException {
     var path = swarm.container(service).file(file.toString());
@@ -116,7 +133,8 @@ final class PlanBench implements AutoCloseable {
         new ClientApi(
             client,
             request -> {
-              if (!knowsStacks && request.contains(" /skep/stacks/")) {
+              if ((!knowsStacks && request.contains(" /skep/stacks/"))
+                  || unknown.filter(request::contains).isPresent()) {
                 throw new ApiException(404, "page not found", "", "");
               }
             },
@@ -135,7 +153,7 @@ final class PlanBench implements AutoCloseable {
               }
               for (var known : engine.entrySet()) {
                 if (arguments != null && String.valueOf(arguments[0]).startsWith(known.getKey())) {
-                  return known.getValue();
+                  return known.getValue().replace("$NODE", nodeId());
                 }
               }
               try {
@@ -144,6 +162,10 @@ final class PlanBench implements AutoCloseable {
                 throw e.getCause();
               }
             });
+  }
+
+  private String nodeId() {
+    return JsonText.read(client.get("/info").body()).get("ID").text();
   }
 
   /// The text with the directory that `$ROOT` stands for, also in the names of volumes.

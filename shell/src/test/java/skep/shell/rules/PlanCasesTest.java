@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
@@ -118,6 +119,7 @@ final class PlanCasesTest {
       case "!level" -> bench.level = Integer.parseInt(words[1]);
       case "!link" ->
           Files.createSymbolicLink(bench.here().path().resolve(words[1]), Path.of(words[2]));
+      case "!many" -> bench.manyFiles(words[1], Integer.parseInt(words[2]));
       case "!no-stacks" -> bench.knowsStacks = false;
       case "!node" -> bench.useNode(Integer.parseInt(words[1]));
       case "!pass" -> bench.swarm.pass(GoDuration.parse(words[1]));
@@ -125,6 +127,7 @@ final class PlanCasesTest {
       case "!rm" -> Directories.deleteTree(bench.here().path().resolve(words[1]));
       case "!share" -> bench.swarm.shareFiles(Integer.parseInt(words[1]));
       case "!sparse" -> bench.sparseFile(words[1], Long.parseLong(words[2]));
+      case "!unknown" -> bench.unknown = Optional.of(words[1]);
       case "!unset" -> bench.environment.remove(words[1]);
       case "!write" -> bench.writeAs(words[1], Path.of(words[2]));
       default -> bench.skep(line).exits(0);

@@ -1,4 +1,4 @@
-package skep.project.env;
+package skep.project.up;
 
 import java.util.List;
 import java.util.SortedMap;
@@ -11,6 +11,8 @@ import skep.common.VersionConflicts;
 import skep.compose.StackSpecs;
 import skep.core.deployments.VisitorTerms;
 import skep.model.Service;
+import skep.project.env.DeployedProject;
+import skep.project.env.VariablePlan;
 import skep.project.image.ImagePins;
 import skep.project.image.ImagePins.Resolve;
 import skep.project.image.RegistryImages;
@@ -56,13 +58,8 @@ public record VariableUpdate(
     }
     var plan = new VariablePlan(project, set, removed);
     var specs = pinned(context, plan);
-    var changes =
-        new StackWrite(specs)
-            .with(plan.change())
-            .interrupting(interrupts)
-            .judgedBy(visitors)
-            .dry(isDry)
-            .send(context);
+    var write = new StackWrite(specs).with(plan.change()).interrupting(interrupts);
+    var changes = StepExecutor.deploy(context, write.judgedBy(visitors).dry(isDry));
     return new SentVariables(specs, changes, List.copyOf(plan.notes()));
   }
 
