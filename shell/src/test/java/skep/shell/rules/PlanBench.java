@@ -56,7 +56,7 @@ final class PlanBench implements AutoCloseable {
   /// Whether the leader has the endpoint of stacks, whatever its level.
   boolean knowsStacks = true;
 
-  /// A part of the requests for which the daemon has no route.
+  /// A path for which the daemon has no route.
   Optional<String> unknown = Optional.empty();
 
   private ApiClient client;
@@ -133,8 +133,7 @@ final class PlanBench implements AutoCloseable {
         new ClientApi(
             client,
             request -> {
-              if ((!knowsStacks && request.contains(" /skep/stacks/"))
-                  || unknown.filter(request::contains).isPresent()) {
+              if (!knowsStacks && request.contains(" /skep/stacks/")) {
                 throw new ApiException(404, "page not found", "", "");
               }
             },
@@ -150,6 +149,9 @@ final class PlanBench implements AutoCloseable {
             (_, method, arguments) -> {
               if (isRemote && method.getName().equals("isLocal")) {
                 return false;
+              }
+              if (arguments != null && unknown.equals(Optional.of(String.valueOf(arguments[0])))) {
+                throw new ApiException(404, "page not found", "", "");
               }
               for (var known : engine.entrySet()) {
                 if (arguments != null && String.valueOf(arguments[0]).startsWith(known.getKey())) {
