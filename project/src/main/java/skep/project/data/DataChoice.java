@@ -9,19 +9,11 @@ import skep.common.UserInterface.DataDecision;
 import skep.view.SafeText;
 
 /// Decides between keeping data and starting empty: by an option, or by a question.
-public final class DataChoice {
-  private final PlanContext context;
-  private final DataOptions options;
-
+public record DataChoice(PlanContext context, DataOptions options) {
   /// @param isRestore whether a restore fills the new volumes, so that nothing starts empty
   /// @param prunes whether services that are no longer in the files are removed anyway
   public record DataOptions(
       DataDecision decision, boolean isDry, boolean isRestore, boolean prunes) {}
-
-  public DataChoice(PlanContext context, DataOptions options) {
-    this.context = context;
-    this.options = options;
-  }
 
   boolean isRestore() {
     return options.isRestore();

@@ -23,7 +23,7 @@ import skep.tree.Utf8Paths;
 ///
 /// If these differ, its services are removed and created again. Then nothing writes the old place
 /// any more, and no rollback can lead back to data that has become outdated.
-record SiteChange(String stack, Optional<InPlaceSite> before, Optional<InPlaceSite> after) {
+public record SiteChange(String stack, Optional<InPlaceSite> before, Optional<InPlaceSite> after) {
   boolean isChange() {
     return !before.equals(after);
   }

@@ -22,23 +22,10 @@ import skep.project.up.UpOptions.SiteWish;
 import skep.tree.Utf8Paths;
 
 /// Decides whether a project runs in place.
-final class SiteChoice {
-  private final PlanContext context;
-  private final ThisNode here;
-  private final boolean isDry;
-  private final SiteWish wish;
-
-  /// The value of `-p`; empty: none.
-  private final String givenName;
-
-  SiteChoice(PlanContext context, ThisNode here, UpOptions options, String givenName) {
-    this.givenName = givenName;
-    this.context = context;
-    this.here = here;
-    this.isDry = options.isDry();
-    this.wish = options.site();
-  }
-
+///
+/// @param givenName the value of `-p`; empty: none
+record SiteChoice(
+    PlanContext context, ThisNode here, boolean isDry, SiteWish wish, String givenName) {
   /// Changes nothing.
   ///
   /// @param deployed the services that the stack has now

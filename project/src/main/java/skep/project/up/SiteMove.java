@@ -68,15 +68,15 @@ public record SiteMove(ProjectContext context) {
             task -> task.state().isTerminal() || task.nodeId().filter(up::contains).isEmpty());
   }
 
-  void finish(UpStep.ChangeSite step) {
-    if (step.before().isPresent()) {
-      removeUnusedVolumes(new SiteChange(step.stack(), step.before(), step.after()));
+  void finish(SiteChange change) {
+    if (change.before().isPresent()) {
+      removeUnusedVolumes(change);
     }
     context.line(
-        step.after().isPresent()
-            ? "%s runs in place, in %s".formatted(step.stack(), step.after().get().text())
+        change.after().isPresent()
+            ? "%s runs in place, in %s".formatted(change.stack(), change.after().get().text())
             : "%s is movable now: its data is in volumes, and %s is no longer the data"
-                .formatted(step.stack(), step.before().orElseThrow().directory()));
+                .formatted(change.stack(), change.before().orElseThrow().directory()));
   }
 
   /// Otherwise a schedule would go on backing up a directory that is no longer the data.

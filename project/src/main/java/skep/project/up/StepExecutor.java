@@ -106,7 +106,7 @@ public final class StepExecutor {
       case UpStep.RememberSwarm(var guard) -> guard.lastSwarm().write(context, guard.swarm());
       case UpStep.RecordMounts(var data) ->
           label(() -> data.labelsAfter(VolumeCensus.read(context)), false);
-      case UpStep.ChangeSite change -> new SiteMove(context).finish(change);
+      case UpStep.ChangeSite(var change) -> new SiteMove(context).finish(change);
       case UpStep.Restart(var restarts, var planned) ->
           restarted.putAll(restarts.finish(context, planned.changes(), changes.orElseThrow()));
     }

@@ -88,7 +88,9 @@ final class UpPlanner {
         .beforeUp(options.images().builds() && source.isEmpty());
     this.guard = target.guardOf(app);
     this.site =
-        new SiteChoice(context, facts.here(), options, target.given().name()).decide(app, deployed);
+        new SiteChoice(
+                context, facts.here(), options.isDry(), options.site(), target.given().name())
+            .decide(app, deployed);
     site.requireWhole(leftOut());
     this.origin =
         guard
@@ -274,7 +276,7 @@ final class UpPlanner {
       steps.add(new UpStep.RecordMounts(data));
     }
     if (site.isChange()) {
-      steps.add(new UpStep.ChangeSite(app.name(), site.before(), site.after()));
+      steps.add(new UpStep.ChangeSite(site));
     }
     if (!stack.restarts().services().isEmpty()) {
       steps.add(new UpStep.Restart(stack.restarts(), stack.changes()));

@@ -2,11 +2,9 @@ package skep.project.up;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import skep.client.VolumeChanges.VolumeCreation;
 import skep.model.Service;
-import skep.model.StackOrigin.InPlaceSite;
 import skep.project.data.DataGuard;
 import skep.project.data.DataMount;
 import skep.project.data.LabelChange;
@@ -85,8 +83,7 @@ public sealed interface UpStep {
   record RecordMounts(DataGuard data) implements UpStep {}
 
   /// Forgets the volumes of the directory that a stack has left.
-  record ChangeSite(String stack, Optional<InPlaceSite> before, Optional<InPlaceSite> after)
-      implements UpStep {}
+  record ChangeSite(SiteChange change) implements UpStep {}
 
   /// Names the services that start again, and asks an older leader for each.
   record Restart(UpRestarts restarts, PlannedChanges changes) implements UpStep {}

@@ -144,9 +144,9 @@ public final class ComposeCommands {
               });
       return PLAIN_FAILURES.contains(exit) ? Exit.FAILED : exit;
     } catch (UserError e) {
-      throw PLAIN_FAILURES.contains(e.exit())
-          ? new UserError(Exit.FAILED, String.valueOf(e.getMessage()), e.hint())
-          : e;
+      var plain = new UserError(Exit.FAILED, String.valueOf(e.getMessage()), e.hint());
+      plain.setStackTrace(e.getStackTrace());
+      throw PLAIN_FAILURES.contains(e.exit()) ? plain : e;
     } catch (ApiException e) {
       var failure = Failure.of(e);
       if (!PLAIN_FAILURES.contains(failure.exit())) {

@@ -6,6 +6,7 @@ import skep.model.ComposeLabels;
 import skep.project.restore.BackupWarnings;
 import skep.project.stack.Stacks;
 import skep.project.up.PlannedStack;
+import skep.project.up.SiteChange;
 import skep.project.up.UpPlan;
 import skep.project.up.UpStep;
 import skep.shell.format.TextTable;
@@ -80,7 +81,7 @@ final class PlanPrinter {
           restarts.services().keySet().stream()
               .filter(name -> !Stacks.changedServices(planned.changes()).containsKey(name))
               .map(name -> "would restart " + name);
-      case UpStep.ChangeSite(var stack, _, var site) ->
+      case UpStep.ChangeSite(SiteChange(var stack, _, var site)) ->
           Stream.of(
               site.map(it -> "%s would run in place, in %s".formatted(stack, it.text()))
                   .orElse(stack + " would be movable"));

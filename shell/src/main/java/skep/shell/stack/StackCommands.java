@@ -297,7 +297,7 @@ public final class StackCommands {
             context.console(),
             arguments.positionals(),
             stack -> {
-              if (StackRemoval.remove(context, Stacks.checked(stack))) {
+              if (StackRemoval.remove(context, Stacks.checked(stack), List.of(), List.of())) {
                 removed.add(stack);
               } else {
                 warnOfUnknown(context, stack);
@@ -305,6 +305,6 @@ public final class StackCommands {
             });
     return arguments.isOn("--detach") || removed.isEmpty()
         ? exit
-        : StackRemoval.await(context, arguments, removed, exit);
+        : StackRemoval.await(context, arguments, removed, List.of(), exit);
   }
 }

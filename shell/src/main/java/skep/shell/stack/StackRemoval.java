@@ -27,13 +27,9 @@ public final class StackRemoval {
 
   /// Removes everything that a stack has: it is deployed without any object.
   ///
-  /// @return whether there was anything to remove
-  public static boolean remove(CommandContext context, String stack) {
-    return remove(context, stack, List.of(), List.of());
-  }
-
   /// @param staying names of the services that are not removed, with all that they use
   /// @param deleted names of the volumes that the caller deletes next
+  /// @return whether there was anything to remove
   public static boolean remove(
       CommandContext context, String stack, List<String> staying, List<String> deleted) {
     var changes = send(context, stack, staying, false);
@@ -65,11 +61,6 @@ public final class StackRemoval {
   }
 
   /// @param exit code of the removals
-  public static Exit await(
-      CommandContext context, Arguments arguments, List<String> stacks, Exit exit) {
-    return await(context, arguments, stacks, List.of(), exit);
-  }
-
   /// @param staying names of the services that were not removed
   public static Exit await(
       CommandContext context,

@@ -56,7 +56,7 @@ final class PlanBench implements AutoCloseable {
   /// Whether the leader has the endpoint of stacks, whatever its level.
   boolean knowsStacks = true;
 
-  /// A path for which the daemon has no route.
+  /// A pattern for the paths for which the daemon has no route.
   Optional<String> unknown = Optional.empty();
 
   private ApiClient client;
@@ -150,7 +150,8 @@ final class PlanBench implements AutoCloseable {
               if (isRemote && method.getName().equals("isLocal")) {
                 return false;
               }
-              if (arguments != null && unknown.equals(Optional.of(String.valueOf(arguments[0])))) {
+              if (arguments != null
+                  && unknown.filter(String.valueOf(arguments[0])::matches).isPresent()) {
                 throw new ApiException(404, "page not found", "", "");
               }
               for (var known : engine.entrySet()) {
