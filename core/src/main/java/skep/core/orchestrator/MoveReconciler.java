@@ -188,11 +188,12 @@ public final class MoveReconciler implements Reconciler {
           .plusHome(home);
     }
 
-    /// The old home of a promotion has what was written after the last standby round, unless it has
-    /// lost the volume. A node that is cut off cannot tell whether it wrote anything.
+    /// Only a move takes all writes along. After a promotion or a restore, the old home has those
+    /// that came after the copy, unless it has lost the volume. A node that is cut off cannot tell
+    /// whether it wrote anything.
     private Optional<Instant> divergedAt(String name, Home left) {
       boolean isDiverged =
-          move.cause() == MoveCause.PROMOTION
+          move.cause() != MoveCause.MOVE
               && (!facts.isReady(left.nodeId()) || facts.isIntact(name, left))
               && facts.state().managersWithout(Feature.DIVERGED_DATA).isEmpty();
       return isDiverged ? Optional.of(now) : Optional.empty();

@@ -18,7 +18,9 @@ import skep.common.ProjectContext;
 import skep.common.UserError;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeMove;
+import skep.model.VolumeMove.MoveCause;
 
 /// One repository, for commands that are not about a single volume.
 ///
@@ -98,7 +100,28 @@ public record RepositoryClient(ProjectContext context, SortedMap<String, String>
     }
     var move = new MoveWait(context).follow(ModelJson.read(VolumeMove.class, begun));
     context.line("restored %s on %s".formatted(move.name(), node.name()));
+    sayWhatDiverged(context, move);
     return Exit.OK;
+  }
+
+  /// Warns of the data that a promotion or a restore has left on the old home. Older managers do
+  /// not mark that copy, and would prune it.
+  public static void sayWhatDiverged(ProjectContext context, VolumeMove move) {
+    var volume = new VolumeClient(context).get(move.volumes().firstKey());
+    for (var copy : volume.copies(CopyRole.SET_ASIDE)) {
+      boolean isOldHome =
+          copy.nodeId().equals(move.sourceId())
+              || copy.divergedAt().filter(at -> !at.isBefore(move.createdAt())).isPresent();
+      if (isOldHome && copy.exists()) {
+        context.warn(
+            ("The data on %1$s may have writes that the %3$s lacked, and is kept. When %1$s is"
+                    + " back, `skep volume backup --copy %1$s %2$s FILE` saves it.")
+                .formatted(
+                    copy.node(),
+                    volume.name(),
+                    move.cause() == MoveCause.RESTORE ? "backup" : "standby copy"));
+      }
+    }
   }
 
   /// The node deletes it after a day anyway.

@@ -16,6 +16,7 @@ import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeMove;
 import skep.project.volume.MoveWait;
+import skep.project.volume.RepositoryClient;
 import skep.project.volume.VolumeClient;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -204,31 +205,17 @@ final class MoveCommands {
   }
 
   static void sayWhatIsLeft(CommandContext context, VolumeMove move) {
-    var volume = new VolumeClient(context).get(move.volumes().firstKey());
-    var all = volume.copies(CopyRole.SET_ASIDE);
     if (move.cause() == VolumeMove.MoveCause.PROMOTION) {
-      sayWhatDiverged(context, volume, move);
+      RepositoryClient.sayWhatDiverged(context, move);
       return;
     }
+    var all = new VolumeClient(context).get(move.volumes().firstKey()).copies(CopyRole.SET_ASIDE);
     var old = all.stream().filter(copy -> copy.divergedAt().isEmpty()).toList();
     if (!old.isEmpty()) {
       context.warn(
           "The data on %s is set aside; `skep volume prune %s` deletes it."
               .formatted(VolumeText.nodes(old), String.join(" ", move.volumes().keySet())));
     }
-  }
-
-  /// Older managers do not mark the copy, and would prune it.
-  private static void sayWhatDiverged(CommandContext context, VolumeInfo volume, VolumeMove move) {
-    volume
-        .copyOn(move.sourceId())
-        .filter(copy -> copy.role() == CopyRole.SET_ASIDE && copy.exists())
-        .ifPresent(
-            copy ->
-                context.warn(
-                    ("The data on %1$s may have writes that the standby copy lacked, and is kept. When %1$s is"
-                            + " back, `skep volume backup --copy %1$s %2$s FILE` saves it.")
-                        .formatted(copy.node(), volume.name())));
   }
 
   private static Exit print(

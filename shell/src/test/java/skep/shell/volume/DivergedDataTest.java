@@ -3,14 +3,17 @@ package skep.shell.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import skep.cluster.data.copier.InProcessCopier;
 import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 
-/// What a promotion leaves on the old home, in a virtual swarm.
+/// What a promotion or a restore leaves on the old home, in a virtual swarm.
 
 @Timeout(120)
 final class DivergedDataTest {
@@ -71,6 +74,31 @@ final class DivergedDataTest {
           .contains("deleted %s on node4: diverged".formatted(name));
       swarm.await(
           "it is gone", () -> !skep("volume ls -f name=" + name).out().contains("diverged"));
+    }
+  }
+
+  @Test
+  void a_restore_for_a_dead_host_leaves_diverged_data_there(@TempDir Path directory)
+      throws Exception {
+    InProcessCopier.requirePrograms();
+    try (var hosts = new VirtualSwarm("worker", "manager")) {
+      var archive = directory.resolve("orders.tar");
+      hosts.skep("volume create --node node2 orders").exits(0);
+      hosts
+          .skep("service create --no-resolve-image --name db --mount src=orders,dst=/data db")
+          .exits(0);
+      hosts.skep("volume backup orders " + archive).exits(0);
+      hosts.killHost(2);
+      hosts.await("node2 is down", () -> hosts.skep("node ls").out().contains("Down"));
+
+      var restore = hosts.skep("volume restore --yes --node node1 orders " + archive).exits(0);
+      hosts.startDaemon(2);
+
+      hosts.await(
+          "the divergence is found",
+          () -> hosts.skep("volume ls").err().contains("orders has diverged"));
+      hosts.skep("volume prune --yes").exits(0).prints("nothing to delete\n");
+      assertThat(restore.err()).contains("skep volume backup --copy node2").doesNotContain("prune");
     }
   }
 }
