@@ -1,12 +1,14 @@
 package skep.client;
 
 import io.avaje.jsonb.Json;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import skep.model.BackupPlan.BackupRepository;
 import skep.model.BackupResult;
 import skep.model.BackupRetention;
 import skep.model.Fields;
+import skep.model.MountedPart;
 import skep.model.ProjectSecrets;
 import skep.model.VolumeBackup.BackupRun;
 
@@ -48,6 +50,7 @@ public final class BackupCalls {
   /// @param mayCreate whether a missing repository is to be created
   /// @param previous what a scheduled backup is compared with before retention
   /// @param secrets to store before the volume
+  /// @param parts of the run's volumes
   @Json
   public record BackupOrder(
       @Json.Property("Volume") String volume,
@@ -56,11 +59,25 @@ public final class BackupCalls {
       @Json.Property("Swarm") String swarm,
       @Json.Property("MayCreate") boolean mayCreate,
       @Json.Property("Previous") Optional<BackupRetention> previous,
-      @Json.Property("Secrets") Optional<ProjectSecrets> secrets) {
+      @Json.Property("Secrets") Optional<ProjectSecrets> secrets,
+      @Json.Property("Parts") List<MountedPart> parts) {
     @Json.Creator
     public BackupOrder {
       previous = Fields.option(previous);
       secrets = Fields.option(secrets);
+      parts = Fields.list(parts);
+    }
+
+    /// Without mounted parts.
+    public BackupOrder(
+        String volume,
+        BackupRun run,
+        RepositoryAccess access,
+        String swarm,
+        boolean mayCreate,
+        Optional<BackupRetention> previous,
+        Optional<ProjectSecrets> secrets) {
+      this(volume, run, access, swarm, mayCreate, previous, secrets, List.of());
     }
 
     /// Without a project's secrets.

@@ -68,6 +68,10 @@ final class DataSurvey {
               .anyMatch(other.constraints()::contains);
     }
 
+    boolean isStoredIn(String directory) {
+      return ProjectBackup.isStoredIn(directory, mount, service.labels());
+    }
+
     List<String> constraints() {
       return service.taskTemplate().placement().constraints();
     }
@@ -175,8 +179,9 @@ final class DataSurvey {
     var holder = Optional.<String>empty();
     var coverage = exemption(name, all).orElse(DataCoverage.UNREACHABLE);
     var key = kind == DataKind.FILE ? ProjectVolume.nameOfHostFile(name) : name;
-    if (coverage.isGap() && all.getFirst().isBind()) {
-      holder = holder(name, all);
+    // Viewers do not see the label with real paths, but they see a file's own backups.
+    if (coverage.isGap() && all.getFirst().isBind() && !hasOwnBackups(name, all.getFirst())) {
+      holder = holder(all);
       coverage = holder.isPresent() ? DataCoverage.INSIDE : coverage;
     }
     if (coverage.isGap() && kind.obstacle().isEmpty()) {
@@ -211,11 +216,7 @@ final class DataSurvey {
     if (first.isBind()) {
       // Viewers do not see that a project runs in place, but they see the file's backups.
       var file = ProjectVolume.nameOfHostFile(name);
-      boolean isFile =
-          all.stream().allMatch(DataSurvey::isFile)
-              || volume(file)
-                  .filter(it -> it.services().contains(first.service().name()))
-                  .isPresent();
+      boolean isFile = all.stream().allMatch(DataSurvey::isFile) || hasOwnBackups(name, first);
       return isFile && file.length() <= NAME_CHARS_MAX ? DataKind.FILE : DataKind.BIND_MOUNT;
     }
     if (hasStorage(name, all, Storage.SHARED, VolumeType.SHARED)) {
@@ -229,6 +230,12 @@ final class DataSurvey {
     return DataMounts.hostDirectory(first.mount()).isPresent()
         ? DataKind.HOST_DIRECTORY
         : DataKind.VOLUME;
+  }
+
+  private boolean hasOwnBackups(String path, ServiceMount bind) {
+    return volume(ProjectVolume.nameOfHostFile(path))
+        .filter(it -> it.services().contains(bind.service().name()))
+        .isPresent();
   }
 
   /// In place, `up` gives a volume to each directory that is mounted like this.
@@ -272,12 +279,12 @@ final class DataSurvey {
         || (bind.inSite(path).isEmpty() && DataMounts.belongsToSystem(path));
   }
 
-  /// The directory whose backups contain the path of these bind mounts.
-  private Optional<String> holder(String path, List<ServiceMount> binds) {
+  /// The directory whose backups contain the data of these bind mounts.
+  private Optional<String> holder(List<ServiceMount> binds) {
     for (var entry : mounts.entrySet()) {
       var outer = entry.getValue();
       if (DataMounts.hostDirectory(outer.getFirst().mount())
-              .filter(it -> DataMounts.isWithin(path, it))
+              .filter(it -> binds.stream().allMatch(bind -> bind.isStoredIn(it)))
               .isPresent()
           && kind(entry.getKey(), outer) == DataKind.HOST_DIRECTORY
           && exemption(entry.getKey(), outer).isEmpty()

@@ -9,6 +9,8 @@ import skep.model.BackupPlan.BackupRepository;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ProjectMount;
+import skep.text.JsonText;
+import skep.text.Value;
 
 /// The backup settings for all data of a Compose project. `skep up` stores them as labels of the
 /// project's services, where a change replaces no task.
@@ -26,6 +28,10 @@ public record ProjectBackup(BackupOptions options, List<String> excluded) {
   /// Has the excluded names of a project whose key has nothing else. It lacks [#LABEL_PREFIX],
   /// because managers refuse such labels without a repository.
   public static final String NO_BACKUP_LABEL = ComposeLabels.MARK + ".no-backup";
+
+  /// Of a service in place: a JSON object with the real path of each writable bind mount whose
+  /// source passes a symbolic link. The mount keeps the link, so the label replaces no task.
+  public static final String REAL_PATHS_LABEL = ComposeLabels.MARK + ".real-paths";
 
   /// One command for all services, or one for each of some.
   public static final String VERIFY_COMMAND = "verify-command";
@@ -77,6 +83,21 @@ public record ProjectBackup(BackupOptions options, List<String> excluded) {
         .getOrDefault(LABEL_PREFIX + EXCLUDE, labels.getOrDefault(NO_BACKUP_LABEL, ""))
         .lines()
         .toList();
+  }
+
+  /// Whether the data of a bind mount is in a directory of the host. A link in that directory may
+  /// lead out of it.
+  ///
+  /// @param labels of the mount's service
+  public static boolean isStoredIn(String directory, Mount bind, Map<String, String> labels) {
+    Value real;
+    try {
+      real = JsonText.read(labels.getOrDefault(REAL_PATHS_LABEL, "{}")).get(bind.source());
+    } catch (IllegalArgumentException _) {
+      return false;
+    }
+    return DataMounts.isWithin(bind.source(), directory)
+        && (!real.isPresent() || DataMounts.isWithin(real.text(), directory));
   }
 
   /// The names under which a mount can be excluded.

@@ -70,6 +70,7 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
           new KnownLabel("skep.compose.auto-remove", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.created", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.no-backup", HARMLESS, SetBy.SKEP),
+          new KnownLabel("skep.compose.real-paths", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.attachable", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.reserved", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.route.", REFERENCE, SetBy.USERS),

@@ -94,10 +94,7 @@ public record VerifyRuns(BackupRuns runs) {
     container.files().forEach(file -> kept.add(file.path()));
     for (var mount : container.mounts()) {
       if (DataMounts.isNamedVolume(mount)) {
-        var subpath =
-            ProjectMount.of(mount)
-                .map(ProjectMount::subpath)
-                .orElse(mount.volumeOptions().get("Subpath").text());
+        var subpath = MountedParts.subpath(mount);
         mounts.add(
             new RestoredMount(
                 DataMounts.use(mount, task, service).name(), subpath, mount.target()));

@@ -25,6 +25,7 @@ import skep.project.stack.SpecJson;
 import skep.project.stack.SpecJson.MountJson;
 import skep.spec.DataMounts;
 import skep.spec.ProjectBackup;
+import skep.text.JsonText;
 import skep.text.ShellWords;
 import skep.text.Value;
 import skep.tree.Utf8Paths;
@@ -77,6 +78,7 @@ record InPlaceMounts(
   /// @param isJob whether it runs only once, and so needs no backups
   void bind(ServiceMounts service, Map<BindMount, Path> sources, boolean isJob) {
     var directories = new LinkedHashMap<BindMount, Path>();
+    var realPaths = new TreeMap<String, Value>();
     sources.forEach(
         (bind, source) -> {
           if (bind.source().startsWith("/") && HostMounts.isSystemPath(source)) {
@@ -87,8 +89,15 @@ record InPlaceMounts(
             directories.put(bind, LocalFiles.real(source));
           } else {
             bindPlainly(bind, source);
+            var real = LocalFiles.real(source);
+            if (bind.isWritable() && !real.equals(source)) {
+              realPaths.put(Utf8Paths.text(source), Value.of(Utf8Paths.text(real)));
+            }
           }
         });
+    if (!realPaths.isEmpty()) {
+      service.setLabel(ProjectBackup.REAL_PATHS_LABEL, JsonText.write(new Value.Fields(realPaths)));
+    }
     // Other services do not count, so that `up SERVICE` gives the same mounts as `up`.
     var layout = new MountLayout(directories.values(), List.of());
     directories.forEach(

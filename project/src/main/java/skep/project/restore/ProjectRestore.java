@@ -181,10 +181,15 @@ public final class ProjectRestore {
             request.handling(),
             request.options().isDry());
     var restore = new ProjectRestore(context, executor, request.options(), files.specs());
-    restore.vacant.addAll(
-        VacantFile.all(
-            SpecJson.read(request.specs()), SpecJson.read(files.specs()).values(), restore.data));
+    var written = SpecJson.read(request.specs());
+    var located = SpecJson.read(files.specs()).values();
+    var vacant = VacantFile.all(written, located, restore.data);
+    restore.vacant.addAll(vacant);
     restore.restore(files.newHomes(), request.variables(), !deployed.isEmpty());
+    // A restored directory may have brought back a link to a file that has snapshots of its own.
+    if (!vacant.containsAll(VacantFile.all(written, located, restore.data))) {
+      run(context, executor, request);
+    }
   }
 
   /// An interrupted run may have left a restore that the leader is still installing.

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import skep.base.Directories;
 import skep.core.volumes.InPlaceVolumes;
 import skep.model.ContainerSpec.Mount;
@@ -68,7 +69,15 @@ record VacantFile(String path, DataUse use, Optional<String> directory) {
     return data.items().stream()
         .filter(DataItem::needsBackup)
         .flatMap(item -> InPlaceVolumes.directory(item.name()).stream())
-        .anyMatch(outer -> !outer.equals(path) && DataMounts.isWithin(path, outer));
+        .anyMatch(
+            outer ->
+                !outer.equals(path) && DataMounts.isWithin(path, outer) && !passesLinkIn(outer));
+  }
+
+  private boolean passesLinkIn(String directory) {
+    var outer = Utf8Paths.of(directory);
+    return Stream.iterate(Utf8Paths.of(path), it -> !it.equals(outer), Path::getParent)
+        .anyMatch(Files::isSymbolicLink);
   }
 
   boolean isEmptyFile() {

@@ -7,12 +7,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import skep.base.Directories;
 import skep.cluster.data.copier.InProcessCopier;
 import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
@@ -210,5 +216,91 @@ final class FileBackupsTest {
     assertThat(copy).hasContent("rows");
     assertThat(file).hasContent("newer");
     skep("volume backup %s %s".formatted(name(), directory.resolve("a.tar"))).exits(4);
+  }
+
+  /// The header of a SQLite database in WAL mode.
+  private static final String WAL_MODE = "SQLite format 3\0\20\0\2\2";
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          placed | --in-place | app.db      | './app.db:/app.db'
+          copied |            | app.db      | './app.db:/app.db'
+          inner  | --in-place | site/app.db | './site/app.db:/app.db', './site:/site'
+          part   |            | site/app.db | './site/app.db:/app.db', './site:/site'
+          """,
+      quoteCharacter = '"')
+  void a_sqlite_file_whose_wal_is_in_the_container_fails_the_backup(
+      String name, @Nullable String flag, String path, String mounts) throws IOException {
+    write(name, mounts).write(path, WAL_MODE);
+    skep("up --yes " + Objects.toString(flag, "")).exits(0);
+
+    assertThat(skep("backup --verify").exits(1).err())
+        .contains(
+            "app.db is a SQLite database whose WAL is in its container", "mount its directory");
+
+    assertThat(skep("status").out()).contains("whose WAL is").doesNotContain(", verified");
+  }
+
+  @Test
+  void a_sqlite_file_passes_if_the_backup_has_the_directory_of_its_wal() throws IOException {
+    write("whole", "'./site:/site', './app.db:/site/app.db'")
+        .write("site/closed.db", WAL_MODE)
+        .write("app.db", WAL_MODE);
+    skep("up --yes").exits(0);
+
+    skep("backup --verify").exits(0);
+  }
+
+  @Test
+  void a_linked_file_in_a_mounted_directory_is_backed_up_and_restored_by_its_real_path()
+      throws IOException {
+    var real = Files.createDirectory(directory.toRealPath().resolve("disk")).resolve("app.db");
+    Files.writeString(real, "rows");
+    write("linked", "'./site:/site', './site/app.db:/app.db'").write("site/page", "text");
+    file = Files.createSymbolicLink(project.path().resolve("site/app.db"), real);
+    skep("up --in-place").exits(0);
+    skep("backup --verify").exits(0);
+    assertThat(skep("status").out())
+        .contains("./site/app.db: backup ")
+        .doesNotContain("in the backups of");
+
+    for (var lost : List.of(List.of(real), List.of(real, project.path().resolve("site")))) {
+      skep("down").exits(0);
+      for (var each : lost) {
+        Directories.deleteTree(each);
+      }
+      skep("up --restore").exits(0);
+      assertThat(real).hasContent("rows");
+      assertThat(file).isSymbolicLink();
+    }
+  }
+
+  @Test
+  void a_file_that_has_become_a_link_fails_the_backup_of_its_directory_until_the_next_up()
+      throws IOException {
+    write("moved", "'./site:/site', './site/app.db:/app.db'").write("site/app.db", "rows");
+    file = project.path().resolve("site/app.db");
+    skep("up --in-place").exits(0);
+    var app = swarm.container("moved_app");
+    Files.createSymbolicLink(file, Files.move(file, directory.resolve("app.db")));
+
+    assertThat(skep("backup").exits(1).err()).contains("only the link", "`skep up`");
+
+    skep("up").exits(0);
+    skep("backup --verify").exits(0);
+    assertThat(swarm.container("moved_app")).isSameAs(app);
+  }
+
+  private ComposeDirectory write(String name, String mounts) throws IOException {
+    project =
+        ComposeDirectory.create(directory.toRealPath(), name)
+            .write("key", "secret")
+            .compose(
+                "services: {app: {<<: *base, volumes: [%s]}}\n".formatted(mounts)
+                    + settings("0 0 29 2 *"));
+    return project;
   }
 }

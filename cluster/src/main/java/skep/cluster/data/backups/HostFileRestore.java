@@ -23,7 +23,7 @@ record HostFileRestore(VolumeCopier copier, String name, String path) {
       test -f "$1" && test ! -L "$1" || fail "the snapshot has no file"
       umask 022
       mkdir -p -- "$(dirname -- "$2")"
-      path=$(realpath -- "$2")
+      path=$(realpath -q -- "$2") || fail "$2 is a link into a missing directory; mount or create that first"
       directory=$(dirname -- "$path")
       partial=$(mktemp -- "$directory/.skep-restore-XXXXXX")
       trap 'rm -f -- "$partial"' EXIT

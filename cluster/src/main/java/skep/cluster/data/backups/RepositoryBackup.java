@@ -187,6 +187,8 @@ record RepositoryBackup(
     var lastGood =
         order.previous().flatMap(previous -> RetentionGuard.lastGood(run, previous, expected));
     var summary = restic.backUp(directory, order, takenAt, lastGood);
+    // After the upload, so that one incomplete file does not cost the other data its backup.
+    MountedFiles.requireWhole(directory, order);
     var result =
         run.failed("")
             .withTakenAt(Optional.of(takenAt))

@@ -58,6 +58,7 @@ record TrialRestore(
         for (var name : snapshot.isDump() ? List.of(Restic.DUMP_FILE) : snapshot.volumes()) {
           var _ = path(scratch, name);
         }
+        MountedFiles.requireWhole(scratch, order);
         if (!job.plan().command().isEmpty()) {
           steps.accept("running the command");
           check(job, mounts(job, snapshot, scratch), scratch);

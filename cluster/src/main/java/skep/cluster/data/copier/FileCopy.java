@@ -1,13 +1,11 @@
 package skep.cluster.data.copier;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import skep.base.Failures;
 import skep.cluster.data.copier.ChildProcess.Guard;
 
@@ -21,26 +19,6 @@ record FileCopy(Path source, Path target, Path directory, Duration maxPause, Gua
   private static final Duration LOCK_POLL = Duration.ofMillis(10);
   private static final Path LOCKS = Path.of("/proc/locks");
 
-  private static final byte[] SQLITE_MAGIC = "SQLite format 3\0".getBytes(US_ASCII);
-
-  /// The offset of the write version in SQLite's header, which is 2 in WAL mode.
-  private static final int SQLITE_WRITE_VERSION = 18;
-
-  /// SQLite keeps its journal and WAL beside the mount, in the container. The file alone is whole
-  /// only while nobody holds the locks that are named here.
-  private enum Format {
-    OTHER("WRITE"),
-    SQLITE_JOURNAL("WRITE"),
-    /// Each connection holds a read lock, and the last one to close merges the WAL into the file.
-    SQLITE_WAL("(READ|WRITE)");
-
-    final String locks;
-
-    Format(String locks) {
-      this.locks = locks;
-    }
-  }
-
   /// @throws IOException unless the source is a regular file
   long size() throws IOException {
     if (Files.notExists(source)) {
@@ -53,7 +31,8 @@ record FileCopy(Path source, Path target, Path directory, Duration maxPause, Gua
     return Files.size(source);
   }
 
-  /// Prefers an instant between two commits, and fails for a SQLite database that has none.
+  /// Prefers an instant between two commits, and fails for a SQLite database with a journal that
+  /// has none. Unlike a missing WAL, a commit in progress does not show in the copy.
   void run(List<Path> cgroups) throws IOException {
     if (cgroups.isEmpty()) {
       copy(guard);
@@ -72,17 +51,14 @@ record FileCopy(Path source, Path target, Path directory, Duration maxPause, Gua
   private boolean copyFrozen(List<Path> cgroups, boolean mayWait) throws IOException {
     try (var freeze = new Freeze(directory, cgroups, maxPause)) {
       freeze.await();
-      var format = format();
-      if (isLocked(format)) {
+      var log = sqliteLog();
+      // Each connection in WAL mode holds a read lock, and the last one to close merges the WAL.
+      if (isLocked(log.equals(Optional.of(SqliteLog.WAL)) ? "(READ|WRITE)" : "WRITE")) {
         if (mayWait) {
           return false;
         }
-        if (format != Format.OTHER) {
-          throw new IOException(
-              ("%s is a SQLite database whose %s is in its container, so a copy of the file would"
-                      + " be incomplete; mount its directory, or list it under"
-                      + " x-skep-backup.exclude")
-                  .formatted(source, format == Format.SQLITE_WAL ? "WAL" : "journal"));
+        if (log.equals(Optional.of(SqliteLog.JOURNAL))) {
+          throw SqliteLog.JOURNAL.missing(source.toString());
         }
       }
       copy(guard.and(freeze::requireTime));
@@ -91,21 +67,16 @@ record FileCopy(Path source, Path target, Path directory, Duration maxPause, Gua
     }
   }
 
-  private Format format() throws IOException {
+  private Optional<SqliteLog> sqliteLog() throws IOException {
     try (var file = Files.newInputStream(source)) {
-      var header = file.readNBytes(SQLITE_WRITE_VERSION + 1);
-      if (header.length <= SQLITE_WRITE_VERSION
-          || !Arrays.equals(SQLITE_MAGIC, Arrays.copyOf(header, SQLITE_MAGIC.length))) {
-        return Format.OTHER;
-      }
-      return header[SQLITE_WRITE_VERSION] == 2 ? Format.SQLITE_WAL : Format.SQLITE_JOURNAL;
+      return SqliteLog.of(file.readNBytes(SqliteLog.HEADER_BYTES));
     }
   }
 
   /// Ignores the device, which differs from that of `stat` on btrfs.
-  private boolean isLocked(Format format) throws IOException {
+  private boolean isLocked(String kinds) throws IOException {
     var inode = Files.getAttribute(source, "unix:ino");
-    var lock = ".* (POSIX|OFDLCK) .* %s .*:%s .*".formatted(format.locks, inode);
+    var lock = ".* (POSIX|OFDLCK) .* %s .*:%s .*".formatted(kinds, inode);
     return Files.exists(LOCKS)
         && Files.readAllLines(LOCKS).stream().anyMatch(line -> line.matches(lock));
   }

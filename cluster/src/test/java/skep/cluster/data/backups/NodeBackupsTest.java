@@ -45,6 +45,7 @@ import skep.model.BackupResult;
 import skep.model.BackupRetention;
 import skep.model.BackupVerification.VerifyJob;
 import skep.model.ModelJson;
+import skep.model.MountedPart;
 import skep.model.ProjectSecrets;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Volume.Marker;
@@ -451,6 +452,22 @@ class NodeBackupsTest {
     node.disk.close();
     assertThat(node.copies()).isEmpty();
     assertThat(directory.resolve("node/skep-copies/tmp")).isEmptyDirectory();
+  }
+
+  @Test
+  void an_earlier_snapshot_of_a_sqlite_file_without_its_wal_is_not_verified() throws Exception {
+    TestCopier.requireProgram("sqlite3");
+    sh(data, "sqlite3 app.db 'PRAGMA journal_mode=WAL; CREATE TABLE t(a)'");
+    assertThat(run(order("first", "swarm", Map.of())).error()).isEmpty();
+
+    var job = new VerifyJob(options(Map.of()).verifyPlan(), "", "", List.of(), List.of());
+    var run = order("check", "swarm", Map.of()).run().withVerify(Optional.of(job));
+    var parts = List.of(new MountedPart("data", "app.db", "./app.db", true));
+    var order =
+        new BackupOrder(
+            "data", run, access("hush"), "swarm", false, Optional.empty(), Optional.empty(), parts);
+
+    assertThat(run(order).error()).contains("./app.db is a SQLite database whose WAL is in");
   }
 
   @Test

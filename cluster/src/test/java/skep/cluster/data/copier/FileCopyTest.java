@@ -14,8 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import skep.cluster.data.copier.ChildProcess.Guard;
 
 /// The copy of a single file, with a plain file in place of a cgroup.
@@ -68,15 +66,14 @@ class FileCopyTest {
   }
 
   @Tag("lab")
-  @ParameterizedTest
-  @CsvSource({"'PRAGMA journal_mode=WAL;', WAL", "'PRAGMA locking_mode=EXCLUSIVE;', journal"})
-  void a_sqlite_file_is_copied_only_when_it_is_whole(String mode, String missing) throws Exception {
+  @Test
+  void a_sqlite_file_is_not_copied_during_a_commit() throws Exception {
     var cgroup = cgroup();
     var copy = copyOf(directory.resolve("app.db"));
-    var sqlite = sqlite(copy.source(), mode + "CREATE TABLE t(a);");
+    var sqlite = sqlite(copy.source(), "PRAGMA locking_mode=EXCLUSIVE; CREATE TABLE t(a);");
     try (var _ = sqlite.outputWriter()) {
       assertThatThrownBy(() -> copy.run(List.of(cgroup)))
-          .hasMessageContaining("whose " + missing + " is in its container");
+          .hasMessageContaining("whose journal is in its container");
       assertThat(copy.target()).doesNotExist();
       assertThat(cgroup.resolve("freezer.state")).hasContent("THAWED");
     }
