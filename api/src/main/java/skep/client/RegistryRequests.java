@@ -1,6 +1,7 @@
 package skep.client;
 
 import io.avaje.jsonb.Json;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import skep.model.Fields;
@@ -16,6 +17,9 @@ public final class RegistryRequests {
 
   /// `POST ?image=&node=`: gives a node the stored login for its next {@link MountSources#PULL}.
   public static final String PULL_PATH = "/skep/registry-pull";
+
+  /// `POST`: checks the logins that services need now, and returns [CheckedLogins].
+  public static final String CHECK_PATH = "/skep/registry-check";
 
   /// Where the leader sends a node a {@link RegistryCall}.
   public static final String LOCAL_PATH = "/local/registry";
@@ -42,6 +46,19 @@ public final class RegistryRequests {
     }
   }
 
+  /// The outcome of a check of logins. Refusals are in the swarm's list of problems.
+  ///
+  /// @param isChanged whether the check has changed that list
+  /// @param unchecked the registries that said nothing about a login
+  @Json
+  public record CheckedLogins(
+      @Json.Property("Changed") boolean isChanged,
+      @Json.Property("Unchecked") List<String> unchecked) {
+    public CheckedLogins {
+      unchecked = Fields.list(unchecked);
+    }
+  }
+
   /// The response of an Engine that has asked a registry.
   ///
   /// @param text JSON with status 200, else the reason
@@ -54,10 +71,20 @@ public final class RegistryRequests {
 
     /// Whether the registry refused the login. Engines give some refusals other statuses.
     public boolean isRefusal() {
-      var reason = text.toLowerCase(Locale.ROOT);
-      return status != 200
-          && (status == 401
-              || Stream.of("unauthorized", "denied:", "403 forbidden").anyMatch(reason::contains));
+      return status != 200 && (status == 401 || isRefusal(text));
+    }
+
+    /// Whether an Engine's error says that a registry refused the login.
+    public static boolean isRefusal(String error) {
+      return Stream.of(
+              "unauthorized",
+              "authentication required",
+              "no basic auth credentials",
+              "denied:",
+              "pull access denied",
+              "403 forbidden",
+              "http 403")
+          .anyMatch(error.toLowerCase(Locale.ROOT)::contains);
     }
   }
 }

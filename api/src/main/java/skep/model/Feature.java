@@ -126,6 +126,7 @@ public record Feature(String name, int level) {
   public static final Feature SHARED_ENGINES = new Feature("another tool's container", 46);
   public static final Feature FREED_PORTS = new Feature("the ports of a stopped service", 46);
   public static final Feature BOUND_PORTS = new Feature("a port on one address", 46);
+  public static final Feature LOGIN_CHECKS = new Feature("a refused registry login", 46);
 
   /// The feature level of this version. The first format change after a release raises it by one.
   public static final int LEVEL = 46;

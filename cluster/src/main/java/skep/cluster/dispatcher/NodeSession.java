@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import skep.cluster.session.AgentMessage;
 import skep.cluster.session.SessionLink;
+import skep.core.images.RegistryLogins;
 import skep.core.orchestrator.OrdersCodec;
 import skep.core.orchestrator.TaskOrders;
 import skep.model.ContainerOrder;
@@ -183,7 +184,7 @@ final class NodeSession {
     var all = new ArrayList<Task>();
     for (var bound : tasks) {
       if (isAssigned(bound)) {
-        var task = shown.apply(bound);
+        var task = RegistryLogins.forLevel(shown.apply(bound), description.level());
         sentStates.put(task.id(), Sent.of(task));
         all.add(task);
       }
@@ -208,7 +209,7 @@ final class NodeSession {
           removed.add(id);
         }
       } else if (isAssigned(task)) {
-        var now = shown.apply(task);
+        var now = RegistryLogins.forLevel(shown.apply(task), description.level());
         var before = sentStates.put(id, Sent.of(now));
         if (before == null) {
           added.add(now);

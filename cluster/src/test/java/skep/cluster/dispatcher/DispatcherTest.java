@@ -10,6 +10,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.cluster.manager.FakeStore;
 import skep.cluster.manager.LeaderLoop;
 import skep.cluster.session.AgentMessage;
@@ -22,6 +24,7 @@ import skep.cluster.session.AgentMessage.NotLeader;
 import skep.cluster.session.AgentMessage.Welcome;
 import skep.cluster.sim.SimLoop;
 import skep.cluster.sim.SimScheduler;
+import skep.core.images.RegistryLogins;
 import skep.core.requests.ControlRequest;
 import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
@@ -629,6 +632,24 @@ class DispatcherTest {
 
     assertThat(logins(greeted("n1", 0))).containsExactly(login.registryAuth());
     assertThat(logins(greeted("m1", Feature.LEVEL))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"45, false", "46, true"})
+  void the_stored_login_follows_a_service_s_own_only_for_a_node_that_tries_both(
+      int level, boolean triesBoth) {
+    var stored = new RegistryLogin("docker.io", Version.NONE, StoredObjects.T, "me", "hush");
+    var own = new RegistryLogin("docker.io", Version.NONE, StoredObjects.T, "ci", "token");
+    var task = StoredObjects.task("t1", "n1");
+    put(stored);
+    put(StoredObjects.service("s1", "web"));
+    put(
+        task.withSpec(RegistryLogins.withLogin(task.spec(), own.registryAuth()))
+            .withStatus(TaskStatus.of(StoredObjects.T, TaskState.ASSIGNED, "")));
+    lead();
+
+    assertThat(logins(greeted("n1", level)))
+        .containsExactly(own.registryAuth() + (triesBoth ? "," + stored.registryAuth() : ""));
   }
 
   private static List<String> logins(List<AgentMessage> received) {

@@ -1,8 +1,11 @@
 package skep.core.images;
 
+import java.util.List;
 import java.util.Optional;
 import skep.core.store.ClusterState;
+import skep.model.ContainerSpec;
 import skep.model.ContainerSpec.PullOptions;
+import skep.model.Feature;
 import skep.model.PushedImage;
 import skep.model.RegistryLogin;
 import skep.model.Task;
@@ -11,6 +14,9 @@ import skep.text.ImageName;
 
 /// Chooses the login for an image. Stored logins never enter a service or a stored task.
 public final class RegistryLogins {
+  /// Separates the logins of a task on its way to a node. Base64 has no comma.
+  private static final String NEXT = ",";
+
   private RegistryLogins() {}
 
   /// None for a pushed image, which no registry has.
@@ -20,7 +26,7 @@ public final class RegistryLogins {
         : state.object(RegistryLogin.KIND, RegistryLogin.registry(ImageName.registry(image)));
   }
 
-  /// A task as its node gets it: with the login that it may need to pull its image.
+  /// A task as its node gets it: with the logins that it may need to pull its image.
   public static Task forNode(ClusterState state, Task task) {
     return of(state, task.spec().containerSpec().image())
         .filter(_ -> !task.state().isTerminal())
@@ -28,15 +34,30 @@ public final class RegistryLogins {
         .orElse(task);
   }
 
-  /// A login of the spec's own, from `--with-registry-auth`, wins.
+  /// The result of [#forNode] for a node of this feature level. Earlier ones take only one login.
+  public static Task forLevel(Task task, int level) {
+    var container = task.spec().containerSpec();
+    if (level >= Feature.LOGIN_CHECKS.level() || container.pullOptions().isEmpty()) {
+      return task;
+    }
+    var first = Optional.of(new PullOptions(inOrder(container).getFirst()));
+    return task.withSpec(task.spec().withContainerSpec(container.withPullOptions(first)));
+  }
+
+  /// Adds a login to try after the spec's own, which is from `--with-registry-auth`.
   public static TaskSpec withLogin(TaskSpec spec, String registryAuth) {
     var container = spec.containerSpec();
-    return container
-            .pullOptions()
-            .filter(own -> RegistryLogin.isLogin(own.registryAuth()))
-            .isPresent()
-        ? spec
-        : spec.withContainerSpec(
-            container.withPullOptions(Optional.of(new PullOptions(registryAuth))));
+    var all = own(container).map(own -> own + NEXT).orElse("") + registryAuth;
+    return spec.withContainerSpec(container.withPullOptions(Optional.of(new PullOptions(all))));
+  }
+
+  /// The logins that a pull tries until one is not refused. Without any, it has one empty text.
+  public static List<String> inOrder(ContainerSpec container) {
+    return List.of(
+        container.pullOptions().map(PullOptions::registryAuth).orElse("").split(NEXT, 2));
+  }
+
+  static Optional<String> own(ContainerSpec container) {
+    return container.pullOptions().map(PullOptions::registryAuth).filter(RegistryLogin::isLogin);
   }
 }

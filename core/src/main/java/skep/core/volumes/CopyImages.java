@@ -27,7 +27,8 @@ public final class CopyImages {
 
   /// Whether a move begins with round 0, in which its target pulls.
   public static boolean comeFirst(ClusterState state, VolumeMove move) {
-    return canPull(state, move.target()) && !images(state, move.volumes(), false).isEmpty();
+    return canPull(state, move.target())
+        && !images(state, move.volumes(), move.target(), false).isEmpty();
   }
 
   /// Whether a node may fetch this pushed image for a copy.
@@ -40,7 +41,7 @@ public final class CopyImages {
   static Optional<CopyJob> job(ClusterState state, VolumeMove move) {
     return Optional.of(move.target())
         .filter(target -> canPull(state, target))
-        .map(target -> job(move.id(), target, images(state, move.volumes(), false)));
+        .map(target -> job(move.id(), target, images(state, move.volumes(), target, false)));
   }
 
   /// Runs beside each round, and its outcome changes nothing: the data matters more.
@@ -48,7 +49,9 @@ public final class CopyImages {
     return standby
         .target()
         .filter(target -> !standby.roundId().isEmpty() && canPull(state, target))
-        .map(target -> job(standby.roundId(), target, images(state, standby.volumes(), true)))
+        .map(
+            target ->
+                job(standby.roundId(), target, images(state, standby.volumes(), target, true)))
         .filter(job -> !job.images().isEmpty());
   }
 
@@ -68,11 +71,16 @@ public final class CopyImages {
   ///
   /// @param isRepeated whether an image that the node has will do, without a request to a registry
   private static List<JobImage> images(
-      ClusterState state, SortedMap<String, Marker> volumes, boolean isRepeated) {
+      ClusterState state,
+      SortedMap<String, Marker> volumes,
+      CopyLocation target,
+      boolean isRepeated) {
     var facts = new CopyFacts(state);
+    int level = state.node(target.nodeId()).map(node -> node.description().level()).orElse(0);
     return facts.tasks(facts.homes(volumes)).stream()
         .filter(task -> task.isLive() && task.state() == TaskState.RUNNING)
-        .map(task -> RegistryLogins.forNode(state, task).spec().containerSpec())
+        .map(task -> RegistryLogins.forLevel(RegistryLogins.forNode(state, task), level))
+        .map(task -> task.spec().containerSpec())
         .filter(container -> !HostPins.isOne(container.image()))
         .map(container -> forPull(container, isRepeated))
         .distinct()

@@ -38,11 +38,12 @@ class RegistryLoginsTest {
   }
 
   @Test
-  void a_login_in_the_spec_wins_unless_it_is_empty() {
+  void a_login_in_the_spec_comes_first_unless_it_is_empty() {
     var stored = login("docker.io").registryAuth();
     var own = login("other.test").registryAuth();
 
-    assertThat(RegistryLogins.withLogin(spec(own), stored)).isEqualTo(spec(own));
+    assertThat(RegistryLogins.inOrder(RegistryLogins.withLogin(spec(own), stored).containerSpec()))
+        .containsExactly(own, stored);
     assertThat(RegistryLogins.withLogin(spec("e30="), stored)).isEqualTo(spec(stored));
   }
 

@@ -27,13 +27,14 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import skep.base.Failures;
+import skep.client.RegistryRequests.RegistryResponse;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.EngineImages.ImageSupply;
 import skep.cluster.engine.RegistryLimits;
 import skep.core.images.HostPins;
+import skep.core.images.RegistryLogins;
 import skep.model.ContainerOption;
 import skep.model.ContainerSpec;
-import skep.model.ContainerSpec.PullOptions;
 import skep.model.Fields;
 import skep.model.Task;
 import skep.model.TaskImage;
@@ -235,15 +236,15 @@ final class DockerImages {
 
   /// Tasks that need the same image with the same credentials share one pull.
   private DockerPull pulling(ContainerSpec container, Consumer<String> progress) {
-    var auth = container.pullOptions().map(PullOptions::registryAuth).orElse("");
-    var key = container.image() + " " + auth;
+    var logins = RegistryLogins.inOrder(container);
+    var key = container.image() + " " + logins;
     var fresh = new DockerPull();
     var pull = pulls.computeIfAbsent(key, _ -> fresh);
     pull.join(progress);
     if (pull == fresh) {
       var _ =
           CompletableFuture.runAsync(
-                  () -> downloadWithRetries(container.image(), auth, fresh), threads)
+                  () -> downloadWithAny(container.image(), logins, fresh), threads)
               .whenComplete(
                   (_, error) -> {
                     pulls.remove(key);
@@ -255,6 +256,18 @@ final class DockerImages {
                   });
     }
     return pull;
+  }
+
+  private void downloadWithAny(String image, List<String> logins, DockerPull pull) {
+    try {
+      downloadWithRetries(image, logins.getFirst(), pull);
+    } catch (EngineException e) {
+      if (logins.size() == 1 || !RegistryResponse.isRefusal(Failures.message(e))) {
+        throw e;
+      }
+      pull.restart();
+      downloadWithAny(image, logins.subList(1, logins.size()), pull);
+    }
   }
 
   private void downloadWithRetries(String image, String auth, DockerPull pull) {

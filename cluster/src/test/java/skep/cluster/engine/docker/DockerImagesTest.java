@@ -9,10 +9,13 @@ import com.github.dockerjava.core.DockerClientImpl;
 import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -23,9 +26,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.cluster.engine.RegistryLimits;
+import skep.core.images.RegistryLogins;
+import skep.model.ClusterObject.Version;
 import skep.model.ContainerOption;
 import skep.model.ContainerSpec;
 import skep.model.ModelJson;
+import skep.model.RegistryLogin;
+import skep.model.TaskSpec;
+import skep.text.JsonText;
 import skep.text.Value;
 
 /// Pulls from an Engine whose responses the test writes, with a clock that the test moves.
@@ -125,6 +133,54 @@ class DockerImagesTest {
 
       assertThat(CompletableFuture.runAsync(() -> images.pull(spec, true, _ -> {}), THREADS))
           .succeedsWithin(RegistryLimits.TIMEOUT.minusSeconds(5));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          401 | authentication required                                           | true
+          500 | Head "https://r.test/v2/app/manifests/1": unauthorized            | true
+          500 | unexpected status from HEAD request to r.test: 403 Forbidden      | true
+          404 | pull access denied for r.test/app, repository does not exist      | true
+          200 | denied: Your authorization token has expired                      | true
+          500 | dial tcp: connection refused                                      | false
+          404 | manifest unknown                                                  | false
+          """)
+  void a_pull_takes_the_next_login_only_after_a_refusal(int status, String error, boolean isRefusal)
+      throws Exception {
+    var users = new CopyOnWriteArrayList<String>();
+    try (var engine = MockEngine.of(Map.of("/_ping", "OK"))) {
+      engine.server().createContext("/images/r.test", it -> respond(it, 404));
+      engine
+          .server()
+          .createContext(
+              "/images/create",
+              exchange -> {
+                var auth = exchange.getRequestHeaders().getFirst("X-Registry-Auth");
+                users.add(DockerResponses.auth(auth).getUsername());
+                var message = Value.noFields().with("message", error);
+                var failure =
+                    status == 200 ? Value.noFields().with("errorDetail", message) : message;
+                boolean isOwn = users.getLast().equals("own");
+                exchange.sendResponseHeaders(isOwn ? status : 200, 0);
+                var body = isOwn ? JsonText.write(failure) : "{\"status\": \"done\"}";
+                exchange.getResponseBody().write(body.getBytes(UTF_8));
+                exchange.close();
+              });
+      var spec = TaskSpec.of(ContainerSpec.ofImage("r.test/app:1"));
+      for (var user : List.of("own", "stored")) {
+        var login = new RegistryLogin("r.test", Version.NONE, Instant.EPOCH, user, "hush");
+        spec = RegistryLogins.withLogin(spec, login.registryAuth());
+      }
+      var container = spec.containerSpec();
+
+      var failure = catchThrowable(() -> images(engine).pull(container, false, _ -> {}));
+
+      assertThat(users).isEqualTo(isRefusal ? List.of("own", "stored") : List.of("own"));
+      assertThat(failure == null).isEqualTo(isRefusal);
     }
   }
 
