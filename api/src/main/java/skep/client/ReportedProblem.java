@@ -10,6 +10,7 @@ import skep.view.Tone;
 /// A [Problem] that only managers can see, as part of [SwarmStatus].
 ///
 /// @param kind as [ProblemKind#word]; the list is open
+/// @param services names of those that it affects, unless its subject is a service
 @Json
 public record ReportedProblem(
     @Json.Property("Kind") String kind,
@@ -18,8 +19,10 @@ public record ReportedProblem(
     @Json.Property("Error") boolean isError,
     @Json.Property("Cause") String cause,
     @Json.Property("Text") String text,
-    @Json.Property("Fix") String fix) {
+    @Json.Property("Fix") String fix,
+    @Json.Property("Services") List<String> services) {
 
+  @Json.Creator
   public ReportedProblem {
     kind = Fields.text(kind);
     id = Fields.text(id);
@@ -27,12 +30,19 @@ public record ReportedProblem(
     cause = Fields.text(cause);
     text = Fields.text(text);
     fix = Fields.text(fix);
+    services = Fields.list(services);
+  }
+
+  /// Without services.
+  public ReportedProblem(
+      String kind, String id, String name, boolean isError, String cause, String text, String fix) {
+    this(kind, id, name, isError, cause, text, fix, List.of());
   }
 
   public Problem toProblem() {
     var tone = isError ? Tone.BAD : Tone.WARNING;
     var known = ProblemKind.of(kind);
-    var services = known.subject() == Problem.Subject.SERVICE ? List.of(name) : List.<String>of();
-    return new Problem(known, id, name, tone, cause, text, fix, services, List.of());
+    var affected = known.subject() == Problem.Subject.SERVICE ? List.of(name) : services;
+    return new Problem(known, id, name, tone, cause, text, fix, affected, List.of());
   }
 }

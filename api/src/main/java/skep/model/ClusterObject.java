@@ -199,6 +199,7 @@ final class KnownKinds {
           VolumeBackup.KIND,
           PushedImage.KIND,
           RegistryLogin.KIND,
+          RefusedLogins.KIND,
           User.KIND,
           ProjectVariables.KIND,
           ProjectSource.KIND,

@@ -59,6 +59,8 @@ public enum ProblemKind {
   BACKGROUND_JOB(Subject.SWARM),
   CLOCK_SKEW(Subject.SWARM),
   CAPACITY_LOW(Subject.SWARM),
+  /// A registry refuses every login with which a node would pull a service's image.
+  LOGIN_REFUSED(Subject.SWARM),
   /// Reported by a later version, or recorded without a kind.
   UNKNOWN(Subject.SWARM);
 

@@ -79,7 +79,7 @@ final class StatusSheet {
                     .filter(this::concerns))
             .distinct()
             .toList();
-    this.swarmProblems = all.stream().filter(it -> isOfSwarm(it) && !concerns(it)).toList();
+    this.swarmProblems = all.stream().filter(this::isSwarmLine).toList();
     for (var diagnosis : diagnoses) {
       var text =
           diagnosis.cause() + (diagnosis.remedy().isEmpty() ? "" : ". " + diagnosis.remedy());
@@ -100,6 +100,13 @@ final class StatusSheet {
 
   private static StatusEntry withNext(StatusEntry line, String next) {
     return new StatusEntry(line.topic(), line.subject(), line.state(), line.text(), next);
+  }
+
+  /// A refused login stops nothing yet, and matters only to the projects that need it.
+  private boolean isSwarmLine(Problem problem) {
+    return problem.kind() == ProblemKind.LOGIN_REFUSED
+        ? concerns(problem)
+        : isOfSwarm(problem) && !concerns(problem);
   }
 
   /// The webhook has a topic of its own, and a failing network matters only to its users.
@@ -180,8 +187,11 @@ final class StatusSheet {
         .anyMatch(network -> !NetworkHealth.of(network, project.services()).services().isEmpty());
   }
 
-  /// Empty for a problem that the line of its route or volume shows.
+  /// Empty for a problem that the line of its route, its volume or the swarm shows.
   private Optional<StatusTopic> topic(Problem problem) {
+    if (isSwarmLine(problem)) {
+      return Optional.empty();
+    }
     if (problem.kind() == ProblemKind.MAINTENANCE) {
       return Optional.of(StatusTopic.MAINTENANCE);
     }

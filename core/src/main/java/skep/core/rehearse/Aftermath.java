@@ -195,10 +195,7 @@ final class Aftermath {
   private String reason(VolumeFacts facts, Task task, SortedMap<Long, String> refusals) {
     var node = node(task);
     if (node.isPresent()) {
-      return images
-          .missing(task, node.get(), lostIds)
-          .map("no node that is left has image %s"::formatted)
-          .orElse("its tasks keep failing");
+      return images.missing(task, node.get(), lostIds).orElse("its tasks keep failing");
     }
     for (var user : facts.needs(task)) {
       var home = facts.homeOf(user).map(each -> each.nodeId()).or(task::nodeId);

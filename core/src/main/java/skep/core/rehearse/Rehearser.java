@@ -48,7 +48,7 @@ public final class Rehearser {
   public Rehearser(StateCopy copy) {
     header = copy.header();
     failingSlots = failingSlots(copy.state());
-    images = SurvivingImages.of(copy.state());
+    images = SurvivingImages.of(copy.state(), header.refusing());
     data = LocalData.of(copy.state());
     present = new Aftermath(copy.state(), header.time(), failingSlots, images, List.of());
     if (header.quorumWithout(List.of()).isHeld()) {

@@ -5,7 +5,9 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.stream.Stream;
+import skep.core.images.LoginNeed;
 import skep.core.store.ClusterState;
 import skep.model.ClusterObject;
 import skep.model.Feature;
@@ -27,6 +29,7 @@ public record StateCopy(CopyHeader header, ClusterState state) {
   /// @param managers that have a vote
   /// @param reachable node ids of those that answer
   /// @param fallbacks of all volumes
+  /// @param refusing by the name of a service, the registry that refuses its logins
   @Json
   public record CopyHeader(
       @Json.Property("Revision") long revision,
@@ -35,11 +38,13 @@ public record StateCopy(CopyHeader header, ClusterState state) {
       @Json.Property("Time") Instant time,
       @Json.Property("Managers") int managers,
       @Json.Property("Reachable") List<String> reachable,
-      @Json.Property("Fallbacks") List<VolumeFallback> fallbacks) {
+      @Json.Property("Fallbacks") List<VolumeFallback> fallbacks,
+      @Json.Property("Refusing") SortedMap<String, String> refusing) {
 
     public CopyHeader {
       reachable = Fields.list(reachable);
       fallbacks = Fields.list(fallbacks);
+      refusing = Fields.map(refusing);
     }
 
     public static CopyHeader of(ClusterState state, GroupView group, Instant now) {
@@ -60,7 +65,8 @@ public record StateCopy(CopyHeader header, ClusterState state) {
           now,
           managers,
           reachable,
-          VolumeFallback.of(state));
+          VolumeFallback.of(state),
+          LoginNeed.refusing(state));
     }
 
     Quorum quorumWithout(List<String> nodeIds) {

@@ -3,7 +3,9 @@ package skep.core.rehearse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeSet;
+import skep.core.images.LoginNeed;
 import skep.core.store.ClusterState;
 import skep.model.Node;
 import skep.model.Node.NodeState;
@@ -14,10 +16,13 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 
-/// Which pushed images can still be fetched after nodes were lost.
+/// Which images can still be fetched after nodes were lost.
 ///
-/// @param variants of all images that a tag or a service names
-record SurvivingImages(List<Held> variants) {
+/// @param variants of all pushed images that a tag or a service names
+/// @param refusing by the name of a service, the registry that refuses its logins
+/// @param before the state without an outage
+record SurvivingImages(
+    List<Held> variants, SortedMap<String, String> refusing, ClusterState before) {
 
   /// @param holders ids of the nodes that have it and are not Down
   record Held(PushedImage image, ImageVariant variant, List<String> holders, List<String> users) {
@@ -26,7 +31,7 @@ record SurvivingImages(List<Held> variants) {
     }
   }
 
-  static SurvivingImages of(ClusterState state) {
+  static SurvivingImages of(ClusterState state, SortedMap<String, String> refusing) {
     var variants = new ArrayList<Held>();
     for (var image : state.all(PushedImage.KIND).values()) {
       var users =
@@ -40,7 +45,7 @@ record SurvivingImages(List<Held> variants) {
         }
       }
     }
-    return new SurvivingImages(variants);
+    return new SurvivingImages(variants, refusing, state);
   }
 
   /// A node reports its images only now and then; one that runs the image has it.
@@ -71,8 +76,14 @@ record SurvivingImages(List<Held> variants) {
         .toList();
   }
 
-  /// The name of the task's image, if `node` cannot get it without the lost nodes.
+  /// Why `node` cannot get the task's image without the lost nodes.
   Optional<String> missing(Task task, Node node, List<String> lostIds) {
+    var registry = refusing.get(task.serviceName());
+    if (registry != null && !runs(node, task.spec().containerSpec().image())) {
+      return Optional.of(
+          "%s refuses the login for its image; run `%s`"
+              .formatted(registry, LoginNeed.fix(registry)));
+    }
     return PushedImage.idIn(task.spec().containerSpec().image())
         .flatMap(
             id ->
@@ -80,6 +91,13 @@ record SurvivingImages(List<Held> variants) {
                     .filter(held -> held.image.id().equals(id) && held.variant.runsOn(node))
                     .filter(held -> held.isGoneWith(lostIds))
                     .findFirst())
-        .map(held -> held.image.name());
+        .map(held -> "no node that is left has image " + held.image.name());
+  }
+
+  /// The log does not say which pulled images a node has, apart from those that it runs.
+  private boolean runs(Node node, String image) {
+    return before.tasksOfNode(node.id()).values().stream()
+        .filter(task -> task.state() == TaskState.RUNNING)
+        .anyMatch(task -> task.spec().containerSpec().image().equals(image));
   }
 }

@@ -32,6 +32,7 @@ import skep.client.EngineSocketTask;
 import skep.client.IngressPort;
 import skep.client.OutgoingCheck;
 import skep.client.ProbeReport;
+import skep.client.RegistryRequests.CheckedLogins;
 import skep.client.SwarmStatus;
 import skep.client.TcpProbe;
 import skep.client.UnreachableException;
@@ -71,7 +72,7 @@ import skep.watch.ProblemList;
 import skep.watch.SwarmReports;
 
 /// `skep doctor`: checks the daemon that is asked, its swarm, and this machine where that daemon is
-/// this machine's. Changes nothing; goes on when a check fails.
+/// this machine's. Changes no setting; goes on when a check fails.
 final class DoctorCommand {
 
   private static final ApiPath INGRESS = ApiPath.of("skep", "ingress");
@@ -207,10 +208,7 @@ final class DoctorCommand {
     asked(
         DoctorCheck.QUORUM,
         () -> {
-          var status =
-              context.get(SwarmStatus.class, ApiPath.of("skep", "status").with("check", "1"));
-          checkedStatus = Optional.of(status);
-          statusTime = context.pacer().now();
+          var status = readCheckedStatus();
           if (status.state().equals("NO QUORUM")) {
             exit = Exit.NO_LEADER;
           }
@@ -231,9 +229,13 @@ final class DoctorCommand {
             SwarmFindings.tunnels(
                 context.get("info").at("Swarm.Cluster.Spec.SkepEncryptPorts").isTrue(),
                 list(Node.class, ApiPath.of("nodes"))));
+    boolean isLimited = isLimited();
+    if (!isLimited && exit == Exit.OK) {
+      asked(DoctorCheck.IMAGES, this::registryLogins);
+    }
     asked(DoctorCheck.PROBLEMS, this::problems);
     asked(DoctorCheck.NETWORKS, this::networkWarnings);
-    if (isLimited()) {
+    if (isLimited) {
       asked(DoctorCheck.INGRESS, this::ingress);
       notChecked(
           DoctorCheck.OTHERS,
@@ -253,6 +255,35 @@ final class DoctorCommand {
       // Without a leader, and on a worker without access, this host can still test its own way.
       asked(DoctorCheck.OWN_PORTS, () -> HostFindings.dialled(LocalHost.dial(status(), name)));
     }
+  }
+
+  private SwarmStatus readCheckedStatus() {
+    var status = context.get(SwarmStatus.class, ApiPath.of("skep", "status").with("check", "1"));
+    checkedStatus = Optional.of(status);
+    statusTime = context.pacer().now();
+    return status;
+  }
+
+  /// Has the leader check the logins now. A refusal comes with the status, as a problem.
+  private List<Finding> registryLogins() {
+    CheckedLogins checked;
+    try {
+      var response = context.api().post(ApiPath.of("skep", "registry-check"), "{}");
+      checked = ModelJson.read(CheckedLogins.class, response);
+    } catch (ApiException e) {
+      if (e.status() == 404) {
+        return List.of(); // Earlier versions check no logins.
+      }
+      throw e;
+    }
+    if (checked.isChanged()) {
+      readCheckedStatus();
+    }
+    return checked.unchecked().stream()
+        .map(
+            "the login for %s could not be checked: it is away, slow or limits the rate"::formatted)
+        .map(text -> Finding.unknown(DoctorCheck.IMAGES, text))
+        .toList();
   }
 
   /// It runs after the probes, which read the workers' clocks.

@@ -48,8 +48,9 @@ public record ProblemReader(CommandContext context, BiConsumer<DoctorCheck, Stri
 
   /// The same for what [#of] also reads for a service of this project.
   public static void prefetchProject(CommandContext context, String stack) {
+    context.api().prefetch(STATUS);
     if (!stack.isEmpty()) {
-      context.api().prefetch(Stacks.servicesOf(stack), Stacks.tasksOf(stack), STATUS);
+      context.api().prefetch(Stacks.servicesOf(stack), Stacks.tasksOf(stack));
     }
   }
 
@@ -68,7 +69,6 @@ public record ProblemReader(CommandContext context, BiConsumer<DoctorCheck, Stri
     var now = context.pacer().now();
     var stack = service.service().stack();
     var project = new ArrayList<>(List.of(service));
-    var status = Optional.<SwarmStatus>empty();
     if (!stack.isEmpty()) {
       var tasks = list(DoctorCheck.SERVICES, Task.class, Stacks.tasksOf(stack));
       for (var other : list(DoctorCheck.SERVICES, Service.class, Stacks.servicesOf(stack))) {
@@ -78,10 +78,9 @@ public record ProblemReader(CommandContext context, BiConsumer<DoctorCheck, Stri
         }
       }
       project.sort(ServiceHealth.BY_NAME);
-      status = status();
     }
     var volumes = volumes();
-    var all = read(project, nodes, status, volumes);
+    var all = read(project, nodes, status(), volumes);
     var names = project.stream().map(ServiceHealth::name).toList();
     var revisions =
         stack.isEmpty() || all.stream().allMatch(it -> Collections.disjoint(it.services(), names))

@@ -15,6 +15,7 @@ import skep.client.ReportedProblem;
 import skep.cluster.acme.AcmeWorker;
 import skep.cluster.api.ManagerAccess.NodeCalls;
 import skep.cluster.api.backups.BackupScheduler;
+import skep.cluster.api.images.LoginScheduler;
 import skep.cluster.api.problems.LeaderReports;
 import skep.cluster.api.server.SwarmApi;
 import skep.cluster.ca.RandomIds;
@@ -86,6 +87,7 @@ final class VirtualManager extends SimManager implements Store.Listener {
     var tasks = clock.holding(UrlChecker.UrlClient.class, VirtualManager::askContainer);
     new UrlChecker(loop, store, leader, tasks, ids, dispatcher::ingressServed).start();
     new BackupScheduler(loop, this, leader::isReady, ids).start();
+    new LoginScheduler(loop, this, leader::isReady, ids).start();
   }
 
   @Override

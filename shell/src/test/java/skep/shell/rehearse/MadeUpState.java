@@ -140,7 +140,9 @@ public final class MadeUpState {
         List.of(
             new VolumeFallback("uploads", "n4-id", false, "n1-id", NOW.minusSeconds(240)),
             new VolumeFallback("uploads", "n4-id", true, "", NOW.minusSeconds(7 * 3600)));
-    var header = new CopyHeader(7, Feature.LEVEL, Feature.LEVEL, NOW, 3, managers, fallbacks);
+    var header =
+        new CopyHeader(
+            7, Feature.LEVEL, Feature.LEVEL, NOW, 3, managers, fallbacks, new TreeMap<>());
     return StateCopy.export(header, draft.state()).collect(joining(",", "[", "]"));
   }
 

@@ -305,12 +305,14 @@ class DoctorCommandTest {
   }
 
   @Test
-  void it_changes_nothing() {
+  void it_only_reads_and_has_the_logins_checked() {
     var api = swarm(3);
 
     Run.of(api, "doctor");
 
-    assertThat(api.calls).allMatch(call -> call.startsWith("GET "));
+    assertThat(api.calls)
+        .filteredOn(call -> !call.startsWith("GET "))
+        .containsExactly("POST /skep/registry-check {}");
   }
 
   @Test

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import skep.client.RegistryRequests;
+import skep.client.RegistryRequests.CheckedLogins;
 import skep.client.RegistryRequests.RegistryAction;
 import skep.client.RegistryRequests.RegistryCall;
 import skep.client.RegistryRequests.RegistryResponse;
@@ -17,6 +18,7 @@ import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.NodeRequests;
 import skep.cluster.api.Route;
 import skep.cluster.api.Route.Answerer;
+import skep.core.images.LoginNeed;
 import skep.core.images.RegistryLogins;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
@@ -62,7 +64,23 @@ public final class RegistryEndpoints {
             "POST",
             RegistryRequests.PULL_PATH,
             WorkerAccess.FULL,
-            new Answerer.Leader(RegistryEndpoints::preparePull)));
+            new Answerer.Leader(RegistryEndpoints::preparePull)),
+        Route.of(
+            "POST",
+            RegistryRequests.CHECK_PATH,
+            WorkerAccess.FULL,
+            new Answerer.Leader(RegistryEndpoints::checkAll)));
+  }
+
+  private static CompletableFuture<ApiResponse> checkAll(ManagerAccess manager, Call call) {
+    return new LoginChecks(manager, CHECK_TIMEOUT)
+        .check(LoginChecks.needs(manager.state()), call.requestId())
+        .thenApply(
+            result -> {
+              var unchecked = result.unchecked().stream().map(LoginNeed::registry).distinct();
+              return ApiResponse.json(
+                  200, new CheckedLogins(result.isChanged(), unchecked.toList()));
+            });
   }
 
   private static ApiResponse list(ClusterReads reads) {
@@ -76,7 +94,8 @@ public final class RegistryEndpoints {
   private static CompletableFuture<ApiResponse> login(ClusterWrites writes, Call call) {
     var login = LoginRequests.checked(call.body(RegistryLogin.class));
     var manager = writes.manager();
-    return ask(manager, self(manager), RegistryAction.CHECK, "", login, CHECK_TIMEOUT)
+    return ask(
+            manager, self(manager), RegistryAction.CHECK, "", login.registryAuth(), CHECK_TIMEOUT)
         .thenCompose(
             response -> {
               if (response.isRefusal()) {
@@ -119,24 +138,23 @@ public final class RegistryEndpoints {
         .filter(_ -> ImageName.isValid(image))
         .map(
             login ->
-                ask(manager, node, action, image, login, timeout)
+                ask(manager, node, action, image, login.registryAuth(), timeout)
                     .thenApply(response -> ApiResponse.json(200, response)))
         .orElseGet(() -> CompletableFuture.completedFuture(ApiResponse.empty(204)));
   }
 
-  private static Node self(ManagerAccess manager) {
+  static Node self(ManagerAccess manager) {
     return manager.state().manager(manager.group().self()).orElseThrow(ControlException::noLeader);
   }
 
-  private static CompletableFuture<RegistryResponse> ask(
+  static CompletableFuture<RegistryResponse> ask(
       ManagerAccess manager,
       Node node,
       RegistryAction action,
       String image,
-      RegistryLogin login,
+      String registryAuth,
       Duration timeout) {
-    var body =
-        ModelJson.write(new RegistryCall(action, image, login.registryAuth(), timeout.toMillis()));
+    var body = ModelJson.write(new RegistryCall(action, image, registryAuth, timeout.toMillis()));
     return manager
         .nodeCalls()
         .call(

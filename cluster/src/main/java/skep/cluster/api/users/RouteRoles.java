@@ -178,6 +178,7 @@ public final class RouteRoles {
         GET /skep/registries
         POST /skep/registries
         DELETE /skep/registries/{id}
+        POST /skep/registry-check
         GET /skep/registry-distribution
         GET /skep/rehearsal-state
         DELETE /skep/replaced-data/{id}

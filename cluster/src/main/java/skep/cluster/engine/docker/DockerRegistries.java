@@ -35,7 +35,8 @@ record DockerRegistries(EngineDialer dialer) implements EngineRegistries {
       return new RegistryResponse(
           200, request.apply(ApiClient.over("", "", dialer::dial).withTimeout(timeout)));
     } catch (ApiException refusal) {
-      var reason = String.valueOf(refusal.getMessage()).lines().findFirst().orElse("");
+      // The first of several lines says only `errors:`.
+      var reason = String.valueOf(refusal.getMessage()).strip().replaceAll("\\s+", " ");
       return new RegistryResponse(refusal.status(), Limits.shortened(reason, REASON_MAX));
     } catch (UnreachableException _) {
       return new RegistryResponse(

@@ -15,6 +15,7 @@ import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.Engine.EngineListener;
 import skep.cluster.engine.EngineData;
 import skep.cluster.engine.EngineMounts;
+import skep.cluster.engine.EngineRegistries;
 import skep.cluster.engine.EngineVolumes;
 import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskContainer.Phase;
@@ -36,6 +37,8 @@ public final class ScriptedEngine extends EmbeddedEngine {
   /// By task id. Removed ones stay, because a list that was taken earlier may still name them.
   private final Map<String, ScriptedContainer> scripted = new ConcurrentHashMap<>();
 
+  private final ScriptedLogins logins = new ScriptedLogins();
+
   private volatile Optional<String> fullDisk = Optional.empty();
   private volatile boolean refusesInspections;
 
@@ -50,6 +53,15 @@ public final class ScriptedEngine extends EmbeddedEngine {
         .filter(container -> container.phase() == Phase.RUNNING)
         .map(container -> scripted.get(container.taskId()))
         .toList();
+  }
+
+  public ScriptedLogins logins() {
+    return logins;
+  }
+
+  @Override
+  public Optional<EngineRegistries> registries() {
+    return Optional.of(logins);
   }
 
   private boolean isMounted(String volume) {

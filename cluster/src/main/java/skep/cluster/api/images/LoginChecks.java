@@ -1,0 +1,103 @@
+package skep.cluster.api.images;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import skep.client.RegistryRequests.RegistryAction;
+import skep.client.RegistryRequests.RegistryResponse;
+import skep.client.ReportedProblem;
+import skep.cluster.api.ManagerAccess;
+import skep.cluster.engine.RegistryLimits;
+import skep.core.images.LoginNeed;
+import skep.core.requests.ControlRequest;
+import skep.core.store.ClusterState;
+import skep.model.Feature;
+import skep.view.ProblemKind;
+
+/// Has the leader's Engine ask registries whether they still accept logins, and stores the result.
+///
+/// @param timeout for each login
+public record LoginChecks(ManagerAccess manager, Duration timeout) {
+  /// An Engine downloads each manifest that it finds, which counts as a pull. For a tag that does
+  /// not exist, a registry checks the login's access to the repository, and then responds with 404.
+  private static final String MISSING_TAG = ":skep-login-check";
+
+  /// @param unchecked those whose registry was away, slow or limiting its rate
+  record CheckResult(boolean isChanged, List<LoginNeed> unchecked) {}
+
+  /// None while a manager could not store the result.
+  static List<LoginNeed> needs(ClusterState state) {
+    return state.managersWithout(Feature.LOGIN_CHECKS).isEmpty() ? LoginNeed.all(state) : List.of();
+  }
+
+  CompletableFuture<CheckResult> check(List<LoginNeed> needs, String requestId) {
+    var replies = needs.stream().map(need -> isRefused(need, 0)).toList();
+    return CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
+        .thenCompose(
+            _ -> {
+              var known = new TreeMap<String, Boolean>();
+              var unchecked = new ArrayList<LoginNeed>();
+              for (int i = 0; i < needs.size(); i++) {
+                var need = needs.get(i);
+                replies
+                    .get(i)
+                    .join()
+                    .ifPresentOrElse(it -> known.put(need.key(), it), () -> unchecked.add(need));
+              }
+              var changed = LoginNeed.checked(manager.state(), known, manager.asOf());
+              var result = new CheckResult(changed.isPresent(), unchecked);
+              return changed.isEmpty()
+                  ? CompletableFuture.completedFuture(result)
+                  : manager
+                      .submit(requestId, new ControlRequest.StoreResult(List.of(changed.get())))
+                      .thenApply(_ -> result);
+            });
+  }
+
+  /// Whether the logins from this index on are all refused; empty if the registry does not say.
+  private CompletableFuture<Optional<Boolean>> isRefused(LoginNeed need, int index) {
+    if (index == need.logins().size()) {
+      return CompletableFuture.completedFuture(Optional.of(true));
+    }
+    var image = need.repository() + MISSING_TAG;
+    var self = RegistryEndpoints.self(manager);
+    return RegistryEndpoints.ask(
+            manager, self, RegistryAction.DESCRIBE, image, need.logins().get(index), timeout)
+        .thenCompose(
+            response ->
+                response.isRefusal() && !RegistryLimits.isRateLimit(response.text())
+                    ? isRefused(need, index + 1)
+                    : CompletableFuture.completedFuture(
+                        isAccepted(response) ? Optional.of(false) : Optional.empty()));
+  }
+
+  private static boolean isAccepted(RegistryResponse response) {
+    return response.status() == 200
+        || response.status() == 404
+        || response.text().contains("manifest unknown");
+  }
+
+  /// One for each registry that refuses.
+  public static List<ReportedProblem> problems(ClusterState state) {
+    var services = new TreeMap<String, List<String>>();
+    LoginNeed.refusing(state)
+        .forEach((name, from) -> services.computeIfAbsent(from, _ -> new ArrayList<>()).add(name));
+    return services.entrySet().stream().map(it -> problem(it.getKey(), it.getValue())).toList();
+  }
+
+  private static ReportedProblem problem(String registry, List<String> services) {
+    var cause = "refuses the login for the images of " + String.join(", ", services);
+    return new ReportedProblem(
+        ProblemKind.LOGIN_REFUSED.word(),
+        registry + " login",
+        registry,
+        true,
+        cause,
+        "%s %s, so no task can start on a node that lacks its image".formatted(registry, cause),
+        LoginNeed.fix(registry),
+        services);
+  }
+}
