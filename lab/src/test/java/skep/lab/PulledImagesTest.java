@@ -86,6 +86,7 @@ final class PulledImagesTest {
     var registry = startRegistry();
     logIn(registry);
     deployAndRollBack(registry);
+    revokeLogins(registry);
   }
 
   /// Leaves on both nodes what a power cut during a pull would.
@@ -278,5 +279,45 @@ final class PulledImagesTest {
         .ok();
     assertThat(skep.ok(1, "service", "inspect", "theirs")).contains("app:1@sha256:");
     Await.within(Skep.SOON, "Docker's service runs", () -> skep.running("theirs", 1) == 1);
+  }
+
+  /// The registry reads its file of passwords again when that has changed.
+  private void revokeLogins(String registry) {
+    var script =
+        """
+        set -e
+        echo hush | docker login -u me --password-stdin %1$s
+        skep service create -d --with-registry-auth --name own --stop-grace-period 1s \\
+          --replicas 2 --replicas-max-per-node 1 %1$s/app:1
+        docker logout %1$s
+        """
+            .formatted(registry);
+    skep.shell(1, script).ok();
+    eventually(() -> assertThat(skep.running("own", 1) + skep.running("own", 2)).isEqualTo(2));
+    assertThat(skep.run(1, "doctor").stdout()).doesNotContain("the login");
+
+    skep.shell(1, "sed -i s/^me:/new:/ /tmp/htpasswd").ok();
+    assertThat(skep.run(1, "doctor").stdout().replaceAll("\\s+", " "))
+        .contains(registry + " refuses the login for the images of own, private_web, theirs");
+    skep.shell(1, "echo hush | skep registry login -u new --password-stdin " + registry).ok();
+    assertThat(skep.run(1, "doctor").stdout()).doesNotContain("the login");
+
+    // Each Engine has to pull again, and the service's own login is still refused.
+    var format = "{{.Spec.TaskTemplate.ContainerSpec.Image}}";
+    var image = skep.ok(1, "service", "inspect", "-f", format, "own").strip();
+    skep.ok(1, "service", "rm", "theirs", "private_web");
+    skep.ok(1, "service", "scale", "own=0");
+    for (int host : HOSTS) {
+      skep.shell(
+              host,
+              "docker rm -f $(docker ps -aq --filter ancestor=%1$s); docker rmi -f %1$s"
+                  .formatted(image))
+          .ok();
+      assertThat(present(host, List.of(image))).containsExactly(false);
+    }
+    skep.ok(1, "service", "scale", "-d", "own=2");
+    eventually(() -> assertThat(skep.running("own", 1) + skep.running("own", 2)).isEqualTo(2));
+    assertThat(skep.ok(1, "service", "ps", "own")).doesNotContain("Rejected");
+    skep.ok(1, "service", "rm", "own");
   }
 }

@@ -193,7 +193,11 @@ public final class NoticeReconciler {
           case VOLUME, BACKUP, DATA, SWARM -> "";
         };
     boolean hasFix =
-        List.of(ProblemKind.DISK_FULL, ProblemKind.RESOURCE_SHORT, ProblemKind.IMAGE_LOST)
+        List.of(
+                ProblemKind.DISK_FULL,
+                ProblemKind.RESOURCE_SHORT,
+                ProblemKind.IMAGE_LOST,
+                ProblemKind.LOGIN_REFUSED)
             .contains(problem.kind());
     var text = noun + problem.text() + (hasFix ? ": " + problem.fix() : "");
     event.ifPresentOrElse(word -> compare(about, word, text), () -> keep(about));

@@ -74,7 +74,7 @@ public enum DoctorCheck {
       ProblemKind.BACKUP_FAILING,
       ProblemKind.VERIFICATION_FAILED,
       ProblemKind.RETENTION_STOPPED),
-  IMAGES("images", CheckScope.LISTED, ProblemKind.IMAGE_LOST),
+  IMAGES("images", CheckScope.LISTED, ProblemKind.IMAGE_LOST, ProblemKind.LOGIN_REFUSED),
   WEBHOOK("webhook", CheckScope.LISTED, ProblemKind.WEBHOOK_FAILING),
   PROBLEMS("problems", CheckScope.LISTED, ProblemKind.UNKNOWN),
 

@@ -9,6 +9,7 @@ import java.util.Optional;
 import skep.client.ManagerReport;
 import skep.client.ReportedProblem;
 import skep.client.SwarmStatus.Manager;
+import skep.cluster.api.images.LoginChecks;
 import skep.core.orchestrator.Capacity;
 import skep.model.Node;
 import skep.model.Node.NodeState;
@@ -43,6 +44,7 @@ final class StatusProblems {
     list.clocks();
     list.tunnels();
     list.problems.addAll(Stalls.problems(table.state(), table.moment().now()));
+    list.problems.addAll(LoginChecks.problems(table.state()));
     table.state().object(Webhook.KIND, Webhook.ID).ifPresent(list::webhook);
     if (capacity.isNearlyFull()) {
       var text =

@@ -37,6 +37,7 @@ import skep.cluster.api.backups.BackupScheduler;
 import skep.cluster.api.http.NodeServer;
 import skep.cluster.api.http.PeerRoles;
 import skep.cluster.api.http.ReverseCalls;
+import skep.cluster.api.images.LoginScheduler;
 import skep.cluster.api.problems.LeaderReports;
 import skep.cluster.api.server.SwarmApi;
 import skep.cluster.api.stats.ManagerStats;
@@ -240,6 +241,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
               () -> LeaderReports.read(this, managerLoop.now()))
           .start();
       new BackupScheduler(managerLoop, this, leader::isReady, new RandomIds(RANDOM)).start();
+      new LoginScheduler(managerLoop, this, leader::isReady, new RandomIds(RANDOM)).start();
       var tasks = new TaskClient(tls.identity().nodeId());
       new UrlChecker(
               managerLoop, store, leader, tasks, new RandomIds(RANDOM), dispatcher::ingressServed)
