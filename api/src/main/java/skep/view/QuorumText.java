@@ -74,8 +74,16 @@ public final class QuorumText {
     return missing.stream()
         .map(
             member ->
-                nameOf.apply(member.id()) + " unreachable (" + seen(member.sinceHeard()) + ")")
+                nameOf.apply(member.id())
+                    + (isConnected(member)
+                        ? " is connected, but takes no part"
+                        : " unreachable (" + seen(member.sinceHeard()) + ")"))
         .collect(Collectors.joining(", "));
+  }
+
+  /// Whether its transport still answers, as after its log has failed.
+  private static boolean isConnected(GroupView.Member member) {
+    return member.isLinked() && member.sinceHeard().filter(age -> age.toSeconds() < 1).isPresent();
   }
 
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")

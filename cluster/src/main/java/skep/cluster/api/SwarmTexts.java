@@ -25,6 +25,10 @@ public final class SwarmTexts {
           + " message.";
   public static final String EXPIRED =
       "Swarm certificates have expired. To replace them, leave the swarm and join again.";
+  public static final String EXPIRED_ANYWHERE =
+      EXPIRED
+          + " If they have expired on all managers, first restart skep on one of those, and run"
+          + " \"skep swarm recover\" there.";
   public static final String NO_AUTOLOCK = "cannot rotate because autolock is not turned on";
 
   /// Message of a manager whose log lacks acknowledged entries.

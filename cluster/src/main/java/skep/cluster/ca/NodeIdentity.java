@@ -11,6 +11,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -198,6 +199,10 @@ public final class NodeIdentity {
   /// When peers begin to refuse this certificate.
   public Instant expiry() {
     return certificate.leaf().getNotAfter().toInstant();
+  }
+
+  public boolean hasExpired(InstantSource clock) {
+    return expiry().isBefore(clock.instant());
   }
 
   /// Time of its creation. Its validity begins earlier.

@@ -111,7 +111,7 @@ final class MemberMessages implements AgentListener, Renewal.Listener, GroupStor
 
   @Override
   public void failed(String why) {
-    now(() -> member.failed(why));
+    later(() -> steps.logFailed(why));
   }
 
   /// Only a hint: the leader decides about the role.

@@ -223,7 +223,8 @@ final class Membership {
     }
   }
 
-  /// Starts a member whose keys are unlocked; not one whose certificate has expired.
+  /// Starts a member whose keys are unlocked. With an expired certificate, a worker starts nothing,
+  /// and a manager only shows its log, so that root can back up and recover the swarm.
   void startUnlocked() throws IOException {
     NodeIdentity identity;
     try {
@@ -232,13 +233,17 @@ final class Membership {
       throw new IOException(e.getMessage(), e);
     }
     var saved = SavedNode.load(directory.path());
-    if (identity.expiry().isBefore(InstantSource.system().instant())) {
-      var reason = ExpiredCertificate.reason(saved.managersForAgent(), InstantSource.system());
+    var clock = InstantSource.system();
+    epochs = EpochFile.open(directory.path());
+    if (identity.hasExpired(clock)) {
+      var reason = new ExpiredCertificate(identity, saved.managersForAgent(), clock).reason();
       setCondition(LocalState.ERROR, reason);
       LOG.log(Level.ERROR, () -> reason + " (certificate valid until " + identity.expiry() + ")");
+      if (identity.role() == NodeRole.MANAGER && saved.isManager()) {
+        start(identity, saved);
+      }
       return;
     }
-    epochs = EpochFile.open(directory.path());
     setCondition(LocalState.ACTIVE, "");
     start(identity, saved);
   }
@@ -382,12 +387,13 @@ final class Membership {
     agent.start();
   }
 
-  /// A manager whose log is damaged only shows what can be read of it. Empty when nothing can be
-  /// read, and when the swarm has begun a later epoch without this manager.
+  /// A manager with a damaged log or an expired certificate only shows what it can read. Empty when
+  /// nothing can be read, and when the swarm has begun a later epoch without this manager.
   Optional<ManagerRuntime> startManager(
       SavedNode saved, SwarmTls tls, TrustKeeper trust, LogUse use) throws IOException {
     try {
-      var started = newManager(saved, tls, trust, use);
+      boolean hasExpired = tls.identity().hasExpired(InstantSource.system());
+      var started = newManager(saved, tls, trust, hasExpired ? LogUse.READ_ONLY : use);
       lostRaftId = "";
       return Optional.of(started);
     } catch (OutdatedException e) {
@@ -505,7 +511,7 @@ final class Membership {
     metrics.listen(address);
   }
 
-  /// The manager's disk failed.
+  /// The member could not be started.
   void failed(String why) {
     LOG.log(Level.ERROR, () -> why + "; fix the cause and restart the daemon");
     setCondition(LocalState.ERROR, why);

@@ -20,9 +20,13 @@ final class NodePlan {
   enum Part {
     ABSENT,
     RUNS,
-    /// A manager with a damaged log, which only shows what can be read of it.
+    /// A manager with a damaged log or an expired certificate, which only shows its log.
     READ_ONLY,
-    /// One of its loops has ended because of a bug; the rest still runs.
+    /// A manager that could not write its log, and whose disk is still full. It stays as it is,
+    /// because it can tell the others why it is missing.
+    DISK_FULL,
+    /// One of its loops has ended because of a bug, or a manager could not write its log; the rest
+    /// still runs.
     FAILED,
     /// Stopped after a failure.
     PAUSES,
@@ -80,12 +84,14 @@ final class NodePlan {
       return NodeStep.START_AGENT;
     }
     var manager = running.manager();
-    boolean isManager = manager == Part.RUNS || manager == Part.READ_ONLY;
+    boolean isManager =
+        manager == Part.RUNS || manager == Part.READ_ONLY || manager == Part.DISK_FULL;
     if (isManager && wanted.epoch().isNewerThan(running.epoch())) {
       return NodeStep.RETIRE_MANAGER;
     }
     return switch (manager) {
       case OUTDATED -> NodeStep.REST;
+      case DISK_FULL -> NodeStep.WAIT;
       case FAILED -> NodeStep.STOP_FAILED_MANAGER;
       case DUE -> NodeStep.START_MANAGER;
       case ABSENT, RUNS, READ_ONLY, PAUSES ->

@@ -55,6 +55,9 @@ final class NodeSteps {
   /// Manager that was stopped after a failure; its threads may still run.
   private Optional<ManagerRuntime> lastManager = Optional.empty();
 
+  /// The last manager that could not write its log.
+  private Optional<ManagerRuntime> withFailedLog = Optional.empty();
+
   private boolean isRemoved;
   private boolean isRetryPlanned;
 
@@ -108,12 +111,23 @@ final class NodeSteps {
         });
   }
 
+  /// The manager has left its group, because it could not write its log. Like one with a damaged
+  /// log, the node stays active and passes requests on to the other managers.
+  void logFailed(String why) {
+    withFailedLog = member.manager();
+    member.setCondition(
+        LocalState.ACTIVE, why + "; the manager starts again by itself once its disk has room");
+    managerPause.because(new IOException(why));
+    followPlan();
+  }
+
   /// Forgets what the managers of the last swarm have sent.
   void reset() {
     role = Optional.empty();
     newRole.set(Optional.empty());
     granted = Optional.empty();
     lastManager = Optional.empty();
+    withFailedLog = Optional.empty();
     isRemoved = false;
   }
 
@@ -181,6 +195,9 @@ final class NodeSteps {
     }
     if (managerPause.state() != Part.RUNS) {
       return managerPause.state();
+    }
+    if (withFailedLog.isPresent() && withFailedLog.equals(now.manager())) {
+      return directory.hasRoomForLog() ? Part.FAILED : Part.DISK_FULL;
     }
     return now.manager()
         .map(own -> own.hasFailed() ? Part.FAILED : own.isReadOnly() ? Part.READ_ONLY : Part.RUNS)
@@ -252,7 +269,10 @@ final class NodeSteps {
       lastManager = Optional.empty();
       managerPause.end();
       member.setParts(now.with(now.saved(), started));
-      started.ifPresent(_ -> LOG.log(Level.INFO, "this node's manager runs again"));
+      if (started.filter(manager -> !manager.isReadOnly()).isPresent()) {
+        member.setCondition(LocalState.ACTIVE, "");
+        LOG.log(Level.INFO, "this node's manager runs again");
+      }
     } catch (IOException | RuntimeException e) {
       managerPause.again(e);
     }
@@ -295,6 +315,7 @@ final class NodeSteps {
 
   void stopManager(Parts now, SavedNode saved) {
     member.setParts(now.with(saved, Optional.empty()));
+    withFailedLog = Optional.empty();
     now.manager().ifPresent(ManagerRuntime::close);
   }
 

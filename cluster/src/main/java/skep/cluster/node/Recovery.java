@@ -13,10 +13,12 @@ import skep.client.SwarmRequests.InitRequest;
 import skep.client.SwarmRequests.Recovered;
 import skep.client.SwarmRequests.RestoreRequest;
 import skep.cluster.api.NodeControl.RecoveryControl;
+import skep.cluster.ca.NodeIdentity;
 import skep.cluster.ca.RandomIds;
 import skep.cluster.node.Membership.Parts;
 import skep.cluster.node.address.Addresses;
 import skep.cluster.node.address.HostPort;
+import skep.cluster.node.join.Founding;
 import skep.cluster.node.join.Restoring;
 import skep.cluster.node.manager.ManagerRuntime;
 import skep.cluster.node.manager.Surveyor;
@@ -29,13 +31,15 @@ import skep.cluster.raft.RaftLog;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.core.requests.NewEpoch;
+import skep.core.store.ClusterState;
 import skep.core.store.StoreCodec;
 import skep.model.Backup;
 import skep.model.Epoch;
 
 /// The ways out of a lost majority. A new epoch of the swarm begins in one place: offline, on the
 /// log of a manager that is stopped for it, in one forced write: the new epoch, the rows of the
-/// other managers, and the members: this one alone. Containers are not touched.
+/// other managers, and the members: this one alone. An expired certificate is then replaced with
+/// the CA in that log. Containers are not touched.
 ///
 /// What stops or starts this node's parts runs on its own thread ({@link NodeThread}).
 final class Recovery implements RecoveryControl {
@@ -56,7 +60,7 @@ final class Recovery implements RecoveryControl {
   ///
   /// @throws ControlException when there is nothing to force
   Recovered forceNewCluster(InitRequest request) throws IOException {
-    var running = running();
+    var running = recoverable();
     var group = manager(running).group();
     if (group.hasQuorum() && group.quorum().voters() > 1) {
       throw ControlException.rpc(
@@ -81,7 +85,7 @@ final class Recovery implements RecoveryControl {
 
   @Override
   public CompletableFuture<Survey> survey() {
-    return thread.run(this::running).thenCompose(running -> surveyor(running).survey());
+    return thread.run(this::recoverable).thenCompose(running -> surveyor(running).survey());
   }
 
   private static Surveyor surveyor(Parts running) {
@@ -120,7 +124,7 @@ final class Recovery implements RecoveryControl {
               restoring.saved(),
               restoring.epoch(),
               () -> {
-                try (var log = openLog()) {
+                try (var log = RaftLog.open(directory.logStorage(member.keys()))) {
                   log.found(
                       restoring.saved().raftId(),
                       restoring.epoch(),
@@ -138,17 +142,27 @@ final class Recovery implements RecoveryControl {
     if (member.isOutdated()) {
       throw ControlException.rpc(Kind.PRECONDITION, "this manager is outdated; see \"skep info\"");
     }
-    var running =
-        member
-            .parts()
-            .orElseThrow(
-                () ->
-                    new ControlException(
-                        Kind.NOT_IN_SWARM,
-                        "this host has no state of a swarm: run this on one of the swarm's managers"));
-    if (running.manager().isEmpty()) {
-      throw new ControlException(
-          Kind.NOT_IN_SWARM, "this node is a worker: run this on one of the swarm's managers");
+    var running = member.parts();
+    if (running.flatMap(Parts::manager).isPresent()) {
+      return running.get();
+    }
+    var error = member.condition().error();
+    var role = running.isEmpty() ? "this host has no state of a swarm" : "this node is a worker";
+    throw new ControlException(
+        Kind.NOT_IN_SWARM,
+        error.isEmpty() ? role + ": run this on one of the swarm's managers" : error);
+  }
+
+  /// The same, if a recovery is the way out. A manager with an expired certificate cannot see the
+  /// others in its group, although they may be well.
+  private Parts recoverable() {
+    var running = running();
+    if (running.identity().hasExpired(clock)) {
+      var others = List.copyOf(manager(running).reports().addresses().values());
+      var other = new ExpiredCertificate(running.identity(), others, clock).alternativeToRecovery();
+      if (other.isPresent()) {
+        throw ControlException.rpc(Kind.PRECONDITION, other.get());
+      }
     }
     return running;
   }
@@ -167,9 +181,15 @@ final class Recovery implements RecoveryControl {
       var kept = directory.copy(clock.instant());
       LOG.log(Level.WARNING, "a new epoch of the swarm begins with this manager alone; {0}", kept);
       Epoch epoch;
-      try (var log = openLog()) {
+      var disk = directory.logStorage(member.keys());
+      var replayed = new ReplayedState();
+      try (var log = manager(running).isReadOnly() ? RaftLog.readable(disk) : RaftLog.open(disk)) {
         epoch = log.epoch().next(new RandomIds(new SecureRandom()).get());
-        rewrite(log, running, epoch, advertise);
+        log.replay(replayed);
+        rewrite(log, replayed.state(), running, epoch, advertise);
+      }
+      if (identity.hasExpired(clock)) {
+        identity = renewed(identity, replayed.state());
       }
       member.epochs().saw(epoch);
       saved =
@@ -187,27 +207,25 @@ final class Recovery implements RecoveryControl {
     }
   }
 
-  private void rewrite(RaftLog log, Parts self, Epoch epoch, HostPort advertise)
+  /// Signs this manager's next certificate with the swarm's CA, and saves it.
+  private NodeIdentity renewed(NodeIdentity expired, ClusterState state) throws IOException {
+    var spec = state.cluster().orElseThrow().spec();
+    var next =
+        Founding.identity(SwarmAdmission.rootCa(state), expired.self(), spec, new SecureRandom());
+    next.save(directory.certificates(), member.keys());
+    return next;
+  }
+
+  private void rewrite(RaftLog log, ClusterState state, Parts self, Epoch epoch, HostPort advertise)
       throws IOException {
-    var replayed = new ReplayedState();
-    log.replay(replayed);
     var row =
-        NewEpoch.remaining(replayed.state(), self.identity().nodeId())
+        NewEpoch.remaining(state, self.identity().nodeId())
             .withManagerStatus(Optional.of(SwarmAdmission.managerStatus(self.raftId(), advertise)));
-    var batch = NewEpoch.afterLostQuorum(replayed.state(), row, InstantSource.system().instant());
-    if (isDamaged()) {
+    var batch = NewEpoch.afterLostQuorum(state, row, InstantSource.system().instant());
+    if (manager(self).isReadOnly()) {
       log.repair();
     }
     log.forceNewCluster(self.raftId(), epoch, List.of(StoreCodec.encode(batch)));
-  }
-
-  private RaftLog openLog() throws IOException {
-    var disk = directory.logStorage(member.keys());
-    return isDamaged() ? RaftLog.readable(disk) : RaftLog.open(disk);
-  }
-
-  private boolean isDamaged() {
-    return member.hasLostLog();
   }
 
   /// Managers that live find out by themselves, but need not wait for it.

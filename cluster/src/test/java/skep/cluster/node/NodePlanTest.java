@@ -43,6 +43,9 @@ class NodePlanTest {
       manager:r1 |      | runs   | runs@1      | 2     | worker     | worker     | retire_manager
       manager:r1 |      | runs   | outdated    | 2     | worker     | worker     | rest
       manager:r1 |      | runs   | runs@2      | 2     |            |            | rest
+      # a log that could not be written
+      manager:r1 |      | runs   | disk_full@1 | 1     | manager:r1 |            | wait
+      manager:r1 |      | runs   | disk_full@1 | 2     |            |            | retire_manager
       # bugs
       manager:r1 |      | runs   | failed@1    | 1     |            |            | stop_failed_manager
       manager:r1 |      | runs   | pauses      | 1     | manager:r1 |            | rest

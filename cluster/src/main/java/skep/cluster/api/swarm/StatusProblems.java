@@ -101,7 +101,11 @@ final class StatusProblems {
 
   private Optional<String> absence(Manager manager) {
     if (manager.role().equals("stopped")) {
-      return Optional.of("takes no part: its log failed or is damaged, see `skep info` there");
+      var node = table.state().manager(manager.id());
+      return Optional.of(
+          node.flatMap(its -> its.description().fullDisk()).isPresent()
+              ? "takes no part: its disk is full; it rejoins by itself once there is room"
+              : "takes no part: its log failed or is damaged, see `skep info` there");
     }
     if (manager.reachable()) {
       return Optional.empty();

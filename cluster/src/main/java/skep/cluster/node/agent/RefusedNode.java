@@ -102,8 +102,8 @@ final class RefusedNode implements SessionConnector {
     boolean wasUnknown = reason.isEmpty();
     if (difference.isPresent()) {
       reason = difference.get().text(address);
-    } else if (identity.expiry().isBefore(clock.instant())) {
-      reason = SwarmTexts.EXPIRED;
+    } else if (identity.hasExpired(clock)) {
+      reason = SwarmTexts.EXPIRED_ANYWHERE;
     }
     if (wasUnknown && !reason.isEmpty()) {
       LOG.log(Level.WARNING, "no session: " + reason);

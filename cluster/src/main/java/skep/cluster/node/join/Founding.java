@@ -156,8 +156,8 @@ public record Founding(
         Optional.of(status));
   }
 
-  /// A first certificate for `self`, signed by its own swarm.
-  static NodeIdentity identity(
+  /// A certificate for `self` that is signed on this host, without a leader.
+  public static NodeIdentity identity(
       RootCa root, PeerIdentity self, ClusterSpec spec, SecureRandom random) {
     var key = NodeKey.generate(random);
     var now = InstantSource.system().instant();

@@ -138,7 +138,8 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
     BEGIN,
     /// It took part in its group before.
     RESUME,
-    /// The log is damaged: the manager only shows what can be read of it.
+    /// The log is damaged, or the certificate has expired: the manager takes no part in its group,
+    /// and only shows what can be read of the log.
     READ_ONLY
   }
 
@@ -402,7 +403,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
     }
   }
 
-  /// Whether it only shows what can be read of a damaged log.
+  /// Whether it only shows its log, see [LogUse#READ_ONLY].
   public boolean isReadOnly() {
     return isReadOnly;
   }

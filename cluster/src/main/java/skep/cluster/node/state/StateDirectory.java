@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.UUID;
 import skep.base.AtomicFile;
 import skep.base.Directories;
+import skep.base.Inodes;
 import skep.cluster.ca.NodeIdentity;
 import skep.cluster.raft.DirectoryStorage;
 import skep.cluster.raft.LogStorage;
@@ -38,6 +39,7 @@ public record StateDirectory(Path path) {
   private static final String KEYS = "data.key";
   private static final String KEPT = "kept-";
   private static final String ASIDE = "aside-";
+  private static final long LOG_GROWTH_BYTES = 4 << 20;
 
   /// Sorts by time, holds nothing a file name cannot; milliseconds, so that two do not meet.
   private static final DateTimeFormatter STAMP =
@@ -238,6 +240,14 @@ public record StateDirectory(Path path) {
     return Files.exists(log)
         ? Files.getLastModifiedTime(log).toInstant()
         : InstantSource.system().instant();
+  }
+
+  /// Whether the disk has room for a manager to open its log, which it may write anew, and to add
+  /// to it.
+  public boolean hasRoomForLog() {
+    var inodes = Inodes.of(path);
+    long needed = raft().resolve("raft.log").toFile().length() + LOG_GROWTH_BYTES;
+    return path.toFile().getUsableSpace() >= needed && (inodes.total() == 0 || inodes.free() > 0);
   }
 
   public Path certificates() {
