@@ -43,21 +43,21 @@ final class ApplyCommand {
   private final Bootstrap bootstrap;
   private final SavedSwarm saved;
 
-  /// Name of a host that is on its way out; empty: none.
-  private final String leaving;
+  /// Name of the host that the operator has asked to replace; empty: none.
+  private final String replaced;
 
-  /// What comes before all changes, once the operator has agreed.
-  private final Runnable first;
+  /// The same, unless that host takes its own place.
+  private final String leaving;
 
   private boolean hasStarted;
 
   ApplyCommand(CommandContext context, Bootstrap bootstrap) {
-    this(context, bootstrap, "", () -> {});
+    this(context, bootstrap, "", "");
   }
 
-  ApplyCommand(CommandContext context, Bootstrap bootstrap, String leaving, Runnable first) {
+  ApplyCommand(CommandContext context, Bootstrap bootstrap, String replaced, String leaving) {
+    this.replaced = replaced;
     this.leaving = leaving;
-    this.first = first;
     this.context = context;
     this.bootstrap = bootstrap;
     this.saved = new SavedSwarm(context, bootstrap);
@@ -83,17 +83,16 @@ final class ApplyCommand {
       throw blocked();
     }
     var plan = plan();
+    var former = FormerNodes.of(bootstrap, replaced);
+    former.warnOfData(context);
     if (isDry) {
-      PlanText.print(context.console(), bootstrap, plan, leaving);
+      PlanText.print(context.console(), bootstrap, plan, former, leaving);
       return Exit.OK;
     }
     boolean isNewKey = !HostProbe.newKeys(bootstrap.sights()).isEmpty();
-    if (!plan.isEmpty() || isNewKey) {
-      say(PlanText.summary(plan, bootstrap, leaving));
-      if (!bootstrap.mayChange("Go on? [y/N] ")) {
-        throw new UserError(
-            Exit.NEEDS_CONFIRMATION, "not confirmed; nothing was changed", "use --yes to continue");
-      }
+    if (!plan.isEmpty() || !former.isEmpty() || isNewKey) {
+      say(PlanText.summary(plan, bootstrap, former, leaving));
+      Bootstrap.requireYes(bootstrap.mayChange("Go on? [y/N] "));
       // what an ordinary login could not see may change the picture
       bootstrap.complete();
       if (bootstrap.isBlocked()) {
@@ -101,16 +100,28 @@ final class ApplyCommand {
         throw blocked();
       }
       plan = plan();
+      var agreed = former.ids();
+      former = FormerNodes.of(bootstrap, replaced);
+      if (!agreed.containsAll(former.ids())) {
+        former.warnOfData(context);
+        say(PlanText.summary(plan, bootstrap, former, leaving));
+        Bootstrap.requireYes(bootstrap.isAgreed("Go on? [y/N] "));
+      }
     }
     plan = withRuntimes(plan);
     bootstrap.recordBegin();
-    first.run();
+    if (!former.isEmpty() || !replaced.isEmpty()) {
+      // The old node's role is about to be lost, and an older swarm cannot store it.
+      saved.save(bootstrap.inventory());
+    }
+    former.remove(context);
+    int removals = former.all().size();
     if (plan.isEmpty()) {
       var health = verified();
       bootstrap.recordEnd();
       saved.refresh(bootstrap.inventory());
-      say("0 changes   " + health.text() + " · " + since(start));
-      tell(health, 0, start, Duration.ZERO);
+      say(removals + " changes   " + health.text() + " · " + since(start));
+      tell(health, removals, start, Duration.ZERO);
       return ended();
     }
     return carryOut(plan, start);
@@ -119,12 +130,19 @@ final class ApplyCommand {
   /// Without what the hosts that are away make dangerous.
   private BootstrapPlan plan() {
     var plan = bootstrap.plan();
+    boolean isFounding = plan.steps().stream().anyMatch(step -> step.work() instanceof Work.Found);
     var away = bootstrap.away();
     if (away.isEmpty()) {
+      if (isFounding && bootstrap.swarmHosts().hasSwarm()) {
+        throw new UserError(
+            Exit.CONFLICT,
+            "the swarm %s runs, but none of these hosts is in it; nothing was changed"
+                .formatted(bootstrap.inventory().cluster()),
+            "first name one of its managers: skep bootstrap add --role manager USER@HOST");
+      }
       return plan;
     }
     var names = away.stream().map(HostReport::shownName).collect(Collectors.joining(" "));
-    boolean isFounding = plan.steps().stream().anyMatch(step -> step.work() instanceof Work.Found);
     if (isFounding && KnownSwarms.of(context).isKnown(bootstrap.inventory().cluster())) {
       throw new UserError(
           Exit.CONFLICT,

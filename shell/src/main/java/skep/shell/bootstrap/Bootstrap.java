@@ -14,6 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts;
+import skep.bootstrap.host.HostFacts.SwarmMembership;
+import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.plan.BootstrapPlan;
@@ -177,6 +179,22 @@ final class Bootstrap implements AutoCloseable {
     return sights;
   }
 
+  /// The hosts whose daemons say that they are managers.
+  List<HostReport> managers() {
+    return sights.stream()
+        .filter(sight -> sight.member().filter(SwarmMembership::isManager).isPresent())
+        .toList();
+  }
+
+  RemoteHost connection(HostReport host) {
+    return probe.host(host.name());
+  }
+
+  /// Whether the run may change the host.
+  boolean isChosen(HostReport host) {
+    return chosen.contains(host.name());
+  }
+
   private void keep(List<HostReport> reports) {
     sights = HostNames.named(this, reports);
   }
@@ -258,14 +276,15 @@ final class Bootstrap implements AutoCloseable {
     swarmHosts.record(inventory, sights, Set.of(), Set.of()).ifPresent(swarmHosts::warn);
   }
 
+  /// Stores hosts as not set up, so that the next `apply` installs them although their nodes are
+  /// gone.
+  void recordPending(Set<String> names) {
+    var _ = swarmHosts.record(inventory, sights, names, Set.of());
+  }
+
   /// Stores the hosts before a run, so that any administrator can finish it.
   void recordBegin() {
-    var _ =
-        swarmHosts.record(
-            inventory,
-            sights,
-            changing(sight -> sight.facts().filter(facts -> !facts.isMember()).isPresent()),
-            Set.of());
+    recordPending(changing(sight -> sight.facts().filter(facts -> !facts.isMember()).isPresent()));
   }
 
   /// Stores the hosts after a run that succeeded.
@@ -408,8 +427,15 @@ final class Bootstrap implements AutoCloseable {
     return hasAgreed;
   }
 
+  static void requireYes(boolean isAgreed) {
+    if (!isAgreed) {
+      throw new UserError(
+          Exit.NEEDS_CONFIRMATION, "not confirmed; nothing was changed", "use --yes to continue");
+    }
+  }
+
   /// Whether the operator confirms. Without a terminal, only a flag can confirm.
-  private boolean isAgreed(String question) {
+  boolean isAgreed(String question) {
     if (arguments.isOn("--yes")) {
       return true;
     }

@@ -227,8 +227,10 @@ public final class BootstrapCommands {
         return Exit.CONFLICT;
       }
       var plan = bootstrap.plan();
-      PlanText.print(context.console(), bootstrap, plan, "");
-      return !plan.isEmpty() && arguments.isOn("--exit-code") ? Exit.CHANGES_PENDING : Exit.OK;
+      var former = FormerNodes.of(bootstrap, "");
+      PlanText.print(context.console(), bootstrap, plan, former, "");
+      boolean hasWork = !plan.isEmpty() || !former.isEmpty();
+      return hasWork && arguments.isOn("--exit-code") ? Exit.CHANGES_PENDING : Exit.OK;
     }
   }
 
@@ -398,6 +400,7 @@ public final class BootstrapCommands {
     static Exit replace(CommandContext context, Arguments arguments) {
       var word = List.of(arguments.positional(1));
       try (var bootstrap = open(context, arguments, word)) {
+        bootstrap.swarmHosts().keepRemoved(arguments.positional(0));
         bootstrap.see();
         var old = HostNames.find(bootstrap, arguments.positional(0)).entry();
         var newcomer = choose(bootstrap, word, old.role(), old.labels()).getFirst();

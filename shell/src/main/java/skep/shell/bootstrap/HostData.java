@@ -52,18 +52,26 @@ final class HostData {
       String host,
       Function<NodeData, List<String>> effects) {
     try {
-      var volumes = get.apply(ApiPath.of("skep", "volumes").filter("node", nodeId));
-      var tasks = get.apply(ApiPath.of("tasks").filter("node", nodeId));
-      return effects.apply(
-          new NodeData(
-              nodeId,
-              host,
-              ModelJson.readList(VolumeInfo.class, volumes),
-              ModelJson.readList(Task.class, tasks)));
+      return effects.apply(read(get, nodeId, host));
     } catch (ApiException | UnreachableException _) {
       return List.of(
           "the swarm cannot list the volumes on %s; they stay on the host".formatted(host));
     }
+  }
+
+  /// For a guard: it fails if the swarm cannot tell.
+  static NodeData of(RemoteHost manager, String nodeId, String host) {
+    return read(HostStore.on(manager).api()::get, nodeId, host);
+  }
+
+  private static NodeData read(Function<ApiPath, String> get, String nodeId, String host) {
+    var volumes = get.apply(ApiPath.of("skep", "volumes").filter("node", nodeId));
+    var tasks = get.apply(ApiPath.of("tasks").filter("node", nodeId));
+    return new NodeData(
+        nodeId,
+        host,
+        ModelJson.readList(VolumeInfo.class, volumes),
+        ModelJson.readList(Task.class, tasks));
   }
 
   /// The effects when the whole swarm ends.

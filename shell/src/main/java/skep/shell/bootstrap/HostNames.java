@@ -104,6 +104,14 @@ final class HostNames {
         .orElse("");
   }
 
+  /// The identities of all other hosts.
+  static List<Identity> others(Bootstrap bootstrap, HostReport host) {
+    return bootstrap.sights().stream()
+        .filter(other -> !other.name().equals(host.name()))
+        .map(other -> identity(bootstrap, other))
+        .toList();
+  }
+
   static Identity identity(Bootstrap bootstrap, HostReport host) {
     var entry = host.entry();
     var known = bootstrap.swarmHosts().of(host.name());

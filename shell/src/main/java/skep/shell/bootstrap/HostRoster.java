@@ -60,6 +60,20 @@ record HostRoster(HostList list, List<Node> nodes) {
       return node.map(Node::name).or(() -> stored.map(StoredHost::nodeName)).orElse("");
     }
 
+    private boolean isCalled(String word) {
+      var entry = listed.entry();
+      var name = stored.map(StoredHost::name).orElse(entry.name());
+      return !word.isEmpty()
+          && List.of(
+                  name,
+                  nodeName(),
+                  nodeId(),
+                  entry.address(),
+                  entry.advertise(),
+                  listed.ssh().address())
+              .contains(word);
+    }
+
     /// For people.
     private String text() {
       var entry = listed.entry();
@@ -85,9 +99,14 @@ record HostRoster(HostList list, List<Node> nodes) {
 
   /// The hosts that a command acts on.
   ///
+  /// @param named a name, address or node ID of a host that counts even if its node was removed;
+  ///   empty: none
   /// @param reach how this machine reaches a host that only the swarm lists
   MergedHosts merged(
-      List<ListedHost> listed, HostSource source, Function<StoredHost, HostEntry> reach) {
+      List<ListedHost> listed,
+      HostSource source,
+      String named,
+      Function<StoredHost, HostEntry> reach) {
     var hosts = new ArrayList<MatchedHost>();
     var notes = new ArrayList<String>();
     var names = new HashSet<String>();
@@ -100,7 +119,11 @@ record HostRoster(HostList list, List<Node> nodes) {
       var host = all.get(i);
       var entry = host.listed().entry();
       boolean isListed = i < listed.size();
-      if (isListed ? isGone(host, source) : source == HostSource.FILE && host.node().isEmpty()) {
+      boolean isAskedFor = (isListed && source != HostSource.SAVED) || host.isCalled(named);
+      if ((hasLostNode(host) && !isAskedFor)
+          || (isListed
+              ? isGone(host, source)
+              : source == HostSource.FILE && host.node().isEmpty())) {
         if (isListed) {
           notes.add(
               "%s is no longer a host of the swarm and is left out; to add it again: skep bootstrap add USER@HOST"
@@ -147,6 +170,16 @@ record HostRoster(HostList list, List<Node> nodes) {
         && host.node().isEmpty()
         && ((source == HostSource.SAVED && !list.hosts().isEmpty())
             || list.removed().stream().anyMatch(ssh -> isAt(host.listed(), ssh)));
+  }
+
+  /// Whether `node rm` has removed the host's node, and the host has not joined again. Its record
+  /// stays, so that `bootstrap rm` and `bootstrap replace` still find it.
+  private boolean hasLostNode(MatchedHost host) {
+    return host.node().isEmpty()
+        && !host.isPending()
+        && !host.nodeId().isEmpty()
+        && nodes.stream()
+            .noneMatch(node -> host.isCalled(node.name()) || host.isCalled(node.address()));
   }
 
   /// The entry with the role and labels that count now.

@@ -22,11 +22,15 @@ final class PlanText {
   /// One line: what is done where, and the result.
   ///
   /// @param leaving name of a host that is replaced by another; empty: none
-  static String summary(BootstrapPlan plan, Bootstrap bootstrap, String leaving) {
+  static String summary(
+      BootstrapPlan plan, Bootstrap bootstrap, FormerNodes former, String leaving) {
     var all = bootstrap.inventory();
     var inventory =
         all.withHosts(all.hosts().stream().filter(host -> !host.name().equals(leaving)).toList());
     var parts = new StringJoiner(" · ", "Plan: ", "");
+    former.all().stream()
+        .filter(one -> !one.host().name().equals(leaving))
+        .forEach(one -> parts.add("first remove the old node of " + one.host().shownName()));
     add(parts, bootstrap, plan, "docker.install", "install Docker on ");
     add(parts, bootstrap, plan, "programs.install", "install missing programs on ");
     add(parts, bootstrap, plan, BootstrapPlan.OPTIONAL_PROGRAMS, "install rsync or restic on ");
@@ -83,11 +87,17 @@ final class PlanText {
   }
 
   /// To programs with what was found on the hosts.
-  static void print(Console console, Bootstrap bootstrap, BootstrapPlan plan, String leaving) {
+  static void print(
+      Console console,
+      Bootstrap bootstrap,
+      BootstrapPlan plan,
+      FormerNodes former,
+      String leaving) {
     if (bootstrap.isJson()) {
-      console.line(JsonText.write(bootstrap.json().with("Stages", json(plan))));
+      var all = bootstrap.json().with("Stages", json(plan));
+      console.line(JsonText.write(all.withFilled("RemovedNodes", Value.ofTexts(former.ids()))));
     } else {
-      console.out().print(of(plan, bootstrap, leaving));
+      console.out().print(of(plan, bootstrap, former, leaving));
     }
   }
 
@@ -112,11 +122,11 @@ final class PlanText {
   }
 
   /// Every step with its cause.
-  static String of(BootstrapPlan plan, Bootstrap bootstrap, String leaving) {
-    if (plan.isEmpty()) {
+  static String of(BootstrapPlan plan, Bootstrap bootstrap, FormerNodes former, String leaving) {
+    if (plan.isEmpty() && former.isEmpty()) {
       return "0 changes\n";
     }
-    var out = new StringBuilder(summary(plan, bootstrap, leaving)).append('\n');
+    var out = new StringBuilder(summary(plan, bootstrap, former, leaving)).append('\n');
     for (var stage : plan.stages()) {
       out.append(stage.title())
           .append(stage.isParallel() ? " (all at once)" : " (one at a time)")

@@ -4,10 +4,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import skep.bootstrap.inventory.HostEntry;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.model.Node.NodeState;
+import skep.model.VolumeInfo;
+import skep.model.VolumeInfo.CopyRole;
 import skep.shell.bootstrap.SwarmOverSsh.NodeRow;
 import skep.view.ManagerChange;
+import skep.view.NodeData;
 import skep.view.Quorum;
 
 /// Decides which node a host is, and whether the swarm can do without it. Pure.
@@ -21,6 +26,10 @@ final class RemovalRules {
   record Identity(String name, String shownName, String nodeId, Set<String> aliases) {
     private boolean hasAddressOf(NodeRow node) {
       return nodeId.isEmpty() ? aliases.contains(node.address()) : nodeId.equals(node.id());
+    }
+
+    private boolean mayBe(NodeRow node) {
+      return hasAddressOf(node) || hasNameOf(node);
     }
 
     private boolean hasNameOf(NodeRow node) {
@@ -77,6 +86,107 @@ final class RemovalRules {
         "cannot tell whether %s is the node %s; nothing was changed"
             .formatted(host.shownName(), String.join(" or ", names)),
         "name its node with --node ID, or use --node none if it has none");
+  }
+
+  /// Why a run looks for the former nodes of a host.
+  enum Claim {
+    /// The host is in no swarm, and is about to join.
+    JOINS,
+    /// The host has a node. Earlier versions let it join beside its dead self.
+    MEMBER,
+    /// The operator has asked to replace the host, and its daemon is no member or does not answer.
+    REPLACED
+  }
+
+  /// The nodes that a host was before: those with its stored ID, its name in the inventory or its
+  /// address. A node without a host name is an unfinished join, which the leader removes.
+  ///
+  /// @throws UserError if the place of a host is taken by a node that may be alive
+  static List<NodeRow> formerNodes(
+      Identity host, Claim claim, List<Identity> others, List<NodeRow> nodes) {
+    var free =
+        where(
+            nodes,
+            node ->
+                !node.hostname().isEmpty()
+                    && others.stream().noneMatch(other -> other.nodeId().equals(node.id())));
+    var own =
+        where(
+            free,
+            node ->
+                host.nodeId().equals(node.id())
+                    || host.name().equals(node.inventoryName())
+                    || host.aliases().contains(node.address()));
+    if (claim == Claim.MEMBER) {
+      return nodes.stream().anyMatch(host::hasAddressOf)
+          ? where(own, node -> node.state() == NodeState.DOWN && !host.hasAddressOf(node))
+          : List.of();
+    }
+    boolean isUnknown = own.isEmpty() && host.nodeId().isEmpty() && !free.isEmpty();
+    var found = claim == Claim.REPLACED && isUnknown ? guessed(host, others, free) : own;
+    for (var node : found) {
+      if (claim == Claim.REPLACED ? node.isReady() : node.state() != NodeState.DOWN) {
+        throw new UserError(
+            Exit.CONFLICT,
+            "%s does not answer as the node %s (%s), but the swarm calls that node %s; nothing was changed"
+                .formatted(host.shownName(), node.hostname(), node.id(), node.state().wire()),
+            "repair the connection to that node's host, or turn it off and wait until skep node ls"
+                + " shows it as Down");
+      }
+    }
+    return found;
+  }
+
+  /// The node of a dead host where neither ID nor address tells, as with private addresses: the one
+  /// with its host name, or else the only one that no other host can be.
+  private static List<NodeRow> guessed(Identity host, List<Identity> others, List<NodeRow> free) {
+    var named = where(free, host::hasNameOf);
+    var found = named.isEmpty() ? free : named;
+    var node = found.getFirst();
+    if (found.size() > 1
+        || others.stream().anyMatch(other -> named.isEmpty() && other.mayBe(node))) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "it is not clear which of the nodes that are down was %s; nothing was changed"
+              .formatted(host.shownName()),
+          "find it with skep node ls, remove it with skep node rm, then type the same line again");
+    }
+    return found;
+  }
+
+  /// Only `bootstrap replace` removes the home of a volume, because the operator has to decide what
+  /// becomes of the data.
+  ///
+  /// @param data of the host's former node
+  static void requireNoHome(HostEntry host, NodeData data) {
+    var homes =
+        data.volumes().stream()
+            .filter(
+                volume ->
+                    volume
+                        .copyOn(data.nodeId())
+                        .filter(on -> on.role() == CopyRole.HOME)
+                        .isPresent())
+            .map(VolumeInfo::name)
+            .toList();
+    if (!homes.isEmpty()) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "%s was installed again, but its old node is the home of %s; nothing was changed"
+              .formatted(data.node(), String.join(", ", homes)),
+          "continue from a copy with `skep volume promote %1$s` or `skep volume restore --node NODE %1$s`, and run this again; to remove the old node anyway: skep bootstrap replace %2$s %3$s"
+              .formatted(homes.getFirst(), host.name(), host.address()));
+    }
+  }
+
+  /// A note if the managers among these nodes are an even number.
+  static Optional<String> evenManagers(List<NodeRow> nodes) {
+    int count = where(nodes, NodeRow::isManager).size();
+    return count % 2 == 0
+        ? Optional.of(
+            "note: %d managers remain, an even number: skep bootstrap add --role manager USER@HOST"
+                .formatted(count))
+        : Optional.empty();
   }
 
   private static List<NodeRow> where(List<NodeRow> nodes, Predicate<NodeRow> test) {

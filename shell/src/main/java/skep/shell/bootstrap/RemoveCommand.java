@@ -44,6 +44,7 @@ final class RemoveCommand {
     var inventory = HostsOptions.withFlags(KnownSwarms.of(context).target(arguments), arguments);
     try (var bootstrap = Bootstrap.of(context, arguments, inventory, HostSource.SAVED);
         var _ = new SavedSwarm(context, bootstrap).lock()) {
+      bootstrap.swarmHosts().keepRemoved(arguments.positional(0));
       bootstrap.seeConfirmed();
       return new RemoveCommand(context, arguments, bootstrap).run();
     } catch (HostException e) {
@@ -65,7 +66,7 @@ final class RemoveCommand {
     var node =
         RemovalRules.nodeOf(
             HostNames.identity(bootstrap, host),
-            others.stream().map(other -> HostNames.identity(bootstrap, other)).toList(),
+            HostNames.others(bootstrap, host),
             swarm.nodes(manager),
             arguments.text("--node"));
     var obstacle = obstacle(manager, node.isPresent());
@@ -75,10 +76,7 @@ final class RemoveCommand {
       printJson(node, false, false);
       return Exit.OK;
     }
-    if (!bootstrap.mayChange("Remove " + host.shownName() + "? [y/N] ")) {
-      throw new UserError(
-          Exit.NEEDS_CONFIRMATION, "not confirmed; nothing was changed", "use --yes to continue");
-    }
+    Bootstrap.requireYes(bootstrap.mayChange("Remove " + host.shownName() + "? [y/N] "));
     bootstrap.record();
     node.flatMap(one -> evacuation(manager, one)).ifPresent(Evacuation::run);
     var lines = bootstrap.lines();
@@ -89,30 +87,26 @@ final class RemoveCommand {
       }
       isUninstalled =
           obstacle.isEmpty()
-              && new UndoRunner(swarm, lines).undo(host.name(), connection(host), List.of());
+              && new UndoRunner(swarm, lines)
+                  .undo(host.name(), bootstrap.connection(host), List.of());
     }
-    var remaining = remaining();
-    new SavedSwarm(context, bootstrap).shrinkTo(remaining);
+    new SavedSwarm(context, bootstrap).shrinkTo(remaining());
     bootstrap.swarmHosts().forget(bootstrap.inventory(), bootstrap.sights(), host.name());
     say(
         "removed "
             + host.shownName()
             + "; delete it from your own inventory file too, if you have one");
-    printNotes(remaining);
+    printNotes(swarm.nodes(manager));
     printJson(node, true, isUninstalled);
     return Exit.OK;
-  }
-
-  private RemoteHost connection(HostReport report) {
-    return bootstrap.probe().host(report.name());
   }
 
   /// A manager that stays and can change the swarm.
   private RemoteHost manager() throws HostException {
     var managers = others.stream().filter(RemoveCommand::isManager).toList();
     for (var manager : managers) {
-      if (swarm.health(connection(manager)).isWritable()) {
-        return connection(manager);
+      if (swarm.health(bootstrap.connection(manager)).isWritable()) {
+        return bootstrap.connection(manager);
       }
     }
     if (!managers.isEmpty()) {
@@ -218,7 +212,7 @@ final class RemoveCommand {
     }
     lines.step(host.name(), "node.remove", "remove the node", "begin", "");
     if (node.isReady() && host.member().isPresent()) {
-      swarm.leave(connection(host), List.of(manager));
+      swarm.leave(bootstrap.connection(host), List.of(manager));
     } else {
       swarm.remove(manager, node);
     }
@@ -229,15 +223,11 @@ final class RemoveCommand {
     return bootstrap.inventory().withHosts(others.stream().map(HostReport::entry).toList());
   }
 
-  private void printNotes(Inventory remaining) {
+  private void printNotes(List<NodeRow> nodes) {
     if (host.trouble().isPresent()) {
       say("note: to uninstall skep when the host is back: skep bootstrap reset USER@HOST");
     }
-    if (remaining.managers().size() % 2 == 0) {
-      say(
-          "note: %d managers remain, an even number: skep bootstrap add --role manager USER@HOST"
-              .formatted(remaining.managers().size()));
-    }
+    RemovalRules.evenManagers(nodes).ifPresent(this::say);
   }
 
   private void say(String text) {

@@ -2,9 +2,6 @@ package skep.shell.bootstrap;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
@@ -13,14 +10,12 @@ import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.run.UndoRunner;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.shell.bootstrap.SwarmOverSsh.NodeRow;
 import skep.shell.kit.CommandContext;
 import skep.view.NodeData;
 
 /// Puts a new host in the place of another one. The order keeps the managers' quorum: an old host
-/// that lives stays until the new one has joined; a dead one is removed first, since a manager more
-/// would raise the majority that the living ones have to make up. What is done already is left
-/// alone, so a run that was cut short is finished by the same line.
+/// that lives stays until the new one has joined; a dead one is removed first, see [FormerNodes].
+/// What is done already is left alone, so a run that was cut short is finished by the same line.
 final class Replacement {
   private final CommandContext context;
   private final Bootstrap bootstrap;
@@ -51,13 +46,9 @@ final class Replacement {
     }
     boolean isResumed = isInPlace && HostNames.isPending(bootstrap, old.name());
     boolean isMember = bootstrap.sight(old).member().isPresent();
-    boolean hasState =
-        bootstrap
-            .sight(old)
-            .facts()
-            .filter(facts -> facts.skep().file("member").equals("yes"))
-            .isPresent();
-    if (isInPlace && !isResumed && (isMember || hasState)) {
+    // Earlier versions let a reinstalled host join beside its dead self.
+    boolean hasTwin = isInPlace && isMember && !FormerNodes.of(bootstrap, old.name()).isEmpty();
+    if (isInPlace && !isResumed && !hasTwin && bootstrap.sight(old).isInSwarm()) {
       throw new UserError(
           Exit.CONFLICT,
           shown(old) + " is a node of the swarm and was not reinstalled; nothing was changed",
@@ -71,7 +62,7 @@ final class Replacement {
               .formatted(shown(old)),
           "leave out --move-volumes; `skep volume promote` continues from standby copies");
     }
-    if (isResumed && isMember) {
+    if (isInPlace && isMember) {
       say("the replacement of %s is being finished".formatted(shown(old)));
     } else {
       var oldText = HostNames.text(bootstrap.sight(old));
@@ -80,18 +71,10 @@ final class Replacement {
               ? "%s takes the place of %s, which is then drained and removed"
                   .formatted(shown(newcomer), oldText)
               : "%s is removed from the swarm, then %s joins".formatted(oldText, shown(newcomer)));
-      warnOfData();
+      bootstrap.sight(old).member().ifPresent(this::warnOfData);
     }
     var saved = new SavedSwarm(context, bootstrap);
-    Runnable first =
-        () -> {
-          // The old node's role is about to be lost, and an older swarm cannot store it.
-          saved.save(bootstrap.inventory());
-          if (!isMember) {
-            forget();
-          }
-        };
-    var apply = new ApplyCommand(context, bootstrap, isInPlace ? "" : old.name(), first);
+    var apply = new ApplyCommand(context, bootstrap, old.name(), isInPlace ? "" : old.name());
     var exit = apply.run(isDry);
     if (isDry) {
       return exit;
@@ -121,17 +104,11 @@ final class Replacement {
   }
 
   /// Unless volumes are moved, the new host gets none of the old one's data.
-  private void warnOfData() {
+  private void warnOfData(SwarmMembership member) {
+    var manager = managers().stream().findFirst().orElse(bootstrap.probe().host(old.name()));
     try {
-      var member = bootstrap.sight(old).member().map(SwarmMembership::node);
-      var nodeId = member.isPresent() ? member : deadNode().map(NodeRow::id);
-      var manager =
-          managers().isEmpty() && member.isPresent()
-              ? bootstrap.probe().host(old.name())
-              : manager();
-      nodeId.ifPresent(
-          id -> HostData.warn(context, manager, id, shown(old), data -> effects(manager, data)));
-    } catch (HostException | UserError _) {
+      HostData.warn(context, manager, member.node(), shown(old), data -> effects(manager, data));
+    } catch (UserError _) {
       // The removal meets the same obstacle, and reports it before it changes anything.
     }
   }
@@ -160,10 +137,9 @@ final class Replacement {
 
   /// Managers that stay and answer.
   private List<RemoteHost> managers() {
-    return bootstrap.sights().stream()
+    return bootstrap.managers().stream()
         .filter(sight -> !sight.name().equals(old.name()))
-        .filter(sight -> sight.member().filter(SwarmMembership::isManager).isPresent())
-        .map(sight -> (RemoteHost) bootstrap.probe().host(sight.name()))
+        .map(bootstrap::connection)
         .toList();
   }
 
@@ -185,66 +161,6 @@ final class Replacement {
           "not confirmed; " + shown(old) + " stays",
           "use --yes to continue");
     }
-  }
-
-  /// Removes the node of a host whose daemon does not answer.
-  private void forget() {
-    try {
-      var node = deadNode();
-      if (node.isPresent()) {
-        requireAgreement();
-        swarm.remove(manager(), node.get());
-        context.warn(shown(old) + " was removed from the swarm");
-      }
-    } catch (HostException e) {
-      throw Bootstrap.failed(e);
-    }
-  }
-
-  /// The node that the old host was, by its stored ID, else by address or name. Where neither
-  /// tells, as with private addresses, it is the only one that is down.
-  ///
-  /// @return empty: it was removed already
-  private Optional<NodeRow> deadNode() throws HostException {
-    var living =
-        bootstrap.sights().stream()
-            .flatMap(sight -> sight.member().stream())
-            .map(SwarmMembership::node)
-            .collect(Collectors.toSet());
-    var silent =
-        swarm.nodes(manager()).stream().filter(node -> !living.contains(node.id())).toList();
-    var names =
-        Stream.of(old.name(), old.address(), old.advertise(), old.address().split("\\.")[0])
-            .filter(name -> !name.isEmpty())
-            .toList();
-    var nodes =
-        silent.stream()
-            .filter(
-                node ->
-                    names.contains(node.address())
-                        || names.contains(node.hostname())
-                        || old.name().equals(node.inventoryName()))
-            .toList();
-    boolean isOnlyOne = silent.size() == 1 && bootstrap.away().size() <= 1;
-    var id = HostNames.identity(bootstrap, bootstrap.sight(old)).nodeId();
-    var guessed = nodes.isEmpty() && isOnlyOne ? silent : nodes;
-    var found =
-        id.isEmpty() ? guessed : silent.stream().filter(node -> node.id().equals(id)).toList();
-    if (found.stream().anyMatch(NodeRow::isReady)) {
-      throw new UserError(
-          Exit.CONFLICT,
-          "%s does not answer here, but the swarm calls it ready; nothing was changed"
-              .formatted(shown(old)),
-          "repair the connection to it, or turn it off first");
-    }
-    if (found.size() > 1 || (found.isEmpty() && !silent.isEmpty() && id.isEmpty())) {
-      throw new UserError(
-          Exit.CONFLICT,
-          "it is not clear which of the nodes that are down was %s; nothing was changed"
-              .formatted(shown(old)),
-          "find it with skep node ls, remove it with skep node rm, then type the same line again");
-    }
-    return found.stream().findFirst();
   }
 
   /// Takes the old host out once the new one is there, and skep off it.

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
@@ -41,6 +42,9 @@ final class ResetCommand {
     bootstrap.see();
     var chosen = chosen();
     confirm(chosen);
+    if (chosen.size() < bootstrap.inventory().hosts().size()) {
+      bootstrap.recordPending(chosen.stream().map(HostEntry::name).collect(Collectors.toSet()));
+    }
     var lines = bootstrap.lines();
     var undoing = new UndoRunner(new SwarmOverSsh(), lines);
     var failures = new TreeMap<String, HostException>();

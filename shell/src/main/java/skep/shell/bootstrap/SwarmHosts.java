@@ -35,11 +35,23 @@ final class SwarmHosts {
   private final HostSource source;
   private final Map<String, MatchedHost> known = new LinkedHashMap<>();
   private Optional<HostStore> contextStore = Optional.empty();
+  private String named = "";
+  private boolean hasSwarm;
 
   SwarmHosts(CommandContext context, HostProbe probe, HostSource source) {
     this.context = context;
     this.probe = probe;
     this.source = source;
+  }
+
+  /// Keeps the host that the operator calls `word` in the inventory, even if its node was removed.
+  void keepRemoved(String word) {
+    named = word.substring(word.lastIndexOf('@') + 1);
+  }
+
+  /// Whether a running swarm has answered.
+  boolean hasSwarm() {
+    return hasSwarm;
   }
 
   /// What the swarm knows of a host of the merged inventory.
@@ -59,9 +71,10 @@ final class SwarmHosts {
     if (roster.isEmpty()) {
       return Optional.empty();
     }
+    hasSwarm = true;
     var listed = listed(inventory, sights, memberships);
     var logins = new OwnLogins(probe, roster.get().list(), ownWays(inventory));
-    var merged = roster.get().merged(listed, source, logins::entry);
+    var merged = roster.get().merged(listed, source, named, logins::entry);
     var result = inventory.withHosts(merged.entries());
     if (result.managers().isEmpty() && !inventory.hosts().isEmpty()) {
       context.warn("note: none of the swarm's managers is in the inventory");

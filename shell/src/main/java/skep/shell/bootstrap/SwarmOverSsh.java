@@ -221,7 +221,11 @@ final class SwarmOverSsh implements SwarmAdmin {
       String hostname,
       String address,
       boolean isManager,
-      boolean isReady) {}
+      NodeState state) {
+    boolean isReady() {
+      return state == NodeState.READY;
+    }
+  }
 
   List<NodeRow> nodes(RemoteHost manager) throws HostException {
     return ask(manager, SwarmReads::nodes).stream()
@@ -235,7 +239,7 @@ final class SwarmOverSsh implements SwarmAdmin {
                     node.hostname(),
                     node.status().addr(),
                     node.spec().role() == NodeRole.MANAGER || hasManagerAddress(node),
-                    isReady(node)))
+                    node.status().state()))
         .toList();
   }
 

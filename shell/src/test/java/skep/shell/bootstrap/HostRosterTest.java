@@ -85,7 +85,7 @@ class HostRosterTest {
   }
 
   private MergedHosts merged(HostSource source, List<ListedHost> listed) {
-    return roster().merged(listed, source, HostRoster::entry);
+    return roster().merged(listed, source, "", HostRoster::entry);
   }
 
   private static List<String> text(MergedHosts merged) {
@@ -143,6 +143,35 @@ class HostRosterTest {
         assertThat(list.hosts()).extracting(StoredHost::name).containsExactly("m1", "m2", "n4");
       }
     }
+  }
+
+  @Test
+  void a_host_whose_node_was_removed_counts_only_where_the_operator_names_it() {
+    nodes.remove(3);
+    var listed = List.of(up("m1", 1), up("m2", 2), silent("n3", 3));
+
+    assertThat(text(merged(SAVED, List.of()))).containsExactly("m1 MANAGER", "m2 MANAGER");
+    assertThat(merged(WORDS, listed.subList(0, 2)).notes()).isEmpty();
+    assertThat(merged(SAVED, listed).hosts()).hasSize(2);
+    assertThat(merged(SAVED, listed).notes())
+        .singleElement()
+        .asString()
+        .contains("no longer a host");
+
+    assertThat(merged(FILE, listed).hosts()).hasSize(3);
+    assertThat(merged(WORDS, listed).hosts()).hasSize(3);
+    for (var word : List.of("n3", "node3", "id3", "10.0.0.3")) {
+      assertThat(roster().merged(List.of(), SAVED, word, HostRoster::entry).hosts()).hasSize(3);
+    }
+  }
+
+  @Test
+  void a_host_that_was_reset_or_has_joined_again_by_hand_still_counts() {
+    record(first, SAVED, Set.of("m2"), Set.of());
+    nodes.remove(2);
+    nodes.put(3, nodes.get(3).withId("other"));
+
+    assertThat(merged(SAVED, List.of()).hosts()).hasSize(3);
   }
 
   @Test
@@ -208,7 +237,7 @@ class HostRosterTest {
     nodes.remove(2);
     node(4, "worker", ""); // joined, but neither promoted nor labelled
 
-    var merged = merged(SAVED, List.of());
+    var merged = roster().merged(List.of(), SAVED, "node2", HostRoster::entry);
     assertThat(text(merged)).contains("m4 MANAGER {zone=a}");
     var old = merged.hosts().get(1);
     assertThat(List.of(old.nodeName(), old.nodeId())).containsExactly("node2", "id2");

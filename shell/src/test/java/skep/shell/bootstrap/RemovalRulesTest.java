@@ -3,12 +3,16 @@ package skep.shell.bootstrap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.model.Node.NodeState;
+import skep.shell.bootstrap.RemovalRules.Claim;
 import skep.shell.bootstrap.RemovalRules.Identity;
 import skep.shell.bootstrap.SwarmOverSsh.NodeRow;
 import skep.view.Quorum;
@@ -16,9 +20,9 @@ import skep.view.Quorum;
 class RemovalRulesTest {
   private static final List<NodeRow> NODES =
       List.of(
-          new NodeRow("a", "m1", "alpha", "192.0.2.1", true, true),
-          new NodeRow("b", "db", "beta", "192.0.2.2", false, false),
-          new NodeRow("c", "gamma", "gamma", "192.0.2.3", false, false));
+          new NodeRow("a", "m1", "alpha", "192.0.2.1", true, NodeState.READY),
+          new NodeRow("b", "db", "beta", "192.0.2.2", false, NodeState.DOWN),
+          new NodeRow("c", "gamma", "gamma", "192.0.2.3", false, NodeState.DOWN));
   private static final List<Identity> OTHERS =
       List.of(
           new Identity("m1", "m1", "a", Set.of()), new Identity("n3", "n3", "", Set.of("gamma")));
@@ -65,6 +69,64 @@ class RemovalRulesTest {
     var rest = List.of(NODES.getFirst(), NODES.getLast());
     assertThat(RemovalRules.nodeOf(new Identity("n2", "n2", "", Set.of("beta")), OTHERS, rest, ""))
         .isEmpty();
+  }
+
+  /// Another host is the node `a`. The node `new` has the name and the address of `b`.
+  @ParameterizedTest
+  @CsvSource({
+    "JOINS,    n2, b,   public,    down,    b",
+    "JOINS,    db, '',  public,    down,    b",
+    "JOINS,    n2, '',  192.0.2.2, down,    b",
+    "JOINS,    n2, '',  beta,      down,    ''",
+    "JOINS,    m1, '',  192.0.2.1, down,    ''",
+    "JOINS,    db, b,   public,    ready,   calls that node ready",
+    "JOINS,    db, '',  public,    unknown, calls that node unknown",
+    "MEMBER,   db, new, public,    down,    b",
+    "MEMBER,   n2, new, 192.0.2.2, down,    b",
+    "MEMBER,   db, new, 192.0.2.2, ready,   ''",
+    "MEMBER,   db, b,   192.0.2.2, down,    ''",
+    "MEMBER,   db, far, 192.0.2.2, down,    ''",
+    "REPLACED, n2, b,   public,    unknown, b",
+    "REPLACED, n2, old, public,    down,    ''",
+    "REPLACED, n2, '',  public,    down,    b",
+    "REPLACED, n2, '',  public,    ready,   calls that node ready"
+  })
+  void finds_the_former_nodes_of_a_host_and_never_one_that_may_be_alive(
+      Claim claim, String name, String id, String alias, String state, String expected) {
+    var old = NodeState.valueOf(state.toUpperCase(Locale.ROOT));
+    var nodes = new ArrayList<>(List.of(NODES.getFirst()));
+    nodes.add(new NodeRow("b", "db", "beta", "192.0.2.2", true, old));
+    nodes.add(new NodeRow("unfinished", "", "", "192.0.2.2", false, NodeState.UNKNOWN));
+    if (id.equals("new")) {
+      nodes.add(new NodeRow("new", "db", "beta", "192.0.2.2", true, NodeState.READY));
+    }
+    var host = new Identity(name, name, id, Set.of(alias));
+
+    if (expected.startsWith("calls")) {
+      assertThatThrownBy(() -> RemovalRules.formerNodes(host, claim, OTHERS, nodes))
+          .hasMessageContaining(expected);
+    } else {
+      var found = RemovalRules.formerNodes(host, claim, OTHERS, nodes);
+      assertThat(String.join(" ", found.stream().map(NodeRow::id).toList())).isEqualTo(expected);
+    }
+  }
+
+  @Test
+  void a_replacement_does_not_guess_between_nodes_or_take_that_of_another_host() {
+    var host = new Identity("n2", "n2", "", Set.of("public"));
+    for (var nodes : List.of(NODES, List.of(NODES.getFirst(), NODES.getLast()))) {
+      assertThatThrownBy(() -> RemovalRules.formerNodes(host, Claim.REPLACED, OTHERS, nodes))
+          .hasMessageContaining("it is not clear");
+    }
+  }
+
+  @Test
+  void the_note_on_an_even_number_counts_the_managers_of_the_swarm() {
+    var second = new NodeRow("d", "m2", "delta", "192.0.2.4", true, NodeState.READY);
+
+    assertThat(RemovalRules.evenManagers(NODES)).isEmpty();
+    assertThat(RemovalRules.evenManagers(List.of(NODES.getFirst(), second)).orElseThrow())
+        .contains("2 managers remain");
   }
 
   @ParameterizedTest

@@ -104,7 +104,7 @@ public record BootstrapPlan(List<Stage> stages) {
     var managers = new ArrayList<BootstrapStep>();
     var workers = new ArrayList<BootstrapStep>();
     var labels = new ArrayList<BootstrapStep>();
-    boolean isFounded = sights.stream().anyMatch(BootstrapPlan::isInSwarm);
+    boolean isFounded = sights.stream().anyMatch(HostReport::isInSwarm);
     for (var sight : sights) {
       var facts = sight.facts();
       if (facts.isEmpty()) {
@@ -125,7 +125,7 @@ public record BootstrapPlan(List<Stage> stages) {
                 inventory.cluster(),
                 network.pool());
         seed.add(swarm(sight, "swarm.found", "create the swarm", "no host is in a swarm", found));
-      } else if (!isInSwarm(sight)) {
+      } else if (!sight.isInSwarm()) {
         var join = new Work.Join(entry.role(), address, network.swarmPort());
         (isManager ? managers : workers)
             .add(
@@ -158,15 +158,6 @@ public record BootstrapPlan(List<Stage> stages) {
     add(stages, "add managers", false, managers);
     add(stages, "add workers", true, workers);
     add(stages, "label nodes", true, labels);
-  }
-
-  /// The files tell for a host whose daemon does not run, as right after a power cut.
-  private static boolean isInSwarm(HostReport sight) {
-    return sight
-        .membership()
-        .map(SwarmMembership::isMember)
-        .or(() -> sight.facts().map(facts -> facts.skep().file("member").equals("yes")))
-        .orElse(false);
   }
 
   private static BootstrapStep swarm(

@@ -74,6 +74,14 @@ public record HostReport(
     return membership().filter(SwarmMembership::isMember);
   }
 
+  /// The files tell for a host whose daemon does not run, as right after a power cut.
+  public boolean isInSwarm() {
+    return membership()
+        .map(SwarmMembership::isMember)
+        .or(() -> facts.map(known -> known.skep().file("member").equals("yes")))
+        .orElse(false);
+  }
+
   /// Whether the host does not answer at all. A host that refuses the login or lacks something is
   /// not away.
   public boolean isAway() {
