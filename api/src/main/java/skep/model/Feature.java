@@ -127,6 +127,7 @@ public record Feature(String name, int level) {
   public static final Feature FREED_PORTS = new Feature("the ports of a stopped service", 46);
   public static final Feature BOUND_PORTS = new Feature("a port on one address", 46);
   public static final Feature LOGIN_CHECKS = new Feature("a refused registry login", 46);
+  public static final Feature REBOOTS = new Feature("a node that is being rebooted", 46);
 
   /// The feature level of this version. The first format change after a release raises it by one.
   public static final int LEVEL = 46;

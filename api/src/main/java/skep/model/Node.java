@@ -45,6 +45,9 @@ public record Node(
   /// knows.
   public static final String ADDRESS_LABEL = "skep.address";
 
+  /// Label that `skep bootstrap reboot` sets while it is this node's turn.
+  public static final String REBOOT_LABEL = "skep.rebooting";
+
   /// Start of every address in the tunnel.
   private static final String IN_TUNNEL = "198.18.";
 
@@ -167,6 +170,17 @@ public record Node(
   /// Whether the node is, or is about to become, a member of the manager group.
   public boolean isManagerOrToBe() {
     return managerStatus.isPresent() || spec.role() == NodeRole.MANAGER;
+  }
+
+  /// Whether the node is paused for its reboot. It then loses the tasks that can run elsewhere, and
+  /// keeps and takes the others.
+  public boolean isRebooting() {
+    return spec.availability() == Availability.PAUSE && spec.labels().containsKey(REBOOT_LABEL);
+  }
+
+  /// Whether a task that needs this node may start on it, once it is ready.
+  public boolean takesOwnTasks() {
+    return spec.availability() == Availability.ACTIVE || isRebooting();
   }
 
   /// The role that the node should act in now. A demoted manager stays one until the group has

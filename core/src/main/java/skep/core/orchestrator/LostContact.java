@@ -50,15 +50,19 @@ public final class LostContact implements Reconciler {
         || (task.state() != TaskState.RUNNING
             && !task.isStopped()
             && !StartTimeout.protects(service.get(), task))
-        || StatusTexts.hasNodeLeft(node.status().message())) {
+        // The successor of a container that was stopped on purpose would run.
+        || (StatusTexts.hasNodeLeft(node.status().message()) && !task.staysStopped())) {
       return false;
     }
     var mode = service.get().spec().mode();
-    return mode.isReplicated()
-        ? !new VolumeFacts(state).needs(task).isEmpty()
-            || !hasOtherNode(state, service.get(), task)
-            || isGroupBound(state, service.get(), node)
-        : !mode.isJob();
+    return mode.isReplicated() ? isBound(state, service.get(), task, node) : !mode.isJob();
+  }
+
+  /// Whether no other node than `node`, which is not open, could take `task`.
+  static boolean isBound(ClusterState state, Service service, Task task, Node node) {
+    return !new VolumeFacts(state).needs(task).isEmpty()
+        || !hasOtherNode(state, service, task)
+        || isGroupBound(state, service, node);
   }
 
   /// Whether the services that it is tied to cannot leave the node.

@@ -34,12 +34,18 @@ final class NodeFitness {
     if (node.status().state() == NodeState.DOWN && !LostContact.keeps(state, task, node)) {
       return Optional.of("node " + node.name() + " down");
     }
-    if (node.spec().availability() == Availability.DRAIN) {
-      return Optional.of("node " + node.name() + " drained");
+    if (isDrainedOf(state, task, node)) {
+      return Optional.of("node " + node.name() + (node.isRebooting() ? " reboots" : " drained"));
     }
     return ConstraintEnforcer.evicts(node, task)
         ? Optional.of(ConstraintEnforcer.REASON)
         : awayFromData(state, task, node).or(() -> followedReason(state, task));
+  }
+
+  /// Whether the operator has asked `task` to leave `node`, by a drain or for a reboot.
+  static boolean isDrainedOf(ClusterState state, Task task, Node node) {
+    return node.spec().availability() == Availability.DRAIN
+        || NodeReboots.evicts(state, task, node);
   }
 
   /// Why `task` has to follow a service that it is tied to. It is then replaced whatever its
@@ -102,7 +108,9 @@ final class NodeFitness {
 
   /// Whether `node` accepts new tasks of `service`, by its state and the constraints.
   static boolean isEligible(Service service, Node node) {
-    return isOpen(node) && meetsConstraints(service, node);
+    boolean isOwnTask = service.spec().mode().global().isPresent() && node.takesOwnTasks();
+    return (isOwnTask ? VolumeFacts.isReady(node) : isOpen(node))
+        && meetsConstraints(service, node);
   }
 
   static boolean meetsConstraints(Service service, Node node) {

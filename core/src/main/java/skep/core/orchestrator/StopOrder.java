@@ -16,7 +16,6 @@ import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.store.ClusterState;
 import skep.model.ComposeOrder;
 import skep.model.Feature;
-import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.RemovedService;
 import skep.model.RunState;
@@ -79,14 +78,14 @@ public final class StopOrder {
         Stream.concat(
                 state.all(RemovedService.KIND).keySet().stream(),
                 state.services().values().stream().filter(StopOrder::isStopped).map(Service::id))
-            .map(state::tasksOfService);
+            .flatMap(id -> state.tasksOfService(id).values().stream());
     var ofNodes =
         state.nodes().values().stream()
-            .filter(StopOrder::isDrained)
-            .map(node -> state.tasksOfNode(node.id()));
+            .filter(node -> node.spec().availability() != Availability.ACTIVE)
+            .flatMap(node -> state.tasksOfNode(node.id()).values().stream())
+            .filter(task -> isDrained(state, task));
     var ids = new TreeSet<String>();
     Stream.concat(ofServices, ofNodes)
-        .flatMap(tasks -> tasks.values().stream())
         .filter(task -> task.isLive() && runs(state, task))
         .forEach(task -> ids.add(task.serviceId()));
     return ids;
@@ -204,8 +203,7 @@ public final class StopOrder {
   }
 
   private boolean leaves(Task task) {
-    return isLeaving(state, task.serviceId())
-        || task.nodeId().flatMap(state::node).filter(StopOrder::isDrained).isPresent();
+    return isLeaving(state, task.serviceId()) || isDrained(state, task);
   }
 
   private static boolean runs(ClusterState state, Task task) {
@@ -223,7 +221,10 @@ public final class StopOrder {
     return !service.spec().mode().isJob() && RunState.of(service).isScaledToZero();
   }
 
-  private static boolean isDrained(Node node) {
-    return node.spec().availability() == Availability.DRAIN;
+  private static boolean isDrained(ClusterState state, Task task) {
+    return task.nodeId()
+        .flatMap(state::node)
+        .filter(node -> NodeFitness.isDrainedOf(state, task, node))
+        .isPresent();
   }
 }

@@ -155,6 +155,19 @@ public final class Rehearser {
     return verdict(outage, false);
   }
 
+  /// The services that lack tasks while `bootstrap reboot` has the node down. The tasks that can
+  /// move have left before, so the quorum and the node's images are there for them.
+  public List<ShortService> reboot(String nodeId) {
+    var node = present.state().node(nodeId).orElseThrow();
+    var labels = new TreeMap<>(node.spec().labels());
+    labels.put(Node.REBOOT_LABEL, "");
+    var paused = node.withSpec(node.spec().withLabels(labels).withAvailability(Availability.PAUSE));
+    var after = new Aftermath(present.state(), header.time(), failingSlots, images, List.of());
+    after.settle(after.change(List.of(paused)));
+    after.change(List.of(paused.withStatus(node.status().withState(NodeState.DOWN))));
+    return shortages(affected(Outage.of(node)), List.of(after), true);
+  }
+
   private FailureVerdict verdict(Outage outage, boolean hasMoves) {
     var lostIds = outage.lostIds();
     var quorum = header.quorumWithout(lostIds);

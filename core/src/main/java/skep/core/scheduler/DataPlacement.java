@@ -27,7 +27,6 @@ import skep.core.volumes.VolumeWarnings;
 import skep.model.ClusterObject;
 import skep.model.Feature;
 import skep.model.Node;
-import skep.model.Node.Availability;
 import skep.model.Service;
 import skep.model.SharedNetwork;
 import skep.model.SlotNodes;
@@ -409,16 +408,14 @@ final class DataPlacement {
       handled.add(task.id());
       return true;
     }
-    if (wanted.isEmpty()
-        || wanted.get().spec().availability() != Availability.ACTIVE
-        || hasFailedOn(task, wanted.get())) {
+    if (wanted.isEmpty() || !wanted.get().takesOwnTasks() || hasFailedOn(task, wanted.get())) {
       return false;
     }
     var node = wanted.get();
     if (VolumeFacts.isReady(node)) {
       suitable(node.id(), filters(task, List.of())).ifPresent(load -> assign(task, load, last));
     } else {
-      // Its daemon restarts; otherwise it is Down in a few seconds.
+      // It reboots, or its daemon restarts; otherwise it is Down in a few seconds.
       hold(
           task,
           VolumeTexts.pending(

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import skep.core.devices.DeviceNeeds;
+import skep.core.orchestrator.NodeReboots;
 import skep.core.store.ClusterState;
 import skep.core.store.NodeReservations;
 import skep.core.store.TaskSize;
@@ -32,7 +33,7 @@ sealed interface NodeFilter {
   /// The filters that apply to `task`, in Swarm's order.
   static List<NodeFilter> of(ClusterState state, Task task) {
     var filters = new ArrayList<NodeFilter>();
-    filters.add(new Open());
+    filters.add(new Open(NodeReboots.closedTo(state, task)));
     var reserved = reservations(state, task);
     if (!reserved.equals(ResourceLimits.NONE)) {
       filters.add(new Reservations(reserved));
@@ -124,11 +125,13 @@ sealed interface NodeFilter {
     return reason + " on " + nodes + (nodes == 1 ? " node" : " nodes");
   }
 
-  /// The node is ready and active.
-  record Open() implements NodeFilter {
+  /// The node is ready and active, or it is rebooting and the task needs it.
+  ///
+  /// @param rebootingIds of the rebooting nodes that the task does not need
+  record Open(List<String> rebootingIds) implements NodeFilter {
     @Override
     public boolean check(NodeLoad load) {
-      return load.isOpen();
+      return load.isOpen() && !rebootingIds.contains(load.node().id());
     }
 
     @Override

@@ -7,7 +7,6 @@ import skep.core.store.NodeReservations;
 import skep.core.store.TaskSize;
 import skep.model.GenericResource;
 import skep.model.Node;
-import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.Task;
 
@@ -31,9 +30,7 @@ final class NodeLoad {
     this.node = node;
     this.stored = stored;
     var all = node.description().resources();
-    isOpen =
-        node.status().state() == NodeState.READY
-            && node.spec().availability() == Availability.ACTIVE;
+    isOpen = node.status().state() == NodeState.READY && node.takesOwnTasks();
     freeNanoCpusBefore = all.nanoCpus() - stored.reservedNanoCpus();
     freeMemoryBytesBefore = all.memoryBytes() - stored.reservedMemoryBytes();
     freeGeneric =
@@ -45,7 +42,7 @@ final class NodeLoad {
     return node;
   }
 
-  /// Whether the node is ready and active.
+  /// Whether the node is ready, and active or rebooting.
   boolean isOpen() {
     return isOpen;
   }

@@ -60,11 +60,12 @@ public final class LastNodes {
     return slots;
   }
 
-  /// The slot's last node, or the same host if it has joined again under a new id.
+  /// The slot's last node, or the same host if it has joined again under a new id. A node that is
+  /// Down counts only during its reboot.
   public static Optional<Node> node(ClusterState state, SlotNode last) {
     return state
         .node(last.nodeId())
-        .filter(node -> node.status().state() != NodeState.DOWN)
+        .filter(node -> node.status().state() != NodeState.DOWN || node.isRebooting())
         .or(
             () ->
                 state.nodes().values().stream()

@@ -14,7 +14,6 @@ import skep.core.volumes.HomeSearch.AtHome;
 import skep.core.volumes.HomeSearch.Nowhere;
 import skep.core.volumes.HomeSearch.Undecided;
 import skep.model.Constraint;
-import skep.model.Node.Availability;
 import skep.model.Volume.Home;
 import skep.model.Volume.HomeState;
 
@@ -130,7 +129,7 @@ public record VolumeGroup(
       return Optional.of(VolumeTexts.removed(name, home.nodeName()));
     }
     var node = found.get();
-    if (!VolumeFacts.isReady(node) || node.spec().availability() != Availability.ACTIVE) {
+    if (!VolumeFacts.isReady(node) || !node.takesOwnTasks()) {
       return Optional.of(VolumeTexts.unavailable(name, node));
     }
     if (home.isInDoubt()) {

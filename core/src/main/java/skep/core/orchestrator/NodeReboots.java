@@ -1,0 +1,44 @@
+package skep.core.orchestrator;
+
+import java.util.List;
+import skep.core.store.ClusterState;
+import skep.core.volumes.LastNodes;
+import skep.core.volumes.VolumeFacts;
+import skep.model.Node;
+import skep.model.Task;
+import skep.model.TaskSpec.RestartCondition;
+import skep.spec.DataMounts;
+
+/// A node that [Node#isRebooting] is drained for the tasks that can run elsewhere, and active for
+/// the tasks that need it.
+public final class NodeReboots {
+  private NodeReboots() {}
+
+  /// Whether `task` has to leave `node` before the reboot. A task that would get no successor runs
+  /// as long as it can.
+  static boolean evicts(ClusterState state, Task task, Node node) {
+    return node.isRebooting()
+        && task.spec().restartPolicy().condition() != RestartCondition.NONE
+        && !needs(state, task, node);
+  }
+
+  /// Ids of the rebooting nodes that `task` must not go to.
+  public static List<String> closedTo(ClusterState state, Task task) {
+    return state.nodes().values().stream()
+        .filter(node -> node.isRebooting() && !needs(state, task, node))
+        .map(Node::id)
+        .toList();
+  }
+
+  private static boolean needs(ClusterState state, Task task, Node node) {
+    return task.slot() == 0
+        || !DataMounts.writableBinds(task.spec().containerSpec()).isEmpty()
+        || state
+            .service(task.serviceId())
+            .filter(
+                service ->
+                    LastNodes.matter(new VolumeFacts(state), service)
+                        || LostContact.isBound(state, service, task, node))
+            .isPresent();
+  }
+}
