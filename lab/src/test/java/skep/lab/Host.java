@@ -1,9 +1,12 @@
 package skep.lab;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /// One host of the lab. Every call blocks until it has taken effect, is bounded in time, and throws
 /// an `AssertionError` with the script's words when it fails. Any thread may call.
@@ -92,6 +95,19 @@ record Host(String name, String address) {
   /// Boots it again with its disk; returns when sshd and the Docker Engine answer.
   void start() {
     lab(POWER_LIMIT, "start").ok();
+  }
+
+  /// Plays the firmware: a reboot only ends a host's first process, and this boots it again.
+  /// Returns after one reboot, or when `isOver` holds.
+  void startAtReboot(BooleanSupplier isOver) {
+    var root = root();
+    while (!isOver.getAsBoolean()) {
+      if (!Files.exists(root)) {
+        start();
+        return;
+      }
+      LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
+    }
   }
 
   /// Unplugs its network cable.

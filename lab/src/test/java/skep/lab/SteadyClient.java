@@ -31,7 +31,7 @@ final class SteadyClient {
   private static final Duration SLOW = Duration.ofMillis(300);
   private static final int MOST_AT_ONCE = 2000;
 
-  private final InetSocketAddress address;
+  private final List<InetSocketAddress> addresses;
   private final int timeoutMillis;
   private final List<String> requests;
   private final AtomicInteger asked = new AtomicInteger();
@@ -47,7 +47,12 @@ final class SteadyClient {
   /// @param timeout for connecting and for each read
   /// @param requests which it sends in turn
   SteadyClient(InetSocketAddress address, Duration timeout, String... requests) {
-    this.address = address;
+    this(List.of(address), timeout, requests);
+  }
+
+  /// Begins at each address in turn. Like a browser, it tries the next one if it cannot connect.
+  SteadyClient(List<InetSocketAddress> addresses, Duration timeout, String... requests) {
+    this.addresses = addresses;
     this.timeoutMillis = (int) timeout.toMillis();
     this.requests = List.of(requests);
   }
@@ -79,8 +84,8 @@ final class SteadyClient {
           isSteady = true;
         }
         atOnce.acquire();
-        var request = requests.get(asked.getAndIncrement() % requests.size());
-        threads.execute(() -> send(request));
+        int number = asked.getAndIncrement();
+        threads.execute(() -> send(number, requests.get(number % requests.size())));
         next += pause;
         TimeUnit.NANOSECONDS.sleep(next - System.nanoTime());
       }
@@ -88,11 +93,25 @@ final class SteadyClient {
     return new Report(asked.get(), failed.get(), slow.get(), String.join("; ", failures));
   }
 
-  private void send(String request) {
+  private Socket connect(int number) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      var socket = new Socket();
+      try {
+        socket.connect(addresses.get((number + attempt) % addresses.size()), timeoutMillis);
+        return socket;
+      } catch (IOException e) {
+        socket.close();
+        if (attempt == addresses.size()) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private void send(int number, String request) {
     long begun = System.nanoTime();
-    try (var socket = new Socket()) {
+    try (var socket = connect(number)) {
       socket.setSoTimeout(timeoutMillis);
-      socket.connect(address, timeoutMillis);
       socket.getOutputStream().write(request.getBytes(US_ASCII));
       var response = new String(socket.getInputStream().readAllBytes(), US_ASCII);
       if (!response.startsWith("HTTP/1.") || !response.contains(" 200 ")) {
