@@ -82,7 +82,7 @@ _skep() {
     flags='--context --help -h --version -v --command -c --file -f --keep-going --ascii'
     ;;
   bootstrap)
-    choices='add adopt apply check init plan replace reset resume rm schema status'
+    choices='add adopt apply check init plan reboot replace reset resume rm schema status'
     ;;
   certificate)
     choices='add ca import inspect ls rm'
@@ -167,6 +167,10 @@ _skep() {
   'bootstrap plan')
     flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --exit-code --default-addr-pool --default-addr-pool-mask-length --help'
     takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
+    ;;
+  'bootstrap reboot')
+    flags='--cluster --ssh-config --host-keys --password-stdin --yes -y --format --if-required --timeout --dry-run --help'
+    takes=' --cluster --ssh-config --host-keys --format --timeout '
     ;;
   'bootstrap replace')
     flags='--cluster --ssh-config --host-keys --password-stdin --install-docker --open-firewall --yes -y --jar --runtime --format --move-volumes --verbose --dry-run --help'

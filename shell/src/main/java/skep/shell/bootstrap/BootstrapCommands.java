@@ -110,6 +110,20 @@ public final class BootstrapCommands {
                     flag("--exit-code", "", "Exit with 10 when there is something to do")))
             .examples("skep bootstrap plan -f hosts.yaml")
             .runs(BootstrapCommands::runPlan),
+        Command.of("bootstrap reboot", "Reboot hosts one after another, and keep services running")
+            .takes(Positionals.any("[HOST...]"))
+            .flags(
+                HostsOptions.CLUSTER,
+                ContextCommands.SSH_CONFIG,
+                HostsOptions.HOST_KEYS,
+                HostsOptions.PASSWORD,
+                HostsOptions.YES,
+                HostsOptions.FORMAT,
+                flag("--if-required", "", "Only the hosts that ask for a reboot"),
+                Option.value("--timeout", "duration", "Longest wait for each step (default 15m)"),
+                flag("--dry-run", "", "Print the plan and stop"))
+            .examples("skep bootstrap reboot", "skep bootstrap reboot --if-required --yes n4 n5")
+            .runs(RebootCommand::run),
         Command.of("bootstrap replace", "Replace a host, dead or alive, with a new one")
             .takes(new Positionals("OLD USER@HOST[:PORT]", 2, 2, false))
             .flags(

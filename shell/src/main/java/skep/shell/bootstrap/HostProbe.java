@@ -63,6 +63,23 @@ final class HostProbe implements AutoCloseable, OwnLogins.SshResolver {
     return Optional.ofNullable(hosts.get(name)).orElseThrow();
   }
 
+  /// Closes the connection to a host, which may be dead without a sign.
+  void disconnect(String name) {
+    Optional.ofNullable(hosts.remove(name)).ifPresent(SshHost::close);
+  }
+
+  /// Logs in again if the connection has ended.
+  SshHost connected(String name) throws HostException {
+    if (hosts.containsKey(name) && !host(name).isConnected()) {
+      disconnect(name);
+    }
+    return connected(
+        inventory.hosts().stream()
+            .filter(host -> host.name().equals(name))
+            .findAny()
+            .orElseThrow());
+  }
+
   /// All hosts, in the inventory's order.
   List<HostReport> inspect() throws HostException {
     return HostProber.each(

@@ -207,6 +207,8 @@ record HostRoster(HostList list, List<Node> nodes) {
     var labels = storable(node.spec().labels());
     labels.remove(Node.INVENTORY_NAME);
     labels.remove(Node.ADDRESS_LABEL);
+    labels.remove(Node.REBOOT_LABEL);
+    labels.remove(RebootProgress.DUE);
     return labels;
   }
 

@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import skep.client.ApiPath;
+import skep.common.Api;
 import skep.common.Exit;
 import skep.common.NewerManagers;
 import skep.common.UserError;
@@ -73,7 +74,11 @@ public final class RehearseCommand {
     if (!isNamed && arguments.isOn("--drain")) {
       throw UserError.usage("--drain needs the nodes to drain", "skep rehearse --drain NODE");
     }
-    var copy = copy(context);
+    var copy = copy(context.api());
+    if (copy.header().managerLevel() != Feature.LEVEL) {
+      context.warn(
+          "warning: the leader has another version of skep, whose scheduler may decide otherwise");
+    }
     boolean hasPairs = !isNamed && (scopes.isEmpty() || scopes.contains("pairs"));
     if (hasPairs && copy.state().nodes().size() > MANY_NODES && context.console().isTerminal()) {
       context.warn("rehearsing all pairs, which takes a while; `--only hosts` is quicker");
@@ -105,24 +110,18 @@ public final class RehearseCommand {
     return given;
   }
 
-  private static StateCopy copy(CommandContext context) {
+  /// The state that a rehearsal begins with.
+  public static StateCopy copy(Api api) {
     var json =
-        NewerManagers.require(
-            "rehearse", () -> context.api().get(ApiPath.of("skep", "rehearsal-state")));
-    StateCopy copy;
+        NewerManagers.require("rehearse", () -> api.get(ApiPath.of("skep", "rehearsal-state")));
     try {
-      copy = StateCopy.read(json.getBytes(UTF_8));
+      return StateCopy.read(json.getBytes(UTF_8));
     } catch (IllegalArgumentException e) {
       throw new UserError(
           Exit.FAILED,
           "cannot read the swarm's state: " + e.getMessage(),
           "use the version of skep that the managers have");
     }
-    if (copy.header().managerLevel() != Feature.LEVEL) {
-      context.warn(
-          "warning: the leader has another version of skep, whose scheduler may decide otherwise");
-    }
-    return copy;
   }
 
   private static Outage named(CommandContext context, ClusterState state, Arguments arguments) {

@@ -254,6 +254,14 @@ public final class VirtualSwarm extends ScriptedSwarm {
                 == NodeState.DOWN);
   }
 
+  /// As systemd does it: the daemon says goodbye and ends, and then the scripted containers exit.
+  public void shutDownHost(int node) throws IOException {
+    nodes.get(node - 1).agent().orElseThrow().sayGoodbye();
+    pass(AFTER_COMMAND);
+    killDaemon(node);
+    engine(node).running().forEach(container -> container.run("exit 0"));
+  }
+
   @Override
   public void startDaemon(int node) {
     test.runAfter(Duration.ZERO, () -> host(node).start());

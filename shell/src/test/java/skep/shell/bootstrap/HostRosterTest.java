@@ -169,7 +169,7 @@ class HostRosterTest {
   void a_host_that_was_reset_or_has_joined_again_by_hand_still_counts() {
     record(first, SAVED, Set.of("m2"), Set.of());
     nodes.remove(2);
-    nodes.put(3, nodes.get(3).withId("other"));
+    nodes.computeIfPresent(3, (_, node) -> node.withId("other"));
 
     assertThat(merged(SAVED, List.of()).hosts()).hasSize(3);
   }

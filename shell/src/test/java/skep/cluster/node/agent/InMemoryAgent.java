@@ -114,6 +114,10 @@ public final class InMemoryAgent implements AutoCloseable {
     services.start();
   }
 
+  public void sayGoodbye() {
+    agent.sayGoodbye();
+  }
+
   public Transfers transfers() {
     return transfers;
   }

@@ -1,0 +1,196 @@
+package skep.shell.bootstrap;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import skep.bootstrap.host.HostBoot;
+import skep.bootstrap.host.HostException;
+import skep.bootstrap.host.HostFacts;
+import skep.bootstrap.plan.HostReport;
+import skep.common.Api;
+import skep.common.Exit;
+import skep.common.UserError;
+import skep.common.UserError.FileTrouble;
+import skep.shell.bootstrap.HostRoster.HostSource;
+import skep.shell.bootstrap.RebootPlan.RebootHost;
+import skep.shell.bootstrap.RebootPlan.Turn;
+import skep.shell.format.TextTable;
+import skep.shell.kit.Arguments;
+import skep.shell.kit.CommandContext;
+import skep.shell.rehearse.RehearseCommand;
+import skep.text.JsonText;
+import skep.text.Value;
+
+/// `skep bootstrap reboot`: gathers the facts for a [RebootPlan], shows the plan, asks, and gives a
+/// [RebootRunner] its hosts over SSH.
+record RebootCommand(CommandContext context, Arguments arguments, Bootstrap bootstrap)
+    implements RebootRunner.Hosts {
+  private static final Duration TIMEOUT = Duration.ofMinutes(15);
+
+  static Exit run(CommandContext context, Arguments arguments) {
+    var timeout = arguments.duration("--timeout").orElse(TIMEOUT);
+    var inventory = HostsOptions.withFlags(KnownSwarms.of(context).target(arguments), arguments);
+    var resume = "the same command continues";
+    try (var bootstrap = Bootstrap.of(context, arguments, inventory, HostSource.SAVED);
+        var _ = new SavedSwarm(context, bootstrap).lock()) {
+      bootstrap.seeConfirmed();
+      var command = new RebootCommand(context, arguments, bootstrap);
+      var plan = command.plan();
+      command.show(plan);
+      boolean isRun = !plan.turns().isEmpty() && !arguments.isOn("--dry-run");
+      if (isRun) {
+        Bootstrap.requireYes(bootstrap.mayChange("Go on? [y/N] "));
+        try (var _ = context.pacer().onInterrupt(() -> context.warn("hint:  " + resume))) {
+          new RebootRunner(command, context.pacer(), timeout, command::say).run(plan);
+        }
+      }
+      command.printJson(plan, isRun);
+      return Exit.OK;
+    } catch (HostException e) {
+      throw Bootstrap.failed(e);
+    } catch (InterruptedException _) {
+      throw UserError.interrupted("interrupted", resume);
+    } catch (IOException e) {
+      throw new UserError(
+          Exit.FAILED,
+          "cannot lock the swarm: " + FileTrouble.reason(e),
+          "check ~/.local/state/skep");
+    }
+  }
+
+  private RebootPlan plan() throws HostException {
+    var named = arguments.positionals().stream().map(word -> HostNames.find(bootstrap, word));
+    var hosts = arguments.positionals().isEmpty() ? bootstrap.sights() : named.distinct().toList();
+    var api = managerBesides("");
+    var nodes = api.swarm().nodes();
+    var listed = bootstrap.sights().stream().map(this::nodeId).toList();
+    nodes.stream()
+        .filter(node -> arguments.positionals().isEmpty() && !listed.contains(node.id()))
+        .forEach(
+            node ->
+                context.warn(
+                    "note: the node %s is left out; to include it: skep bootstrap add USER@HOST"
+                        .formatted(node.name())));
+    return RebootPlan.of(
+        hosts.stream().map(this::candidate).toList(),
+        nodes,
+        api.swarm().cluster().spec().encryption().autoLockManagers(),
+        new RebootCosts(RehearseCommand.copy(api), api.swarm().tasks())::of);
+  }
+
+  private String nodeId(HostReport host) {
+    return HostNames.identity(bootstrap, host).nodeId();
+  }
+
+  private RebootHost candidate(HostReport host) {
+    var trouble = host.trouble().map(HostReport.Trouble::text);
+    if (trouble.isEmpty() && host.facts().filter(HostFacts::isComplete).isPresent()) {
+      try {
+        var boot = new HostBoot(bootstrap.connection(host));
+        var id = boot.id();
+        boolean isRequired = !arguments.isOn("--if-required") || boot.isRequired();
+        var obstacle = obstacle(host.facts().orElseThrow(), id);
+        return new RebootHost(
+            host.name(), host.shownName(), nodeId(host), id, isRequired, obstacle);
+      } catch (HostException e) {
+        trouble = Optional.of(e.text());
+      }
+    }
+    var obstacle = Optional.of(trouble.orElse("the login cannot become root"));
+    return new RebootHost(host.name(), host.shownName(), nodeId(host), "", true, obstacle);
+  }
+
+  private static Optional<String> obstacle(HostFacts facts, String bootId) {
+    if (bootId.equals(ownBootId())) {
+      return Optional.of("this command runs on it, and would end with it");
+    }
+    var start = facts.skep().file(facts.platform().isSystemd() ? "enabled" : "initscript");
+    return start.isEmpty() || facts.platform().init().equals("none")
+        ? Optional.of("nothing starts its daemon at boot")
+        : Optional.empty();
+  }
+
+  /// Empty on other systems than Linux.
+  private static String ownBootId() {
+    try {
+      return Files.readString(HostBoot.ID_FILE).strip();
+    } catch (IOException _) {
+      return "";
+    }
+  }
+
+  private void show(RebootPlan plan) {
+    plan.notes().forEach(note -> context.warn("note: " + note));
+    if (plan.turns().isEmpty()) {
+      say("0 reboots");
+      return;
+    }
+    var table = new TextTable();
+    for (var turn : plan.turns()) {
+      var costs = turn.costs().isEmpty() ? List.of("all services keep running") : turn.costs();
+      table.row(
+          "  " + turn.host().shownName(),
+          turn.hasRebooted() ? "has rebooted, and is only checked" : String.join("; ", costs));
+    }
+    say("Reboots these hosts, one at a time. Meanwhile:\n" + table.toString().stripTrailing());
+  }
+
+  private void say(String text) {
+    if (!bootstrap.isJson()) {
+      context.line(text);
+      context.console().out().flush();
+    }
+  }
+
+  private void printJson(RebootPlan plan, boolean isRun) {
+    if (bootstrap.isJson()) {
+      var hosts = Value.list(plan.turns(), RebootCommand::json);
+      context.line(
+          JsonText.write(Value.noFields().with("Hosts", hosts).with("Rebooted", Value.of(isRun))));
+    }
+  }
+
+  private static Value json(Turn turn) {
+    return Value.noFields()
+        .with("Host", turn.host().name())
+        .with("NodeID", turn.host().nodeId())
+        .with("Costs", Value.ofTexts(turn.costs()));
+  }
+
+  @Override
+  public Api manager(RebootHost host) throws HostException {
+    return managerBesides(host.name());
+  }
+
+  private Api managerBesides(String name) throws HostException {
+    var manager =
+        bootstrap.managers().stream()
+            .min(Comparator.comparing(one -> one.name().equals(name)))
+            .orElseThrow(
+                () ->
+                    new UserError(
+                        Exit.UNREACHABLE,
+                        "no manager answers; nothing was changed",
+                        "see skep bootstrap status"));
+    return HostStore.on(bootstrap.probe().connected(manager.name())).api();
+  }
+
+  @Override
+  public void reboot(RebootHost host) throws HostException {
+    try {
+      new HostBoot(bootstrap.probe().connected(host.name())).reboot(host.bootId());
+    } catch (HostException e) {
+      var text = "cannot reboot %s: %s".formatted(host.shownName(), e.text());
+      throw new HostException(e.reason(), text, "fix that; the same command continues");
+    }
+  }
+
+  @Override
+  public String bootId(RebootHost host) throws HostException {
+    bootstrap.probe().disconnect(host.name());
+    return new HostBoot(bootstrap.probe().connected(host.name())).id();
+  }
+}

@@ -1,0 +1,47 @@
+package skep.shell.bootstrap;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import skep.core.rehearse.Rehearser;
+import skep.core.rehearse.StateCopy;
+import skep.model.Node;
+import skep.model.RehearsalReport.ShortService;
+import skep.model.Task;
+import skep.model.TaskSpec.RestartCondition;
+
+/// Says what the reboot of a node costs its services, by a rehearsal. Pure.
+final class RebootCosts {
+  private final Rehearser rehearser;
+  private final List<Task> tasks;
+
+  /// @param tasks as the API lists them; the copy does not show which are stopped
+  RebootCosts(StateCopy copy, List<Task> tasks) {
+    this.rehearser = new Rehearser(copy);
+    this.tasks = tasks;
+  }
+
+  /// One phrase for each service that lacks tasks meanwhile.
+  List<String> of(Node node) {
+    var costs = new ArrayList<String>();
+    for (var service : rehearser.reboot(node.id())) {
+      var own =
+          tasks.stream()
+              .filter(task -> task.isLive() && !task.staysStopped())
+              .filter(task -> task.serviceName().equals(service.name()))
+              .filter(task -> task.nodeId().equals(Optional.of(node.id())))
+              .findFirst();
+      own.ifPresent(task -> costs.add(text(service, task)));
+    }
+    return costs;
+  }
+
+  private static String text(ShortService service, Task task) {
+    boolean isLasting = task.spec().restartPolicy().condition() == RestartCondition.NONE;
+    return service.name()
+        + (service.running() == 0
+            ? " is down"
+            : " has %d of %d tasks".formatted(service.running(), service.before()))
+        + (isLasting ? ", and its restart policy starts nothing again" : "");
+  }
+}

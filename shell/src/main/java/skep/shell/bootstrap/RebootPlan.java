@@ -1,0 +1,169 @@
+package skep.shell.bootstrap;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import skep.common.Exit;
+import skep.common.UserError;
+import skep.model.Feature;
+import skep.model.Node;
+import skep.model.Node.ManagerStatus;
+import skep.model.Node.NodeState;
+import skep.model.Node.Reachability;
+
+/// Decides which hosts `bootstrap reboot` takes, in which order, and when it refuses. Pure.
+///
+/// @param notes for people, about the hosts that are left out
+record RebootPlan(List<Turn> turns, List<String> notes) {
+  /// A host that the operator has named, or any host if none was named.
+  ///
+  /// @param name in the inventory
+  /// @param obstacle why it cannot be rebooted from here; then `bootId` may be empty
+  /// @param isRequired whether it asks for a reboot; true if that does not matter or is not known
+  record RebootHost(
+      String name,
+      String shownName,
+      String nodeId,
+      String bootId,
+      boolean isRequired,
+      Optional<String> obstacle) {}
+
+  /// @param hasRebooted whether an earlier run has only to be finished
+  /// @param costs for people: what does not work meanwhile
+  record Turn(RebootHost host, boolean hasRebooted, List<String> costs) {}
+
+  /// @param nodes as the API lists them
+  /// @param shortages what the reboot of a node costs its services
+  /// @throws UserError if a reboot is not safe
+  static RebootPlan of(
+      List<RebootHost> hosts,
+      List<Node> nodes,
+      boolean isAutolocked,
+      Function<Node, List<String>> shortages) {
+    Function<RebootHost, Optional<Node>> nodeOf =
+        host -> nodes.stream().filter(node -> node.id().equals(host.nodeId())).findFirst();
+    var due =
+        hosts.stream()
+            .filter(
+                host ->
+                    nodeOf
+                        .apply(host)
+                        .map(RebootProgress::of)
+                        .flatMap(RebootProgress::bootId)
+                        .isPresent())
+            .toList();
+    var chosen = due.isEmpty() ? hosts.stream().filter(RebootHost::isRequired).toList() : due;
+    var notes = new ArrayList<String>();
+    var others =
+        hosts.stream().filter(host -> !chosen.contains(host)).map(RebootHost::shownName).toList();
+    if (!others.isEmpty()) {
+      var why =
+          due.isEmpty()
+              ? "no reboot is required on %s"
+              : "this continues an earlier run, without %s";
+      notes.add(why.formatted(String.join(", ", others)));
+    }
+    if (chosen.isEmpty()) {
+      return new RebootPlan(List.of(), notes);
+    }
+    chosen.forEach(host -> checkHost(host, nodeOf.apply(host), isAutolocked));
+    checkSwarm(chosen, nodes);
+    var turns =
+        chosen.stream()
+            .sorted(Comparator.comparingInt(host -> rank(nodeOf.apply(host).orElseThrow())))
+            .map(host -> turn(host, nodeOf.apply(host).orElseThrow(), nodes, shortages))
+            .toList();
+    return new RebootPlan(turns, notes);
+  }
+
+  /// An unfinished turn comes first, then workers, then managers, and the leader last.
+  private static int rank(Node node) {
+    if (RebootProgress.of(node).hasBegun()) {
+      return 0;
+    }
+    return node.managerStatus().map(manager -> manager.leader() ? 3 : 2).orElse(1);
+  }
+
+  private static void checkHost(RebootHost host, Optional<Node> node, boolean isAutolocked) {
+    var name = host.shownName();
+    boolean hasBegun = node.map(RebootProgress::of).filter(RebootProgress::hasBegun).isPresent();
+    if (host.obstacle().isPresent() && hasBegun) {
+      throw refusal(
+          "the reboot of %s cannot be continued: %s".formatted(name, host.obstacle().get()),
+          RebootRunner.notBackHint(name));
+    }
+    var obstacle =
+        host.obstacle()
+            .or(
+                () ->
+                    node.isEmpty()
+                        ? Optional.of("it is not a node of the swarm")
+                        : Optional.empty())
+            .or(
+                () ->
+                    hasBegun || node.orElseThrow().status().state() == NodeState.READY
+                        ? Optional.empty()
+                        : Optional.of("its node is not ready"));
+    if (obstacle.isPresent()) {
+      throw refusal(
+          "cannot reboot %s: %s".formatted(name, obstacle.get()),
+          "fix that, or name only the other hosts: skep bootstrap reboot HOST...");
+    }
+    if (isAutolocked && node.orElseThrow().isManagerOrToBe()) {
+      throw refusal(
+          "autolock would keep the manager %s locked after its reboot".formatted(name),
+          "turn it off meanwhile with skep swarm update --autolock=false, or name only workers");
+    }
+  }
+
+  private static void checkSwarm(List<RebootHost> chosen, List<Node> nodes) {
+    for (var node : nodes) {
+      boolean hasBegun = RebootProgress.of(node).hasBegun();
+      if (hasBegun && chosen.stream().noneMatch(host -> host.nodeId().equals(node.id()))) {
+        throw refusal(
+            "the reboot of %s is not finished".formatted(node.name()),
+            "finish it first: skep bootstrap reboot " + node.name());
+      }
+      if (!hasBegun && isMissingManager(node)) {
+        throw refusal(
+            "the manager %s is away, so a reboot could cost the quorum".formatted(node.name()),
+            "bring it back or replace it first; see skep swarm status");
+      }
+      // An earlier leader would start tasks elsewhere without their bind mounts.
+      if (node.isManagerOrToBe() && node.description().level() < Feature.REBOOTS.level()) {
+        throw refusal(
+            "the manager %s has an earlier version of skep".formatted(node.name()),
+            "upgrade first: skep bootstrap apply");
+      }
+    }
+  }
+
+  static boolean isMissingManager(Node node) {
+    return node.isManagerOrToBe()
+        && node.managerStatus()
+            .filter(ManagerStatus::voter)
+            .filter(manager -> manager.reachability() == Reachability.REACHABLE)
+            .isEmpty();
+  }
+
+  private static UserError refusal(String reason, String hint) {
+    return new UserError(Exit.CONFLICT, reason + "; nothing was changed", hint);
+  }
+
+  private static Turn turn(
+      RebootHost host, Node node, List<Node> nodes, Function<Node, List<String>> shortages) {
+    if (RebootProgress.of(node).bootId().filter(id -> !id.equals(host.bootId())).isPresent()) {
+      return new Turn(host, true, List.of());
+    }
+    var costs = new ArrayList<String>();
+    if (nodes.size() == 1) {
+      costs.add("the site is down, because this is its only host");
+    } else if (node.isManagerOrToBe() && nodes.stream().filter(Node::isManagerOrToBe).count() < 3) {
+      costs.add("the swarm has no quorum, so nothing can be changed");
+    }
+    costs.addAll(shortages.apply(node));
+    return new Turn(host, false, costs);
+  }
+}

@@ -1,0 +1,121 @@
+package skep.shell.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import skep.common.UserError;
+import skep.model.Feature;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.shell.bootstrap.RebootPlan.RebootHost;
+
+/// A host is its name and its traits. `m1` leads, other names with `m` are managers, and each node
+/// has the same name as its host.
+class RebootPlanTest {
+  private static final String TABLE =
+      """
+      m1 m2 w1 m3                     | w1, m2, m3, m1
+      m1 m2:db m3                     | m2 (db is down), m3, m1
+      m1:db                           | m1 (the site is down, because this is its only host; db is down)
+      m1 w1                           | w1, m1 (the swarm has no quorum, so nothing can be changed)
+      m1:unnamed m2 m3:unnamed        | m2
+      m1 m2:current m3                | m3, m1, no reboot is required on m2
+      m1:current m2:current+away      | no reboot is required on m1, m2
+      # an earlier run
+      m1:due m2 m3:due+begun          | m3, m1, this continues an earlier run, without m2
+      m1:due+begun m2:due m3:due      | m1, m2, m3
+      m1:due m2:due+begun+new+away+down+current m3:due | m2 has rebooted, m3, m1
+      m1:due m2:due+new m3:due        | m2 has rebooted, m3, m1
+      m1:due m2:due+begun+silent m3   | the reboot of m2 cannot be continued: no route
+      m1 m2:due+begun+unnamed m3      | the reboot of m2 is not finished
+      m1 m2:due+unnamed m3            | m3, m1
+      # refusals
+      m1 m2 m3:away+unnamed           | the manager m3 is away
+      m1 m2:learner+unnamed w1        | the manager m2 is away
+      m1 m2:old m3                    | the manager m2 has an earlier version
+      m1 m2 m3 w1:old                 | w1, m2, m3, m1
+      m1 m2 m3 w1:down                | cannot reboot w1: its node is not ready
+      m1 m2 m3 w1:down+unnamed        | m2, m3, m1
+      m1 m2 m3 w1:silent              | cannot reboot w1: no route
+      m1 m2 m3 w1:outside             | cannot reboot w1: it is not a node
+      m1:autolock w1                  | autolock would keep the manager m1 locked
+      m1:autolock+unnamed w1          | w1
+      """;
+
+  @ParameterizedTest
+  @CsvSource(textBlock = TABLE, delimiter = '|')
+  void order_costs_and_refusals(String swarm, String expected) {
+    var hosts = new ArrayList<RebootHost>();
+    var nodes = new ArrayList<Node>();
+    for (var word : swarm.split(" ")) {
+      var traits = List.of(word.split("[:+]"));
+      if (!traits.contains("unnamed")) {
+        hosts.add(candidate(traits));
+      }
+      if (!traits.contains("outside")) {
+        nodes.add(node(traits));
+      }
+    }
+
+    try {
+      var plan =
+          RebootPlan.of(
+              hosts,
+              nodes,
+              swarm.contains("autolock"),
+              node -> swarm.contains(node.id() + ":db") ? List.of("db is down") : List.of());
+      var turns = plan.turns().stream().map(RebootPlanTest::text);
+      assertThat(Stream.concat(turns, plan.notes().stream()).collect(Collectors.joining(", ")))
+          .isEqualTo(expected);
+    } catch (UserError e) {
+      assertThat(e.getMessage()).startsWith(expected).endsWith("nothing was changed");
+    }
+  }
+
+  private static String text(RebootPlan.Turn turn) {
+    return turn.host().name()
+        + (turn.hasRebooted() ? " has rebooted" : "")
+        + (turn.costs().isEmpty() ? "" : " (" + String.join("; ", turn.costs()) + ")");
+  }
+
+  private static RebootHost candidate(List<String> traits) {
+    var name = traits.getFirst();
+    return new RebootHost(
+        name,
+        name,
+        name,
+        traits.contains("new") ? "second" : "first",
+        !traits.contains("current"),
+        traits.contains("silent") ? Optional.of("no route") : Optional.empty());
+  }
+
+  private static Node node(List<String> traits) {
+    var name = traits.getFirst();
+    var manager =
+        ",\"ManagerStatus\":{\"Leader\":%b,\"Voter\":%b,\"Reachability\":\"%s\"}"
+            .formatted(
+                name.equals("m1"),
+                !traits.contains("learner"),
+                traits.contains("away") ? "unreachable" : "reachable");
+    var node =
+        ModelJson.read(
+            Node.class,
+            "{\"ID\":\"%s\",\"Spec\":{},\"Status\":{\"State\":\"%s\"}%s}"
+                .formatted(
+                    name,
+                    traits.contains("down") ? "down" : "ready",
+                    name.startsWith("m") ? manager : ""));
+    var spec = traits.contains("due") ? RebootProgress.of(node).queued("first") : node.spec();
+    return node.withDescription(
+            node.description()
+                .withLevel(Feature.REBOOTS.level() - (traits.contains("old") ? 1 : 0)))
+        .withSpec(traits.contains("begun") ? new RebootProgress(spec).begun(Set.of()) : spec);
+  }
+}

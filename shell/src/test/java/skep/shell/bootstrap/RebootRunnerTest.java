@@ -1,0 +1,222 @@
+package skep.shell.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import skep.bootstrap.host.HostException;
+import skep.bootstrap.host.HostException.Reason;
+import skep.cluster.sim.VirtualSwarm;
+import skep.common.Api;
+import skep.common.Pacer;
+import skep.model.Node;
+import skep.shell.ClientApi;
+import skep.shell.Run;
+import skep.shell.bootstrap.RebootPlan.RebootHost;
+import skep.shell.rehearse.RehearseCommand;
+
+/// The plan and the runner on three managers in virtual time. The third has a project in place.
+class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
+  @AutoClose private final VirtualSwarm swarm = new VirtualSwarm("manager", "manager");
+
+  /// Each with the containers that ran on the host at that moment.
+  private final List<String> reboots = new ArrayList<>();
+
+  private final int[] boots = new int[4];
+  private final Set<Integer> off = new TreeSet<>();
+  private final Set<Integer> broken = new TreeSet<>();
+
+  RebootRunnerTest() throws IOException {}
+
+  @Test
+  void tasks_without_data_leave_and_all_others_come_back_as_they_were(@TempDir Path directory)
+      throws Exception {
+    swarm.skep("service create -d --name db --mount src=data,dst=/data busybox").exits(0);
+    swarm.container("db");
+    swarm.skep("service create -d --name web --replicas 3 busybox").exits(0);
+    swarm.skep("service create -d --name idle --replicas 0 busybox").exits(0);
+    swarm.skep("service create -d --name stuck --constraint node.labels.a==b busybox").exits(0);
+    swarm.shareFiles(3);
+    Files.writeString(
+        Files.createDirectory(directory.resolve("here")).resolve("compose.yaml"),
+        """
+            services:
+              on: {image: busybox, restart: always}
+              off: {image: busybox, restart: always}
+              once: {image: busybox, restart: "no"}
+            """);
+    compose(directory, "up --in-place");
+    compose(directory, "compose stop off");
+    swarm.skep("node update --availability pause node1").exits(0);
+    assertThat(containers(1)).contains("db");
+
+    var plan = plan();
+    assertThat(plan.turns().stream().map(turn -> turn.host().name() + " " + turn.costs()))
+        .containsExactly(
+            "node2 []",
+            "node3 [here_on is down, here_once is down, and its restart policy starts nothing again]",
+            "node1 [db is down]");
+    run(plan);
+
+    assertThat(reboots).containsExactly("node2: ", "node3: here_on here_once", "node1: db");
+    assertThat(containers(1)).isEqualTo("db");
+    assertThat(containers(3)).contains("here_on").doesNotContain("here_off", "here_once");
+    assertThat(swarm.running("web")).hasSize(3);
+    assertThat(nodes()).containsExactly("node1 pause {}", "node2 active {}", "node3 active {}");
+  }
+
+  @Test
+  void a_run_stops_at_a_host_that_does_not_return_and_the_next_one_continues() throws Exception {
+    swarm.skep("service create -d --name web --replicas 2 busybox").exits(0);
+    swarm.skep("service create -d --name log --mode global busybox").exits(0);
+    swarm.await("web runs", () -> swarm.running("web").size() == 2);
+    broken.add(3);
+
+    assertThatThrownBy(() -> run(plan()))
+        .hasMessage("stopped at node3 after waiting 60 s: it is off");
+    assertThat(reboots).containsExactly("node2: log", "node3: log");
+    assertThat(swarm.running("web")).hasSize(2);
+
+    boot(3);
+    swarm.await("its tasks start without the command", () -> containers(3).equals("log"));
+    run(plan());
+
+    assertThat(reboots).containsExactly("node2: log", "node3: log", "node1: log");
+    assertThat(nodes()).containsExactly("node1 active {}", "node2 active {}", "node3 active {}");
+  }
+
+  @Test
+  void a_host_is_not_rebooted_while_a_successor_does_not_serve() throws Exception {
+    swarm.skep("service create -d --name web --replicas 3 --health-cmd check busybox").exits(0);
+    swarm.await("web runs", () -> swarm.running("web").size() == 3);
+    swarm.running("web").forEach(container -> container.run("healthy"));
+    swarm.pass(Duration.ofSeconds(5));
+
+    assertThatThrownBy(() -> run(plan())).hasMessageContaining("these tasks are not ready: web.");
+
+    assertThat(reboots).isEmpty();
+    assertThat(nodes()).allMatch(node -> node.contains("active {skep.reboot-due=0}"));
+  }
+
+  private Run compose(Path directory, String line) throws IOException {
+    var path = directory.toRealPath().resolve("here").toString();
+    return swarm.skep(Map.of("HOME", "/nowhere", "PWD", path), line).exits(0);
+  }
+
+  private String containers(int node) {
+    return swarm.engine(node).running().stream()
+        .map(container -> container.task().serviceName())
+        .sorted()
+        .collect(Collectors.joining(" "));
+  }
+
+  private List<String> nodes() {
+    return api(1).swarm().nodes().stream()
+        .map(
+            node ->
+                node.name() + " " + node.spec().availability().wire() + " " + node.spec().labels())
+        .sorted()
+        .toList();
+  }
+
+  private RebootPlan plan() {
+    var api = api(1);
+    var hosts =
+        IntStream.rangeClosed(1, 3)
+            .mapToObj(number -> candidate(api.swarm().node("node" + number), boots[number]))
+            .toList();
+    var costs = new RebootCosts(RehearseCommand.copy(api), api.swarm().tasks());
+    return RebootPlan.of(hosts, api.swarm().nodes(), false, costs::of);
+  }
+
+  private static RebootHost candidate(Node node, int boot) {
+    return new RebootHost(node.name(), node.name(), node.id(), "" + boot, true, Optional.empty());
+  }
+
+  private void run(RebootPlan plan) throws HostException, InterruptedException {
+    new RebootRunner(this, this, Duration.ofMinutes(1), _ -> {}).run(plan);
+  }
+
+  private static int number(RebootHost host) {
+    return Integer.parseInt(host.name().replace("node", ""));
+  }
+
+  private Api api(int node) {
+    // The simulated managers do not choose a successor themselves.
+    return new ClientApi(
+        swarm.client(node),
+        request -> {
+          if (request.contains("transfer-leader")) {
+            swarm.transferLeadership(2);
+          }
+        });
+  }
+
+  @Override
+  public Api manager(RebootHost host) {
+    return api(number(host) == 1 ? 2 : 1);
+  }
+
+  @Override
+  public void reboot(RebootHost host) {
+    int number = number(host);
+    var node = manager(host).swarm().node(host.nodeId());
+    assertThat(node.managerStatus().orElseThrow().leader()).isFalse();
+    assertThat(off).isEmpty();
+    reboots.add(host.name() + ": " + containers(number));
+    off.add(number);
+    try {
+      swarm.shutDownHost(number);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public String bootId(RebootHost host) throws HostException {
+    if (broken.contains(number(host))) {
+      throw new HostException(Reason.UNREACHABLE, "it is off", "");
+    }
+    boot(number(host));
+    return "" + boots[number(host)];
+  }
+
+  private void boot(int number) {
+    broken.remove(number);
+    if (off.remove(number)) {
+      boots[number]++;
+      swarm.startDaemon(number);
+    }
+  }
+
+  @Override
+  public Instant now() {
+    return swarm.now();
+  }
+
+  @Override
+  public void pause(Duration length) {
+    swarm.pass(length);
+  }
+
+  @Override
+  public Watch onInterrupt(Runnable farewell) {
+    return () -> {};
+  }
+}
