@@ -1,7 +1,9 @@
 package skep.client;
 
 import io.avaje.jsonb.Json;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import skep.model.Fields;
 import skep.model.StatusTexts;
 
@@ -17,6 +19,7 @@ import skep.model.StatusTexts;
 /// @param p95Millis within which 95 % of the responses begin; 0 without recent requests
 /// @param active requests that are not answered yet
 /// @param maintenance the project or host name whose maintenance applies; empty: none
+/// @param failingSince when the errors of a failing route began, if that is known
 @Json
 public record RouteInfo(
     @Json.Property("Route") String route,
@@ -33,13 +36,14 @@ public record RouteInfo(
     @Json.Property("Active") long active,
     @Json.Property("Tasks") List<RouteTask> tasks,
     @Json.Property("Nodes") List<RequestsOfNode> nodes,
-    @Json.Property("Maintenance") String maintenance) {
+    @Json.Property("Maintenance") String maintenance,
+    @Json.Property("FailingSince") Optional<Instant> failingSince) {
 
   /// Nodes answer the route.
   public static final String SERVING = "serving";
 
-  /// Most of the latest requests got a status of 500 or more, or a lasting share of them. The notes
-  /// say how many.
+  /// A clear or lasting share of the latest requests got a status of 500 or more. The notes say how
+  /// many.
   public static final String FAILING = "failing";
 
   /// Nodes respond with the maintenance page, and nothing else is wrong.
@@ -78,10 +82,47 @@ public record RouteInfo(
   @Json.Creator
   public RouteInfo {
     maintenance = Fields.text(maintenance);
+    failingSince = Fields.option(failingSince);
     options = Fields.list(options);
     notes = Fields.list(notes);
     tasks = Fields.list(tasks);
     nodes = Fields.list(nodes);
+  }
+
+  /// Without the start of its errors.
+  public RouteInfo(
+      String route,
+      String serviceId,
+      String service,
+      int targetPort,
+      String tls,
+      List<String> options,
+      String state,
+      List<String> notes,
+      double requestsPerSecond,
+      double errorsPerSecond,
+      int p95Millis,
+      long active,
+      List<RouteTask> tasks,
+      List<RequestsOfNode> nodes,
+      String maintenance) {
+    this(
+        route,
+        serviceId,
+        service,
+        targetPort,
+        tls,
+        options,
+        state,
+        notes,
+        requestsPerSecond,
+        errorsPerSecond,
+        p95Millis,
+        active,
+        tasks,
+        nodes,
+        maintenance,
+        Optional.empty());
   }
 
   /// A route that is not in maintenance.

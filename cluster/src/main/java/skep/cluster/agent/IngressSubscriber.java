@@ -42,6 +42,7 @@ final class IngressSubscriber {
   private final Ingress ingress;
   private final Consumer<AgentMessage.FromAgent> sender;
   private final TableKeeper keeper = new TableKeeper();
+  private final RouteErrors errors = new RouteErrors();
   private final TreeMap<String, Certificate> certificates = new TreeMap<>();
   private IngressTable table = IngressTable.EMPTY;
   private List<PortFault> faults = List.of();
@@ -276,9 +277,11 @@ final class IngressSubscriber {
     var now =
         new AgentMessage.IngressTraffic(
             ingress.traffic(), ingress.blockedSources(), ingress.routes());
+    errors.counted(now.routes(), loop.now());
     if (!now.equals(lastTraffic)) {
+      var routes = lastTraffic.routes().isEmpty() ? errors.withSpells(loop.now()) : now.routes();
       lastTraffic = now;
-      sender.accept(now);
+      sender.accept(new AgentMessage.IngressTraffic(now.ports(), now.blockedSources(), routes));
     }
     boolean isRetried = faults.stream().anyMatch(fault -> !fault.kind().equals(PortFault.BLOCKED));
     if (!isServing && (isRetried || (!table.isEmpty() && ingress.hasChanged()))) {

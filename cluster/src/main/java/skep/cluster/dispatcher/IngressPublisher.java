@@ -104,6 +104,10 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
       if (!isFirst) {
         node.recent.routes().forEach(this::record);
       }
+      for (var route : report.routes()) {
+        var before = outcomes.getOrDefault(route.match(), RouteOutcomes.NONE);
+        route.spell().ifPresent(it -> outcomes.put(route.match(), before.with(it, loop.now())));
+      }
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -16,11 +17,13 @@ import skep.cluster.sim.SimLoop;
 import skep.cluster.sim.SimScheduler;
 import skep.ingress.table.IngressFacts.PortCounters;
 import skep.ingress.table.IngressFacts.PortFault;
+import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.HttpChange;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
+import skep.model.RouteSpec.Match;
 
 class IngressSubscriberTest {
   private static final PortFault FAULT =
@@ -42,7 +45,13 @@ class IngressSubscriberTest {
     final List<IngressTable> served = new ArrayList<>();
     List<PortFault> faults = List.of();
     List<PortCounters> traffic = List.of();
+    List<RouteCounters> routes = List.of();
     final List<Guard> guards = new ArrayList<>();
+
+    @Override
+    public List<RouteCounters> routes() {
+      return routes;
+    }
 
     @Override
     public void guard(Guard guard) {
@@ -233,6 +242,26 @@ class IngressSubscriberTest {
     world.runFor(Duration.ofSeconds(10));
 
     assertThat(sent).containsExactly(new IngressTraffic(ingress.traffic, List.of(), List.of()));
+  }
+
+  @Test
+  void the_first_report_of_a_session_tells_since_when_a_route_fails() {
+    for (long i = 0; i < 20; i++) {
+      var answers = List.of(0L, 6 * i, 0L, 0L, 2 * i);
+      ingress.routes =
+          List.of(
+              new RouteCounters(
+                  new Match("a.test", "/"), 0, answers, 0, 0, 0, List.of(), Optional.empty()));
+      world.runFor(Duration.ofSeconds(2));
+    }
+    assertThat(((IngressTraffic) sent.getLast()).routes()).isEqualTo(ingress.routes);
+
+    clerk.connected();
+    world.runFor(Duration.ofSeconds(2));
+
+    var spell = ((IngressTraffic) sent.getLast()).routes().getFirst().spell().orElseThrow();
+    assertThat(spell.ageMillis()).isBetween(36_000L, 40_000L);
+    assertThat(spell.requests()).isBetween(3 * spell.failed(), 5 * spell.failed());
   }
 
   @Test

@@ -3,6 +3,7 @@ package skep.cluster.dispatcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,14 +17,18 @@ import skep.cluster.session.AgentMessage.Heartbeat;
 import skep.cluster.session.AgentMessage.Hello;
 import skep.cluster.session.AgentMessage.IngressRoutes;
 import skep.cluster.session.AgentMessage.IngressServed;
+import skep.cluster.session.AgentMessage.IngressTraffic;
 import skep.cluster.sim.SimLoop;
 import skep.cluster.sim.SimScheduler;
 import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
+import skep.ingress.table.ErrorSpell.SpellReport;
+import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.HttpChange;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
+import skep.ingress.table.RouteOutcomes;
 import skep.model.ClientAddress;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
@@ -38,6 +43,7 @@ import skep.model.Node.NodeRole;
 import skep.model.NodeDescription;
 import skep.model.PortConfig;
 import skep.model.PortConfig.IngressAddress;
+import skep.model.RouteSpec.Match;
 import skep.model.Service;
 import skep.model.Service.Endpoint;
 import skep.model.ServiceSpec.EndpointSpec;
@@ -136,6 +142,22 @@ class IngressPublisherTest {
     var cluster = StoredObjects.cluster();
     put(cluster.withSpec(cluster.spec().withEncryptPorts(Optional.of(false))));
     assertThat(link.addresses().getLast()).contains("198.18.0.2");
+  }
+
+  @Test
+  void a_new_leader_knows_from_the_first_report_since_when_a_route_fails() {
+    var match = new Match("a.test", "/");
+    var counters =
+        new RouteCounters(match, 0, List.of(), 0, 0, 0, List.of(), Optional.empty())
+            .withSpell(Optional.of(new SpellReport(90_000, 0, 60, 15)));
+    joined("n1").say(new IngressTraffic(List.of(), List.of(), List.of(counters)));
+    settle();
+    var facts = dispatcher.ingress();
+    settle();
+
+    var outcomes = facts.join().outcomes().getOrDefault(match, RouteOutcomes.NONE);
+    assertThat(outcomes.shownFailure(Instant.MIN, loop.now(), 5)).isPresent();
+    assertThat(outcomes.spell().orElseThrow().since()).isBefore(loop.now().minusSeconds(89));
   }
 
   @Test

@@ -68,6 +68,7 @@ public record IngressFacts(
   /// @param unanswered requests that no task answered
   /// @param times number of responses that began within each of {@link #LIMITS_MILLIS}, and later
   /// @param totalMicros sum of these times; absent from nodes with an older version
+  /// @param spell of errors until now; only in the first report of a session
   @Json
   public record RouteCounters(
       @Json.Property("Match") Match match,
@@ -77,16 +78,46 @@ public record IngressFacts(
       @Json.Property("BytesIn") long bytesIn,
       @Json.Property("BytesOut") long bytesOut,
       @Json.Property("Times") List<Long> times,
-      @Json.Property("TotalMicros") Optional<Long> totalMicros) {
+      @Json.Property("TotalMicros") Optional<Long> totalMicros,
+      @Json.Property("Spell") Optional<ErrorSpell.SpellReport> spell) {
     /// Limits of the groups of {@link #times}.
     public static final List<Integer> LIMITS_MILLIS =
         List.of(1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 30_000);
 
+    @Json.Creator
     public RouteCounters {
       match = Fields.need(match, "Match");
       answers = Fields.list(answers);
       times = Fields.list(times);
       totalMicros = Fields.option(totalMicros);
+      spell = Fields.option(spell);
+    }
+
+    /// Without a spell.
+    public RouteCounters(
+        Match match,
+        long active,
+        List<Long> answers,
+        long unanswered,
+        long bytesIn,
+        long bytesOut,
+        List<Long> times,
+        Optional<Long> totalMicros) {
+      this(
+          match,
+          active,
+          answers,
+          unanswered,
+          bytesIn,
+          bytesOut,
+          times,
+          totalMicros,
+          Optional.empty());
+    }
+
+    public RouteCounters withSpell(Optional<ErrorSpell.SpellReport> other) {
+      return new RouteCounters(
+          match, active, answers, unanswered, bytesIn, bytesOut, times, totalMicros, other);
     }
 
     /// The counters of a route that has not answered yet.

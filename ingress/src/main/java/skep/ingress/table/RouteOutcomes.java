@@ -13,16 +13,18 @@ import skep.ingress.table.IngressFacts.RouteCounters;
 /// The error rate of only the last seconds would turn one error on a quiet site into a problem.
 ///
 /// @param windows the same requests over a longer time
-public record RouteOutcomes(List<Outcome> reports, ErrorWindows windows) {
-  public static final RouteOutcomes NONE = new RouteOutcomes(List.of(), ErrorWindows.NONE);
+public record RouteOutcomes(
+    List<Outcome> reports, ErrorWindows windows, Optional<ErrorSpell> spell) {
+  public static final RouteOutcomes NONE =
+      new RouteOutcomes(List.of(), ErrorWindows.NONE, Optional.empty());
 
-  private static final Duration MAX_AGE = Duration.ofMinutes(1);
+  static final Duration MAX_AGE = Duration.ofMinutes(1);
 
   /// Covers one report of each node.
   private static final Duration MIN_AGE = Duration.ofSeconds(5);
 
-  private static final int ENOUGH_REQUESTS = 20;
-  private static final int MIN_FAILURES = 5;
+  static final int ENOUGH_REQUESTS = 20;
+  static final int MIN_FAILURES = 5;
 
   /// @param failed requests with a status of 500 or more, or without a response from a task
   public record Outcome(Instant time, long requests, long failed) {
@@ -56,11 +58,30 @@ public record RouteOutcomes(List<Outcome> reports, ErrorWindows windows) {
       kept.add(report);
       requests += report.requests();
     }
-    return new RouteOutcomes(kept, windows.with(newest));
+    var latest = kept.stream().reduce(Outcome::plus).orElseThrow();
+    return new RouteOutcomes(kept, windows.with(newest), ErrorSpell.after(spell, newest, latest));
+  }
+
+  /// With the spell that a node has seen before its session began.
+  public RouteOutcomes with(ErrorSpell.SpellReport earlier, Instant now) {
+    var told = ErrorSpell.of(earlier, now);
+    var all = spell.filter(own -> !own.isExpired(now)).map(told::plus).orElse(told);
+    return new RouteOutcomes(reports, windows, Optional.of(all));
+  }
+
+  /// The same as [#failure], or else the requests of a spell in which a clear share fails now.
+  public Optional<Outcome> shownFailure(Instant since, Instant now, double thresholdPercent) {
+    return failure(since, now, thresholdPercent)
+        .or(
+            () ->
+                spell
+                    .filter(errors -> errors.lastFailure().isAfter(since))
+                    .flatMap(errors -> errors.failure(now, thresholdPercent)));
   }
 
   public boolean isExpired(Instant now) {
-    return reports.isEmpty() || reports.getFirst().time().plus(MAX_AGE).isBefore(now);
+    return (reports.isEmpty() || reports.getFirst().time().plus(MAX_AGE).isBefore(now))
+        && spell.stream().allMatch(errors -> errors.isExpired(now));
   }
 
   /// The sum of the requests that make the route a problem: most of the latest failed, or a share

@@ -12,9 +12,11 @@ import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 import skep.tui.lists.DashRows;
+import skep.tui.lists.ProjectFacts;
 import skep.tui.model.DashModel;
 import skep.view.DisplayWidth;
 import skep.view.Problem;
+import skep.view.ProjectStatus.StatusState;
 import skep.view.QuorumState;
 import skep.view.Tone;
 import skep.watch.SwarmView.DaemonConnection;
@@ -63,7 +65,8 @@ final class Header {
     }
     // A paused screen holds an old view on purpose.
     boolean isSilent = model.swarm().isSilent(model.now());
-    parts.add(isSilent ? SILENT : state(model.withHeld(Optional.empty()).sight()));
+    var current = model.withHeld(Optional.empty()).sight();
+    parts.add(isSilent ? SILENT : abovePage(state(current), model, current));
     boolean isCurrent = !isSilent && swarm.connection() instanceof DaemonConnection.Live;
     swarm
         .status()
@@ -100,6 +103,21 @@ final class Header {
     }
     parts.add(new Part(sight.timeOfDay(model.now()), Style.PLAIN, 2));
     return parts;
+  }
+
+  /// The header is not green above a project's page that has a failing line, such as a release that
+  /// was taken back.
+  private static Part abovePage(Part state, DashModel model, DashRows sight) {
+    if (state.style() != Style.GOOD) {
+      return state;
+    }
+    return model
+        .here()
+        .project()
+        .flatMap(project -> ProjectFacts.of(sight, project.id()))
+        .filter(status -> status.state() == StatusState.FAILING)
+        .map(status -> new Part(Tone.BAD.mark() + " " + status.name() + " FAILING", Style.ALARM, 0))
+        .orElse(state);
   }
 
   /// The minute and its state, which is never green. The present is named only if it is not well.

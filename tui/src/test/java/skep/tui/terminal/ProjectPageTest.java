@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,10 +54,15 @@ final class ProjectPageTest {
   private static final Size USUAL = new Size(120, 36);
 
   static DashModel page(String sample, Size size) throws IOException {
+    return page(sample, size, UnaryOperator.identity());
+  }
+
+  /// @param edit changes the responses
+  static DashModel page(String sample, Size size, UnaryOperator<String> edit) throws IOException {
     var json = new LinkedHashMap<String, Value>();
     for (var name : List.of("healthy", sample)) {
       var file = Files.readString(SAMPLES.resolve(name + ".json"));
-      json.putAll(((Value.Fields) JsonText.read(file)).values());
+      json.putAll(((Value.Fields) JsonText.read(edit.apply(file))).values());
     }
     var objects = new ArrayList<ClusterObject>(list(json, "/nodes", Node.class));
     objects.addAll(list(json, "/services", Service.class));

@@ -14,10 +14,10 @@ import skep.client.RouteInfo.RequestsOfNode;
 import skep.client.RouteInfo.RouteTask;
 import skep.core.certificates.PortWait;
 import skep.core.certificates.RouteCertificates;
-import skep.core.deployments.Deployments;
 import skep.core.routing.IngressRouter;
 import skep.core.routing.MaintainedRoutes;
 import skep.core.store.ClusterState;
+import skep.ingress.table.ErrorSpell;
 import skep.ingress.table.IngressFacts;
 import skep.ingress.table.IngressFacts.NodeFacts;
 import skep.ingress.table.IngressFacts.PortFault;
@@ -25,8 +25,6 @@ import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.RouteOutcomes;
-import skep.model.Deployment;
-import skep.model.Deployment.DeploymentVerdict;
 import skep.model.ErrorThreshold;
 import skep.model.Feature;
 import skep.model.Maintenance;
@@ -44,9 +42,6 @@ import skep.text.GoDuration;
 public record RouteView(ClusterState state, IngressFacts facts) {
   /// Time in which nodes get a new table and report the requests from before it.
   private static final Duration SETTLING = Duration.ofSeconds(5);
-
-  /// Failures later than this after a release have another cause.
-  private static final Duration PROBATION = Duration.ofMinutes(15);
 
   public List<RouteInfo> routes(Instant now) {
     var certificates = new RouteCertificates(state, now);
@@ -138,11 +133,6 @@ public record RouteView(ClusterState state, IngressFacts facts) {
           sum ->
               notes.addFirst(
                   "%d of the last %d requests failed".formatted(sum.failed(), sum.requests())));
-      if (failure.isPresent()) {
-        recentRelease(service, now)
-            .map(StatusTexts::afterRelease)
-            .ifPresent(it -> notes.add(1, it));
-      }
       state = failure.isPresent() ? RouteInfo.FAILING : stateOfProxies(nodes);
     }
     var recent = isServed ? recent(spec.match()) : List.<Recent>of();
@@ -161,31 +151,10 @@ public record RouteView(ClusterState state, IngressFacts facts) {
         recent.stream().mapToLong(one -> one.counters().active()).sum(),
         isServed && owner != null ? tasks(owner) : List.of(),
         nodes,
-        isServed ? maintenance.map(Maintenance::name).orElse("") : "");
-  }
-
-  /// The stack's last change, if that has brought new versions a short time ago. It may have broken
-  /// the route through any of its services.
-  private Optional<Deployment> recentRelease(Service service, Instant now) {
-    return Deployments.of(state, service.stack()).reversed().stream()
-        .filter(deployment -> deployment.revision() != deployment.plannedOn())
-        .findFirst()
-        .filter(deployment -> deployment.revision() == Deployments.revision(state, service.stack()))
-        .filter(deployment -> deployment.plannedOn() > 0)
-        .filter(deployment -> deployment.verdict() != DeploymentVerdict.ROLLED_BACK)
-        .filter(deployment -> deployment.updatedAt().plus(PROBATION).isAfter(now))
-        .filter(deployment -> !hasLostTaskSince(deployment));
-  }
-
-  /// A dead host is the likelier cause, also when its tasks have just been started elsewhere.
-  private boolean hasLostTaskSince(Deployment deployment) {
-    var since = deployment.endedAt().orElse(deployment.startedAt());
-    return state.nodes().values().stream()
-        .filter(node -> node.status().state() == Node.NodeState.DOWN)
-        .flatMap(node -> state.tasksOfNode(node.id()).values().stream())
-        .filter(task -> task.state() == Task.TaskState.RUNNING && task.updatedAt().isAfter(since))
-        .flatMap(task -> state.service(task.serviceId()).stream())
-        .anyMatch(service -> service.stack().equals(deployment.stack()));
+        isServed ? maintenance.map(Maintenance::name).orElse("") : "",
+        state.equals(RouteInfo.FAILING)
+            ? outcomes(spec.match()).spell().map(ErrorSpell::since)
+            : Optional.empty());
   }
 
   /// Requests from before the route's newest task started say nothing about its tasks.
@@ -196,10 +165,11 @@ public record RouteView(ClusterState state, IngressFacts facts) {
             .map(RouteView::settledAt)
             .max(Comparator.naturalOrder())
             .orElse(Instant.MIN);
-    return facts
-        .outcomes()
-        .getOrDefault(route.match(), RouteOutcomes.NONE)
-        .failure(since, now, threshold);
+    return outcomes(route.match()).shownFailure(since, now, threshold);
+  }
+
+  private RouteOutcomes outcomes(Match match) {
+    return facts.outcomes().getOrDefault(match, RouteOutcomes.NONE);
   }
 
   /// Each kill for memory updates a task, so frequent kills would hide the errors that they cause.

@@ -156,8 +156,8 @@ public final class Notifier implements Store.Listener {
     // Some problems end with time alone.
     if (isDirty || !changes.isEmpty() || !webhook.troubles().isEmpty()) {
       isDirty = false;
-      var plan =
-          NoticeReconciler.plan(store.state(), next, changes, loop.now(), ids, this::problems);
+      var known = RouteOnsets.added(changes, reports.routes(), loop.now());
+      var plan = NoticeReconciler.plan(store.state(), next, known, loop.now(), ids, this::problems);
       changes = plan.changes();
       next = plan.webhook();
     }

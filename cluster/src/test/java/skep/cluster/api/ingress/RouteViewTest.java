@@ -16,8 +16,6 @@ import skep.client.NodeUsage;
 import skep.client.NodeUsage.TaskUsage;
 import skep.client.RouteInfo;
 import skep.cluster.api.usage.Metrics;
-import skep.core.reconcile.World;
-import skep.core.requests.SampleDeploys;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
@@ -30,13 +28,10 @@ import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.RouteOutcomes;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
-import skep.model.ClusterObject;
-import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.OomKills;
 import skep.model.PortConfig;
 import skep.model.RouteSpec.Match;
-import skep.model.ServiceMode;
 import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task;
 import skep.view.GroupView;
@@ -112,35 +107,6 @@ class RouteViewTest {
 
     assertThat(route.state()).isEqualTo(RouteInfo.FAILING);
     assertThat(route.notes()).first().isEqualTo("21 of the last 23 requests failed");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"1, false, true", "16, false, false", "1, true, false"})
-  void a_route_that_fails_soon_after_a_release_names_it_unless_a_host_has_died_since(
-      int minutes, boolean hasDied, boolean isNamed) {
-    var world = new World().nodes("n1");
-    world.put(StoredObjects.cluster());
-    var labels = Map.of(ClusterObject.STACK_LABEL, "shop", "skep.route.a.test", "80/http");
-    var web = World.spec("shop_web", ServiceMode.replicated(1)).withLabels(new TreeMap<>(labels));
-    for (var image : List.of("web:1", "web:2")) {
-      var specs = List.of(web.withTaskTemplate(web.taskTemplate().withImage(image)));
-      world.ask(SampleDeploys.of("shop", List.of(), List.of(), List.of(), specs, false));
-      world.run().pass(Duration.ofSeconds(10));
-      world.run();
-    }
-    if (hasDied) {
-      world.nodes("n2").pass(Duration.ofSeconds(10));
-      world.nodeState("n1", Node.NodeState.DOWN);
-      world.run();
-    }
-    var now = world.now().plus(Duration.ofMinutes(minutes));
-    var outcomes = RouteOutcomes.NONE.with(RouteOutcomes.Outcome.of(now, counters(2, 18, 3)));
-    var facts = new IngressFacts(1, facts().nodes(), new TreeMap<>(Map.of(MATCH, outcomes)));
-
-    var route = new RouteView(world.state(), facts).routes(now).getFirst();
-
-    assertThat(route.state()).isEqualTo(RouteInfo.FAILING);
-    assertThat(route.notes().contains("after release 2")).isEqualTo(isNamed);
   }
 
   @Test
