@@ -74,9 +74,16 @@ public record RevisionInfo(
     this(number, createdAt, changes, source, rollbackTo, Optional.empty());
   }
 
-  /// See [Deployment#outcome]; empty without a deployment.
+  /// See [Deployment#outcome], and whether it has turned out bad since; may be empty.
   public String outcome() {
-    return deployment.map(Deployment::outcome).orElse("");
+    var verdict = deployment.map(Deployment::outcome).orElse("");
+    return turnedOutBad() ? verdict + (verdict.isEmpty() ? "" : ", ") + "turned out bad" : verdict;
+  }
+
+  /// Whether it is [bad][ReleaseState#isBad], although no verdict says so.
+  public boolean turnedOutBad() {
+    return release.filter(ReleaseState::isBad).isPresent()
+        && deployment.filter(it -> it.verdict() == DeploymentVerdict.FAILED).isEmpty();
   }
 
   /// Without a source.

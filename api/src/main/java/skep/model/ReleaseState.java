@@ -9,12 +9,21 @@ import java.util.List;
 /// @param isRollbackTarget whether `skep rollback` returns to it
 /// @param serving names of the services that run this revision, although a later one has changed
 ///   them
+/// @param isBad whether a rollback has left this version while it was blamed or had failed. It then
+///   does not count as succeeded
 @Json
 public record ReleaseState(
     @Json.Property("Succeeded") boolean hasSucceeded,
     @Json.Property("RollbackTarget") boolean isRollbackTarget,
-    @Json.Property("Serving") List<String> serving) {
+    @Json.Property("Serving") List<String> serving,
+    @Json.Property("Bad") boolean isBad) {
+  @Json.Creator
   public ReleaseState {
     serving = Fields.list(serving);
+  }
+
+  /// A release that has not turned out bad.
+  public ReleaseState(boolean hasSucceeded, boolean isRollbackTarget, List<String> serving) {
+    this(hasSucceeded, isRollbackTarget, serving, false);
   }
 }

@@ -118,6 +118,12 @@ public sealed interface RolloutState {
     return forms().service.updateStatus().filter(UpdateStatus::isRollback).isPresent();
   }
 
+  /// Whether the service is a one-shot whose run is part of a rollback. Its failure is only a
+  /// warning, because an earlier migration may reject today's data.
+  default boolean isOneShotOfRollback() {
+    return isRollback() && ComposeOrder.of(forms().service.spec()).isOneShot();
+  }
+
   /// The canary that keeps the rollout from going on: one that is open, or has failed.
   default Optional<Canary> canary() {
     return forms().hidden().canary();

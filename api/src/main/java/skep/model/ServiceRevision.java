@@ -18,6 +18,8 @@ import skep.model.ClusterObject.Version;
 /// @param source absent for other changes than those of `skep up` and rollbacks
 /// @param untrusted present until the version has succeeded. The newest revision without it is the
 ///   service's last good version
+/// @param bad present if a rollback has left the version while it was blamed or had failed. Such a
+///   version is also untrusted
 @Json
 public record ServiceRevision(
     @Json.Property("ID") String id,
@@ -29,7 +31,8 @@ public record ServiceRevision(
     @Json.Property("Spec") ServiceSpec spec,
     @Json.Property("Bytes") int bytes,
     @Json.Property("Source") Optional<RevisionSource> source,
-    @Json.Property("Untrusted") Optional<Boolean> untrusted)
+    @Json.Property("Untrusted") Optional<Boolean> untrusted,
+    @Json.Property("Bad") Optional<Boolean> bad)
     implements ClusterObject {
   public static final ObjectKind<ServiceRevision> KIND =
       new ObjectKind<>("ServiceRevision", "SERVICE_REVISION", ServiceRevision.class, Access.HIDDEN);
@@ -43,6 +46,43 @@ public record ServiceRevision(
     spec = Fields.need(spec, "Spec");
     source = Fields.option(source);
     untrusted = Fields.option(untrusted);
+    bad = Fields.option(bad);
+  }
+
+  /// A revision that has not turned out bad.
+  public ServiceRevision(
+      String id,
+      Version version,
+      Instant createdAt,
+      String serviceId,
+      long number,
+      long stackNumber,
+      ServiceSpec spec,
+      int bytes,
+      Optional<RevisionSource> source,
+      Optional<Boolean> untrusted) {
+    this(
+        id,
+        version,
+        createdAt,
+        serviceId,
+        number,
+        stackNumber,
+        spec,
+        bytes,
+        source,
+        untrusted,
+        Optional.empty());
+  }
+
+  public boolean isBad() {
+    return bad.isPresent();
+  }
+
+  public ServiceRevision asBad() {
+    var mark = Optional.of(true);
+    return new ServiceRevision(
+        id, version, createdAt, serviceId, number, stackNumber, spec, bytes, source, mark, mark);
   }
 
   /// A revision that has succeeded.
@@ -76,7 +116,7 @@ public record ServiceRevision(
   public ServiceRevision withTrust(boolean isTrusted) {
     var mark = isTrusted ? Optional.<Boolean>empty() : Optional.of(true);
     return new ServiceRevision(
-        id, version, createdAt, serviceId, number, stackNumber, spec, bytes, source, mark);
+        id, version, createdAt, serviceId, number, stackNumber, spec, bytes, source, mark, bad);
   }
 
   /// Without a source.
@@ -93,14 +133,13 @@ public record ServiceRevision(
   }
 
   public ServiceRevision withSpec(ServiceSpec other) {
-    return of(serviceId, number, stackNumber, createdAt, other)
-        .withSource(source)
-        .withTrust(isTrusted());
+    var next = of(serviceId, number, stackNumber, createdAt, other).withSource(source);
+    return isBad() ? next.asBad() : next.withTrust(isTrusted());
   }
 
   public ServiceRevision withSource(Optional<RevisionSource> other) {
     return new ServiceRevision(
-        id, version, createdAt, serviceId, number, stackNumber, spec, bytes, other, untrusted);
+        id, version, createdAt, serviceId, number, stackNumber, spec, bytes, other, untrusted, bad);
   }
 
   public static ServiceRevision of(
@@ -140,12 +179,23 @@ public record ServiceRevision(
   @Override
   public Feature feature() {
     return (source.isEmpty() ? Feature.REVISIONS : Feature.STACK_ORIGINS)
-        .and(isTrusted() ? Feature.NONE : Feature.TRIALS);
+        .and(isTrusted() ? Feature.NONE : Feature.TRIALS)
+        .and(isBad() ? Feature.BAD_RELEASES : Feature.NONE);
   }
 
   @Override
   public ServiceRevision withVersion(Version version) {
     return new ServiceRevision(
-        id, version, createdAt, serviceId, number, stackNumber, spec, bytes, source, untrusted);
+        id,
+        version,
+        createdAt,
+        serviceId,
+        number,
+        stackNumber,
+        spec,
+        bytes,
+        source,
+        untrusted,
+        bad);
   }
 }

@@ -116,6 +116,32 @@ public record ServiceHealth(
       List<TaskHealth> tasks,
       Function<String, Optional<Node>> nodes,
       Instant now) {
+    var all = ofTasks(service, tasks, nodes, now);
+    return all.hasFailedInRollback()
+        ? new ServiceHealth(
+            service,
+            tasks,
+            all.running,
+            all.desired,
+            all.completed,
+            all.updated,
+            ServiceState.STOPPED,
+            all.trouble)
+        : all;
+  }
+
+  /// Whether it is a one-shot whose run in a rollback has failed and is over. It counts as stopped.
+  public boolean hasFailedInRollback() {
+    return trouble.filter(TaskHealth::isFailed).isPresent()
+        && service.rollout().isOneShotOfRollback()
+        && tasks.stream().noneMatch(row -> row.task().isLive());
+  }
+
+  private static ServiceHealth ofTasks(
+      Service service,
+      List<TaskHealth> tasks,
+      Function<String, Optional<Node>> nodes,
+      Instant now) {
     if (ComposeLabels.isCreated(service.labels())
         && tasks.stream().noneMatch(TaskHealth::isRunning)) {
       return new ServiceHealth(

@@ -6,8 +6,8 @@ import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.view.ServiceHealth.ServiceState;
 
-/// Decides whether a service's last update is the likely cause of its trouble. Only then does any
-/// interface suggest a rollback.
+/// What a service itself tells about its last update. The list of problems weighs this against
+/// other causes before it advises a rollback.
 ///
 /// @deprecated This type is internal to skep.
 @Deprecated(since = "0.6.0")
@@ -20,6 +20,13 @@ public final class UpdateBlame {
   /// Whether the last update explains why tasks fail or find no node.
   public static boolean explains(ServiceHealth health) {
     var service = health.service();
+    var since = health.trouble().map(row -> row.task().createdAt()).orElse(service.updatedAt());
+    return fitsUpdate(health) && isRecent(service, since);
+  }
+
+  /// Whether the trouble is of a kind that the last update can have caused.
+  public static boolean fitsUpdate(ServiceHealth health) {
+    var service = health.service();
     // A scheduled job runs long after its update, or was updated to fix the failed run.
     if (service.schedule().isPresent()
         || service.rollout().isHeld()
@@ -31,12 +38,9 @@ public final class UpdateBlame {
     if (health.state() == ServiceState.PENDING && !changesPlacement(service)) {
       return false;
     }
-    if (health.trouble().filter(row -> OomText.isFatal(row.task())).isPresent()
-        && !changesImage(service)) {
-      return false; // The limit is the likelier cause.
-    }
-    var since = health.trouble().map(row -> row.task().createdAt()).orElse(service.updatedAt());
-    return isRecent(service, since);
+    // After a kill for memory, the limit is the likelier cause.
+    return health.trouble().filter(row -> OomText.isFatal(row.task())).isEmpty()
+        || changesImage(service);
   }
 
   /// Whether an update that changed the tasks was under way at `time`, or had just completed. The

@@ -14,7 +14,6 @@ import skep.model.VolumeInfo;
 import skep.view.NodeHealth;
 import skep.view.Problem;
 import skep.view.ProblemKind;
-import skep.view.ProblemStep.StepKind;
 import skep.view.ServiceHealth;
 import skep.view.StandbyText;
 import skep.view.Tone;
@@ -37,6 +36,9 @@ record Diagnoses(
           .forEach(node -> deadNode(node, problem).ifPresent(found::add));
     }
     release().ifPresent(found::add);
+    if (!unexplained(found).isEmpty()) {
+      disturbance(unexplained(found)).ifPresent(found::add);
+    }
     for (var problem : problems) {
       var open =
           problems.stream()
@@ -44,6 +46,13 @@ record Diagnoses(
               .toList();
       if (open.contains(problem) && isRoot(problem, open)) {
         dependency(problem, open).ifPresent(found::add);
+      }
+    }
+    // A task's failure names its own cause, but that of a request does not.
+    for (var problem : unexplained(found)) {
+      if (problem.kind() == ProblemKind.ROUTE_FAILING) {
+        var cause = problem.text() + ", and skep does not know why";
+        found.add(new Diagnosis(cause, "", problem.fix(), List.of(problem), Optional.empty()));
       }
     }
     return found;
@@ -147,19 +156,9 @@ record Diagnoses(
   private Optional<Diagnosis> release() {
     var stack = project.getFirst().service().stack();
     var rollback = ProblemList.rollbackOf(stack);
-    // A project's first release has nothing to return to.
-    var failed =
-        revisions.size() < 2
-            ? Optional.<Deployment>empty()
-            : revisions
-                .getLast()
-                .deployment()
-                .filter(deployment -> deployment.verdict() == DeploymentVerdict.FAILED);
     var caused =
         problems.stream()
-            .filter(this::isOwn)
-            .filter(
-                it -> it.fix().equals(rollback) || failed.filter(by -> isFrom(by, it)).isPresent())
+            .filter(it -> isOwn(it) && it.isFixedByRollback() && it.fix().equals(rollback))
             .toList();
     if (caused.isEmpty()) {
       return Optional.empty();
@@ -170,27 +169,61 @@ record Diagnoses(
     problems.stream()
         .filter(problem -> !caused.contains(problem) && failsWithout(problem, broken))
         .forEach(consequences::add);
+    boolean hasFailed =
+        !revisions.isEmpty()
+            && revisions.getLast().deployment().stream()
+                .anyMatch(it -> it.verdict() == DeploymentVerdict.FAILED);
     var release =
         revisions.isEmpty()
             ? "the last release"
             : revisions.getLast().deployment().map(Deployment::title).orElse("the last update");
     return Optional.of(
         new Diagnosis(
-            failed.isPresent() ? release + " has failed" : "the trouble began with " + release,
+            hasFailed ? release + " has failed" : "the trouble began with " + release,
             "A rollback returns to the last good release. It does not undo changes of data.",
             rollback,
             consequences,
             Optional.empty()));
   }
 
-  /// Whether the problem is a failure of a service that the deployment has changed. For a kill for
-  /// memory, the limit is the likelier cause.
-  private static boolean isFrom(Deployment deployment, Problem problem) {
-    return problem.isFixedByRollback()
-        || ((isFailure(problem) || problem.kind() == ProblemKind.UPDATE_PAUSED)
-            && problem.steps().stream().noneMatch(step -> step.kind() == StepKind.RAISE_MEMORY)
-            && deployment.services().stream()
-                .anyMatch(rollout -> rollout.name().equals(problem.services().getFirst())));
+  /// A host that is not Down yet, or new data in a volume, while services or routes fail.
+  private Optional<Diagnosis> disturbance(List<Problem> failures) {
+
+    for (var node : nodes) {
+      var absence =
+          problems.stream().filter(it -> ReleaseBlame.reportsAbsence(it, node)).findFirst();
+      if (absence.filter(it -> it.kind() != ProblemKind.NODE_DOWN).isPresent()
+          && ReleaseBlame.hasRunOn(project, node, now)) {
+        var cause = node.name() + " does not answer, and has tasks of this project";
+        var remedy = "Start it or restore its network.";
+        var command = "skep node wait " + node.name();
+        return Optional.of(new Diagnosis(cause, remedy, command, failures, absence));
+      }
+    }
+    // Requests keep failing for a moment afterwards, but tasks have causes of their own.
+    boolean hasRoute = failures.stream().anyMatch(it -> it.kind() == ProblemKind.ROUTE_FAILING);
+    var recently = hasRoute ? now.minus(ReleaseBlame.AFTERMATH) : Instant.MAX;
+    return data.volumes().stream()
+        .filter(volume -> volume.services().stream().anyMatch(this::isOwn))
+        .filter(volume -> ReleaseBlame.hasNewDataSince(volume, recently))
+        .findFirst()
+        .map(
+            volume ->
+                new Diagnosis(
+                    "the data of %s is being replaced, or was a moment ago"
+                        .formatted(volume.name()),
+                    "Its services stop for that.",
+                    "skep volume inspect --pretty " + volume.name(),
+                    failures,
+                    Optional.empty()));
+  }
+
+  /// The failures of the project that none of `found` explains, and no update is blamed for.
+  private List<Problem> unexplained(List<Diagnosis> found) {
+    return problems.stream()
+        .filter(it -> isOwn(it) && isFailure(it) && !it.isFixedByRollback())
+        .filter(it -> found.stream().noneMatch(one -> one.explains(it)))
+        .toList();
   }
 
   private static boolean isFailure(Problem problem) {

@@ -14,7 +14,7 @@ import skep.view.ServiceHealth;
 ///
 /// @param cause one sentence
 /// @param remedy what the command does and what it loses, in sentences; may be empty
-/// @param node the problem of the dead node, if that is the cause
+/// @param node the problem of the dead or silent node, if that is the cause
 public record Diagnosis(
     String cause,
     String remedy,
@@ -26,7 +26,8 @@ public record Diagnosis(
     consequences = List.copyOf(consequences);
   }
 
-  /// Groups the result of [ProblemList] by cause: dead nodes, the last release, dependencies.
+  /// Groups the result of [ProblemList] by cause: dead nodes, a blamed release, silent nodes,
+  /// restores, dependencies.
   ///
   /// @param project the services of one project, or a single service that is in none
   /// @param subjects names of the services that were asked about; their data is recovered first

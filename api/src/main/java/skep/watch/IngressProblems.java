@@ -22,7 +22,6 @@ import skep.view.ProblemStep.StepKind;
 import skep.view.QuorumText;
 import skep.view.ServiceHealth;
 import skep.view.Tone;
-import skep.view.UpdateBlame;
 
 /// The part of [ProblemList] about ports, proxies, routes and certificates.
 ///
@@ -199,18 +198,8 @@ record IngressProblems(
     }
     var name = route.route().isEmpty() ? route.service() : route.route();
     var cause = notes.isEmpty() ? state : String.join("; ", notes);
-    var fix =
+    var inspection =
         route.route().isEmpty() ? "skep route ls" : "skep route inspect --pretty " + route.route();
-    boolean isBlamed =
-        isFailing && health.filter(row -> UpdateBlame.isRecent(row.service(), now)).isPresent();
-    if (health.isPresent() && notes.stream().anyMatch(StatusTexts::isAfterRelease)) {
-      fix = ProblemList.rollbackOf(health.get().service().stack());
-    } else if (isFailing) {
-      fix =
-          isBlamed
-              ? ProblemList.rollbackOf(health.orElseThrow(), services)
-              : "skep service logs " + route.service();
-    }
     return Optional.of(
         new Problem(
             isFailing ? ProblemKind.ROUTE_FAILING : ProblemKind.ROUTE_UNSERVED,
@@ -219,9 +208,9 @@ record IngressProblems(
             isError ? Tone.BAD : Tone.WARNING,
             cause,
             name + ": " + cause,
-            fix,
+            isFailing ? "skep service logs " + route.service() : inspection,
             List.of(route.service()),
-            isBlamed ? List.of(StepKind.ROLL_BACK.of(route.service())) : List.of()));
+            List.of()));
   }
 
   private static boolean isFor(Certificate certificate, String host) {

@@ -93,20 +93,13 @@ public final class ProjectCheck {
     }
     var deployment = revision.deployment().get();
     text += ": " + deployment.outcome() + details(deployment) + deadline(deployment) + serving();
-    // A rollback helps only if the failed release has left something broken.
-    boolean isBroken =
-        sheet.hasFailedRelease()
-            && (!sheet.hasIncident()
-                ? project.state() == ServiceState.FAILING
-                    || project.state() == ServiceState.PAUSED
-                    || deployment.hasFailedVisitors()
-                : sheet.isCuredByRollback());
+    boolean isBlamed = sheet.isCuredByRollback();
     switch (deployment.verdict()) {
       case SUCCEEDED -> sheet.add(StatusTopic.RELEASE, OK, text);
       case RUNNING, REPLACED -> sheet.add(StatusTopic.RELEASE, NOTE, text);
       case ROLLED_BACK -> sheet.add(StatusTopic.RELEASE, "", FAILING, text, releases);
       case FAILED ->
-          sheet.add(StatusTopic.RELEASE, "", FAILING, text, isBroken ? sheet.rollback() : releases);
+          sheet.add(StatusTopic.RELEASE, "", FAILING, text, isBlamed ? sheet.rollback() : releases);
     }
   }
 
@@ -177,7 +170,13 @@ public final class ProjectCheck {
     var unusual =
         project.services().stream()
             .filter(row -> !row.state().isSettled() || row.state() == ServiceState.STOPPED)
-            .map(row -> "; %s is %s".formatted(row.name(), row.word()))
+            .map(
+                row ->
+                    "; "
+                        + row.name()
+                        + (row.hasFailedInRollback()
+                            ? " failed in the rollback, see `skep logs " + row.name() + "`"
+                            : " is " + row.word()))
             .collect(joining());
     var text =
         "%d/%d tasks run, %d service%s%s"

@@ -22,6 +22,7 @@ import skep.model.RouteLabels;
 import skep.model.SeriesKind;
 import skep.text.ShellWords;
 import skep.view.PlotUnit;
+import skep.view.Problem;
 import skep.view.Problem.Subject;
 import skep.view.ProjectStatus.StatusTopic;
 import skep.view.QuorumText;
@@ -81,8 +82,9 @@ final class RouteCheck {
     var served = new ArrayList<String>();
     for (var route : routes) {
       var url = (route.tls().isEmpty() ? "http://" : "https://") + route.route();
-      var cause = route.notes().isEmpty() ? route.state() : String.join("; ", route.notes());
       var problem = sheet.problemOf(route);
+      var notes = route.notes().isEmpty() ? route.state() : String.join("; ", route.notes());
+      var cause = problem.filter(Problem::isFixedByRollback).map(Problem::cause).orElse(notes);
       if (problem.isPresent() || route.refusesClients() || isFailing(route)) {
         var next = next(route, inspection(route));
         sheet.add(StatusTopic.URL, route.route(), FAILING, url + ": " + cause, next);

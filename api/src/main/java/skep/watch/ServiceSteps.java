@@ -9,7 +9,6 @@ import skep.view.ProblemStep.StepKind;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 import skep.view.TaskHealth;
-import skep.view.UpdateBlame;
 
 /// The steps that repair a service that fails, waits or is paused.
 final class ServiceSteps {
@@ -18,9 +17,7 @@ final class ServiceSteps {
 
   static List<ProblemStep> of(ServiceHealth health, SwarmData data) {
     var name = health.name();
-    if (UpdateBlame.explains(health)) {
-      return List.of(StepKind.ROLL_BACK.of(name));
-    }
+
     var steps = new ArrayList<ProblemStep>();
     var failed = health.trouble().map(TaskHealth::task);
     boolean isKilled = failed.filter(OomText::isFatal).isPresent();

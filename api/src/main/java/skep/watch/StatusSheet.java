@@ -14,8 +14,6 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.client.NetworkProblem;
 import skep.client.RouteInfo;
-import skep.model.Deployment;
-import skep.model.Deployment.DeploymentVerdict;
 import skep.model.VolumeBackup;
 import skep.view.NetworkHealth;
 import skep.view.Problem;
@@ -243,16 +241,6 @@ final class StatusSheet {
 
   boolean isCuredByRollback() {
     return diagnoses.stream().anyMatch(diagnosis -> diagnosis.command().equals(rollback()));
-  }
-
-  boolean hasFailedRelease() {
-    return records.revisions().size() > 1
-        && records
-            .revisions()
-            .getLast()
-            .deployment()
-            .map(Deployment::verdict)
-            .equals(Optional.of(DeploymentVerdict.FAILED));
   }
 
   String rollback() {

@@ -1,23 +1,27 @@
 package skep.watch;
 
 import java.util.List;
+import java.util.Optional;
 import skep.client.IngressPort;
 import skep.client.NetworkProblem;
 import skep.client.ReportedProblem;
 import skep.client.RouteInfo;
 import skep.client.SwarmStatus;
 import skep.client.SwarmStatus.Manager;
+import skep.model.SuspectRelease;
 
 /// What [ProblemList] needs besides the stored objects. A part that could not be read is empty.
 ///
 /// @param managers to judge, if no daemon has done so in `reported`
+/// @param releases that can be blamed; absent if the managers do not tell
 public record SwarmReports(
     List<Manager> managers,
     List<IngressPort> ports,
     List<RouteInfo> routes,
     List<NetworkProblem> networks,
     SwarmData data,
-    List<ReportedProblem> reported) {
+    List<ReportedProblem> reported,
+    Optional<List<SuspectRelease>> releases) {
 
   public static final SwarmReports NONE =
       new SwarmReports(List.of(), List.of(), List.of(), List.of(), SwarmData.NONE);
@@ -28,6 +32,17 @@ public record SwarmReports(
     routes = List.copyOf(routes);
     networks = List.copyOf(networks);
     reported = List.copyOf(reported);
+  }
+
+  /// Without releases.
+  public SwarmReports(
+      List<Manager> managers,
+      List<IngressPort> ports,
+      List<RouteInfo> routes,
+      List<NetworkProblem> networks,
+      SwarmData data,
+      List<ReportedProblem> reported) {
+    this(managers, ports, routes, networks, data, reported, Optional.empty());
   }
 
   /// Without reported problems.
@@ -43,6 +58,7 @@ public record SwarmReports(
   /// With the problems of `status`, or with its managers if an earlier version has sent it.
   public SwarmReports with(SwarmStatus status) {
     var unjudged = status.health().isPresent() ? List.<Manager>of() : status.managers();
-    return new SwarmReports(unjudged, ports, routes, networks, data, status.problems());
+    var suspects = status.health().filter(it -> it.listsReleases()).map(it -> it.releases());
+    return new SwarmReports(unjudged, ports, routes, networks, data, status.problems(), suspects);
   }
 }

@@ -183,7 +183,8 @@ final class ProjectCheckTest {
           'succeeded' => 'running','Services':[{'ID':'web','Phase':'canary'}] & 'EndedAt' => 'X' | RELEASE | NOTE | (canary) | -
           'succeeded' => 'rolled-back'                      | RELEASE     | FAILING | rolled back             | releases -p shop
           'succeeded' => 'failed'                           | RELEASE     | FAILING | failed after 12s        | releases -p shop
-          'succeeded' => 'failed' & 'State':'running' => 'State':'failed' | RELEASE | FAILING | failed      | rollback -p shop
+          'succeeded' => 'failed' & 'State':'running' => 'State':'failed' | RELEASE | FAILING | failed      | releases -p shop
+          'succeeded' => 'failed' & 'State':'running' => 'State':'failed' & 'Health':\\{ => $0'ListsReleases':true,'Releases':[{'Stack':'shop','Name':'7','GoodFrom':'2025-12-31T09:00:00Z','Since':'2026-01-01T11:00:00Z','Services':['shop_web'],'Unproven':['shop_web']}], | RELEASE | FAILING | failed      | rollback -p shop
           'State':'running' => 'State':'failed'             | HEALTH      | FAILING | shop_db fails           | service logs shop_db
           'State':'running' => 'State':'starting'           | HEALTH      | FAILING | shop_db is starting     | why shop_db
           ('ID':'web1'.*'State':)'running' => $1'starting'  | HEALTH      | NOTE    | shop_web is starting    | -

@@ -32,6 +32,7 @@ import skep.model.ProjectVariables;
 import skep.model.PushedImage;
 import skep.model.RemovedService;
 import skep.model.Service;
+import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;
 import skep.model.StackOrigin;
 import skep.model.StoredFile;
@@ -230,6 +231,7 @@ public final class AccessRules {
       case Certificate certificate when now.isEmpty() && isLeftOver(certificate) -> {}
       // Written together with the removal of its service, which is checked.
       case RemovedService _ -> {}
+      case ServiceRevision revision -> isGranted(subject, Owners.stackOf(revision.spec()));
       case Maintenance maintenance -> maintenance(maintenance);
       case ProjectVariables _ -> isGranted(subject, object.get().stack());
       case StackOrigin _ when runsInPlace(old) || runsInPlace(now) ->

@@ -143,7 +143,8 @@ public final class Deployments {
             .map(
                 service ->
                     Rollouts.begun(service, new Version(before.revision()))
-                        .withIsOptional(isOptional(service, given)))
+                        .withIsOptional(
+                            service.rollout().isOneShotOfRollback() || isOptional(service, given)))
             .toList();
     if (changed.isEmpty() && awaited.isEmpty()) {
       return Optional.empty();

@@ -259,7 +259,11 @@ public final class RolloutJudge {
 
   private ServiceRollout oneShot(ServiceRollout rollout) {
     var progress = oneShotProgress();
-    if (progress.hasGivenUp()) {
+    boolean isExcused =
+        service.rollout().isOneShotOfRollback()
+            && !progress.isComplete()
+            && progress.failed().isPresent();
+    if (progress.hasGivenUp() || isExcused) {
       return failed(
           rollout,
           progress.failed().map(RolloutJudge::error).orElse("its task was stopped"),

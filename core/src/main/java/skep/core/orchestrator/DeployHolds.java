@@ -108,8 +108,10 @@ public final class DeployHolds implements Reconciler {
           withdrawal.isPresent()
               ? Readiness.FAILED
               : Readiness.of(state, other, dependency.condition(), true, now);
-      if (readiness == Readiness.MET
-          || (readiness != Readiness.PENDING && !dependency.isRequired())) {
+      boolean isRequired =
+          dependency.isRequired()
+              && (withdrawal.isPresent() || !other.rollout().isOneShotOfRollback());
+      if (readiness == Readiness.MET || (readiness != Readiness.PENDING && !isRequired)) {
         return Optional.empty();
       }
       boolean hasFailed = readiness == Readiness.FAILED;

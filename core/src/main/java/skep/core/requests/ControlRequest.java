@@ -74,8 +74,14 @@ public sealed interface ControlRequest {
   record CreateService(ServiceSpec spec) implements ControlRequest {}
 
   /// @param isRollback whether `spec` is the previous spec
-  record UpdateService(String service, long version, ServiceSpec spec, boolean isRollback)
+  /// @param blamedAt as in [RollBack]
+  record UpdateService(
+      String service, long version, ServiceSpec spec, boolean isRollback, long blamedAt)
       implements ControlRequest {
+    public UpdateService(String service, long version, ServiceSpec spec, boolean isRollback) {
+      this(service, version, spec, isRollback, 0);
+    }
+
     public UpdateService(String service, long version, ServiceSpec spec) {
       this(service, version, spec, false);
     }
@@ -87,8 +93,15 @@ public sealed interface ControlRequest {
   }
 
   /// Returns a service or a stack to a kept revision. The result is that of {@link DeployStack}.
-  record RollBack(String name, boolean isStack, long number, Duration urlTimeout)
-      implements ControlRequest {}
+  ///
+  /// @param blamedAt the revision of the state in which the current release is blamed; 0 if it is
+  ///   not
+  record RollBack(String name, boolean isStack, long number, Duration urlTimeout, long blamedAt)
+      implements ControlRequest {
+    public RollBack(String name, boolean isStack, long number, Duration urlTimeout) {
+      this(name, isStack, number, urlTimeout, 0);
+    }
+  }
 
   /// Stores a login in place of the registry's earlier one.
   record PutLogin(RegistryLogin login) implements ControlRequest {}

@@ -5,6 +5,7 @@ import java.util.List;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.core.requests.ControlException.Kind;
+import skep.core.revisions.BadReleases;
 import skep.core.revisions.Releases;
 import skep.core.revisions.RevisionHistory;
 import skep.core.revisions.Revisions;
@@ -35,7 +36,7 @@ public final class Rollbacks {
   public static boolean concerns(ControlRequest request, Service service) {
     var names = List.of(service.id(), service.name());
     return switch (request) {
-      case ControlRequest.RollBack(var name, var isStack, _, _) ->
+      case ControlRequest.RollBack(var name, var isStack, _, _, _) ->
           isStack ? name.equals(service.stack()) : names.contains(name);
       case ControlRequest.UpdateService update ->
           update.isRollback() && names.contains(update.service());
@@ -64,7 +65,10 @@ public final class Rollbacks {
             "%1$s was created after revision %2$d and stays; `skep service rm %1$s` removes it"
                 .formatted(service.name(), request.number()));
       } else if (!Revisions.difference(before, service.spec(), target.get()).isEmpty()) {
-        update(handler, service, target.get());
+        if (!request.isStack()) {
+          BadReleases.warning(before, service, target.get()).ifPresent(warnings::add);
+        }
+        update(handler, service, target.get(), request.blamedAt());
         var stored = draft.state().service(service.id()).orElseThrow().spec();
         changes.add(
             new StackChange(
@@ -78,8 +82,8 @@ public final class Rollbacks {
     if (request.isStack() && !changes.isEmpty()) {
       for (var migration : new Releases(history).migrationsSince(request.number())) {
         warnings.add(
-            "%s has run since revision %d, and a rollback does not undo what it did to the data; if that revision fails with this data, roll back again"
-                .formatted(migration, request.number()));
+            "%s has run since revision %d, and a rollback does not undo what it did to the data; if that revision fails with this data, `--to %d` undoes the rollback"
+                .formatted(migration, request.number(), history.numbers().getLast()));
       }
     }
     int unchanged = history.members().size() - changes.size();
@@ -116,13 +120,18 @@ public final class Rollbacks {
     }
   }
 
-  private static void update(ControlHandler handler, Service service, ServiceSpec target) {
+  private static void update(
+      ControlHandler handler, Service service, ServiceSpec target, long blamedAt) {
     var template =
         target.taskTemplate().withForceUpdate(service.spec().taskTemplate().forceUpdate());
     try {
       handler.handle(
           new ControlRequest.UpdateService(
-              service.id(), service.version().index(), target.withTaskTemplate(template), true));
+              service.id(),
+              service.version().index(),
+              target.withTaskTemplate(template),
+              true,
+              blamedAt));
     } catch (ControlException e) {
       throw new ControlException(
           e.kind(),

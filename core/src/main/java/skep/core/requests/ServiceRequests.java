@@ -14,12 +14,14 @@ import skep.core.orchestrator.ContainerOrders;
 import skep.core.orchestrator.EarlierRuns;
 import skep.core.requests.ControlException.Kind;
 import skep.core.requests.FileRules.VersionChoice;
+import skep.core.revisions.BadReleases;
 import skep.core.revisions.Revisions;
 import skep.core.routing.SourceAddresses;
 import skep.core.store.Draft;
 import skep.core.volumes.FirstHomeDelay;
 import skep.core.volumes.VolumeFacts;
 import skep.model.ComposeLabels;
+import skep.model.ComposeOrder;
 import skep.model.Feature;
 import skep.model.Network;
 import skep.model.Service;
@@ -105,6 +107,9 @@ final class ServiceRequests {
         update.isRollback() ? service : ScheduleRules.requested(service, given),
         given,
         update.isRollback());
+    if (update.isRollback()) {
+      BadReleases.leave(draft, service, update.blamedAt());
+    }
     if (!isInDeployment && service.rules().deploysInOrder()) {
       new DeployOrder(before, draft, handler).updated(service.stack());
       boolean isRestart =
@@ -229,10 +234,13 @@ final class ServiceRequests {
 
   /// A new update replaces any previous one. A job has none: it runs again.
   private Service begun(Service service, boolean isRollback) {
-    return isRollback && !service.spec().mode().isJob()
-        ? service.withUpdateStatus(
-            Optional.of(UpdateStatus.rollingBack(now, "manually requested rollback")))
-        : service.withUpdateStatus(Optional.empty());
+    boolean isJob = service.spec().mode().isJob();
+    if (!isRollback || (isJob && !ComposeOrder.of(service.spec()).isOneShot())) {
+      return service.withUpdateStatus(Optional.empty());
+    }
+    // A job has no update. The status of an awaited one only tells that its run is a rollback's.
+    var status = UpdateStatus.rollingBack(now, "manually requested rollback");
+    return service.withUpdateStatus(Optional.of(isJob ? status.completed(now) : status));
   }
 
   /// Registry credentials are never shown, so a spec that was read and sent back has none. Then the

@@ -20,6 +20,9 @@ public final class Releases {
   private final RevisionHistory history;
   private final List<Long> numbers;
 
+  /// Those with a version that was marked as bad, and earlier ones that are alike.
+  private final List<Long> bad;
+
   /// Newest first.
   private final List<Long> succeeded;
 
@@ -30,10 +33,22 @@ public final class Releases {
     this.numbers = history.numbers();
     long onTrial =
         history.members().stream().flatMap(this::onTrial).min(Long::compare).orElse(Long.MAX_VALUE);
+    var marked = numbers.stream().filter(this::hasBadVersion).toList();
+    this.bad =
+        numbers.stream()
+            .filter(it -> marked.stream().anyMatch(mark -> it <= mark && history.isAlike(it, mark)))
+            .toList();
     this.succeeded =
         numbers.reversed().stream()
             .filter(number -> number < onTrial && history.hasSucceeded(number))
+            .filter(number -> !bad.contains(number))
             .toList();
+  }
+
+  private boolean hasBadVersion(long number) {
+    return history.members().stream()
+        .flatMap(member -> history.at(member, number).stream())
+        .anyMatch(ServiceRevision::isBad);
   }
 
   /// The stack's revisions with versions of this service that have not replaced the one that
@@ -83,7 +98,11 @@ public final class Releases {
         }
       }
       states.add(
-          new ReleaseState(succeeded.contains(number), target.equals(Optional.of(number)), names));
+          new ReleaseState(
+              succeeded.contains(number),
+              target.equals(Optional.of(number)),
+              names,
+              bad.contains(number)));
     }
     return states;
   }

@@ -31,6 +31,7 @@ import skep.model.ProjectVariables;
 import skep.model.PushedImage;
 import skep.model.Service;
 import skep.model.ServiceMode;
+import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;
 import skep.model.StoredFile.Config;
 import skep.model.StoredFile.Secret;
@@ -189,6 +190,15 @@ class DeployerRightsTest extends DeployerFixture {
     assertThat(AccessRules.checkEntry(CI, world.state(), service("shop_web"))).isEmpty();
     ask(DEPLOYER, down("shop"));
     assertThat(world.state().serviceIds()).containsOnlyKeys("blog_web");
+  }
+
+  @Test
+  void a_rollback_marks_the_blamed_release() {
+    ask(DEPLOYER, deploy(spec("shop_web")));
+    ask(DEPLOYER, deploy(spec("shop_web", "C.Env=['A=1']")));
+    ask(DEPLOYER, new RollBack("shop", true, 1, Duration.ZERO, world.state().revision()));
+
+    assertThat(world.state().all(ServiceRevision.KIND).values()).anyMatch(ServiceRevision::isBad);
   }
 
   @Test

@@ -26,8 +26,11 @@ public final class FailedRelease {
             .filter(it -> it.verdict() != DeploymentVerdict.SUCCEEDED)
             .map(it -> it.outcome() + (it.reason().isEmpty() ? "" : ": " + it.reason()))
             .orElse("one of its services has a version without a success");
-    context.warn(
-        "warning: revision %s of %s has not succeeded (%s)".formatted(release.name(), stack, why));
+    var fault =
+        release.turnedOutBad()
+            ? "turned out bad, and was rolled back"
+            : "has not succeeded (%s)".formatted(why);
+    context.warn("warning: revision %s of %s %s".formatted(release.name(), stack, fault));
     if (asks
         && context.canAsk()
         && !context.answer(new Question.DeployFailed(stack, release.number()))) {

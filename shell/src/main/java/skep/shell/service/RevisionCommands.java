@@ -141,6 +141,19 @@ public record RevisionCommands(String noun) {
   public StackChanges rollBack(CommandContext context, Arguments arguments) {
     var name = arguments.positional(0);
     var revisions = noun.equals("stack") ? list(context, name) : List.<RevisionInfo>of();
+    var running =
+        arguments.has(TO.name())
+            ? Optional.<RevisionInfo>empty()
+            : TakenBack.runningGood(context, name, revisions);
+    if (running.isPresent()) {
+      context.line(
+          "The last good release of %s, %s, already runs: skep has taken the later one back. Nothing was changed."
+              .formatted(name, running.get().name()));
+      context.line(
+          "To go further back, choose a release from `skep releases -p %s` with --to."
+              .formatted(name));
+      return new StackChanges(List.of(), 0, List.of()).settled();
+    }
     long number = arguments.count(TO.name()).orElseGet(() -> lastGood(context, name, revisions));
     var path = path(name, "rollback").with("to", Long.toString(number));
     var preview = NewerManagers.require("revisions", () -> context.get(StackChanges.class, path));

@@ -138,13 +138,10 @@ final class VisitorWait {
             .map(UrlCheck::hint)
             .filter(hint -> !hint.isEmpty())
             .orElse("see `skep logs`");
-    if (deployment.plannedOn() == 0) {
+    if (deployment.plannedOn() == 0 || deployment.cause() == DeploymentCause.ROLLBACK) {
       return logs;
     }
-    var effect =
-        deployment.cause() == DeploymentCause.ROLLBACK
-            ? "undoes this rollback"
-            : "returns to the last good release";
-    return "`skep rollback -p %s` %s; %s".formatted(deployment.stack(), effect, logs);
+    return "`skep rollback -p %s` returns to the last good release; %s"
+        .formatted(deployment.stack(), logs);
   }
 }

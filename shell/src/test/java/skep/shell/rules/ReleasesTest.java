@@ -118,7 +118,7 @@ final class ReleasesTest {
 
     var script = skep("rollback --to 2").exits(1);
 
-    assertThat(script.err()).contains(warning, "status 500", "undoes this rollback");
+    assertThat(script.err()).contains(warning, "status 500").doesNotContain("skep rollback");
     swarm.pass(Duration.ofMinutes(1));
     assertThat(serving()).as("a rollback is never taken back").containsExactly("v2");
     skep("rollback").exits(0);
@@ -158,7 +158,8 @@ final class ReleasesTest {
     swarm.pass(Duration.ofMinutes(1));
     assertThat(serving()).containsExactly("v2");
     assertThat(verdicts()).isEqualTo("succeeded failed");
-    assertThat(skep("status").exits(1).out()).contains("FAILING", "skep rollback");
+    // Without visitors, nothing shows that it still fails.
+    assertThat(skep("status").exits(1).out()).contains("FAILING", "skep releases");
   }
 
   @Test

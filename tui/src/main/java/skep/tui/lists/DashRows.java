@@ -12,6 +12,8 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 import skep.client.IngressPort;
 import skep.client.PastProblem;
+import skep.client.SwarmStatus;
+import skep.client.SwarmStatus.ReportedHealth;
 import skep.model.Network;
 import skep.model.Node;
 import skep.model.SeriesKind;
@@ -128,10 +130,14 @@ public record DashRows(
     return services().stream().filter(row -> row.service().stack().equals(name)).toList();
   }
 
-  /// What to roll back when a service's last update has caused a problem: its project, unless
-  /// another of the project's services was updated later.
+  /// What to roll back when a service's last update has caused a problem: its project, unless the
+  /// blame rests on the service alone and another one was updated later.
   public Ref toRollBack(ServiceHealth blamed) {
-    return ProblemList.isLastUpdateOfProject(blamed, services())
+    boolean hasSuspect =
+        swarm.status().flatMap(SwarmStatus::health).map(ReportedHealth::releases).stream()
+            .flatMap(List::stream)
+            .anyMatch(release -> release.stack().equals(blamed.service().stack()));
+    return hasSuspect || ProblemList.isLastUpdateOfProject(blamed, services())
         ? Ref.stack(blamed.service().stack())
         : Ref.of(blamed);
   }

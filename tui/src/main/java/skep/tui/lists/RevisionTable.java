@@ -61,7 +61,10 @@ public final class RevisionTable {
 
   private static Cell outcome(RevisionInfo row) {
     return row.deployment()
-        .map(deployment -> new Cell(deployment.outcome(), style(deployment.verdict())))
+        .map(
+            deployment ->
+                new Cell(
+                    row.outcome(), row.turnedOutBad() ? Style.BAD : style(deployment.verdict())))
         .orElse(Cell.of(""));
   }
 

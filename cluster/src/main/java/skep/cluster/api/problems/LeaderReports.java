@@ -2,6 +2,7 @@ package skep.cluster.api.problems;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import skep.client.NetworkProblem;
 import skep.client.ReportedProblem;
@@ -12,6 +13,7 @@ import skep.cluster.api.ingress.RouteView;
 import skep.cluster.api.networks.NetworkEndpoints;
 import skep.cluster.api.view.VolumeView;
 import skep.cluster.api.volumes.DataWarnings;
+import skep.core.revisions.BadReleases;
 import skep.core.store.ClusterState;
 import skep.ingress.table.IngressFacts;
 import skep.watch.SwarmData;
@@ -53,6 +55,7 @@ public final class LeaderReports {
             new VolumeView(state).allWithFiles(),
             DataWarnings.ofSwarm(state, now),
             PushedImageEndpoints.uses(state)),
-        reported);
+        reported,
+        Optional.of(BadReleases.suspects(state, now)));
   }
 }

@@ -56,14 +56,19 @@ public final class RevisionEndpoints {
             WorkerAccess.FULL,
             new Answerer.Leader(
                 (manager, call) ->
-                    ClusterWrites.limited(manager.preview(call, request(call, isStack)))
+                    ClusterWrites.limited(manager.preview(call, request(call, isStack, 0)))
                         .thenApply(preview -> ApiResponse.rawJson(200, preview.result())))),
         Route.write(
             "POST",
             path + "/rollback",
             (writes, call) ->
-                writes.submit(
-                    call, request(call, isStack), json -> ApiResponse.rawJson(200, json))));
+                RollbackBlame.read(writes.manager(), call.id(), isStack)
+                    .thenCompose(
+                        blamedAt ->
+                            writes.submit(
+                                call,
+                                request(call, isStack, blamedAt),
+                                json -> ApiResponse.rawJson(200, json)))));
   }
 
   private static ApiResponse list(ClusterReads reads, Call call, boolean isStack) {
@@ -95,12 +100,12 @@ public final class RevisionEndpoints {
             .toList());
   }
 
-  private static ControlRequest request(Call call, boolean isStack) {
+  private static ControlRequest request(Call call, boolean isStack, long blamedAt) {
     var number = call.request().query("to").orElse("");
     if (!number.matches("[0-9]{1,18}")) {
       throw new ControlException(Kind.INVALID, "the parameter to must be a revision's number");
     }
     return new ControlRequest.RollBack(
-        call.id(), isStack, Long.parseLong(number), StackEndpoints.urlTimeout(call));
+        call.id(), isStack, Long.parseLong(number), StackEndpoints.urlTimeout(call), blamedAt);
   }
 }

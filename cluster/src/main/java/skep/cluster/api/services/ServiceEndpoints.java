@@ -23,6 +23,7 @@ import skep.core.requests.ControlException.Kind;
 import skep.core.requests.ControlRequest;
 import skep.core.requests.Lookup;
 import skep.core.requests.RouteRules;
+import skep.core.revisions.BadReleases;
 import skep.core.store.ClusterState;
 import skep.core.volumes.VolumeFacts;
 import skep.core.volumes.VolumeWarnings;
@@ -87,9 +88,29 @@ public final class ServiceEndpoints {
         isRollback
             ? previousSpec(service, call.id())
             : withCredentials(call, call.body(ServiceSpec.class, Optional.of(service.spec())));
-    var warnings = RouteRules.warnings(writes.manager().state(), spec);
-    var request = new ControlRequest.UpdateService(call.id(), version, spec, isRollback);
-    return withDataWarnings(writes, call, service.withSpec(spec), warnings)
+    var warnings = new ArrayList<>(RouteRules.warnings(writes.manager().state(), spec));
+    if (!isRollback) {
+      return update(
+          writes,
+          call,
+          service,
+          new ControlRequest.UpdateService(call.id(), version, spec),
+          warnings);
+    }
+    BadReleases.warning(writes.manager().state(), service, spec).ifPresent(warnings::add);
+    return RollbackBlame.read(writes.manager(), call.id(), false)
+        .thenApply(
+            blamedAt -> new ControlRequest.UpdateService(call.id(), version, spec, true, blamedAt))
+        .thenCompose(request -> update(writes, call, service, request, warnings));
+  }
+
+  private static CompletableFuture<ApiResponse> update(
+      ClusterWrites writes,
+      Call call,
+      Service service,
+      ControlRequest.UpdateService request,
+      List<String> warnings) {
+    return withDataWarnings(writes, call, service.withSpec(request.spec()), warnings)
         .thenCompose(
             all ->
                 writes.submit(

@@ -69,9 +69,7 @@ final class Stalls {
             false,
             cause,
             "%s: %s; `skep why %s` tells what it waits for".formatted(name, cause, name),
-            deployment.plannedOn() > 0 && deployment.changesServices()
-                ? "skep rollback -p " + deployment.stack()
-                : "skep why " + name));
+            "skep why " + name));
   }
 
   private static Duration limit(Service service) {

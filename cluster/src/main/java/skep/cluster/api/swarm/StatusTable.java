@@ -14,6 +14,7 @@ import skep.client.ReportedProblem;
 import skep.client.SwarmStatus;
 import skep.cluster.api.swarm.ManagerReports.Reply;
 import skep.core.orchestrator.Capacity;
+import skep.core.revisions.BadReleases;
 import skep.core.store.ClusterState;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
@@ -104,7 +105,9 @@ record StatusTable(
                 found,
                 state
                     .object(Webhook.KIND, Webhook.ID)
-                    .map(webhook -> (long) webhook.waiting().size()))));
+                    .map(webhook -> (long) webhook.waiting().size()),
+                BadReleases.suspects(state, moment.now()),
+                true)));
   }
 
   private static Quorum quorum(List<SwarmStatus.Manager> managers) {

@@ -1,0 +1,31 @@
+package skep.model;
+
+import io.avaje.jsonb.Json;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// The current release of a project, if it can be blamed for trouble: it is no rollback, and there
+/// is a good release to return to. Part of the swarm's status.
+///
+/// @param name its number and commit: `4 (1a2b3c4)`
+/// @param goodFrom when the good release was deployed
+/// @param since when the good release was left
+/// @param judgedAt when its rollout ended; absent while that runs
+/// @param services names of the services that differ from the good release
+/// @param unproven those of them whose rollout has not succeeded
+@Json
+public record SuspectRelease(
+    @Json.Property("Stack") String stack,
+    @Json.Property("Name") String name,
+    @Json.Property("GoodFrom") Instant goodFrom,
+    @Json.Property("Since") Instant since,
+    @Json.Property("JudgedAt") Optional<Instant> judgedAt,
+    @Json.Property("Services") List<String> services,
+    @Json.Property("Unproven") List<String> unproven) {
+  public SuspectRelease {
+    judgedAt = Fields.option(judgedAt);
+    services = Fields.list(services);
+    unproven = Fields.list(unproven);
+  }
+}

@@ -1,0 +1,214 @@
+package skep.watch;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import skep.client.RouteInfo;
+import skep.model.Node;
+import skep.model.Node.NodeState;
+import skep.model.Service;
+import skep.model.Service.UpdateStatus;
+import skep.model.StatusTexts;
+import skep.model.SuspectRelease;
+import skep.model.Task.TaskState;
+import skep.model.VolumeInfo;
+import skep.model.VolumeMove;
+import skep.view.Problem;
+import skep.view.ProblemKind;
+import skep.view.ProblemStep.StepKind;
+import skep.view.ServiceHealth;
+import skep.view.ServiceHealth.ServiceState;
+import skep.view.TaskHealth;
+import skep.view.UpdateBlame;
+
+/// Decides whether a release is to blame for what fails now. Nothing else advises a rollback: every
+/// interface reads the result from the [Problem].
+///
+/// @param problems the whole list, without blame
+record ReleaseBlame(
+    List<ServiceHealth> services,
+    Collection<Node> nodes,
+    SwarmReports reports,
+    List<Problem> problems,
+    Instant now) {
+
+  /// Trouble that begins later than this after a rollout has another cause.
+  private static final Duration PROBATION = Duration.ofMinutes(15);
+
+  /// How long a crash or a restart explains further trouble.
+  static final Duration AFTERMATH = Duration.ofMinutes(1);
+
+  /// The problems, of which those that a release has caused advise its rollback.
+  List<Problem> advised() {
+    return problems.stream().map(this::advised).toList();
+  }
+
+  private Problem advised(Problem problem) {
+    var subject = problem.services().stream().limit(1).flatMap(it -> find(it).stream()).findFirst();
+    var blamed = subject.flatMap(row -> suspect(row).filter(it -> isBlamed(it, problem, row)));
+    if (blamed.isEmpty()) {
+      return problem;
+    }
+    var release = blamed.get();
+    boolean isOfProject = !release.stack().isEmpty();
+    var note =
+        isOfProject && problem.kind() == ProblemKind.ROUTE_FAILING
+            ? "; after release " + release.name()
+            : "";
+    return new Problem(
+        problem.kind(),
+        problem.id(),
+        problem.name(),
+        problem.tone(),
+        problem.cause() + note,
+        problem.text() + note,
+        isOfProject
+            ? ProblemList.rollbackOf(release.stack())
+            : ProblemList.rollbackOf(subject.get(), services),
+        problem.services(),
+        List.of(StepKind.ROLL_BACK.of(subject.get().name())));
+  }
+
+  private Optional<ServiceHealth> find(String name) {
+    return services.stream().filter(row -> row.name().equals(name)).findFirst();
+  }
+
+  /// Outside a project, and with managers of earlier versions, the service's last update stands in
+  /// for a release. It has no stack and no name.
+  private Optional<SuspectRelease> suspect(ServiceHealth row) {
+    var service = row.service();
+    if (!service.stack().isEmpty() && reports.releases().isPresent()) {
+      return reports.releases().get().stream()
+          .filter(release -> release.stack().equals(service.stack()))
+          .findFirst();
+    }
+    if (!UpdateBlame.isRecent(service, Instant.MIN)) {
+      return Optional.empty();
+    }
+    var update = service.updateStatus();
+    var since = update.flatMap(UpdateStatus::startedAt).orElse(service.updatedAt());
+    var end = update.flatMap(UpdateStatus::completedAt);
+    var own = List.of(row.name());
+    var unproven = service.rollout().isPaused() ? own : List.<String>of();
+    return Optional.of(new SuspectRelease("", "", since, since, end, own, unproven));
+  }
+
+  private boolean isBlamed(SuspectRelease release, Problem problem, ServiceHealth row) {
+    boolean isFromRelease =
+        switch (problem.kind()) {
+          // Any service of the release may have broken the route.
+          case ROUTE_FAILING -> isOnProbation(release, failingSince(problem));
+          case SERVICE_FAILING, SERVICE_PENDING, UPDATE_PAUSED -> hasBroken(release, row);
+          case DEPLOYMENT_STALLED -> release.unproven().contains(row.name());
+          default -> false;
+        };
+    if (!isFromRelease) {
+      return false;
+    }
+    var project = services.stream().filter(it -> isBeside(it.service(), row.service())).toList();
+    return nodes.stream().noneMatch(it -> isMissed(it) && hasRunOn(project, it, release.since()))
+        && project.stream()
+            .flatMap(member -> reports.data().volumesOf(member.name()).stream())
+            .noneMatch(volume -> hasNewDataSince(volume, release.since()))
+        && ProblemList.dependencies(List.of(row.name()), services).stream()
+            .flatMap(name -> find(name).stream())
+            .noneMatch(dependency -> isDisturbed(release, dependency));
+  }
+
+  private static boolean isBeside(Service one, Service other) {
+    return one.stack().isEmpty() ? one.id().equals(other.id()) : one.stack().equals(other.stack());
+  }
+
+  private Instant failingSince(Problem problem) {
+    return reports.routes().stream()
+        .filter(route -> route.route().equals(problem.id()))
+        .flatMap(route -> route.failingSince().stream())
+        .findFirst()
+        .orElse(now);
+  }
+
+  private static boolean isOnProbation(SuspectRelease release, Instant time) {
+    return !time.isBefore(release.since())
+        && release.judgedAt().filter(end -> end.plus(PROBATION).isBefore(time)).isEmpty();
+  }
+
+  /// Whether the release has changed a service that was well before, and fails since.
+  private boolean hasBroken(SuspectRelease release, ServiceHealth row) {
+    var failedAt = row.trouble().map(ReleaseBlame::failedAt).orElse(now);
+    // A service's own update counts only if it has replaced the tasks, so their trouble is not
+    // older.
+    boolean isOfNewTask = release.stack().isEmpty() && failedAt.isBefore(release.since());
+    var time = isOfNewTask ? release.since() : failedAt;
+    boolean isBlocked = row.state() == ServiceState.PAUSED && row.service().rollout().isHeld();
+    return release.services().contains(row.name())
+        && (isBlocked || UpdateBlame.fitsUpdate(row))
+        && (release.unproven().contains(row.name()) || isOnProbation(release, time))
+        && row.tasks().stream()
+            .filter(task -> task.isFailed() && !task.isInterrupted())
+            .filter(task -> !task.task().createdAt().isBefore(release.goodFrom()))
+            .map(ReleaseBlame::failedAt)
+            .noneMatch(
+                at -> at.isBefore(release.since()) && at.plus(AFTERMATH).isAfter(release.since()));
+  }
+
+  /// By the leader's clock, like the times of releases.
+  private static Instant failedAt(TaskHealth row) {
+    var task = row.task();
+    return row.isFailed() && task.updatedAt().isAfter(task.createdAt())
+        ? task.updatedAt()
+        : task.createdAt();
+  }
+
+  /// Whether a dependency is out of service, or was a moment ago, through no fault of the release.
+  private boolean isDisturbed(SuspectRelease release, ServiceHealth dependency) {
+    if (dependency.service().spec().runsToEnd()) {
+      return false;
+    }
+    if (dependency.state() != ServiceState.RUNNING) {
+      return dependency.trouble().isEmpty() || !hasBroken(release, dependency);
+    }
+    var settled = release.judgedAt().orElse(now);
+    return dependency.tasks().stream()
+        .filter(TaskHealth::isRunning)
+        .map(row -> row.task().createdAt())
+        .anyMatch(start -> start.isAfter(settled) && start.plus(AFTERMATH).isAfter(now));
+  }
+
+  /// A node counts as Down only after some time. Its session and the other managers tell earlier.
+  private boolean isMissed(Node node) {
+    return node.status().state() != NodeState.READY
+        || problems.stream().anyMatch(problem -> reportsAbsence(problem, node))
+        || reports.routes().stream()
+            .map(RouteInfo::nodes)
+            .flatMap(List::stream)
+            .anyMatch(it -> it.nodeId().equals(node.id()) && StatusTexts.hasNoSession(it.text()));
+  }
+
+  static boolean reportsAbsence(Problem problem, Node node) {
+    return problem.name().equals(node.name())
+        && (problem.subject() == Problem.Subject.NODE
+            || problem.kind() == ProblemKind.MANAGER_UNREACHABLE);
+  }
+
+  /// Whether the node runs a task of the project, or did until that was given up after `since`.
+  static boolean hasRunOn(List<ServiceHealth> project, Node node, Instant since) {
+    return project.stream()
+        .flatMap(row -> row.tasks().stream())
+        .map(TaskHealth::task)
+        .filter(task -> task.nodeId().equals(Optional.of(node.id())))
+        .filter(task -> task.state() == TaskState.RUNNING)
+        .anyMatch(task -> task.isLive() || task.updatedAt().isAfter(since));
+  }
+
+  /// Whether a restore or a promotion has replaced the volume's data, or a move stops its services.
+  static boolean hasNewDataSince(VolumeInfo volume, Instant since) {
+    return volume.move().stream()
+        .anyMatch(
+            move ->
+                move.phase().isHolding()
+                    || (move.cause() != VolumeMove.MoveCause.MOVE
+                        && move.updatedAt().isAfter(since)));
+  }
+}

@@ -1,0 +1,206 @@
+package skep.cluster.api.ingress;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import skep.client.ReportedProblem;
+import skep.cluster.manager.jobs.RouteOnsets;
+import skep.core.notices.NoticeReconciler;
+import skep.core.notices.NoticeReconciler.TroubleChange;
+import skep.core.reconcile.World;
+import skep.core.requests.ControlRequest;
+import skep.core.requests.SampleDeploys;
+import skep.core.revisions.BadReleases;
+import skep.core.store.StoredObjects;
+import skep.ingress.table.ErrorSpell.SpellReport;
+import skep.ingress.table.IngressFacts;
+import skep.ingress.table.IngressFacts.NodeFacts;
+import skep.ingress.table.IngressFacts.RecentRequests;
+import skep.ingress.table.RouteOutcomes;
+import skep.model.ClusterObject;
+import skep.model.Feature;
+import skep.model.ModelJson;
+import skep.model.Node.NodeRole;
+import skep.model.Node.NodeState;
+import skep.model.RouteSpec.Match;
+import skep.model.ServiceMode;
+import skep.model.ServiceRevision;
+import skep.model.VolumeInfo;
+import skep.model.Webhook;
+import skep.view.Problem;
+import skep.view.ProblemKind;
+import skep.view.ServiceHealth;
+import skep.watch.Diagnosis;
+import skep.watch.ProblemList;
+import skep.watch.SwarmData;
+import skep.watch.SwarmReports;
+
+/// A quarter of a route's requests fail after release 2 of its project.
+final class RouteBlameTest {
+  private final World world = new World().nodes("n1");
+  private List<String> sessions = List.of("n1");
+  private List<ReportedProblem> reported = List.of();
+  private SwarmData data = SwarmData.NONE;
+  private Duration failingFor = Duration.ofSeconds(8);
+
+  @BeforeEach
+  void deploy() {
+    world.put(StoredObjects.cluster());
+    var labels = Map.of(ClusterObject.STACK_LABEL, "shop", "skep.route.a.test", "80/http");
+    var web = World.spec("shop_web", ServiceMode.replicated(1)).withLabels(new TreeMap<>(labels));
+    for (var image : List.of("web:1", "web:2")) {
+      var specs = List.of(web.withTaskTemplate(web.taskTemplate().withImage(image)));
+      world.ask(SampleDeploys.of("shop", List.of(), List.of(), List.of(), specs, false));
+      settle();
+    }
+  }
+
+  private void settle() {
+    world.run().pass(Duration.ofSeconds(10));
+    world.run().pass(Duration.ofMinutes(1));
+  }
+
+  private SwarmReports reports() {
+    var now = world.now();
+    var nodes = new TreeMap<String, NodeFacts>();
+    var quiet =
+        new NodeFacts(
+            1, List.of(), List.of(), new TreeMap<>(), List.of(), List.of(), RecentRequests.NONE);
+    sessions.forEach(id -> nodes.put(id, quiet));
+    var outcomes = RouteOutcomes.NONE.with(new SpellReport(failingFor.toMillis(), 0, 24, 6), now);
+    var facts =
+        new IngressFacts(1, nodes, new TreeMap<>(Map.of(new Match("a.test", "/"), outcomes)));
+    var routes = new RouteView(world.state(), facts).routes(now);
+    var releases = Optional.of(BadReleases.suspects(world.state(), now));
+    return new SwarmReports(List.of(), List.of(), routes, List.of(), data, reported, releases);
+  }
+
+  private List<Problem> problems(List<ServiceHealth> services) {
+    var nodes = world.state().nodes().values();
+    return ProblemList.of(services, nodes, List.of(), reports(), world.now());
+  }
+
+  private void restore(Instant end) {
+    var json =
+        """
+        {"Name":"shop_db","Type":"local","State":"ok","Services":["shop_web"],"Move":{"ID":"m",
+         "UpdatedAt":"%s","Cause":"restore","Phase":"done","Target":{"NodeID":"n1","ID":"c"}}}
+        """
+            .formatted(end);
+    data = new SwarmData(List.of(ModelJson.read(VolumeInfo.class, json)), List.of());
+  }
+
+  private void rollBack(long blamedAt) {
+    world.ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, blamedAt));
+    settle();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          nothing             | the trouble began with | rollback -p shop
+          it lasts for hours  | the trouble began with | rollback -p shop
+          an idle host dies   | the trouble began with | rollback -p shop
+          an earlier restore  | the trouble began with | rollback -p shop
+          it begins late      | does not know why      | service logs shop_web
+          it began before     | does not know why      | service logs shop_web
+          a rollback          | does not know why      | service logs shop_web
+          a closed session    | does not know why      | service logs shop_web
+          a silent host       | n1 does not answer     | node wait n1
+          a missing manager   | n1 does not answer     | node wait n1
+          a host has died     | does not know why      | service logs shop_web
+          a restore           | is being replaced      | volume inspect --pretty shop_db
+          """)
+  void the_release_is_blamed_only_if_nothing_else_explains_the_errors(
+      String event, String cause, String command) {
+    switch (event) {
+      case "it lasts for hours" -> {
+        failingFor = Duration.ofHours(3);
+        world.pass(failingFor);
+      }
+      case "an idle host dies" -> world.nodes("n2").nodeState("n2", NodeState.DOWN);
+      case "an earlier restore" -> restore(world.now().minusSeconds(600));
+      case "it begins late" -> world.pass(Duration.ofMinutes(16));
+      case "it began before" -> failingFor = Duration.ofMinutes(2);
+      case "a rollback" -> rollBack(0);
+      case "a closed session" -> sessions = List.of();
+      case "a silent host" -> world.nodeState("n1", NodeState.UNKNOWN);
+      case "a missing manager" -> {
+        var kind = ProblemKind.MANAGER_UNREACHABLE.word();
+        reported = List.of(new ReportedProblem(kind, "r1", "n1", true, "", "", ""));
+      }
+      case "a host has died" -> {
+        world.nodes("n2").nodeState("n1", NodeState.DOWN);
+        sessions = List.of("n2");
+        settle();
+      }
+      case "a restore" -> restore(world.now().minusSeconds(5));
+      default -> {}
+    }
+    var state = world.state();
+    var nodes = List.copyOf(state.nodes().values());
+    var services =
+        state.services().values().stream()
+            .map(
+                it ->
+                    ServiceHealth.of(
+                        it, state.tasksOfService(it.id()).values(), nodes, world.now()))
+            .toList();
+    var problems = problems(services);
+
+    var found = Diagnosis.of(services, List.of(), problems, nodes, data, List.of(), world.now());
+
+    assertThat(found).hasSize(1);
+    assertThat(found.getFirst().cause()).contains(cause);
+    assertThat(found.getFirst().command()).isEqualTo("skep " + command);
+    assertThat(problems.stream().anyMatch(it -> it.text().endsWith("; after release 2")))
+        .isEqualTo(command.startsWith("rollback"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 1", "1, 0"})
+  void only_managers_that_all_know_it_store_a_bad_release(int levelsBehind, int stored) {
+    var node = world.state().node("n1").orElseThrow();
+    var manager = StoredObjects.node("m1", NodeRole.MANAGER);
+    int level = Feature.BAD_RELEASES.level() - levelsBehind;
+    world.put(manager.withDescription(node.description().withLevel(level)));
+
+    rollBack(world.state().revision());
+
+    assertThat(world.state().all(ServiceRevision.KIND).values())
+        .filteredOn(ServiceRevision::isBad)
+        .hasSize(stored);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8, 22", "600, 10"})
+  void a_new_leader_counts_the_time_towards_the_notice_from_the_first_error(int age, int delay) {
+    failingFor = Duration.ofSeconds(age);
+    var webhook = Webhook.of("http://hook", world.now(), world.state().revision());
+    SortedMap<String, TroubleChange> changes = new TreeMap<>();
+    int seconds = -1;
+    while (webhook.waiting().isEmpty() && seconds++ < 60) {
+      var known = RouteOnsets.added(changes, reports().routes(), world.now());
+      var plan =
+          NoticeReconciler.plan(
+              world.state(), webhook, known, world.now(), () -> "n", this::problems);
+      webhook = plan.webhook();
+      changes = plan.changes();
+      world.pass(Duration.ofSeconds(1));
+    }
+
+    assertThat(seconds).isEqualTo(delay);
+    assertThat(webhook.waiting().getFirst().text()).contains("6 of the last 24 requests failed");
+  }
+}
