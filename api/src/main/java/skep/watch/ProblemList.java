@@ -48,7 +48,6 @@ import skep.view.ServiceHealth.ServiceState;
 import skep.view.StandbyText;
 import skep.view.TaskHealth;
 import skep.view.Tone;
-import skep.view.UpdateBlame;
 import skep.view.VolumeText;
 
 /// Decides what is wrong in a swarm, for the dashboard, the prompt, `doctor`, `why`, the metrics
@@ -111,7 +110,7 @@ public final class ProblemList {
         list.absent.stream().filter(node -> !list.isJoining(node)).map(list::absentNode).toList());
     // The sort is stable.
     list.problems.sort(Comparator.comparing(problem -> !problem.isError()));
-    return List.copyOf(list.problems);
+    return new ReleaseBlame(services, nodes, reports, list.problems, now).advised();
   }
 
   /// The nodes that are not ready and without which the service cannot run: they have its task or
@@ -351,14 +350,12 @@ public final class ProblemList {
             isBroken(health) ? Tone.BAD : Tone.WARNING,
             cause,
             "%s %s: %s (%s)".formatted(name, verb, cause, count),
-            UpdateBlame.explains(health)
-                ? rollbackOf(health, services)
-                : health
-                    .trouble()
-                    .map(TaskHealth::task)
-                    .filter(OomText::isFatal)
-                    .map(OomText::fix)
-                    .orElse((isFailing ? "skep service logs " : "skep service why ") + name),
+            health
+                .trouble()
+                .map(TaskHealth::task)
+                .filter(OomText::isFatal)
+                .map(OomText::fix)
+                .orElse((isFailing ? "skep service logs " : "skep service why ") + name),
             affected,
             ServiceSteps.of(health, reports.data()));
     add(problem, nodesBehind(problem));
