@@ -78,7 +78,10 @@ fi
 pid=
 for f in /run/docker.pid /var/run/docker.pid; do [ -s $f ] && pid=$(cat $f) && break; done
 [ -n "$pid" ] && [ -d "/proc/$pid" ] && say docker.process "$pid"
-if have docker && [ -w /run/docker.sock ]; then
+# A connection would start a Docker that somebody has stopped, through docker.socket.
+if [ -z "$pid" ] && [ -d /run/systemd/system ] && ! systemctl is-active --quiet docker.service &&
+  systemctl show -p ActiveExitTimestampMonotonic docker.service 2>/dev/null | grep -q '=[1-9]'; then :
+elif have docker && [ -w /run/docker.sock ]; then
   timeout 5 docker info --format '{{.ServerVersion}} {{.Swarm.LocalNodeState}}' 2>/dev/null | {
     read -r version swarm && say docker.version "$version" && say docker.swarm "$swarm"
   }

@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import skep.base.DockerUnit;
 import skep.base.Failures;
 import skep.base.Inodes;
 import skep.base.ProcessDirectory;
@@ -552,6 +553,9 @@ final class DoctorCommand {
             "DOCKER_HOST is " + socket, "skep needs this machine's: unset it");
       }
       var path = socket.substring("unix://".length());
+      if (DockerUnit.LOCAL.isStopped(path)) {
+        return new HostFindings.Engine.Silent("the Docker Engine was stopped", DockerUnit.START);
+      }
       var client =
           ApiClient.over(path, "systemctl start docker", DaemonDialer.unix(Path.of(path)))
               .withTimeout(PROBE_TIMEOUT);

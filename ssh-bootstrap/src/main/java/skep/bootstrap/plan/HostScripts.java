@@ -292,7 +292,7 @@ final class HostScripts {
       case "service.start" ->
           STOP
               + STOP_PROXIES
-              + "if [ -d /run/systemd/system ]; then systemctl stop 'skep-socket-*'; fi\n"
+              + "if [ -d /run/systemd/system ]; then systemctl stop 'skep-socket-*' 'skep-docker-*'; fi\n"
               + "rm -rf /run/skep";
       case "service.install" ->
           "if [ -d /run/systemd/system ]; then systemctl disable skep.service; fi\n"

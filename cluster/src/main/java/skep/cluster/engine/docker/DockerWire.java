@@ -10,15 +10,17 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.security.GeneralSecurityException;
+import skep.base.DockerUnit;
 import skep.cluster.engine.EngineDialer.EngineConnection;
 
 /// A connection to the engine for requests that docker-java does not support.
 sealed interface DockerWire extends EngineConnection {
 
-  /// Connects to the engine that docker-java uses.
+  /// Connects to the engine that docker-java uses. Every connection of the daemon is made here.
   static DockerWire dial(DockerClientConfig config) throws IOException {
     var host = config.getDockerHost();
     if ("unix".equals(host.getScheme())) {
+      DockerUnit.LOCAL.requireNotStopped(host.getPath());
       return new OfChannel(SocketChannel.open(UnixDomainSocketAddress.of(host.getPath())));
     }
     var plain = new Socket();
