@@ -23,6 +23,8 @@ import java.util.TreeMap;
 ///   manager runs one
 /// @param shortages the resources that its host is short of, with their use when that began (skep's
 ///   field); empty from earlier versions, and while a manager runs one
+/// @param engineOutage why its Docker Engine does not answer (skep's field); absent from earlier
+///   versions, and while a manager runs one
 @Json
 @RecordBuilder
 public record NodeDescription(
@@ -38,7 +40,8 @@ public record NodeDescription(
     @Json.Property("SkepFullDisk") Optional<String> fullDisk,
     @Json.Property("SkepDevices") List<String> devices,
     @Json.Property("SkepVersion") Optional<String> skepVersion,
-    @Json.Property("SkepShortages") List<ResourceUse> shortages)
+    @Json.Property("SkepShortages") List<ResourceUse> shortages,
+    @Json.Property("SkepEngineOutage") Optional<EngineOutage> engineOutage)
     implements NodeDescriptionBuilder.With {
 
   @Json.Creator
@@ -55,6 +58,39 @@ public record NodeDescription(
     devices = Fields.list(devices);
     skepVersion = Fields.option(skepVersion);
     shortages = Fields.list(shortages);
+    engineOutage = Fields.option(engineOutage);
+  }
+
+  /// With an Engine that answers.
+  public NodeDescription(
+      String hostname,
+      Platform platform,
+      Resources resources,
+      EngineDescription engine,
+      Optional<TlsInfo> tlsInfo,
+      int level,
+      List<String> addresses,
+      Optional<DataPath> dataPath,
+      Optional<Long> heapBytes,
+      Optional<String> fullDisk,
+      List<String> devices,
+      Optional<String> skepVersion,
+      List<ResourceUse> shortages) {
+    this(
+        hostname,
+        platform,
+        resources,
+        engine,
+        tlsInfo,
+        level,
+        addresses,
+        dataPath,
+        heapBytes,
+        fullDisk,
+        devices,
+        skepVersion,
+        shortages,
+        Optional.empty());
   }
 
   /// Without shortages.
@@ -308,6 +344,20 @@ public record NodeDescription(
       engineVersion = Fields.text(engineVersion);
       labels = Fields.map(labels);
       plugins = Fields.list(plugins);
+    }
+  }
+
+  /// Why a node's Docker Engine does not answer, although it has not crashed.
+  public enum EngineOutage {
+    /// It takes connections, but hangs or is very slow. Its containers keep running.
+    SILENT,
+    /// Somebody has stopped its systemd unit.
+    STOPPED;
+
+    /// The name in JSON.
+    @Json.Value
+    public String wire() {
+      return name().toLowerCase(Locale.ROOT);
     }
   }
 

@@ -35,6 +35,11 @@ public final class StatusTexts {
   private static final String AFTER_RELEASE = "after release ";
   private static final String STOPS_FIRST = " stops before its successor starts: ";
 
+  /// The kernel's words for a full disk, and those of a node that keeps its reserve.
+  private static final Pattern NO_SPACE =
+      Pattern.compile(
+          "(?i)no space left on device|disk quota exceeded|free disk space on that node");
+
   private static final Pattern VOLUMES =
       Pattern.compile("^volume (\\S+)(?: is on [^,;]+ and volume (\\S+) on )?");
   private static final Pattern DEPENDENCY = Pattern.compile("^waits for ([^\\s,]+),? ");
@@ -96,9 +101,10 @@ public final class StatusTexts {
 
   /// What an error of the Engine or of a registry means.
   public static CauseKind ofEngine(String error) {
-    return error.contains("bind source path does not exist")
-        ? CauseKind.BIND_SOURCE_MISSING
-        : CauseKind.OTHER;
+    if (error.contains("bind source path does not exist")) {
+      return CauseKind.BIND_SOURCE_MISSING;
+    }
+    return NO_SPACE.matcher(error).find() ? CauseKind.NO_SPACE : CauseKind.OTHER;
   }
 
   static TaskCause causeOf(TaskStatus status) {

@@ -59,6 +59,8 @@ public record TaskCause(
     ENDED_WITH_NODE,
     /// The host path of a bind mount does not exist.
     BIND_SOURCE_MISSING,
+    /// Could not be prepared or started, because a disk of its node is full.
+    NO_SPACE,
     /// Was stopped from outside, or ended with its host or its Engine.
     INTERRUPTED,
     /// Exited with 255, which Docker reports for all running containers after a power cut. A

@@ -9,6 +9,7 @@ import skep.model.Node.Availability;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
+import skep.model.NodeAbility;
 import skep.model.StatusTexts;
 
 /// Health of a node.
@@ -71,6 +72,19 @@ public record NodeHealth(Node node, String role, int running, int others) {
         .toList();
   }
 
+  /// What helps a node whose Docker Engine is silent or stopped; empty for any other node.
+  public static Optional<String> engineFix(Node node) {
+    return switch (NodeAbility.of(node)) {
+      case ENGINE_SILENT ->
+          Optional.of(
+              "on %s: check the load and `journalctl -u docker`; if it hangs, `sudo systemctl restart docker`"
+                  .formatted(node.name()));
+      case ENGINE_STOPPED ->
+          Optional.of("on %s: sudo systemctl start docker".formatted(node.name()));
+      case ANY_WORK, DISK_FULL, ABSENT -> Optional.empty();
+    };
+  }
+
   /// @param leader raft id of the leader; empty: taken from the node's own status
   static NodeHealth of(Node node, String leader, int running, int others) {
     return new NodeHealth(node, role(node, leader), running, others);
@@ -94,8 +108,7 @@ public record NodeHealth(Node node, String role, int running, int others) {
 
   /// Whether the node is connected and gets new tasks.
   public boolean isReady() {
-    return node.status().state() == NodeState.READY
-        && node.spec().availability() == Availability.ACTIVE;
+    return NodeAbility.of(node).takesWork() && node.spec().availability() == Availability.ACTIVE;
   }
 
   /// State and availability for people, in capitals if they need attention: `ready`, `DRAIN`, `DOWN
@@ -104,12 +117,13 @@ public record NodeHealth(Node node, String role, int running, int others) {
     if (isReady()) {
       return "ready";
     }
-    var state = node.status().state().name();
+    boolean isStalled = node.status().state() == NodeState.READY && engineFix(node).isPresent();
+    var state = isStalled ? "STALLED" : node.status().state().name();
     var availability = node.spec().availability();
     if (availability == Availability.ACTIVE) {
       return state;
     }
-    return node.status().state() == NodeState.READY
+    return NodeAbility.of(node).takesWork()
         ? availability.name()
         : state + " " + availability.name();
   }
@@ -123,6 +137,9 @@ public record NodeHealth(Node node, String role, int running, int others) {
   /// Why the node is not ready, why a manager has no vote, or what its host is short of; empty
   /// without a reason.
   public String reason() {
+    if (engineFix(node).isPresent()) {
+      return NodeAbility.of(node).reason();
+    }
     return isReady() || node.status().message().isEmpty()
         ? node.managerStatus()
             .map(ManagerStatus::message)

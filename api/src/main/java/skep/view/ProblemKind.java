@@ -19,6 +19,8 @@ public enum ProblemKind {
   NODE_DOWN(Subject.NODE),
   /// The node is not ready, and does not count as down yet.
   NODE_SILENT(Subject.NODE),
+  /// The node is connected, but its Docker Engine hangs or is very slow.
+  ENGINE_SILENT(Subject.NODE),
   /// A promotion or demotion cannot finish.
   ROLE_CHANGE_STUCK(Subject.NODE),
   /// A disk has little space or few inodes left.

@@ -23,6 +23,7 @@ import skep.model.ComposeOrder;
 import skep.model.Constraint;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.NodeAbility;
 import skep.model.ScheduleStatus;
 import skep.model.TaskCause;
 import skep.model.VolumeBackup;
@@ -78,7 +79,7 @@ public final class ProblemList {
     this.nodes = List.copyOf(nodes);
     this.absent =
         nodes.stream()
-            .filter(node -> node.status().state() != NodeState.READY)
+            .filter(node -> !NodeAbility.of(node).takesWork())
             .sorted(Comparator.comparing(Node::name, NaturalOrder.ORDER))
             .toList();
     this.reports = reports;
@@ -113,7 +114,7 @@ public final class ProblemList {
     return new ReleaseBlame(services, nodes, reports, list.problems, now).advised();
   }
 
-  /// The nodes that are not ready and without which the service cannot run: they have its task or
+  /// The nodes that take no work and without which the service cannot run: they have its task or
   /// its data, or only they meet its constraints.
   public static List<Node> awaitedNodes(
       ServiceHealth health, Collection<Node> nodes, SwarmData data) {
@@ -133,11 +134,11 @@ public final class ProblemList {
     var constraints = health.service().spec().taskTemplate().placement().constraints();
     var fitting = nodes.stream().filter(node -> Constraint.allMet(constraints, node)).toList();
     if (!constraints.isEmpty()
-        && fitting.stream().noneMatch(node -> node.status().state() == NodeState.READY)) {
+        && fitting.stream().noneMatch(node -> NodeAbility.of(node).takesWork())) {
       fitting.forEach(node -> ids.add(node.id()));
     }
     return nodes.stream()
-        .filter(node -> ids.contains(node.id()) && node.status().state() != NodeState.READY)
+        .filter(node -> ids.contains(node.id()) && !NodeAbility.of(node).takesWork())
         .toList();
   }
 
@@ -223,7 +224,11 @@ public final class ProblemList {
             .map(ServiceHealth::name)
             .toList();
     var state = node.status().state();
-    var detail = NodeHealth.cause(node.status().message());
+    boolean isConnected = state == NodeState.READY;
+    var word = isConnected ? "stalled" : state.wire();
+    var detail =
+        isConnected ? NodeAbility.of(node).reason() : NodeHealth.cause(node.status().message());
+    var engineFix = NodeHealth.engineFix(node);
     var promotable =
         reports.data().volumes().stream()
             .filter(
@@ -254,17 +259,23 @@ public final class ProblemList {
             .orElse(
                 "check that %s is on and reachable, then run skep doctor there"
                     .formatted(node.name()));
+    var kind =
+        NodeAbility.of(node) == NodeAbility.ENGINE_SILENT
+            ? ProblemKind.ENGINE_SILENT
+            : state == NodeState.DOWN ? ProblemKind.NODE_DOWN : ProblemKind.NODE_SILENT;
     return new Problem(
         Subject.NODE,
         node.id(),
         node.name(),
-        state == NodeState.DOWN ? Tone.BAD : Tone.WARNING,
-        state.wire().toUpperCase(Locale.ROOT) + rest,
-        node.name() + " is " + state.wire() + rest,
-        fix,
+        kind == ProblemKind.NODE_SILENT ? Tone.WARNING : Tone.BAD,
+        word.toUpperCase(Locale.ROOT) + rest,
+        node.name() + " is " + word + rest,
+        engineFix.orElse(fix),
         waiting,
-        state == NodeState.DOWN ? ProblemKind.NODE_DOWN : ProblemKind.NODE_SILENT,
-        state == NodeState.DOWN ? stepsWithout(node, waiting, caused) : List.of(),
+        kind,
+        state == NodeState.DOWN && engineFix.isEmpty()
+            ? stepsWithout(node, waiting, caused)
+            : List.of(),
         caused);
   }
 

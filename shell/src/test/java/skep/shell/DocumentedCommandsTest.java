@@ -49,6 +49,7 @@ class DocumentedCommandsTest {
           "ssh",
           "ssh-keygen",
           "ssh-keyscan",
+          "systemctl",
           "update-ca-certificates");
 
   /// Texts of the code that only look like commands.

@@ -29,6 +29,7 @@ import skep.model.ClusterObject;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.NodeDescription;
+import skep.model.NodeDescription.EngineOutage;
 import skep.model.OomKills;
 import skep.model.ResourceUse.ResourceKind;
 import skep.model.ScheduleStatus;
@@ -198,6 +199,13 @@ final class FaultySwarm {
     web =
         web.withSpec(
             web.spec().withTaskTemplate(web.spec().taskTemplate().withPlacement(placement)));
+    return this;
+  }
+
+  FaultySwarm silentEngine() {
+    var node = nodes.getLast();
+    var silent = node.description().withEngineOutage(Optional.of(EngineOutage.SILENT));
+    nodes = List.of(nodes.getFirst(), node.withDescription(silent));
     return this;
   }
 

@@ -118,6 +118,14 @@ final class ProblemsEverywhereTest {
             "warning",
             false),
         new Fault(
+            "Engine hangs",
+            FaultySwarm::silentEngine,
+            Tone.BAD,
+            "its Docker Engine does not answer",
+            "systemctl restart docker",
+            "failing",
+            false),
+        new Fault(
             "disk is full",
             FaultySwarm::fullDisk,
             Tone.BAD,

@@ -310,6 +310,7 @@ public final class Agent {
         .withHostname(given.hostname().isEmpty() ? config.hostname() : given.hostname())
         .withDataPath(overlay.dataPath().map(path -> path.at(config.dataPath())))
         .withTlsInfo(tlsInfo)
+        .withEngineOutage(runner.outage())
         .withHeapBytes(config.heapBytes())
         .withSkepVersion(config.skepVersion())
         .withLevel(Feature.LEVEL);
@@ -365,7 +366,7 @@ public final class Agent {
 
     @Override
     public boolean isEngineUp() {
-      return runner.isEngineReachable();
+      return runner.isEngineUp();
     }
 
     @Override
@@ -489,6 +490,14 @@ public final class Agent {
     @Override
     public void engineReturned() {
       describe();
+    }
+
+    @Override
+    public void outageChanged() {
+      describeAgain();
+      if (!isStarted && runner.outage().isPresent()) {
+        described(Optional.empty()); // The session does not wait for a silent engine.
+      }
     }
 
     @Override

@@ -28,6 +28,7 @@ import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.TaskSocket;
 import skep.model.ComposeLabels;
 import skep.model.NodeDescription;
+import skep.model.NodeDescription.EngineOutage;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.Task.TaskStatus;
@@ -73,6 +74,7 @@ final class TaskRunner {
   private boolean isListed;
   private boolean isListing;
   private boolean isEngineReachable = true;
+  private Optional<EngineOutage> outage = Optional.empty();
   private boolean isAssigned;
   private boolean isClearing;
   private boolean isStopped;
@@ -92,6 +94,9 @@ final class TaskRunner {
     void maskedSockets(List<TaskSocket> sockets);
 
     void engineReturned();
+
+    /// The result of [TaskRunner#outage] has changed.
+    void outageChanged();
 
     /// No container of this swarm is left; called only after {@link #assignNothing}.
     void cleared();
@@ -138,7 +143,12 @@ final class TaskRunner {
 
                   @Override
                   public void reachable(boolean reachable) {
-                    loop.execute(() -> engineReachable(reachable));
+                    loop.execute(() -> engineReachable(reachable, Optional.empty()));
+                  }
+
+                  @Override
+                  public void outage(EngineOutage cause) {
+                    loop.execute(() -> engineReachable(false, Optional.of(cause)));
                   }
                 }));
     list();
@@ -236,8 +246,8 @@ final class TaskRunner {
       return;
     }
     listTimer = Optional.of(loop.schedule(LIST_PERIOD, this::list));
-    if (!isEngineReachable) {
-      engineReachable(true);
+    if (!isEngineReachable && outage.isEmpty()) {
+      engineReachable(true, outage);
     }
     isListed = true;
     var present = new HashSet<String>();
@@ -326,16 +336,27 @@ final class TaskRunner {
     return starts > 0;
   }
 
-  boolean isEngineReachable() {
-    return isEngineReachable;
+  /// Whether the engine's containers can be running. Those of a silent engine are.
+  boolean isEngineUp() {
+    return isEngineReachable || outage.equals(Optional.of(EngineOutage.SILENT));
   }
 
-  private void engineReachable(boolean reachable) {
+  Optional<EngineOutage> outage() {
+    return outage;
+  }
+
+  private void engineReachable(boolean reachable, Optional<EngineOutage> cause) {
+    if (!outage.equals(cause)) {
+      outage = cause;
+      outcome.outageChanged();
+    }
     if (isStopped || isEngineReachable == reachable) {
       return;
     }
     isEngineReachable = reachable;
-    LOG.log(Level.INFO, "engine is " + (reachable ? "back" : "unreachable"));
+    LOG.log(
+        Level.INFO,
+        "engine is " + (reachable ? "back" : cause.map(EngineOutage::wire).orElse("unreachable")));
     if (reachable) {
       for (var task : tasks.values()) {
         task.retryNow();

@@ -7,7 +7,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import skep.base.Failures;
 import skep.cluster.api.ApiRequest.Origin;
+import skep.core.store.ClusterState;
 import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.NodeAbility;
 
 /// Requests from managers to nodes, and the texts of their failures.
 public final class NodeRequests {
@@ -35,6 +38,17 @@ public final class NodeRequests {
             response ->
                 response.status() == 200 ? ModelJson.readList(type, response.text()) : List.<T>of())
         .exceptionally(_ -> List.of());
+  }
+
+  /// Whether a question about the Engines of all nodes goes to this one. A silent Engine may only
+  /// be slow, so it is asked if no other node takes work.
+  public static boolean isWorthAsking(ClusterState state, Node node) {
+    var ability = NodeAbility.of(node);
+    return ability.takesWork()
+        || (ability == NodeAbility.ENGINE_SILENT
+            && state.nodes().values().stream()
+                .map(NodeAbility::of)
+                .noneMatch(NodeAbility::takesWork));
   }
 
   private static ApiRequest of(

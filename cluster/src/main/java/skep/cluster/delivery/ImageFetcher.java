@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -15,6 +16,7 @@ import skep.client.PushedImages.ImageSources;
 import skep.client.TransferRequest;
 import skep.cluster.delivery.NodeImages.ImageLeader;
 import skep.cluster.transfer.Transfers;
+import skep.model.NodeAbility;
 import skep.oci.LayerExchange;
 
 /// Gets a pushed image from other nodes. A holder serves few readers at a time, and each reader
@@ -23,6 +25,7 @@ record ImageFetcher(ImageLeader leader, Transfers transfers, ImageStore store) {
   /// The error of a holder that has enough readers.
   static final String BUSY = "the node is busy sending images";
 
+  private static final List<String> TEMPORARY = List.of(BUSY, NodeAbility.ENGINE_SILENT.reason());
   private static final Duration BUSY_PAUSE = Duration.ofMillis(500);
   private static final int BUSY_ROUNDS_MAX = 3_600;
 
@@ -45,7 +48,7 @@ record ImageFetcher(ImageLeader leader, Transfers transfers, ImageStore store) {
           fetchFrom(holder, reference, sources, progress);
           return;
         } catch (IOException e) {
-          if (!BUSY.equals(Failures.message(e))) {
+          if (!TEMPORARY.contains(Failures.message(e))) {
             failures.put(holder, Failures.message(e));
           }
         }
@@ -53,7 +56,7 @@ record ImageFetcher(ImageLeader leader, Transfers transfers, ImageStore store) {
       progress.accept("waiting for a node that has the image");
       pause();
     }
-    throw new IOException("all nodes that have it are busy");
+    throw new IOException("all nodes that have it are busy, or their Engines do not answer");
   }
 
   private void fetchFrom(

@@ -38,10 +38,12 @@ import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.EngineImages;
 import skep.cluster.engine.EngineImages.EngineImage;
 import skep.cluster.engine.EngineImages.ImageSupply;
+import skep.cluster.transfer.TransferHandler;
 import skep.cluster.transfer.Transfers;
 import skep.model.ImageSync.ImageOrders;
 import skep.model.ImageSync.ImageReport;
 import skep.model.ModelJson;
+import skep.model.NodeAbility;
 import skep.oci.LayerExchange;
 import skep.text.ImageName;
 
@@ -56,6 +58,7 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
   private static final int PERIODS_FOR_PULLED = 20;
 
   private static final int READERS_MAX = 3;
+  private static final Duration SILENCE_CHECK = Duration.ofMillis(250);
 
   private final Path directory;
   private final ImageLeader leader;
@@ -117,11 +120,35 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
             repair);
     this.fetcher = new ImageFetcher(leader, transfers, store);
     this.sweeper = new ImageSweeper(engine, ended, clock);
-    transfers.registerUpload(PushedImages.RECEIVE, this::receive);
-    transfers.register(PushedImages.SEND, this::send);
-    transfers.register(PushedImages.CHECK, this::check);
-    transfers.register(PushedImages.PRUNE, this::prune);
+    transfers.registerUpload(PushedImages.RECEIVE, watched(this::receive));
+    transfers.register(PushedImages.SEND, watched(this::send));
+    transfers.register(PushedImages.CHECK, watched(this::check));
+    transfers.register(PushedImages.PRUNE, watched(this::prune));
     engine.supplyWith(this);
+  }
+
+  /// Fails the transfer while the engine is silent, so that the peer can turn to another node. The
+  /// handler's call goes on, because the engine may only be slow.
+  private TransferHandler watched(TransferHandler handler) {
+    return (grant, stream) -> {
+      var watch = Thread.startVirtualThread(() -> failWhenSilent(stream));
+      try {
+        handler.serve(grant, stream);
+      } finally {
+        watch.interrupt();
+      }
+    };
+  }
+
+  private void failWhenSilent(TransferStream stream) {
+    try {
+      while (!engine.isSilent()) {
+        Thread.sleep(SILENCE_CHECK);
+      }
+      stream.fail(NodeAbility.ENGINE_SILENT.reason());
+    } catch (InterruptedException _) {
+      // The transfer has ended.
+    }
   }
 
   /// Call it before any task or transfer can start.
@@ -176,7 +203,7 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
 
   private void send(TransferGrant grant, TransferStream stream) throws IOException {
     var reference = reference(grant);
-    if (!readers.tryAcquire()) {
+    if (engine.isSilent() || !readers.tryAcquire()) {
       throw new IOException(ImageFetcher.BUSY);
     }
     try {

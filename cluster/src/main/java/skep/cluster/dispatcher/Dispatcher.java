@@ -35,7 +35,9 @@ import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeState;
+import skep.model.NodeAbility;
 import skep.model.NodeDescription;
+import skep.model.NodeDescription.EngineOutage;
 import skep.model.NodeDescription.TlsInfo;
 import skep.model.RetiredCopy;
 import skep.model.RootKey;
@@ -189,8 +191,8 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     }
   }
 
-  /// A node whose engine is unreachable for as long as a silent agent is allowed counts as Down. A
-  /// restart of the engine takes less.
+  /// A node whose engine is gone for as long as a silent agent is allowed counts as Down. A restart
+  /// of the engine takes less. An engine that only hangs is up; see [NodeAbility].
   private void engine(String nodeId, NodeSession session, boolean isUp) {
     if (!isUp) {
       session.engineGone(liveness.now());
@@ -491,10 +493,15 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
         session.link().close();
       } else if (session.isEngineGoneFor(limit, now) && !session.isCalledDown()) {
         session.callDown();
-        leader.nodeSeen(
-            node.id(), NodeState.DOWN, "the node's container engine does not answer", "");
+        leader.nodeSeen(node.id(), NodeState.DOWN, withoutEngine(session), "");
       }
     }
+  }
+
+  private static String withoutEngine(NodeSession session) {
+    return session.description().engineOutage().equals(Optional.of(EngineOutage.STOPPED))
+        ? NodeAbility.ENGINE_STOPPED.reason()
+        : "the node's container engine does not answer";
   }
 
   /// Repeats reports to the leader loop, which may have been lost with a batch that was not
@@ -506,6 +513,8 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     }
     if (node.status().state() != NodeState.READY && !session.isCalledDown()) {
       leader.nodeSeen(node.id(), NodeState.READY, "", session.link().peerAddress());
+    } else if (session.isCalledDown() && !node.status().message().equals(withoutEngine(session))) {
+      leader.nodeSeen(node.id(), NodeState.DOWN, withoutEngine(session), "");
     }
     if (!session.description().equals(node.description())) {
       leader.nodeDescribed(node.id(), session.description());

@@ -11,6 +11,7 @@ import skep.core.overlay.plan.BridgeNetwork;
 import skep.model.ContainerHooks.Hook;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.AttachedContainer;
+import skep.model.NodeDescription.EngineOutage;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.TaskProbe;
@@ -232,6 +233,11 @@ public interface Engine {
 
     /// @param reachable whether the engine answers; when it comes back, anything may have changed
     void reachable(boolean reachable);
+
+    /// The engine is unreachable, although it has not crashed. Repeated while that lasts.
+    default void outage(EngineOutage outage) {
+      reachable(false);
+    }
   }
 
   /// An engine call failed; the message is the engine's or the registry's own.

@@ -18,6 +18,10 @@ import skep.text.Sha256;
 
 /// The images of a node's engine. Unlike {@link Engine}, all methods block.
 public interface EngineImages {
+  /// Whether the engine hangs or is very slow now, so that calls may block for long.
+  default boolean isSilent() {
+    return false;
+  }
 
   /// @param id differs between the image stores
   /// @param digests `name@sha256:...`

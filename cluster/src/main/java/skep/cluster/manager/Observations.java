@@ -110,7 +110,8 @@ final class Observations {
             reported.skepVersion().map(Limits::shortened),
             ModelJson.bytes(reported.shortages()).length <= SHORTAGE_BYTES_MAX
                 ? reported.shortages()
-                : List.of());
+                : List.of(),
+            reported.engineOutage());
   }
 
   /// Limits texts to a readable length, and times to a range that arithmetic cannot overflow.
@@ -232,6 +233,8 @@ final class Observations {
     return reported
         .withFullDisk(isKnown(Feature.FULL_DISKS) ? reported.fullDisk() : Optional.empty())
         .withShortages(isKnown(Feature.NODE_RESOURCES) ? reported.shortages() : List.of())
+        .withEngineOutage(
+            isKnown(Feature.SILENT_ENGINES) ? reported.engineOutage() : Optional.empty())
         .withDevices(isKnown(Feature.NODE_DEVICES) ? reported.devices() : List.of())
         .withSkepVersion(
             isKnown(Feature.NODE_VERSIONS) ? reported.skepVersion() : Optional.empty());

@@ -40,6 +40,9 @@ import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
+import skep.model.NodeAbility;
+import skep.model.NodeDescription;
+import skep.model.NodeDescription.EngineOutage;
 import skep.model.RegistryLogin;
 import skep.model.Service;
 import skep.model.SocketAccess;
@@ -565,6 +568,21 @@ class DispatcherTest {
 
     beat(link, true, 1);
     assertThat(status("n1")).isEqualTo(new NodeStatus(NodeState.READY, "", "10.0.0.7"));
+  }
+
+  @Test
+  void a_node_whose_engine_was_stopped_says_so() {
+    lead();
+    var link = welcomed("n1");
+    beat(link, false, 6);
+
+    var stopped =
+        NodeDescription.ofLevel(Feature.LEVEL).withEngineOutage(Optional.of(EngineOutage.STOPPED));
+    link.say(new AgentMessage.Described(stopped));
+    beat(link, false, 1);
+
+    assertThat(status("n1").state()).isEqualTo(NodeState.DOWN);
+    assertThat(status("n1").message()).isEqualTo(NodeAbility.ENGINE_STOPPED.reason());
   }
 
   @Test

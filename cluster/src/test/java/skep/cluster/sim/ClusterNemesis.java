@@ -32,7 +32,7 @@ final class ClusterNemesis {
     }
     var host = oneOf(List.copyOf(cluster.hosts().values()));
     var lasting = Duration.ofMillis(200 + random.nextInt(40_000));
-    switch (random.nextInt(15)) {
+    switch (random.nextInt(16)) {
       case 0 -> {
         host.die(false);
         world.schedule(lasting, host::start);
@@ -58,6 +58,10 @@ final class ClusterNemesis {
       case 13 -> {
         host.engine.setDiskFull(true);
         world.schedule(lasting.multipliedBy(4), () -> host.engine.setDiskFull(false));
+      }
+      case 14 -> {
+        host.engine.setHung(true);
+        world.schedule(lasting.multipliedBy(4), () -> host.engine.setHung(false));
       }
       default -> stepClock(host);
     }

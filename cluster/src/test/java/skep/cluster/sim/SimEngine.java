@@ -26,6 +26,7 @@ import skep.cluster.engine.TaskNetworks;
 import skep.core.overlay.plan.BridgeNetwork;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.EngineDescription;
+import skep.model.NodeDescription.EngineOutage;
 import skep.model.NodeDescription.Platform;
 import skep.model.NodeDescription.Resources;
 import skep.model.NodeVolumes.VolumeCopy;
@@ -59,6 +60,8 @@ final class SimEngine implements Engine {
   private int made;
   private boolean isUp = true;
   private boolean isDiskFull;
+  private boolean isHung;
+  private final List<Runnable> blocked = new ArrayList<>();
   private Consumer<String> onStop = _ -> {};
 
   private Programs programs = new Programs() {};
@@ -126,7 +129,37 @@ final class SimEngine implements Engine {
   /// The engine's process stops answering; its containers keep running.
   void setUp(boolean up) {
     isUp = up;
-    List.copyOf(watchers).forEach(watcher -> watcher.reachable(up));
+    List.copyOf(watchers).forEach(this::tell);
+  }
+
+  /// The engine's process is suspended: calls block until it continues, and containers keep
+  /// running. Its watchers notice that when a ping has timed out.
+  void setHung(boolean hung) {
+    isHung = hung;
+    if (hung) {
+      world.schedule(Duration.ofSeconds(9), () -> List.copyOf(watchers).forEach(this::tell));
+      return;
+    }
+    var calls = List.copyOf(blocked);
+    blocked.clear();
+    calls.forEach(Runnable::run);
+    List.copyOf(watchers).forEach(this::tell);
+  }
+
+  private void tell(EngineListener watcher) {
+    if (isUp && isHung) {
+      watcher.outage(EngineOutage.SILENT);
+    } else {
+      watcher.reachable(isUp);
+    }
+  }
+
+  private void unlessHung(Runnable work) {
+    if (isHung) {
+      blocked.add(work);
+    } else {
+      work.run();
+    }
   }
 
   /// A full disk: what runs goes on, every new task is rejected.
@@ -151,11 +184,12 @@ final class SimEngine implements Engine {
         20,
         () ->
             new NodeDescription(
-                host,
-                new Platform("x86_64", "linux"),
-                new Resources(4_000_000_000L, 8L << 30),
-                new EngineDescription("sim", new TreeMap<>(), List.of()),
-                Optional.empty()));
+                    host,
+                    new Platform("x86_64", "linux"),
+                    new Resources(4_000_000_000L, 8L << 30),
+                    new EngineDescription("sim", new TreeMap<>(), List.of()),
+                    Optional.empty())
+                .withFullDisk(isDiskFull ? Optional.of("/var/lib/docker") : Optional.empty()));
   }
 
   @Override
@@ -309,6 +343,9 @@ final class SimEngine implements Engine {
 
   @Override
   public CompletableFuture<Void> stop(String containerId, Duration grace) {
+    if (isHung) {
+      return done(1, () -> {}).thenCompose(_ -> stop(containerId, grace));
+    }
     count("stop");
     var stopped = containers.get(containerId);
     if (stopped != null && stopped.phase() == Phase.RUNNING) {
@@ -373,9 +410,10 @@ final class SimEngine implements Engine {
   @Override
   public CompletableFuture<TaskProbe> probe(TaskContainer container) {
     count("probe");
-    return answer(
-        10,
-        () -> new TaskProbe("", listens(container.taskId()) ? List.of("80/tcp") : List.of(), 0, 0));
+    Supplier<TaskProbe> probe =
+        () -> new TaskProbe("", listens(container.taskId()) ? List.of("80/tcp") : List.of(), 0, 0);
+    // It reads /proc, which needs no answer of the engine.
+    return isHung ? CompletableFuture.completedFuture(probe.get()) : answer(10, probe);
   }
 
   boolean listens(String taskId) {
@@ -390,7 +428,7 @@ final class SimEngine implements Engine {
   @Override
   public AutoCloseable watch(EngineListener listener) {
     watchers.add(listener);
-    listener.reachable(isUp);
+    tell(listener);
     return () -> watchers.remove(listener);
   }
 
@@ -472,18 +510,20 @@ final class SimEngine implements Engine {
     var future = new CompletableFuture<T>();
     world.schedule(
         Duration.ofMillis(1 + random.nextInt(millisMax)),
-        () -> {
-          if (!isUp) {
-            future.completeExceptionally(
-                new EngineException(EngineException.Kind.UNREACHABLE, "engine is down"));
-            return;
-          }
-          try {
-            future.complete(effect.get());
-          } catch (EngineException e) {
-            future.completeExceptionally(e);
-          }
-        });
+        () ->
+            unlessHung(
+                () -> {
+                  if (!isUp) {
+                    future.completeExceptionally(
+                        new EngineException(EngineException.Kind.UNREACHABLE, "engine is down"));
+                    return;
+                  }
+                  try {
+                    future.complete(effect.get());
+                  } catch (EngineException e) {
+                    future.completeExceptionally(e);
+                  }
+                }));
     return future;
   }
 }

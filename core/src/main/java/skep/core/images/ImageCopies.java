@@ -15,7 +15,7 @@ import skep.model.ImageSync.ImageOrders;
 import skep.model.ImageSync.ImageReport;
 import skep.model.Node;
 import skep.model.Node.Availability;
-import skep.model.Node.NodeState;
+import skep.model.NodeAbility;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
 import skep.model.Task;
@@ -29,20 +29,28 @@ public final class ImageCopies {
 
   private ImageCopies() {}
 
-  /// The Ready nodes that have a variant, sorted by id.
+  /// The nodes that have a variant and can send it now, sorted by id.
   public static List<String> readyHolders(ClusterState state, ImageVariant variant) {
+    return holders(state, variant, NodeAbility::takesWork);
+  }
+
+  /// The nodes to fetch a variant from. Those with a silent Engine are named only if there is no
+  /// other, because the fetch then waits for them.
+  public static List<String> sources(ClusterState state, ImageVariant variant) {
+    var ready = readyHolders(state, variant);
+    return ready.isEmpty() ? holders(state, variant, NodeAbility.ENGINE_SILENT::equals) : ready;
+  }
+
+  private static List<String> holders(
+      ClusterState state, ImageVariant variant, Predicate<NodeAbility> test) {
     return variant.nodes().stream()
-        .filter(id -> state.node(id).filter(ImageCopies::isReady).isPresent())
+        .filter(id -> state.node(id).map(NodeAbility::of).filter(test).isPresent())
         .toList();
   }
 
-  private static boolean isReady(Node node) {
-    return node.status().state() == NodeState.READY;
-  }
-
   /// The nodes that should fetch a variant: those that [expect][#expecting] it, and others until it
-  /// has enough copies. Of the others, active nodes come first, since they may need it anyway; then
-  /// managers, which need no relay.
+  /// has enough copies. Of the others, those with room come first; then active nodes, since they
+  /// may need it anyway; then managers, which need no relay.
   private static List<String> fetchers(
       ClusterState state, PushedImage image, ImageVariant variant) {
     int copies = readyHolders(state, variant).size();
@@ -52,11 +60,12 @@ public final class ImageCopies {
     }
     var able =
         state.nodes().values().stream()
-            .filter(node -> isReady(node) && variant.runsOn(node))
+            .filter(node -> NodeAbility.of(node).takesWork() && variant.runsOn(node))
             .filter(node -> node.description().level() >= Feature.PUSHED_IMAGES.level())
             .filter(node -> !variant.nodes().contains(node.id()))
             .sorted(
                 Comparator.comparing((Node node) -> !expecting.contains(node.id()))
+                    .thenComparing(NodeAbility::of)
                     .thenComparing(node -> node.spec().availability() != Availability.ACTIVE)
                     .thenComparing(node -> node.managerStatus().isEmpty()))
             .map(Node::id)

@@ -16,9 +16,11 @@ final class ConstraintEnforcer {
 
   private ConstraintEnforcer() {}
 
-  /// Paused nodes keep their tasks, as in Swarm.
+  /// Paused nodes keep their tasks, as in Swarm. So does a node whose Engine does not answer: after
+  /// a restart of its daemon, its description lacks the Engine's labels.
   static boolean evicts(Node node, Task task) {
     return node.spec().availability() == Availability.ACTIVE
+        && node.description().engineOutage().isEmpty()
         && !Constraint.allMet(task.spec().placement().constraints(), node);
   }
 }

@@ -144,10 +144,11 @@ public record Dirty(
         .orElse(true);
   }
 
-  /// Adds the services with a task that was kept on a Down node: another node may take it now.
+  /// Adds the services with a task that was kept on a Down or stalled node: another node may take
+  /// it now.
   private static void addKept(ClusterState state, Set<String> services) {
     for (var node : state.nodes().values()) {
-      if (node.status().state() == NodeState.DOWN) {
+      if (node.status().state() == NodeState.DOWN || Relocation.isStalled(node)) {
         state.tasksOfNode(node.id()).values().stream()
             .filter(Task::isLive)
             .forEach(task -> services.add(task.serviceId()));

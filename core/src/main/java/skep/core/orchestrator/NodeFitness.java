@@ -11,13 +11,15 @@ import skep.model.Constraint;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
+import skep.model.NodeAbility;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.spec.DataMounts;
 
 /// Effect of a node's state on its tasks. A node that is UNKNOWN or DISCONNECTED keeps its tasks;
-/// only a node that is Down, drained or removed loses them; {@link LostContact} has the exception.
+/// only a node that is Down, drained or removed loses them; {@link LostContact} and [Relocation]
+/// have the exceptions.
 final class NodeFitness {
   private NodeFitness() {}
 
@@ -48,12 +50,15 @@ final class NodeFitness {
         || NodeReboots.evicts(state, task, node);
   }
 
-  /// Why `task` has to follow a service that it is tied to. It is then replaced whatever its
-  /// restart policy says.
+  /// Why `task` has to follow a service that it is tied to, or has to start on another node. It is
+  /// then replaced whatever its restart policy says.
   static Optional<String> followedReason(ClusterState state, Task task) {
     return NetworkOwners.hasLostOwner(state, task)
         ? Optional.of("the task whose network it uses has ended")
-        : new CopyFacts(state).holdOfTied(task).map(move -> VolumeTexts.moving(move).text());
+        : new CopyFacts(state)
+            .holdOfTied(task)
+            .map(move -> VolumeTexts.moving(move).text())
+            .or(() -> Relocation.fromStalledNode(state, task));
   }
 
   /// A task without a stored home was assigned by an earlier version, or as one of several
@@ -102,8 +107,7 @@ final class NodeFitness {
 
   /// Whether `node` accepts new tasks.
   static boolean isOpen(Node node) {
-    return node.status().state() == NodeState.READY
-        && node.spec().availability() == Availability.ACTIVE;
+    return NodeAbility.of(node).takesWork() && node.spec().availability() == Availability.ACTIVE;
   }
 
   /// Whether `node` accepts new tasks of `service`, by its state and the constraints.

@@ -203,7 +203,8 @@ final class SlotKeeper {
     }
     var end = ended.status().err().isEmpty() ? ended.state().wire() : ended.status().err();
     stop(ended, end);
-    if (!Restarts.allows(service, ended, slot.tasks(), inputs.now())) {
+    if (!Restarts.allows(service, ended, slot.tasks(), inputs.now())
+        && !isTurnedAway(slot, ended)) {
       return ended.withDesiredState(TaskState.SHUTDOWN);
     }
     return succeed(slot, ended);
@@ -218,10 +219,18 @@ final class SlotKeeper {
     boolean isOpen =
         slot.nodeId().isEmpty()
             || slot.nodeId().flatMap(inputs.state()::node).filter(NodeFitness::isOpen).isPresent();
-    return isOpen && !isCounted && Restarts.allows(service, task, slot.tasks(), inputs.now());
+    return (isOpen && !isCounted && Restarts.allows(service, task, slot.tasks(), inputs.now()))
+        || (!Relocation.isRunOnce(service) && isTurnedAway(slot, task));
+  }
+
+  private boolean isTurnedAway(Slot slot, Task task) {
+    return Relocation.isTurnedAway(inputs.state(), service, slot, task);
   }
 
   private Task succeed(Slot slot, Task before) {
+    if (isTurnedAway(slot, before)) {
+      return create(slot, new Start(Optional.empty(), before.attempt() + 1), "its node is full");
+    }
     if (LostContact.hasEndedWithNode(before)) {
       return create(slot, new Start(Optional.empty(), 0), "its node is back");
     }
@@ -363,6 +372,7 @@ final class SlotKeeper {
     for (var other : slot.tasks()) {
       boolean isWaitedFor =
           NodeFitness.mayBeRunning(inputs.state(), other)
+              && !Relocation.cannotHaveStarted(inputs.state(), other)
               && !mayOutlast(slot, other)
               && !mayStartBeside(slot, task, other);
       if (!other.id().equals(task.id()) && isWaitedFor) {

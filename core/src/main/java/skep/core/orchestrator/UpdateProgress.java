@@ -256,7 +256,11 @@ final class UpdateProgress {
   /// A failed or unhealthy task of the new template; empty if the slot has none.
   static Optional<Task> failure(ClusterState state, Service service, Slot slot) {
     for (var task : slot.tasks()) {
-      boolean isBad = (hasFailed(task) && !isRetried(task)) || task.unhealthy().isPresent();
+      boolean isBad =
+          (hasFailed(task)
+                  && !isRetried(task)
+                  && !Relocation.isTurnedAway(state, service, slot, task))
+              || task.unhealthy().isPresent();
       if (task.specVersion().equals(service.specVersion()) && isBad) {
         return Optional.of(task);
       }

@@ -15,11 +15,11 @@ import skep.core.store.Draft;
 import skep.core.volumes.CopyFacts;
 import skep.core.volumes.CopyImages;
 import skep.core.volumes.MoveRules;
-import skep.core.volumes.VolumeFacts;
 import skep.model.ClusterObject.Version;
 import skep.model.CopyLocation;
 import skep.model.Limits;
 import skep.model.Node;
+import skep.model.NodeAbility;
 import skep.model.RetiredCopy;
 import skep.model.Standby;
 import skep.model.Task;
@@ -117,10 +117,10 @@ final class MoveRequests {
       String name, SortedMap<String, Home> group, Home home, List<String> avoid) {
     var moves =
         state.nodes().values().stream()
-            .filter(node -> VolumeFacts.isReady(node) && !node.id().equals(home.nodeId()))
+            .filter(node -> NodeAbility.of(node).takesWork() && !node.id().equals(home.nodeId()))
             .filter(node -> !avoid.contains(node.id()))
             .sorted(
-                Comparator.comparing((Node node) -> node.description().fullDisk().isPresent())
+                Comparator.comparing(NodeAbility::of)
                     .thenComparingLong(this::liveTasks)
                     .thenComparing(Node::name))
             .map(node -> moveTo(group, home, node))

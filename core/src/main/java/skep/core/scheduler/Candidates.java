@@ -11,7 +11,7 @@ final class Candidates {
   private static final int INDEX_BITS = 20;
   private static final int TASK_BITS = 20;
   private static final int SERVICE_TASK_BITS = 18;
-  private static final int FAULT_BITS = 4;
+  private static final int FAULT_BITS = 5;
 
   private final SchedulerNodes table;
   private final List<NodeFilter> filters;

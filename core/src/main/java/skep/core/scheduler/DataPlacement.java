@@ -27,6 +27,7 @@ import skep.core.volumes.VolumeWarnings;
 import skep.model.ClusterObject;
 import skep.model.Feature;
 import skep.model.Node;
+import skep.model.NodeAbility;
 import skep.model.Service;
 import skep.model.SharedNetwork;
 import skep.model.SlotNodes;
@@ -412,8 +413,12 @@ final class DataPlacement {
       return false;
     }
     var node = wanted.get();
-    if (VolumeFacts.isReady(node)) {
+    var ability = NodeAbility.of(node);
+    if (ability.takesWork()) {
       suitable(node.id(), filters(task, List.of())).ifPresent(load -> assign(task, load, last));
+    } else if (ability != NodeAbility.ABSENT) {
+      var text = "waiting for %s, which has its data: %s".formatted(node.name(), ability.reason());
+      hold(task, VolumeTexts.pending(text));
     } else {
       // It reboots, or its daemon restarts; otherwise it is Down in a few seconds.
       hold(
@@ -480,7 +485,7 @@ final class DataPlacement {
   private Optional<NodeLoad> best(Task task, List<NodeFilter> filters) {
     var retry = retry(task);
     var faults =
-        table.plus(
+        table.penalties(
             table.recentFaults(tasksOf(task.serviceId()), task, inputs.now()), retry.failedNodes());
     var tree = Scheduler.candidates(table, task, filters, faults, retry.turn());
     if (tree.isEmpty()) {

@@ -125,7 +125,7 @@ sealed interface NodeFilter {
     return reason + " on " + nodes + (nodes == 1 ? " node" : " nodes");
   }
 
-  /// The node is ready and active, or it is rebooting and the task needs it.
+  /// The node takes work and is active, or it is rebooting and the task needs it.
   ///
   /// @param rebootingIds of the rebooting nodes that the task does not need
   record Open(List<String> rebootingIds) implements NodeFilter {

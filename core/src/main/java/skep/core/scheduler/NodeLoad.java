@@ -7,7 +7,7 @@ import skep.core.store.NodeReservations;
 import skep.core.store.TaskSize;
 import skep.model.GenericResource;
 import skep.model.Node;
-import skep.model.Node.NodeState;
+import skep.model.NodeAbility;
 import skep.model.Task;
 
 /// A node with its tasks and reservations, including placements of the current pass. Mutable; used
@@ -30,7 +30,7 @@ final class NodeLoad {
     this.node = node;
     this.stored = stored;
     var all = node.description().resources();
-    isOpen = node.status().state() == NodeState.READY && node.takesOwnTasks();
+    isOpen = NodeAbility.of(node).takesWork() && node.takesOwnTasks();
     freeNanoCpusBefore = all.nanoCpus() - stored.reservedNanoCpus();
     freeMemoryBytesBefore = all.memoryBytes() - stored.reservedMemoryBytes();
     freeGeneric =
@@ -42,9 +42,13 @@ final class NodeLoad {
     return node;
   }
 
-  /// Whether the node is ready, and active or rebooting.
+  /// Whether the node takes work, and is active or rebooting.
   boolean isOpen() {
     return isOpen;
+  }
+
+  boolean isLastResort() {
+    return NodeAbility.of(node) == NodeAbility.DISK_FULL;
   }
 
   /// Number of live tasks of all services.

@@ -10,13 +10,14 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.TaskCause.CauseKind;
 
 /// Nodes to avoid, from the consecutive failures of a slot. The age of a failure does not matter,
 /// because the restart delay grows beyond any time limit.
 ///
 /// @param failedNodes a node id for each failure that counts against its node: always when the node
-///   rejected the task, and after {@link #MANY_FAILURES} also when the task ran and failed, which
-///   is more often the fault of the service
+///   rejected the task or had no space for it, and after {@link #MANY_FAILURES} also when the task
+///   ran and failed, which is more often the fault of the service
 /// @param turn present when more tasks failed than the history keeps, so the tried nodes are
 ///   unknown: then the nodes take turns, and this is the number of the attempt
 record Retry(List<String> failedNodes, OptionalInt turn) {
@@ -57,7 +58,9 @@ record Retry(List<String> failedNodes, OptionalInt turn) {
     var inARow = failed.subList(0, Math.min(attempt, failed.size()));
     var nodes = new ArrayList<String>();
     for (var task : inARow) {
-      if (task.state() == TaskState.REJECTED || attempt >= MANY_FAILURES) {
+      if (task.state() == TaskState.REJECTED
+          || task.status().cause().kind() == CauseKind.NO_SPACE
+          || attempt >= MANY_FAILURES) {
         task.nodeId().ifPresent(nodes::add);
       }
     }

@@ -173,7 +173,7 @@ public final class Scheduler implements Reconciler {
     Retry.divide(group, history)
         .forEach(
             (retry, equal) -> {
-              var faults = table.plus(recent, retry.failedNodes());
+              var faults = table.penalties(recent, retry.failedNodes());
               placeEqual(inputs, table, equal, faults, retry.turn(), plan);
             });
   }

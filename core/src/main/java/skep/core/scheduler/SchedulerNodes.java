@@ -101,13 +101,16 @@ final class SchedulerNodes {
     return failures;
   }
 
-  /// `faults`, plus one for each of `failedNodes`.
-  int[] plus(int[] faults, List<String> failedNodes) {
-    var sum = faults.clone();
+  /// By node index, what speaks against each node: 2 for each of `faults` and `failedNodes`, and 1
+  /// for a full disk. So a nearly full node is the last resort, except for those that have just
+  /// shown that they cannot take the task.
+  int[] penalties(int[] faults, List<String> failedNodes) {
+    var sum = new int[faults.length];
+    Arrays.setAll(sum, index -> 2 * faults[index] + (loads[index].isLastResort() ? 1 : 0));
     for (var node : failedNodes) {
       var index = indexes.get(node);
       if (index != null) {
-        sum[index]++;
+        sum[index] += 2;
       }
     }
     return sum;

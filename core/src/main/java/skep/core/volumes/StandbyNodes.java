@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import skep.model.CopyLocation;
 import skep.model.Node;
 import skep.model.Node.Availability;
+import skep.model.NodeAbility;
 import skep.model.Service;
 import skep.model.Standby;
 import skep.model.Volume.Home;
@@ -47,7 +48,7 @@ public final class StandbyNodes {
     var whole = standby.copy().map(copy -> copy.location().nodeId());
     var best =
         facts.state().nodes().values().stream()
-            .filter(node -> isPossible(node) && VolumeFacts.isReady(node))
+            .filter(node -> isPossible(node) && NodeAbility.of(node).takesWork())
             .min(
                 Comparator.comparing(this::grade)
                     .thenComparing(node -> !whole.equals(Optional.of(node.id())))

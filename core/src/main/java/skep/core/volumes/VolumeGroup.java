@@ -14,6 +14,7 @@ import skep.core.volumes.HomeSearch.AtHome;
 import skep.core.volumes.HomeSearch.Nowhere;
 import skep.core.volumes.HomeSearch.Undecided;
 import skep.model.Constraint;
+import skep.model.NodeAbility;
 import skep.model.Volume.Home;
 import skep.model.Volume.HomeState;
 
@@ -129,7 +130,7 @@ public record VolumeGroup(
       return Optional.of(VolumeTexts.removed(name, home.nodeName()));
     }
     var node = found.get();
-    if (!VolumeFacts.isReady(node) || !node.takesOwnTasks()) {
+    if (!NodeAbility.of(node).takesWork() || !node.takesOwnTasks()) {
       return Optional.of(VolumeTexts.unavailable(name, node));
     }
     if (home.isInDoubt()) {

@@ -7,6 +7,7 @@ import skep.model.Constraint;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
+import skep.model.NodeAbility;
 import skep.model.Standby;
 import skep.model.TaskCause.CauseKind;
 import skep.model.Volume.Home;
@@ -43,9 +44,10 @@ public final class VolumeTexts {
               .formatted(volume, node.name(), volume));
     }
     var availability = node.spec().availability();
+    var ability = NodeAbility.of(node);
+    var until = ability == NodeAbility.ABSENT ? ", to reconnect" : ": " + ability.reason();
     return availability == Availability.ACTIVE
-        ? pending(
-            "waiting for %s, which has volume %s, to reconnect".formatted(node.name(), volume))
+        ? pending("waiting for %s, which has volume %s%s".formatted(node.name(), volume, until))
         : blocked(
             volume,
             "volume %s is on %s, which is %s; to run there: `skep node update --availability active %s`"

@@ -194,7 +194,7 @@ final class RolloutTest {
     world.run();
     world.image("web", "web:2");
     world.settle();
-    world.report("t4", TaskState.REJECTED, "no space left on device");
+    world.report("t4", TaskState.REJECTED, "No such image: web:2");
     world.report("t5", TaskState.RUNNING, "");
     world.report("t6", TaskState.RUNNING, "");
     world.settle();

@@ -1,6 +1,7 @@
 package skep.project.image;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import skep.base.Failures;
-import skep.client.ApiException;
 import skep.client.PushedImages;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
@@ -198,40 +198,53 @@ public final class ImagePusher {
 
   private ImageVariant delivered(PushedImage image, LocalVariant local) throws IOException {
     var variant = local.variant();
-    if (local.content().isEmpty()) {
-      var exported =
-          fromEngine(image.name(), false).stream()
-              .filter(each -> each.variant().config().equals(variant.config()))
-              .findFirst();
-      return delivered(
-          image,
-          exported.orElseThrow(
-              () -> new IOException("it has changed on this machine meanwhile; try again")));
+    var choice =
+        new ReceiverChoice(context.pacer(), isFresh -> receivers(variant, isFresh), this::warn);
+    return variant.withNodes(List.of(choice.deliver(node -> sendTo(node, image, local)).id()));
+  }
+
+  private List<Node> receivers(ImageVariant variant, boolean isFresh) {
+    if (isFresh) {
+      swarm = SwarmImages.read(context);
     }
-    var refusal = "no node of its platform is Ready";
-    for (var node : swarm.receivers(variant, this::entrance)) {
-      var request =
-          new TransferRequest(
-              node.id(),
-              PushedImages.RECEIVE,
-              Map.of(
-                  PushedImages.IMAGE,
-                  image.reference(),
-                  PushedImages.CONFIG,
-                  variant.config(),
-                  PushedImages.CONFIGS,
-                  String.join(",", image.variants().stream().map(ImageVariant::config).toList())));
-      try (var stream = context.api().transfer(request)) {
-        send(stream, node, local.content().get(), image.variants().size() == 1);
-        return variant.withNodes(List.of(node.id()));
-      } catch (ApiException e) {
-        if (!e.kind().equals(Optional.of("PRECONDITION"))) {
-          throw e;
-        }
-        refusal = ApiException.reason(e);
-      }
+    return swarm.receivers(variant, this::entrance);
+  }
+
+  private void warn(String text) {
+    lines.print(() -> context.warn(text));
+  }
+
+  private void sendTo(Node node, PushedImage image, LocalVariant local) throws IOException {
+    var variant = local.variant();
+    var request =
+        new TransferRequest(
+            node.id(),
+            PushedImages.RECEIVE,
+            Map.of(
+                PushedImages.IMAGE,
+                image.reference(),
+                PushedImages.CONFIG,
+                variant.config(),
+                PushedImages.CONFIGS,
+                String.join(",", image.variants().stream().map(ImageVariant::config).toList())));
+    var content = content(image, local);
+    try (var stream = context.api().transfer(request)) {
+      send(stream, node, content, image.variants().size() == 1);
     }
-    throw new IOException(refusal);
+  }
+
+  /// Exports the image if that has not been necessary so far, or an earlier attempt has deleted the
+  /// export.
+  private Content content(PushedImage image, LocalVariant local) throws IOException {
+    var content = local.content().filter(known -> Files.exists(known.archive()));
+    if (content.isPresent()) {
+      return content.get();
+    }
+    return fromEngine(image.name(), false).stream()
+        .filter(each -> each.variant().config().equals(local.variant().config()))
+        .findFirst()
+        .flatMap(LocalVariant::content)
+        .orElseThrow(() -> new IOException("it has changed on this machine meanwhile; try again"));
   }
 
   private String entrance() {

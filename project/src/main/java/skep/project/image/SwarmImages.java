@@ -14,7 +14,7 @@ import skep.common.UserError;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
-import skep.model.Node.NodeState;
+import skep.model.NodeAbility;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
 import skep.text.ImageName;
@@ -57,18 +57,23 @@ public record SwarmImages(List<ImageUse> images, List<Node> nodes) {
     return node.description().level() >= Feature.PUSHED_IMAGES.level();
   }
 
-  static boolean isReady(Node node) {
-    return node.status().state() == NodeState.READY;
-  }
-
-  /// The nodes that can take an image now.
+  /// The nodes that images are built for. An Engine that is silent now may only be slow.
   public List<Node> usable() {
-    return nodes.stream().filter(node -> isReady(node) && knowsImages(node)).toList();
+    return nodes.stream()
+        .filter(node -> takesWork(node) || NodeAbility.of(node) == NodeAbility.ENGINE_SILENT)
+        .filter(SwarmImages::knowsImages)
+        .toList();
   }
 
-  /// The Ready nodes that have a variant.
+  static boolean takesWork(Node node) {
+    return NodeAbility.of(node).takesWork();
+  }
+
+  /// The nodes that have a variant and can send it now.
   public List<Node> holders(ImageVariant variant) {
-    return usable().stream().filter(node -> variant.nodes().contains(node.id())).toList();
+    return usable().stream()
+        .filter(node -> takesWork(node) && variant.nodes().contains(node.id()))
+        .toList();
   }
 
   Optional<PushedImage> find(String id) {
@@ -84,15 +89,16 @@ public record SwarmImages(List<ImageUse> images, List<Node> nodes) {
         .findFirst();
   }
 
-  /// The nodes to send a variant to, best first: those with most of its layers, then those that
-  /// need no relay.
+  /// The nodes to send a variant to, best first: by their ability, then those with most of its
+  /// layers, then those that need no relay.
   ///
   /// @param entrance id of the node that this client talks to; asked only to break a tie
   List<Node> receivers(ImageVariant variant, Supplier<String> entrance) {
     return usable().stream()
         .filter(variant::runsOn)
         .sorted(
-            Comparator.comparingLong((Node node) -> -sharedLayers(node, variant))
+            Comparator.comparing(NodeAbility::of)
+                .thenComparingLong(node -> -sharedLayers(node, variant))
                 .thenComparing(node -> !node.id().equals(entrance.get()))
                 .thenComparing(node -> node.managerStatus().isEmpty()))
         .toList();

@@ -21,6 +21,7 @@ import skep.model.GenericResource;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
+import skep.model.NodeAbility;
 import skep.model.NodeDescription.Plugin;
 import skep.model.NodeDescription.TlsInfo;
 import skep.project.volume.VolumeClient;
@@ -118,6 +119,12 @@ public final class NodeCommands {
   }
 
   private static void warnOfResources(CommandContext context, Node node) {
+    NodeHealth.engineFix(node)
+        .ifPresent(
+            fix ->
+                context.warn(
+                    "%s gets no new tasks, because %s; %s"
+                        .formatted(node.name(), NodeAbility.of(node).reason(), fix)));
     NodeHealth.resourceProblems(node)
         .forEach(problem -> context.warn(problem.text() + ": " + problem.fix()));
   }

@@ -41,6 +41,7 @@ public enum DoctorCheck {
       CheckScope.LISTED,
       ProblemKind.NODE_DOWN,
       ProblemKind.NODE_SILENT,
+      ProblemKind.ENGINE_SILENT,
       ProblemKind.ROLE_CHANGE_STUCK),
   DISKS("disks", CheckScope.LISTED, ProblemKind.DISK_FULL),
   RESOURCES("resources", CheckScope.LISTED, ProblemKind.RESOURCE_SHORT),

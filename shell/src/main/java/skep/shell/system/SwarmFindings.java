@@ -16,6 +16,7 @@ import skep.client.SwarmStatus;
 import skep.client.UserRequests.LoginCheck;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.NodeAbility;
 import skep.view.NodeHealth;
 import skep.view.Problem;
 import skep.view.Quorum;
@@ -190,7 +191,7 @@ public final class SwarmFindings {
       }
     }
     if (findings.isEmpty()
-        && nodes.stream().allMatch(node -> node.status().state() == NodeState.READY)) {
+        && nodes.stream().map(NodeAbility::of).allMatch(NodeAbility::takesWork)) {
       findings.add(Finding.ok(DoctorCheck.NODES, "all " + nodes.size() + " are ready"));
     }
     if (versions.size() > 1) {

@@ -78,6 +78,7 @@ public final class Repairs {
           hasDivergedData(problem.id())
               ? "its volumes continue elsewhere; if the host returns, its data is kept to compare"
               : "if the host can be started, start it: then nothing is lost";
+      case ENGINE_SILENT -> "restart Docker on its host";
       case NODE_SILENT -> "wait until it reports or counts as down";
       case ROLE_CHANGE_STUCK -> "see `skep swarm status`";
       case DISK_FULL ->

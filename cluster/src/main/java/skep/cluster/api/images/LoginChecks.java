@@ -63,7 +63,7 @@ public record LoginChecks(ManagerAccess manager, Duration timeout) {
       return CompletableFuture.completedFuture(Optional.of(true));
     }
     var image = need.repository() + MISSING_TAG;
-    var self = RegistryEndpoints.self(manager);
+    var self = RegistryEndpoints.asker(manager);
     return RegistryEndpoints.ask(
             manager, self, RegistryAction.DESCRIBE, image, need.logins().get(index), timeout)
         .thenCompose(

@@ -162,9 +162,7 @@ public final class PushedImageEndpoints {
                     new ControlException(
                         Kind.NOT_FOUND, "it was not pushed for this node's platform"));
     var holders =
-        ImageCopies.readyHolders(state, variant).stream()
-            .filter(id -> !id.equals(node.id()))
-            .toList();
+        ImageCopies.sources(state, variant).stream().filter(id -> !id.equals(node.id())).toList();
     return CompletableFuture.completedFuture(
         ApiResponse.json(200, new ImageSources(variant.config(), holders)));
   }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import skep.client.RegistryRequests;
 import skep.client.RegistryRequests.CheckedLogins;
 import skep.client.RegistryRequests.RegistryAction;
@@ -28,6 +29,7 @@ import skep.core.requests.Lookup;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.model.NodeAbility;
 import skep.model.RegistryLogin;
 import skep.text.ImageName;
 import skep.text.JsonText;
@@ -95,7 +97,7 @@ public final class RegistryEndpoints {
     var login = LoginRequests.checked(call.body(RegistryLogin.class));
     var manager = writes.manager();
     return ask(
-            manager, self(manager), RegistryAction.CHECK, "", login.registryAuth(), CHECK_TIMEOUT)
+            manager, asker(manager), RegistryAction.CHECK, "", login.registryAuth(), CHECK_TIMEOUT)
         .thenCompose(
             response -> {
               if (response.isRefusal()) {
@@ -123,7 +125,7 @@ public final class RegistryEndpoints {
             .filter(text -> text.matches("[1-9][0-9]{0,4}"))
             .map(text -> Duration.ofMillis(Long.parseLong(text)))
             .orElse(DESCRIBE_TIMEOUT);
-    return withLogin(manager, call, self(manager), RegistryAction.DESCRIBE, timeout);
+    return withLogin(manager, call, asker(manager), RegistryAction.DESCRIBE, timeout);
   }
 
   private static CompletableFuture<ApiResponse> preparePull(ManagerAccess manager, Call call) {
@@ -143,8 +145,16 @@ public final class RegistryEndpoints {
         .orElseGet(() -> CompletableFuture.completedFuture(ApiResponse.empty(204)));
   }
 
-  static Node self(ManagerAccess manager) {
-    return manager.state().manager(manager.group().self()).orElseThrow(ControlException::noLeader);
+  /// The node whose Engine asks the registry: this one, or else another manager that takes work.
+  static Node asker(ManagerAccess manager) {
+    var self =
+        manager.state().manager(manager.group().self()).orElseThrow(ControlException::noLeader);
+    return Stream.concat(
+            Stream.of(self),
+            manager.state().nodes().values().stream().filter(Node::isWantedManager))
+        .filter(node -> NodeAbility.of(node).takesWork())
+        .findFirst()
+        .orElse(self);
   }
 
   static CompletableFuture<RegistryResponse> ask(

@@ -18,6 +18,7 @@ import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.NodeAbility;
 import skep.text.JsonText;
 
 /// The disks of the nodes. It needs full access, since it makes each Engine visit all its files.
@@ -50,6 +51,10 @@ public final class DiskEndpoints {
   private static CompletableFuture<NodeDisks> ask(ManagerAccess manager, Node node) {
     if (node.status().state() == NodeState.DOWN) {
       return CompletableFuture.completedFuture(NodeDisks.missing("it is down"));
+    }
+    if (NodeAbility.of(node) == NodeAbility.ENGINE_SILENT) {
+      return CompletableFuture.completedFuture(
+          NodeDisks.missing(NodeAbility.ENGINE_SILENT.reason()));
     }
     if (node.description().level() < Feature.FULL_DISKS.level()) {
       return CompletableFuture.completedFuture(

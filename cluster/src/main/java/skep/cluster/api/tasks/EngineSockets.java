@@ -12,7 +12,7 @@ import skep.cluster.api.NodeRequests;
 import skep.core.store.ClusterState;
 import skep.model.ModelJson;
 import skep.model.Node;
-import skep.model.Node.NodeState;
+import skep.model.NodeAbility;
 import skep.model.Service;
 import skep.model.SocketAccess;
 import skep.model.Task;
@@ -39,7 +39,7 @@ final class EngineSockets {
         (id, tasks) ->
             state
                 .node(id)
-                .filter(node -> node.status().state() == NodeState.READY)
+                .filter(node -> NodeAbility.of(node).takesWork())
                 .ifPresent(node -> asked.add(ask(manager, node, tasks))));
     return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
         .thenApply(

@@ -18,7 +18,7 @@ import skep.cluster.api.problems.LeaderReports;
 import skep.core.store.ClusterState;
 import skep.model.ModelJson;
 import skep.model.Node;
-import skep.model.Node.NodeState;
+import skep.model.NodeAbility;
 
 /// Resource usage of nodes and tasks, requested from the nodes for each call. Nothing is stored.
 public record UsageEndpoints(InstantSource clock) {
@@ -93,14 +93,17 @@ public record UsageEndpoints(InstantSource clock) {
 
   /// The response for a node that cannot be asked; empty for others.
   static Optional<NodeUsage> unavailable(Node node, InstantSource clock) {
-    return node.status().state() == NodeState.READY
+    var ability = NodeAbility.of(node);
+    return ability.takesWork()
         ? Optional.empty()
         : Optional.of(
             NodeUsage.missing(
                 node.id(),
                 node.hostname(),
                 clock.instant(),
-                "the node is " + node.status().state().wire()));
+                ability == NodeAbility.ABSENT
+                    ? "the node is " + node.status().state().wire()
+                    : ability.reason()));
   }
 
   /// Adds the names of tasks, which their node does not know.

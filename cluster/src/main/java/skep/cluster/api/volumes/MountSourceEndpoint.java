@@ -18,7 +18,6 @@ import skep.cluster.api.RequestLimits;
 import skep.cluster.api.Route;
 import skep.cluster.api.Route.Answerer;
 import skep.core.requests.ControlException;
-import skep.core.volumes.VolumeFacts;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -67,7 +66,7 @@ final class MountSourceEndpoint {
 
   private static CompletableFuture<NodeSources> ask(
       ManagerAccess manager, Node node, ApiRequest request) {
-    if (!VolumeFacts.isReady(node)) {
+    if (!NodeRequests.isWorthAsking(manager.state(), node)) {
       return CompletableFuture.completedFuture(failed(node, NodeSources.NOT_READY));
     }
     return manager

@@ -366,7 +366,8 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   @Override
   public AutoCloseable watchNetworks(Runnable changed) {
-    return DockerWatch.ofNetworks(untimedClient, taskContainers::contains, changed);
+    return DockerWatch.ofNetworks(
+        untimedClient, new EnginePing(streams.config()), taskContainers::contains, changed);
   }
 
   @Override
@@ -499,6 +500,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   @Override
   public AutoCloseable watch(EngineListener listener) {
-    return DockerWatch.ofTasks(untimedClient, clusterId, listener);
+    return DockerWatch.ofTasks(
+        untimedClient, new EnginePing(streams.config()), clusterId, listener, store::setSilent);
   }
 }

@@ -37,6 +37,7 @@ final class DockerImageStore implements EngineImages {
   private final String clusterId;
   private volatile Optional<ImageSupply> supply = Optional.empty();
   private volatile List<Path> directories = List.of();
+  private volatile boolean isSilent;
 
   DockerImageStore(DockerClient client, DockerClientConfig config, String clusterId) {
     this.client = client;
@@ -54,6 +55,15 @@ final class DockerImageStore implements EngineImages {
   @Override
   public void supplyWith(ImageSupply given) {
     supply = Optional.of(given);
+  }
+
+  void setSilent(boolean silent) {
+    isSilent = silent;
+  }
+
+  @Override
+  public boolean isSilent() {
+    return isSilent;
   }
 
   Optional<ImageSupply> supply() {

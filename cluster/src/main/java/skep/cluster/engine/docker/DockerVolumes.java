@@ -272,6 +272,7 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
   public AutoCloseable watch(Runnable changed) {
     return DockerWatch.ofVolumes(
         untimed,
+        new EnginePing(http.config()),
         name -> {
           if (!DockerVolume.isAnonymous(name)) {
             companions.forget(name);

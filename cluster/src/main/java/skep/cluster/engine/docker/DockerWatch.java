@@ -17,9 +17,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import skep.cluster.engine.Engine.EngineListener;
+import skep.cluster.engine.docker.EnginePing.PingResult;
+import skep.model.NodeDescription.EngineOutage;
 
 /// Follows the engine's event stream on a virtual thread and reconnects when it is lost. The engine
-/// then counts as unreachable, because events may be missing.
+/// then counts as unreachable, because events may be missing. An open stream does not show that the
+/// engine answers, so the watch of the tasks also pings it.
 final class DockerWatch implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(DockerWatch.class.getName());
   private static final long RETRY_MS = 500;
@@ -34,32 +37,57 @@ final class DockerWatch implements AutoCloseable {
   private final DockerClient client;
   private final UnaryOperator<EventsCmd> filter;
   private final Consumer<Event> onEvent;
-  private final Consumer<Boolean> onReachable;
+  private final Consumer<PingResult> onResult;
+  private final EnginePing ping;
+  private final boolean isPinging;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread thread;
 
+  /// Owned by the thread.
+  private PingResult last = PingResult.ANSWERS;
+
   private DockerWatch(
       DockerClient client,
+      EnginePing ping,
+      boolean isPinging,
       UnaryOperator<EventsCmd> filter,
       Consumer<Event> onEvent,
-      Consumer<Boolean> onReachable) {
+      Consumer<PingResult> onResult) {
     this.client = client;
     this.filter = filter;
     this.onEvent = onEvent;
-    this.onReachable = onReachable;
+    this.onResult = onResult;
+    this.ping = ping;
+    this.isPinging = isPinging;
     this.thread = Thread.ofVirtual().name("docker-events").start(this::run);
   }
 
   /// Notifies `listener` of the swarm's own containers.
-  static DockerWatch ofTasks(DockerClient client, String clusterId, EngineListener listener) {
+  ///
+  /// @param onSilent told whether the engine is silent
+  static DockerWatch ofTasks(
+      DockerClient client,
+      EnginePing ping,
+      String clusterId,
+      EngineListener listener,
+      Consumer<Boolean> onSilent) {
     return new DockerWatch(
         client,
+        ping,
+        true,
         events ->
             events
                 .withEventTypeFilter(EventType.CONTAINER)
                 .withLabelFilter(Map.of(Labels.SWARM_ID, clusterId)),
         event -> dispatch(event, listener),
-        listener::reachable);
+        result -> {
+          onSilent.accept(result == PingResult.SILENT);
+          switch (result) {
+            case ANSWERS, GONE -> listener.reachable(result == PingResult.ANSWERS);
+            case SILENT -> listener.outage(EngineOutage.SILENT);
+            case STOPPED -> listener.outage(EngineOutage.STOPPED);
+          }
+        });
   }
 
   /// Calls `changed` when a container has joined or left a network, and when the engine is back.
@@ -68,9 +96,11 @@ final class DockerWatch implements AutoCloseable {
   ///
   /// @param isIgnored by the id of a container
   static DockerWatch ofNetworks(
-      DockerClient client, Predicate<String> isIgnored, Runnable changed) {
+      DockerClient client, EnginePing ping, Predicate<String> isIgnored, Runnable changed) {
     return new DockerWatch(
         client,
+        ping,
+        false,
         events ->
             events
                 .withEventTypeFilter(EventType.NETWORK, EventType.CONTAINER)
@@ -94,9 +124,12 @@ final class DockerWatch implements AutoCloseable {
 
   /// Calls `removed` with the name of each removed volume. Calls `changed` after that, when a
   /// volume was created, and when the engine is back.
-  static DockerWatch ofVolumes(DockerClient client, Consumer<String> removed, Runnable changed) {
+  static DockerWatch ofVolumes(
+      DockerClient client, EnginePing ping, Consumer<String> removed, Runnable changed) {
     return new DockerWatch(
         client,
+        ping,
+        false,
         events -> events.withEventTypeFilter(EventType.VOLUME).withEventFilter("create", "destroy"),
         event -> {
           var actor = event.getActor();
@@ -108,9 +141,9 @@ final class DockerWatch implements AutoCloseable {
         whenBack(changed));
   }
 
-  private static Consumer<Boolean> whenBack(Runnable action) {
-    return isReachable -> {
-      if (isReachable) {
+  private static Consumer<PingResult> whenBack(Runnable action) {
+    return result -> {
+      if (result == PingResult.ANSWERS) {
         action.run();
       }
     };
@@ -123,20 +156,30 @@ final class DockerWatch implements AutoCloseable {
   }
 
   private void run() {
-    boolean isReachable = true;
     try {
       while (closed.getCount() > 0) {
-        if (DockerErrors.answers(client)) {
-          follow(isReachable);
+        var result = ping.send();
+        if (result == PingResult.ANSWERS) {
+          result = follow();
         }
-        isReachable = false;
         if (closed.getCount() > 0) {
-          onReachable.accept(false);
+          report(result);
           closed.await(RETRY_MS, TimeUnit.MILLISECONDS);
         }
       }
     } catch (InterruptedException e) {
       LOG.log(Level.DEBUG, "docker events no longer followed");
+    }
+  }
+
+  /// systemd takes connections for an Engine that is still starting. That one is not slow: it has
+  /// no containers that serve.
+  private void report(PingResult result) {
+    boolean isStarting =
+        result == PingResult.SILENT && (last == PingResult.GONE || last == PingResult.STOPPED);
+    if (result != PingResult.ANSWERS || last != PingResult.ANSWERS) {
+      last = isStarting ? PingResult.GONE : result;
+      onResult.accept(last);
     }
   }
 
@@ -147,18 +190,24 @@ final class DockerWatch implements AutoCloseable {
         || (action.equals("exec_die") && !"0".equals(attributes.get("exitCode")));
   }
 
-  /// Returns when the stream ends.
-  private void follow(boolean isReachable) throws InterruptedException {
+  /// Returns when the stream has ended. It stays open while the engine is silent, so that no event
+  /// is lost.
+  private PingResult follow() throws InterruptedException {
     try (var stream = new ResponseStream<>(onEvent)) {
       var _ = filter.apply(client.eventsCmd()).exec(stream);
-      stream.awaitStart();
-      if (!isReachable) {
-        onReachable.accept(true);
+      while (!stream.awaitStart(ping.timeout())) {
+        report(PingResult.SILENT);
       }
-      stream.awaitEnd();
+      report(PingResult.ANSWERS);
+      while (!stream.awaitEnd(ping.period())) {
+        if (isPinging) {
+          report(ping.send());
+        }
+      }
     } catch (IOException | RuntimeException lost) {
       LOG.log(Level.DEBUG, "docker events lost", lost);
     }
+    return last == PingResult.STOPPED ? PingResult.STOPPED : PingResult.GONE;
   }
 
   private static void dispatch(Event event, EngineListener listener) {

@@ -23,9 +23,9 @@ final class ResponseStream<T> implements ResultCallback<T> {
     this.listener = listener;
   }
 
-  /// Waits until Docker begins to answer.
-  void awaitStart() throws InterruptedException {
-    await(started);
+  /// Waits until Docker begins to answer; returns false after `timeout`.
+  boolean awaitStart(Duration timeout) throws InterruptedException {
+    return await(started, timeout);
   }
 
   /// Waits for the end of the response; throws Docker's error, if any.
@@ -35,8 +35,13 @@ final class ResponseStream<T> implements ResultCallback<T> {
 
   /// Like [#awaitEnd()], but returns false if the response goes on after `timeout`.
   boolean awaitEnd(Duration timeout) throws InterruptedException {
+    return await(ended, timeout);
+  }
+
+  private static boolean await(CompletableFuture<?> event, Duration timeout)
+      throws InterruptedException {
     try {
-      var _ = ended.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = event.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
       return true;
     } catch (TimeoutException _) {
       return false;
