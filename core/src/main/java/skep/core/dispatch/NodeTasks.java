@@ -69,7 +69,9 @@ public final class NodeTasks {
   }
 
   private Optional<String> probeFor(Service service, Task task) {
-    if (task.state() != TaskState.RUNNING || task.specVersion().equals(service.specVersion())) {
+    if (task.state() != TaskState.RUNNING
+        || (task.specVersion().equals(service.specVersion())
+            && !Handover.mayMove(state, service, task))) {
       return Optional.empty();
     }
     return probed(service).stream()

@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.Optional;
 import skep.core.store.ClusterState;
 import skep.core.volumes.VolumeFacts;
+import skep.model.ComposeOrder;
 import skep.model.Feature;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.spec.DataMounts;
+import skep.spec.StartTimeout;
 
 /// A slot of a `skep up` service whose old task serves while its successor gets ready:
 ///
@@ -20,6 +22,9 @@ import skep.spec.DataMounts;
 /// 3. In stop-first order the old task stops, which ends the handover. In start-first order the
 ///    successor starts.
 /// 4. The old task stops when the successor has been RUNNING for the monitor time.
+///
+/// A task that [#mayMove] leaves a drained node by the same steps. Such a *move* must end: the old
+/// task also stops when its successor finds no node, fails or is overdue.
 ///
 /// Nothing of this is stored: each step follows from the two tasks.
 public record Handover(ClusterState state, Service service, Task old, Task successor) {
@@ -48,12 +53,62 @@ public record Handover(ClusterState state, Service service, Task old, Task succe
   }
 
   static Optional<Handover> of(ClusterState state, Service service, Slot slot) {
-    return serving(state, service, slot)
+    if (slot.tasks().size() < 2) {
+      return Optional.empty();
+    }
+    return slot.newest()
         .flatMap(
-            old ->
-                slot.newest()
-                    .filter(newest -> !newest.id().equals(old.id()))
-                    .map(newest -> new Handover(state, service, old, newest)));
+            newest ->
+                serving(state, service, slot)
+                    .filter(old -> !old.id().equals(newest.id()))
+                    .or(() -> moving(state, service, slot))
+                    .filter(old -> !old.id().equals(newest.id()))
+                    .map(old -> new Handover(state, service, old, newest)));
+  }
+
+  /// Whether `task` has to leave a node that still runs it, and may serve until its successor on
+  /// another node does.
+  public static boolean mayMove(ClusterState state, Service service, Task task) {
+    return appliesTo(service)
+        && task.slot() > 0
+        && NodeFitness.isRunning(state, task)
+        && NodeFitness.evictionReason(state, task).isPresent()
+        && NodeFitness.followedReason(state, task).isEmpty()
+        && !StartTimeout.hasData(task.spec())
+        && new VolumeFacts(state).needs(task).isEmpty()
+        && !ComposeOrder.of(service.spec()).isOneShot()
+        && UpdateOrder.planned(state, service, task).isStartFirst();
+  }
+
+  /// The slot's oldest task that [#mayMove].
+  static Optional<Task> moving(ClusterState state, Service service, Slot slot) {
+    return slot.tasks().stream()
+        .filter(task -> mayMove(state, service, task))
+        .min(Comparator.comparing(Task::createdAt));
+  }
+
+  /// Whether two tasks run the same version, so that one does not update the other.
+  static boolean isSameVersion(ClusterState state, Service service, Task one, Task other) {
+    return one.specVersion().equals(other.specVersion())
+        || !(service.isOutdated(one, state::node) || service.isOutdated(other, state::node));
+  }
+
+  /// Whether the old task has to leave its node.
+  boolean isMove() {
+    return NodeFitness.evictionReason(state, old).isPresent();
+  }
+
+  /// When the old task of a move stops at the latest, as far as is known now.
+  Instant moveEndsAt(Instant now) {
+    if (!successor.isLive() || Slot.lacksNode(successor) || successor.unhealthy().isPresent()) {
+      return now;
+    }
+    // The old task's node may be drained because it hangs, and then it never sends its probe.
+    if (hasObstacle() || (isWaitingToStart() && !isPrepared())) {
+      return afterLastChange(OBSTACLE_TIMEOUT, now);
+    }
+    var timeout = StartTimeout.of(service.labels()).orElse(OBSTACLE_TIMEOUT);
+    return endsAt(now).orElseGet(() -> after(successor.createdAt(), timeout, now));
   }
 
   /// The task of an earlier version that a successor has to leave running: of several the oldest,
@@ -77,6 +132,7 @@ public record Handover(ClusterState state, Service service, Task old, Task succe
         && slot.tasks().stream()
             .filter(task -> !task.specVersion().equals(service.specVersion()))
             .filter(task -> task.desiredState() == TaskState.RUNNING)
+            .filter(task -> !isSameVersion(state, service, task, slot.newest().orElseThrow()))
             .anyMatch(task -> Restarts.endedByItself(task) || hasLostNode(state, task));
   }
 
@@ -161,19 +217,27 @@ public record Handover(ClusterState state, Service service, Task old, Task succe
         && !AwaitedPorts.of(state, service, successor).isEmpty();
   }
 
-  /// When the successor counts as failed, if its node says why it cannot prepare it. The node
-  /// retries without an end, for example when the files are nowhere.
+  /// When the update counts as failed, if the successor's node says why it cannot prepare it. The
+  /// node retries without an end, for example when the files are nowhere.
   Optional<Instant> givesUpAt(Instant now) {
-    return successor.isLive()
-            && successor.state() == TaskState.PREPARING
-            && !successor.status().err().isEmpty()
+    return hasObstacle() && !isSameVersion(state, service, old, successor)
         ? Optional.of(afterLastChange(OBSTACLE_TIMEOUT, now))
         : Optional.empty();
+  }
+
+  private boolean hasObstacle() {
+    return successor.isLive()
+        && successor.state() == TaskState.PREPARING
+        && !successor.status().err().isEmpty();
   }
 
   /// By the leader's clock, unlike the time in a status. A time far ahead was written with a wrong
   /// clock.
   private Instant afterLastChange(Duration time, Instant now) {
-    return successor.updatedAt().isAfter(now.plus(time)) ? now : successor.updatedAt().plus(time);
+    return after(successor.updatedAt(), time, now);
+  }
+
+  private static Instant after(Instant start, Duration time, Instant now) {
+    return start.isAfter(now.plus(time)) ? now : start.plus(time);
   }
 }

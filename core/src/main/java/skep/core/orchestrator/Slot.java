@@ -82,10 +82,20 @@ record Slot(int number, Optional<String> nodeId, List<Task> tasks) {
         .filter(task -> task.desiredState() == TaskState.RUNNING && !task.id().equals(newest.id()))
         .filter(
             task ->
-                isGivenUp
-                    || (service.isOutdated(newest, state::node) && canStay(state, service, task)))
+                Handover.appliesTo(service) && Handover.isSameVersion(state, service, task, newest)
+                    ? isMoveCancelled(state, task, newest)
+                    : isGivenUp
+                        || (service.isOutdated(newest, state::node)
+                            && canStay(state, service, task)))
         .findFirst()
         .or(() -> endedWithNode(newest).filter(_ -> isUpdateGivenUp(service)));
+  }
+
+  /// Whether `old` keeps the slot although `successor` was to take over on another node, as when a
+  /// drained node is activated again.
+  private static boolean isMoveCancelled(ClusterState state, Task old, Task successor) {
+    return successor.desiredState().compareTo(TaskState.RUNNING) > 0
+        || (NodeFitness.isHealthy(state, old) && NodeFitness.evictionReason(state, old).isEmpty());
   }
 
   /// Whether `old` keeps the slot when its successor has become outdated. Under `skep up` it does

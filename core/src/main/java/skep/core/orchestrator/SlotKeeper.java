@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 import skep.core.canary.Trials;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
@@ -22,7 +23,7 @@ import skep.model.Task.TaskStatus;
 /// node, and starts tasks whose delay is over. A replacement stays at desired state READY until its
 /// predecessor has stopped (stop-first), so a slot never runs twice on nodes that answer. In a
 /// start-first update, the predecessor runs until its replacement does. Services of `skep up`
-/// replace a running task by a {@link Handover}.
+/// replace a running task by a {@link Handover}, in an update and in a drain.
 final class SlotKeeper {
   /// How long a replacement waits for its predecessor beyond the stop grace period.
   static final Duration STOP_MARGIN = Duration.ofMinutes(1);
@@ -70,6 +71,9 @@ final class SlotKeeper {
     if (reason.isEmpty()) {
       return promote(slot, task);
     }
+    if (mayOutlast(slot, task) && Restarts.allows(service, task, slot.tasks(), inputs.now())) {
+      return createElsewhere(slot, task, reason.get());
+    }
     return stopOrder.holds(task, plan) ? task : move(slot, task, reason.get());
   }
 
@@ -97,7 +101,9 @@ final class SlotKeeper {
             .max()
             .orElse(0);
     var cause = "the canary has lost its old task";
-    slot.tasks().forEach(task -> stop(task, cause));
+    slot.tasks().stream()
+        .filter(task -> !(mayOutlast(slot, task) && service.isOutdated(task, inputs.state()::node)))
+        .forEach(task -> stop(task, cause));
     create(slot, Optional.of(old), new Start(Optional.empty(), failures), cause);
   }
 
@@ -144,9 +150,14 @@ final class SlotKeeper {
   /// Shuts down the tasks that `newest` replaces.
   void stopOlder(Slot slot, Task newest) {
     for (var task : slot.tasks()) {
-      if (!task.id().equals(newest.id())
-          && task.desiredState().compareTo(TaskState.SHUTDOWN) < 0
-          && !(mayOutlast(slot, task) && isNeededBeside(slot, newest))) {
+      if (task.id().equals(newest.id()) || task.desiredState().compareTo(TaskState.SHUTDOWN) >= 0) {
+        continue;
+      }
+      if (Handover.mayMove(inputs.state(), service, task)) {
+        if (!awaitsMove(slot, task) && !stopOrder.holds(task, plan)) {
+          stop(task, NodeFitness.evictionReason(inputs.state(), task).orElseThrow());
+        }
+      } else if (!(mayOutlast(slot, task) && isNeededBeside(slot, newest))) {
         stop(
             task,
             task.createdAt().isAfter(newest.createdAt())
@@ -154,6 +165,17 @@ final class SlotKeeper {
                 : "the slot has a newer task");
       }
     }
+  }
+
+  /// Whether `task` serves on the node that it has to leave, until its successor does.
+  private boolean awaitsMove(Slot slot, Task task) {
+    var end =
+        Handover.of(inputs.state(), service, slot)
+            .filter(handover -> handover.old().id().equals(task.id()))
+            .map(handover -> handover.moveEndsAt(inputs.now()))
+            .filter(inputs.now()::isBefore);
+    end.ifPresent(at -> plan.wakeAt(service.id(), at));
+    return end.isPresent();
   }
 
   /// Whether the slot still needs its old task.
@@ -182,15 +204,20 @@ final class SlotKeeper {
   /// Whether `task` may run beside its replacement: in a start-first update, or in a handover.
   private boolean mayOutlast(Slot slot, Task task) {
     if (Handover.appliesTo(service)) {
-      return Handover.serving(inputs.state(), service, slot)
-          .filter(old -> old.id().equals(task.id()))
-          .isPresent();
+      return outlasting(slot).anyMatch(old -> old.id().equals(task.id()));
     }
     return task.isLive()
         && task.state() == TaskState.RUNNING
         && task.desiredState() == TaskState.RUNNING
         && startsFirst(task)
         && NodeFitness.evictionReason(inputs.state(), task).isEmpty();
+  }
+
+  /// The tasks that hand over to a new task of the slot.
+  private Stream<Task> outlasting(Slot slot) {
+    return Stream.concat(
+        Handover.serving(inputs.state(), service, slot).stream(),
+        Handover.moving(inputs.state(), service, slot).stream());
   }
 
   private Task restart(Slot slot, Task ended) {
@@ -273,6 +300,10 @@ final class SlotKeeper {
     if (slot.nodeId().isPresent() || !isAllowed) {
       return task.withDesiredState(TaskState.SHUTDOWN);
     }
+    return createElsewhere(slot, task, cause);
+  }
+
+  private Task createElsewhere(Slot slot, Task task, String cause) {
     var start = new Start(task.startAfter(), Restarts.failuresBefore(task, inputs.now()));
     return create(slot, start, cause);
   }
@@ -283,7 +314,8 @@ final class SlotKeeper {
     }
     var handover = Handover.of(inputs.state(), service, slot);
     if (handover.isPresent()
-        && (!handover.get().isPrepared() || wave.waiting().contains(task.id()))) {
+        && (!handover.get().isPrepared()
+            || (wave.waiting().contains(task.id()) && !handover.get().isMove()))) {
       return task;
     }
     var next = startTime(slot, task);
@@ -344,7 +376,7 @@ final class SlotKeeper {
     var next = startTime(slot, task);
     if (next.isAfter(now)) {
       plan.wakeAt(service.id(), next);
-    } else if (Handover.serving(inputs.state(), service, slot).isEmpty()
+    } else if (outlasting(slot).findAny().isEmpty()
         && !CreatedServices.holds(service, task)) {
       task = task.withDesiredState(TaskState.RUNNING);
     }

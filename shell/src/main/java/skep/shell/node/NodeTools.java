@@ -210,13 +210,14 @@ public final class NodeTools {
     }
     var limit = arguments.duration("--timeout").orElse(TIMEOUT);
     var open = new ArrayList<>(arguments.positionals());
-    open.removeIf(name -> isSo(context, name, what)); // do not wait for an unknown name
+    var drains = new TreeMap<String, DrainProgress>();
+    open.removeIf(name -> isSo(context, name, what, drains)); // do not wait for an unknown name
     return new Wait(context.pacer(), limit, Duration.ofMillis(500))
         .until(
             context,
             "",
             () -> {
-              open.removeIf(name -> isSo(context, name, what));
+              open.removeIf(name -> isSo(context, name, what, drains));
               return open.isEmpty();
             },
             () -> {
@@ -228,30 +229,28 @@ public final class NodeTools {
             });
   }
 
-  private static boolean isSo(CommandContext context, String name, String what) {
+  private static boolean isSo(
+      CommandContext context, String name, String what, Map<String, DrainProgress> drains) {
     var node = NodeCommands.fetch(context, name);
-    return what.equals("empty")
-        ? liveTasks(context, node.id()).isEmpty()
-        : node.status().state().wire().equals(what);
+    if (!what.equals("empty")) {
+      return node.status().state().wire().equals(what);
+    }
+    var drain = drains.computeIfAbsent(name, _ -> new DrainProgress(context.api().swarm()));
+    if (!drain.remaining(Map.of(name, node.id())).isEmpty()) {
+      return false;
+    }
+    drain.warnings().forEach(context::warn);
+    return true;
   }
 
-  /// Tasks on a node that have not ended.
-  private static List<Task> liveTasks(CommandContext context, String nodeId) {
-    return context.api().swarm().tasksOfNode(nodeId).stream()
-        .filter(task -> !task.state().isTerminal())
-        .toList();
-  }
-
-  /// Waits until drained nodes run nothing any more and the services they ran have their tasks
-  /// elsewhere, with progress on stderr. Losing the leader meanwhile is waited for too.
+  /// Waits for the end of a [DrainProgress], which it shows on stderr. Losing the leader meanwhile is waited for too.
   static final class DrainWait {
     private static final Duration POLL = Duration.ofMillis(250);
 
     private final CommandContext context;
     private final Map<String, String> nodes;
     private final Duration deadline;
-    private final TreeSet<String> moved = new TreeSet<>();
-    private final TreeMap<String, String> services = new TreeMap<>();
+    private final DrainProgress progress;
     private String lastShown = "";
 
     /// @param nodes ids by the names the user gave
@@ -259,6 +258,7 @@ public final class NodeTools {
       this.context = context;
       this.nodes = nodes;
       this.deadline = deadline;
+      this.progress = new DrainProgress(context.api().swarm());
     }
 
     Exit run() {
@@ -279,10 +279,11 @@ public final class NodeTools {
     private boolean isDone(Instant start) {
       var open = String.join("; ", remaining());
       if (open.isEmpty()) {
+        progress.warnings().forEach(context::warn);
         long seconds = Duration.between(start, context.pacer().now()).toSeconds();
         context.warn(
             "drained: %d tasks moved in %s"
-                .formatted(moved.size(), GoDuration.format(Duration.ofSeconds(seconds))));
+                .formatted(progress.moved(), GoDuration.format(Duration.ofSeconds(seconds))));
       } else if (!open.equals(lastShown)) {
         lastShown = open;
         context.warn(open);
@@ -293,22 +294,7 @@ public final class NodeTools {
     /// What is left to wait for.
     private List<String> remaining() {
       try {
-        var open = new ArrayList<String>();
-        nodes.forEach(
-            (name, id) -> {
-              var live = NodeTools.liveTasks(context, id);
-              for (var task : live) {
-                moved.add(task.id());
-                services.put(task.serviceId(), task.serviceName());
-              }
-              if (!live.isEmpty()) {
-                open.add("%s still has %d tasks".formatted(name, live.size()));
-              }
-            });
-        if (open.isEmpty()) {
-          shortOf().forEach(open::add);
-        }
-        return open;
+        return progress.remaining(nodes);
       } catch (ApiException e) {
         if (Failure.of(e).exit() == Exit.NO_LEADER) {
           return List.of("no leader answers");
@@ -317,23 +303,6 @@ public final class NodeTools {
       } catch (UnreachableException _) {
         return List.of("no daemon answers");
       }
-    }
-
-    /// Replicated services that had tasks there and lack some now.
-    private List<String> shortOf() {
-      var missing = new ArrayList<String>();
-      if (services.isEmpty()) {
-        return missing;
-      }
-      for (var service : context.api().swarm().servicesWithStatus()) {
-        long running = service.serviceStatus().map(status -> status.runningTasks()).orElse(0L);
-        long desired = service.serviceStatus().map(status -> status.desiredTasks()).orElse(0L);
-        boolean isReplicated = service.spec().mode().replicated().isPresent();
-        if (services.containsKey(service.id()) && isReplicated && running < desired) {
-          missing.add("%s runs %d of %d tasks".formatted(service.name(), running, desired));
-        }
-      }
-      return missing;
     }
   }
 }

@@ -44,6 +44,8 @@ class NodeToolsTest {
             .on("GET /tasks", TASK)
             .on("GET /tasks", TASK)
             .on("GET /tasks", "[]")
+            .on("GET /tasks", successor("starting", ""))
+            .on("GET /tasks", "[]")
             .on("GET /services", services(2))
             .on("GET /services", services(3));
 
@@ -56,6 +58,39 @@ class NodeToolsTest {
             web runs 2 of 3 tasks
             drained: 1 tasks moved in 0s
             """);
+  }
+
+  @Test
+  void an_empty_node_is_waited_for_until_the_successors_of_its_tasks_run() {
+    var api = node().on("GET /services", services(2));
+    for (int i = 0; i < 20; i++) {
+      api.on("GET /tasks", TASK.replace("running", "shutdown"));
+      api.on("GET /tasks", successor("starting", ""));
+    }
+
+    Run.of(api, "node wait node3 --for empty --timeout 2s").exits(5);
+  }
+
+  @Test
+  void a_successor_without_a_node_is_named_and_not_waited_for() {
+    var api =
+        node()
+            .on("GET /services", services(2))
+            .on("GET /tasks", TASK.replace("running", "shutdown"))
+            .on("GET /tasks", successor("pending", "no suitable node"));
+
+    Run.of(api, "node wait node3 --for empty")
+        .exits(0)
+        .complains("warning: web.1 cannot run: no suitable node\n");
+  }
+
+  private static String successor(String state, String err) {
+    return """
+    [{"ID":"t2","ServiceID":"s1","ServiceName":"web","Slot":1,"DesiredState":"running",\
+    "CreatedAt":"2026-01-01T00:00:00Z","Spec":{"ContainerSpec":{"Image":"web"}},\
+    "Status":{"State":"%s","Err":"%s"}}]\
+    """
+        .formatted(state, err);
   }
 
   private static String services(int running) {
