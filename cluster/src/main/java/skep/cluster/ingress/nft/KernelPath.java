@@ -15,9 +15,6 @@ import skep.ingress.table.IngressTable.PublishedPort;
 
 /// The rules of accelerated ports: loads, checks and removes them. Not thread-safe.
 final class KernelPath {
-  private static final Duration PROBE_TIMEOUT = Duration.ofMillis(300);
-  private static final Duration LONGEST_DRAIN = Duration.ofMinutes(15);
-
   private final Firewall firewall;
   private List<Acceleration.Port> loaded = List.of();
   private SortedSet<String> bridges = new TreeSet<>();
@@ -25,8 +22,7 @@ final class KernelPath {
   private boolean isLoaded;
   private long generation;
 
-  /// Removed TCP tasks that may still have connections, with the time of their removal.
-  private final Map<Departed, Long> departed = new HashMap<>();
+  private final DepartedTasks<Departed> departed = new DepartedTasks<>();
 
   private record Departed(PublishedPort published, Acceleration.Destination destination) {}
 
@@ -50,7 +46,7 @@ final class KernelPath {
 
   /// Restores rules that were removed, for example by a restarted firewall.
   Optional<String> repair() {
-    forgetTheDead();
+    departed.takeDead(task -> answers(task.destination())).forEach(this::forget);
     if (loaded.isEmpty()) {
       return Optional.empty();
     }
@@ -107,48 +103,33 @@ final class KernelPath {
   }
 
   private void noteDeparted(List<Acceleration.Port> before, List<Acceleration.Port> now) {
-    var present = destinations(now);
-    departed.keySet().removeAll(present);
-    var gone = destinations(before);
-    gone.removeAll(present);
-    for (var each : gone) {
-      if (each.published().protocol().equals("udp")) {
-        firewall.forget("udp", each.published().port(), each.destination());
-      } else {
-        departed.put(each, System.nanoTime());
-      }
-    }
+    departed.note(destinations(before, "tcp"), destinations(now, "tcp"));
+    var gone = destinations(before, "udp");
+    gone.removeAll(destinations(now, "udp"));
+    gone.forEach(this::forget);
   }
 
-  /// Connections to a removed task continue, so that it can drain. When it no longer answers, their
-  /// clients would not notice. After conntrack has deleted them, this node resets them.
-  private void forgetTheDead() {
-    for (var each : List.copyOf(departed.keySet())) {
-      var age = Duration.ofNanos(System.nanoTime() - departed.getOrDefault(each, 0L));
-      if (!answers(each.destination())) {
-        firewall.forget("tcp", each.published().port(), each.destination());
-        departed.remove(each);
-      } else if (age.compareTo(LONGEST_DRAIN) > 0) {
-        departed.remove(each);
-      }
-    }
+  private void forget(Departed task) {
+    firewall.forget(task.published().protocol(), task.published().port(), task.destination());
   }
 
   private static boolean answers(Acceleration.Destination destination) {
     try (var socket = new Socket()) {
       socket.connect(
           new InetSocketAddress(destination.ip(), destination.port()),
-          (int) PROBE_TIMEOUT.toMillis());
+          (int) DepartedTasks.PROBE_TIMEOUT.toMillis());
       return true;
     } catch (IOException e) {
       return false;
     }
   }
 
-  private static List<Departed> destinations(List<Acceleration.Port> ports) {
+  private static List<Departed> destinations(List<Acceleration.Port> ports, String protocol) {
     var destinations = new ArrayList<Departed>();
     for (var port : ports) {
-      port.destinations().forEach(each -> destinations.add(new Departed(port.published(), each)));
+      if (port.published().protocol().equals(protocol)) {
+        port.destinations().forEach(each -> destinations.add(new Departed(port.published(), each)));
+      }
     }
     return destinations;
   }

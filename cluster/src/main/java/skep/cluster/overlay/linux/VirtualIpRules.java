@@ -10,6 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -21,7 +22,8 @@ import skep.core.overlay.table.OverlayTable;
 ///
 /// Each new connection goes to the next task, in strict order. Every rule names the interface, so
 /// that a container cannot reach services of other networks. A UDP flow is marked with its task's
-/// address, which allows deleting the flow when the task has left; a TCP connection has the mark 1.
+/// address, which allows deleting the flow when the task has left. A TCP connection, which
+/// outlasts that, is marked with the complement of the address.
 ///
 /// @param backends addresses of tasks, by virtual address; without tasks, clients are refused
 /// @param legs this node's own addresses in the networks, where names are resolved
@@ -176,21 +178,21 @@ record VirtualIpRules(SortedMap<VirtualIp, List<String>> backends, SortedSet<Str
       StringBuilder text, String chain, List<String> tasks, long generation) {
     int count = tasks.size();
     IntFunction<String> task = i -> tasks.get(Math.floorMod(i + generation, count));
-    var rule = "add rule %s %s meta l4proto ".formatted(TABLE, chain);
-    text.append(rule).append("tcp ct mark set 1\n");
-    text.append(rule)
-        .append("tcp dnat to numgen inc mod %d map { %s }\n".formatted(count, turns(count, task)));
-    text.append(rule)
-        .append(
-            "udp ct mark set numgen inc mod %d map { %s }\n"
-                .formatted(count, turns(count, i -> hex(mark(task.apply(i))))));
-    text.append(rule)
-        .append(
-            "udp dnat to ct mark map { %s }\n"
-                .formatted(
-                    tasks.stream()
-                        .map(ip -> hex(mark(ip)) + " : " + ip)
-                        .collect(Collectors.joining(", "))));
+    for (var protocol : List.of("tcp", "udp")) {
+      UnaryOperator<String> mark = ip -> hex(protocol.equals("tcp") ? tcpMark(ip) : mark(ip));
+      var rule = "add rule %s %s meta l4proto %s ".formatted(TABLE, chain, protocol);
+      text.append(rule)
+          .append(
+              "ct mark set numgen inc mod %d map { %s }\n"
+                  .formatted(count, turns(count, i -> mark.apply(task.apply(i)))));
+      text.append(rule)
+          .append(
+              "dnat to ct mark map { %s }\n"
+                  .formatted(
+                      tasks.stream()
+                          .map(ip -> mark.apply(ip) + " : " + ip)
+                          .collect(Collectors.joining(", "))));
+    }
   }
 
   private static String turns(int count, IntFunction<String> value) {
@@ -223,9 +225,29 @@ record VirtualIpRules(SortedMap<VirtualIp, List<String>> backends, SortedSet<Str
   /// @param listed output of `nft list`
   SortedSet<Integer> staleMarks(String listed) {
     var stale = new TreeSet<Integer>(List.of(0));
-    MARK.matcher(listed).results().forEach(found -> stale.add(mark(found.group(1))));
+    tasksIn(listed).forEach(ip -> stale.add(mark(ip)));
     stale.removeAll(marks());
     return stale;
+  }
+
+  /// The addresses of the tasks in the output of `nft list`.
+  static List<String> tasksIn(String listed) {
+    return MARK.matcher(listed).results().map(found -> found.group(1)).toList();
+  }
+
+  /// The addresses of the tasks that run behind virtual addresses, with or without new connections.
+  static List<String> tasksIn(OverlayTable table) {
+    return table.networks().stream()
+        .flatMap(network -> network.services().stream())
+        .filter(service -> !service.virtualIps().isEmpty())
+        .flatMap(service -> Stream.of(service.tasks(), service.starting(), service.stopping()))
+        .flatMap(List::stream)
+        .flatMap(task -> ipv4(task.ips()).stream())
+        .toList();
+  }
+
+  static int tcpMark(String ip) {
+    return ~mark(ip);
   }
 
   private SortedSet<Integer> marks() {

@@ -2,25 +2,31 @@ package skep.cluster.overlay.linux;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.net.Inet4Address;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import skep.base.Failures;
 import skep.base.ProcessResult;
 import skep.base.Subprocess;
+import skep.cluster.ingress.nft.DepartedTasks;
 import skep.core.overlay.table.OverlayTable;
 
 /// Virtual addresses of services on this node: rules and routes in the node's network namespace,
 /// which stay when the daemon ends. Not thread-safe.
 final class VirtualIps {
   private static final System.Logger LOG = System.getLogger(VirtualIps.class.getName());
+  private static final int PROBE_BYTES = 64;
 
   private final String nodeId;
   private final Path namespace;
   private final BiFunction<List<String>, String, ProcessResult> programs;
+  private final DepartedTasks<String> departed = new DepartedTasks<>();
+  private List<String> tasks = List.of();
   private VirtualIpRules wanted = VirtualIpRules.NONE;
   private boolean isLoaded;
   private boolean isRouted;
@@ -44,6 +50,9 @@ final class VirtualIps {
   /// @return the reason if this node cannot balance virtual addresses; names must then lead to the
   ///   tasks
   Optional<String> apply(OverlayTable table) {
+    var tasksBefore = tasks;
+    tasks = VirtualIpRules.tasksIn(table);
+    departed.note(tasksBefore, tasks);
     var before = wanted;
     wanted = VirtualIpRules.of(table, nodeId);
     if (isRouted && !wanted.backends().keySet().equals(before.backends().keySet())) {
@@ -65,8 +74,10 @@ final class VirtualIps {
     isRouted = false;
   }
 
-  /// Restores rules and routes that were removed.
+  /// Restores rules and routes that were removed, and resets the connections to dead tasks.
   Optional<String> repair() {
+    var dead = departed.takeDead(this::answers);
+    forget(new TreeSet<>(dead.stream().map(VirtualIpRules::tcpMark).toList()));
     var chain = VirtualIpRules.generationChain(generation);
     isLoaded &= run("", "nft", "list", "chain", "ip", "skep", chain).isOk();
     isRouted = false;
@@ -90,8 +101,20 @@ final class VirtualIps {
       generation++;
       isLoaded = true;
       forget(wanted.staleMarks(present.stdout()));
+      departed.note(VirtualIpRules.tasksIn(present.stdout()), tasks);
     }
     return problem;
+  }
+
+  /// A task's ports are unknown, so it is pinged. If that is impossible, the table alone decides.
+  private boolean answers(String ip) {
+    var address = Inet4Address.ofLiteral(ip);
+    try {
+      return new NetworkNamespace(namespace)
+          .call(() -> IcmpEcho.isAnswered(address, PROBE_BYTES, DepartedTasks.PROBE_TIMEOUT));
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   private void forget(SortedSet<Integer> marks) {
@@ -99,7 +122,7 @@ final class VirtualIps {
       new NetworkNamespace(namespace).forgetConnections(marks);
     } catch (IOException e) {
       LOG.log(
-          Level.WARNING, "clients by UDP may stay with tasks that left: " + Failures.message(e));
+          Level.WARNING, "clients may stay with tasks that left: " + Failures.message(e));
     }
   }
 

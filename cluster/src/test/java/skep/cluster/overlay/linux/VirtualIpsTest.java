@@ -14,15 +14,19 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.ProcessResult;
 import skep.base.Subprocess;
 import skep.cluster.overlay.linux.VirtualIpRules.VirtualIp;
@@ -43,9 +47,10 @@ class VirtualIpsTest {
             add chain ip skep generation_7
             delete chain ip skep generation_6
             flush chain ip skep n5000_10.0.1.2
-            add rule ip skep n5000_10.0.1.2 meta l4proto tcp ct mark set 1
-            add rule ip skep n5000_10.0.1.2 meta l4proto tcp dnat to numgen inc mod 2 \
-            map { 0 : 10.0.1.23, 1 : 10.0.1.21 }
+            add rule ip skep n5000_10.0.1.2 meta l4proto tcp ct mark set numgen inc mod 2 \
+            map { 0 : 0xf5fffee8, 1 : 0xf5fffeea }
+            add rule ip skep n5000_10.0.1.2 meta l4proto tcp dnat to ct mark \
+            map { 0xf5fffeea : 10.0.1.21, 0xf5fffee8 : 10.0.1.23 }
             add rule ip skep n5000_10.0.1.2 meta l4proto udp ct mark set numgen inc mod 2 \
             map { 0 : 0x0a000117, 1 : 0x0a000115 }
             add rule ip skep n5000_10.0.1.2 meta l4proto udp dnat to ct mark \
@@ -166,6 +171,40 @@ class VirtualIpsTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"false,22", "false,", "true,22"})
+  @Tag("lab")
+  void a_connection_to_a_removed_task_lasts_until_the_task_no_longer_answers(
+      boolean isNextDaemon, @Nullable String successor) throws Exception {
+    try (var node = new Namespaces();
+        var server = node.listen("21");
+        var client = node.tcpClient()) {
+      var ips = node.virtualIps;
+      node.serve("22");
+      assertThat(ips.apply(table("21"))).isEmpty();
+      client.connect(new InetSocketAddress(InetAddress.ofLiteral(PREFIX + "2"), PORT), 10_000);
+      client.setSoTimeout(3_000);
+      try (var accepted = server.accept()) {
+        ips = isNextDaemon ? new VirtualIps("n1", node.file("a")) : ips;
+        assertThat(ips.apply(successor == null ? table() : table(successor))).isEmpty();
+        assertThat(ips.repair()).isEmpty();
+        client.getOutputStream().write(1);
+        accepted.setSoTimeout(3_000);
+        assertThat(accepted.getInputStream().read()).isEqualTo(1);
+        accepted.getOutputStream().write(2);
+        assertThat(client.getInputStream().read()).isEqualTo(2);
+
+        node.cutPower("21");
+        client.getOutputStream().write(3);
+        assertThat(ips.repair()).isEmpty();
+
+        assertThatThrownBy(() -> client.getInputStream().read())
+            .isInstanceOf(SocketException.class)
+            .hasMessageContaining("reset");
+      }
+    }
+  }
+
   private static VirtualIpRules rules(String... tasks) {
     var backends = new TreeMap<VirtualIp, List<String>>();
     backends.put(new VirtualIp("n5000", "10.0.1.2"), List.of(tasks));
@@ -280,14 +319,28 @@ class VirtualIpsTest {
       }
     }
 
+    ServerSocket listen(String task) throws IOException {
+      return inside.call(() -> new ServerSocket(PORT, 50, InetAddress.ofLiteral(PREFIX + task)));
+    }
+
+    /// Nothing reaches the task any more, and it says nothing.
+    void cutPower(String task) {
+      var rules =
+          "table ip power { chain cut { type filter hook input priority 0; ip daddr %s drop; }; }";
+      done("nsenter", "--net=" + file("b"), "nft", rules.formatted(PREFIX + task));
+    }
+
+    Socket tcpClient() throws IOException {
+      return inside.call(
+          () -> {
+            var made = new Socket();
+            made.bind(new InetSocketAddress(InetAddress.ofLiteral(PREFIX + "31"), 0));
+            return made;
+          });
+    }
+
     String byTcp() throws IOException {
-      try (var socket =
-          inside.call(
-              () -> {
-                var made = new Socket();
-                made.bind(new InetSocketAddress(InetAddress.ofLiteral(PREFIX + "31"), 0));
-                return made;
-              })) {
+      try (var socket = tcpClient()) {
         socket.connect(new InetSocketAddress(InetAddress.ofLiteral(PREFIX + "2"), PORT), 10_000);
         return new String(socket.getInputStream().readAllBytes(), UTF_8);
       }

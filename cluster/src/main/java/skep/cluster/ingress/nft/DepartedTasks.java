@@ -1,0 +1,50 @@
+package skep.cluster.ingress.nft;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.function.Predicate;
+
+/// Removed tasks to which the kernel may still forward TCP connections. These continue, so that the
+/// task can drain. When it no longer answers, their clients would not notice. After the caller has
+/// deleted them from conntrack, a client's next packet gets a reset. Not thread-safe.
+///
+/// @param <T> a task's address
+public final class DepartedTasks<T> {
+  public static final Duration PROBE_TIMEOUT = Duration.ofMillis(300);
+  private static final Duration LONGEST_DRAIN = Duration.ofMinutes(15);
+
+  /// With the time of their removal.
+  private final Map<T, Long> departed = new LinkedHashMap<>();
+
+  /// Notes the tasks of `before` that `now` lacks.
+  public void note(Collection<T> before, Collection<T> now) {
+    before.forEach(task -> departed.putIfAbsent(task, System.nanoTime()));
+    now.forEach(departed::remove);
+  }
+
+  public boolean isEmpty() {
+    return departed.isEmpty();
+  }
+
+  /// Removes and returns the tasks that do not answer. All are probed at the same time, because a
+  /// dead host may have had many.
+  public List<T> takeDead(Predicate<T> answers) {
+    var probes = new LinkedHashMap<T, CompletableFuture<Boolean>>();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (var task : departed.keySet()) {
+        probes.put(task, CompletableFuture.supplyAsync(() -> answers.test(task), threads));
+      }
+    }
+    var dead = new ArrayList<>(probes.keySet());
+    dead.removeIf(task -> probes.get(task).join());
+    dead.forEach(departed::remove);
+    departed.values().removeIf(since -> System.nanoTime() - since > LONGEST_DRAIN.toNanos());
+    return dead;
+  }
+}
