@@ -54,7 +54,8 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
     var surplus =
         slots.stream()
             .filter(slot -> slot.newest().filter(Rollout::isWaiting).isPresent())
-            .filter(slot -> Handover.of(state, service, slot).filter(it -> !it.isMove()).isPresent())
+            .filter(
+                slot -> Handover.of(state, service, slot).filter(it -> !it.isMove()).isPresent())
             .filter(slot -> UpdateProgress.failure(state, service, slot).isEmpty())
             .skip(parallelism == 0 ? slots.size() : parallelism)
             .toList();

@@ -376,8 +376,7 @@ final class SlotKeeper {
     var next = startTime(slot, task);
     if (next.isAfter(now)) {
       plan.wakeAt(service.id(), next);
-    } else if (outlasting(slot).findAny().isEmpty()
-        && !CreatedServices.holds(service, task)) {
+    } else if (outlasting(slot).findAny().isEmpty() && !CreatedServices.holds(service, task)) {
       task = task.withDesiredState(TaskState.RUNNING);
     }
     plan.put(task.name() + " -> new task   " + cause, task);

@@ -10,13 +10,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.Wait;
-import skep.model.Task;
 import skep.project.volume.VolumeClient;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -243,7 +241,8 @@ public final class NodeTools {
     return true;
   }
 
-  /// Waits for the end of a [DrainProgress], which it shows on stderr. Losing the leader meanwhile is waited for too.
+  /// Waits for the end of a [DrainProgress], which it shows on stderr. Losing the leader meanwhile
+  /// is waited for too.
   static final class DrainWait {
     private static final Duration POLL = Duration.ofMillis(250);
 
