@@ -3,14 +3,12 @@ package skep.cluster.ingress.nft;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import skep.base.DepartedTasks;
 import skep.ingress.table.IngressTable.PublishedPort;
 
 /// The rules of accelerated ports: loads, checks and removes them. Not thread-safe.

@@ -22,8 +22,8 @@ import skep.core.overlay.table.OverlayTable;
 ///
 /// Each new connection goes to the next task, in strict order. Every rule names the interface, so
 /// that a container cannot reach services of other networks. A UDP flow is marked with its task's
-/// address, which allows deleting the flow when the task has left. A TCP connection, which
-/// outlasts that, is marked with the complement of the address.
+/// address, which allows deleting the flow when the task has left. A TCP connection, which outlasts
+/// that, is marked with the complement of the address.
 ///
 /// @param backends addresses of tasks, by virtual address; without tasks, clients are refused
 /// @param legs this node's own addresses in the networks, where names are resolved

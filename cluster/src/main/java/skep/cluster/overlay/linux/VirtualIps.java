@@ -10,10 +10,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
+import skep.base.DepartedTasks;
 import skep.base.Failures;
 import skep.base.ProcessResult;
 import skep.base.Subprocess;
-import skep.cluster.ingress.nft.DepartedTasks;
 import skep.core.overlay.table.OverlayTable;
 
 /// Virtual addresses of services on this node: rules and routes in the node's network namespace,
@@ -121,8 +121,7 @@ final class VirtualIps {
     try {
       new NetworkNamespace(namespace).forgetConnections(marks);
     } catch (IOException e) {
-      LOG.log(
-          Level.WARNING, "clients may stay with tasks that left: " + Failures.message(e));
+      LOG.log(Level.WARNING, "clients may stay with tasks that left: " + Failures.message(e));
     }
   }
 

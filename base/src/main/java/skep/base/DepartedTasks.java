@@ -1,4 +1,4 @@
-package skep.cluster.ingress.nft;
+package skep.base;
 
 import java.time.Duration;
 import java.util.ArrayList;
