@@ -1,7 +1,6 @@
 package skep.base;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,8 +40,11 @@ public final class DepartedTasks<T> {
         probes.put(task, CompletableFuture.supplyAsync(() -> answers.test(task), threads));
       }
     }
-    var dead = new ArrayList<>(probes.keySet());
-    dead.removeIf(task -> probes.get(task).join());
+    var dead =
+        probes.entrySet().stream()
+            .filter(probe -> !probe.getValue().join())
+            .map(Map.Entry::getKey)
+            .toList();
     dead.forEach(departed::remove);
     departed.values().removeIf(since -> System.nanoTime() - since > LONGEST_DRAIN.toNanos());
     return dead;

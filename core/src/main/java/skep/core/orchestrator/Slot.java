@@ -82,7 +82,8 @@ record Slot(int number, Optional<String> nodeId, List<Task> tasks) {
         .filter(task -> task.desiredState() == TaskState.RUNNING && !task.id().equals(newest.id()))
         .filter(
             task ->
-                Handover.appliesTo(service) && Handover.isSameVersion(state, service, task, newest)
+                (Handover.appliesTo(service)
+                        && Handover.isSameVersion(state, service, task, newest))
                     ? isMoveCancelled(state, task, newest)
                     : isGivenUp
                         || (service.isOutdated(newest, state::node)

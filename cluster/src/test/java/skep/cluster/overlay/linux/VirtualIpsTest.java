@@ -326,8 +326,9 @@ class VirtualIpsTest {
     /// Nothing reaches the task any more, and it says nothing.
     void cutPower(String task) {
       var rules =
-          "table ip power { chain cut { type filter hook input priority 0; ip daddr %s drop; }; }";
-      done("nsenter", "--net=" + file("b"), "nft", rules.formatted(PREFIX + task));
+          "table ip power { chain cut { type filter hook input priority 0; ip daddr %s drop; }; }"
+              .formatted(PREFIX + task);
+      done("nsenter", "--net=" + file("b"), "nft", rules);
     }
 
     Socket tcpClient() throws IOException {
