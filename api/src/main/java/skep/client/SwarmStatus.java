@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import skep.client.ApiClient.ApiAnswer;
 import skep.model.Fields;
+import skep.model.SharedHost;
 import skep.model.SuspectRelease;
 import skep.view.QuorumState;
 import skep.view.QuorumText;
@@ -177,22 +178,25 @@ public record SwarmStatus(
   /// @param waitingNotices that the webhook has not received yet; absent without a webhook
   /// @param releases that can be blamed for trouble
   /// @param listsReleases false from earlier versions
+  /// @param sharedHosts services whose replicas could be spread
   @Json
   public record ReportedHealth(
       @Json.Property("Problems") List<ReportedProblem> problems,
       @Json.Property("WaitingNotices") Optional<Long> waitingNotices,
       @Json.Property("Releases") List<SuspectRelease> releases,
-      @Json.Property("ListsReleases") boolean listsReleases) {
+      @Json.Property("ListsReleases") boolean listsReleases,
+      @Json.Property("SharedHosts") List<SharedHost> sharedHosts) {
     @Json.Creator
     public ReportedHealth {
       problems = Fields.list(problems);
       waitingNotices = Fields.option(waitingNotices);
       releases = Fields.list(releases);
+      sharedHosts = Fields.list(sharedHosts);
     }
 
     /// Without releases.
     public ReportedHealth(List<ReportedProblem> problems, Optional<Long> waitingNotices) {
-      this(problems, waitingNotices, List.of(), false);
+      this(problems, waitingNotices, List.of(), false, List.of());
     }
   }
 

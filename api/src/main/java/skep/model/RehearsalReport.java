@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 /// @param downNodes names of the nodes that are Down already
 /// @param shortAlready services that lack replicas without any failure
 /// @param named the one failure or drain that was asked for; then the three lists are empty
+/// @param sharedHosts services whose replicas could be spread
 @Json
 public record RehearsalReport(
     @Json.Property("Revision") long revision,
@@ -23,8 +24,10 @@ public record RehearsalReport(
     @Json.Property("Hosts") List<FailureVerdict> hosts,
     @Json.Property("Pairs") List<FailureVerdict> pairs,
     @Json.Property("Labels") List<FailureVerdict> labels,
-    @Json.Property("Named") Optional<FailureVerdict> named) {
+    @Json.Property("Named") Optional<FailureVerdict> named,
+    @Json.Property("SharedHosts") List<SharedHost> sharedHosts) {
 
+  @Json.Creator
   public RehearsalReport {
     downNodes = Fields.list(downNodes);
     shortAlready = Fields.list(shortAlready);
@@ -32,6 +35,30 @@ public record RehearsalReport(
     pairs = Fields.list(pairs);
     labels = Fields.list(labels);
     named = Fields.option(named);
+    sharedHosts = Fields.list(sharedHosts);
+  }
+
+  public RehearsalReport(
+      long revision,
+      int managers,
+      int reachableManagers,
+      List<String> downNodes,
+      List<ShortService> shortAlready,
+      List<FailureVerdict> hosts,
+      List<FailureVerdict> pairs,
+      List<FailureVerdict> labels,
+      Optional<FailureVerdict> named) {
+    this(
+        revision,
+        managers,
+        reachableManagers,
+        downNodes,
+        shortAlready,
+        hosts,
+        pairs,
+        labels,
+        named,
+        List.of());
   }
 
   /// All verdicts of the report.

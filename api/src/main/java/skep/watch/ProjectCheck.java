@@ -271,6 +271,10 @@ public final class ProjectCheck {
     }
     sheet.addSwarmProblems();
     var status = swarm.status().orElseThrow();
+    status.health().stream()
+        .flatMap(health -> health.sharedHosts().stream())
+        .filter(it -> project.services().stream().anyMatch(row -> row.name().equals(it.service())))
+        .forEach(it -> sheet.add(StatusTopic.SWARM, it.service(), NOTE, it.text(), it.command()));
     var nodes = swarm.objects().nodes();
     if (status.reachable() < status.voters() && status.tolerance() == 0) {
       var text =

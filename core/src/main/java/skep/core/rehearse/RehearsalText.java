@@ -149,6 +149,9 @@ public final class RehearsalText {
       var services = report.shortAlready().stream().map(RehearsalLine::replicas).toList();
       notes.add("Short already: " + NodeGroups.shortened(services, ", "));
     }
+    for (var shared : report.sharedHosts()) {
+      notes.add("Note: %s; `%s` spreads them.".formatted(shared.text(), shared.command()));
+    }
     if (!notes.isEmpty()) {
       out.append('\n');
       notes.forEach(this::paragraph);

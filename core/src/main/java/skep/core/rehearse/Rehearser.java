@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import skep.core.rehearse.StateCopy.CopyHeader;
+import skep.core.scheduler.SharedHosts;
 import skep.core.store.ClusterState;
 import skep.core.volumes.CopyFacts;
 import skep.model.Constraint;
@@ -105,7 +106,8 @@ public final class Rehearser {
         hosts,
         pairs,
         labels,
-        named);
+        named,
+        SharedHosts.of(present.state()));
   }
 
   private List<ShortService> shortAlready() {

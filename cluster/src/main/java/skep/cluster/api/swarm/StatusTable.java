@@ -15,6 +15,7 @@ import skep.client.SwarmStatus;
 import skep.cluster.api.swarm.ManagerReports.Reply;
 import skep.core.orchestrator.Capacity;
 import skep.core.revisions.BadReleases;
+import skep.core.scheduler.SharedHosts;
 import skep.core.store.ClusterState;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
@@ -107,7 +108,8 @@ record StatusTable(
                     .object(Webhook.KIND, Webhook.ID)
                     .map(webhook -> (long) webhook.waiting().size()),
                 BadReleases.suspects(state, moment.now()),
-                true)));
+                true,
+                SharedHosts.of(state))));
   }
 
   private static Quorum quorum(List<SwarmStatus.Manager> managers) {
