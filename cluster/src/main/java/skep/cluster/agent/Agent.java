@@ -1,5 +1,6 @@
 package skep.cluster.agent;
 
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -40,6 +41,8 @@ import skep.model.VolumeClaim;
 ///
 /// The event loop owns all state; any thread may call the methods.
 public final class Agent {
+  private static final System.Logger LOG = System.getLogger(Agent.class.getName());
+
   /// How often the node's description is checked for changes.
   private static final Duration DESCRIBE_PERIOD = Duration.ofSeconds(20);
 
@@ -84,6 +87,7 @@ public final class Agent {
   private boolean isStopped;
   private boolean isCleared;
   private volatile Optional<LastManager> lastManager = Optional.empty();
+  private volatile Optional<AgentMessage.HostRefused> refusal = Optional.empty();
   private long sessionNumber;
 
   /// The manager of the latest session.
@@ -184,6 +188,11 @@ public final class Agent {
   /// Empty before the first session.
   public Optional<LastManager> lastManager() {
     return lastManager;
+  }
+
+  /// Present from the leader's refusal of this host until a session.
+  public Optional<AgentMessage.HostRefused> refusal() {
+    return refusal;
   }
 
   /// The swarm's containers on this node, as last inspected.
@@ -372,6 +381,7 @@ public final class Agent {
     @Override
     public void connected(String address, String managerId, int level) {
       isSearching = false;
+      refusal = Optional.empty();
       sessionNumber++;
       lastManager = Optional.of(new LastManager(address, level));
       fileData.clear();
@@ -461,6 +471,14 @@ public final class Agent {
     @Override
     public void called(String address, AgentMessage.Call call) {
       calls.accept(address, call);
+    }
+
+    @Override
+    public void refused(AgentMessage.HostRefused next) {
+      if (refusal.filter(next::equals).isEmpty()) {
+        LOG.log(next.isCopy() ? Level.ERROR : Level.WARNING, next.reason());
+      }
+      refusal = Optional.of(next);
     }
 
     @Override

@@ -104,6 +104,8 @@ public final class AgentSession {
     /// @param address of the manager that sent the request
     void called(String address, AgentMessage.Call call);
 
+    void refused(AgentMessage.HostRefused refusal);
+
     void nodeRemoved();
   }
 
@@ -320,6 +322,12 @@ public final class AgentSession {
         case AgentMessage.Role role -> listener.role(role);
         case AgentMessage.Trust trust -> listener.trust(trust);
         case AgentMessage.Call call -> owner.called(address, call);
+        case AgentMessage.HostRefused refusal -> {
+          owner.refused(refusal);
+          // Other managers would only point to this one.
+          hint = Optional.of(address);
+          abandon(refusal.reason());
+        }
         case AgentMessage.NodeRemoved _ -> owner.nodeRemoved();
       }
     }

@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import skep.core.dispatch.HostRule.PeerHost;
+import skep.core.requests.ControlException;
 import skep.model.Epoch;
 import skep.model.Feature;
 import skep.model.Fields;
@@ -25,6 +27,14 @@ public interface Admission {
   ///
   /// @param nodeId empty: about no node
   Standing standing(String nodeId);
+
+  /// Checks that a request with a node's certificate comes from that node's host.
+  ///
+  /// @param isRenewal whether it asks for a certificate, which can also move a manager's address
+  /// @return the refusal; empty if the request may pass
+  default Optional<ControlException> refusal(String nodeId, PeerHost peer, boolean isRenewal) {
+    return Optional.empty();
+  }
 
   /// Admits a new node in the role that its token determines.
   ///

@@ -18,6 +18,8 @@ import skep.cluster.session.AgentMessage.FromAgent;
 import skep.cluster.session.AgentMessage.Trust;
 import skep.cluster.session.SessionLink;
 import skep.cluster.session.SessionLink.SessionHandler;
+import skep.core.dispatch.HostRule;
+import skep.core.dispatch.HostRule.Verdict;
 import skep.core.dispatch.NodeTasks;
 import skep.core.orchestrator.HealthOrder;
 import skep.core.orchestrator.StopOrder;
@@ -74,6 +76,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   private final CanaryTally canaries = new CanaryTally();
 
   private Liveness liveness;
+  private HostWatch hosts = new HostWatch(this::heartbeat);
   private boolean hasSeenLeader;
 
   private boolean isLeading;
@@ -272,6 +275,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       isLeading = true;
       tables.restart();
       liveness = new Liveness(loop, store, this::heartbeat, !hasSeenLeader);
+      hosts = new HostWatch(this::heartbeat);
       check = loop.schedule(CHECK_EVERY, this::checkLiveness);
     } else if (!group.isLeader() && isLeading) {
       isLeading = false;
@@ -355,6 +359,14 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       link.close();
       return;
     }
+    var peer =
+        new HostRule.PeerHost(link.peerAddress(), link.isPeerLocal(), description.addresses());
+    var verdict =
+        hosts.judge(node.get(), Optional.ofNullable(sessions.get(nodeId)), peer, liveness.now());
+    if (verdict != Verdict.ACCEPT) {
+      refuse(link, node.get(), verdict);
+      return;
+    }
     var session =
         new NodeSession(link, description, liveness.now(), use -> store.state().fileData(use));
     var old = sessions.put(nodeId, session);
@@ -372,6 +384,12 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     session.sendWhole(store.state().tasksOfNode(nodeId).values(), shown());
     link.send(AgentMessage.Role.of(node.get()));
     session.sendJobs(CopyJobs.of(store.state(), nodeId));
+  }
+
+  private void refuse(SessionLink link, Node node, Verdict verdict) {
+    boolean isCopy = verdict == Verdict.COPY;
+    link.send(new AgentMessage.HostRefused(HostRule.refusal(node, verdict), isCopy));
+    link.close();
   }
 
   /// Gives tasks as their nodes should see them in the current state.

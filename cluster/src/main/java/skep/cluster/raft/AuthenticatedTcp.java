@@ -31,7 +31,9 @@ import org.jgroups.util.ByteArrayDataOutputStream;
 import org.jgroups.util.MessageBatch;
 import org.jgroups.util.Util;
 import skep.cluster.ca.NodeCertificate;
+import skep.cluster.ca.PeerAddress;
 import skep.cluster.ca.PeerIdentity;
+import skep.core.dispatch.HostRule;
 import skep.ingress.pem.CaException;
 
 /// JGroups' TCP over mutual TLS, with each message checked against the certificate of its
@@ -64,13 +66,14 @@ final class AuthenticatedTcp extends TCP {
 
   private final Set<String> warnings = ConcurrentHashMap.newKeySet();
 
-  private record Peer(String nodeId, Instant certifiedAt) {
+  private record Peer(String nodeId, Instant certifiedAt, HostRule.PeerHost host) {
     static Peer of(SSLSocket socket) throws IOException {
       var session = socket.getSession();
       try {
         var nodeId = PeerIdentity.of(session).nodeId();
         var leaf = (X509Certificate) session.getPeerCertificates()[0];
-        return new Peer(nodeId, NodeCertificate.issuedAt(leaf));
+        var host = PeerAddress.of(socket.getRemoteSocketAddress(), socket.getLocalSocketAddress());
+        return new Peer(nodeId, NodeCertificate.issuedAt(leaf), host);
       } catch (CaException e) {
         throw new IOException(e.getMessage(), e);
       }
@@ -97,11 +100,16 @@ final class AuthenticatedTcp extends TCP {
     sockets.close(sessions);
   }
 
-  /// Refuses a demoted node before JGroups sees its connection, which could otherwise displace that
-  /// of a manager. A recovery demotes all other managers, so it is told the epoch: a majority of
-  /// the old group would otherwise go on.
+  /// Refuses a demoted node, and a copy of a manager's host, before JGroups sees its connection,
+  /// which could otherwise displace that of a manager. A recovery demotes all other managers, so it
+  /// is told the epoch: a majority of the old group would otherwise go on.
   private void admit(SSLSocket accepted) throws IOException {
-    if (!isDemoted(Peer.of(accepted))) {
+    var peer = Peer.of(accepted);
+    if (!isDemoted(peer)) {
+      if (!security.access().isOwnHost(peer.nodeId(), peer.host())) {
+        warnOnce(peer, "is refused at " + peer.host().address() + ", which is not its address");
+        throw new IOException("the peer is not the node's host");
+      }
       return;
     }
     if (!security.epoch().isFirst() && header != null) {

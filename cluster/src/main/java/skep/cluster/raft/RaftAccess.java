@@ -5,6 +5,10 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import skep.core.dispatch.HostRule;
+import skep.core.dispatch.HostRule.PeerHost;
+import skep.core.dispatch.HostRule.Presence;
+import skep.core.dispatch.HostRule.Verdict;
 import skep.core.store.ClusterState;
 import skep.model.Node;
 import skep.view.GroupView;
@@ -49,6 +53,33 @@ public final class RaftAccess {
             .filter(node -> !node.isManagerOrToBe() && !certifiedAt.isAfter(node.updatedAt()))
             .isPresent();
     return hasOldCertificate && group.get().filter(view -> mayBeBehind(now, view)).isEmpty();
+  }
+
+  /// Whether a new connection comes from the node's own host. Only a leader marks a node Down, so
+  /// without one a silent manager counts as Down: it may have moved, and be needed for a majority.
+  boolean isOwnHost(String nodeId, PeerHost peer) {
+    return state
+        .get()
+        .node(nodeId)
+        .map(node -> HostRule.verdict(node, presence(node), peer) == Verdict.ACCEPT)
+        .orElse(true);
+  }
+
+  private Presence presence(Node node) {
+    var view = group.get().orElse(null);
+    if (view == null) {
+      return Presence.SILENT;
+    }
+    // Of two managers, one whose NAT has changed learns its new address only while the other leads.
+    // A copy cannot lose an entry here, because every majority includes this manager.
+    boolean isOther = view.member(node).filter(it -> !it.id().equals(view.self())).isPresent();
+    if (isOther && view.quorum().voters() == 2 && HostRule.isBehindNat(node)) {
+      return Presence.DOWN;
+    }
+    if (view.member(node).filter(view::answers).isPresent()) {
+      return Presence.CONNECTED;
+    }
+    return view.leaderless().compareTo(LEADERLESS_LIMIT) >= 0 ? Presence.DOWN : Presence.of(node);
   }
 
   /// The group knows its members from the end of the log, before the state has applied them.

@@ -420,6 +420,19 @@ public sealed interface AgentMessage {
     }
   }
 
+  /// The response to a {@link Hello} from another host than the node's; the connection closes.
+  ///
+  /// @param reason for the host's operator
+  /// @param isCopy whether the node's own host is known to run. The receiver then stops the node's
+  ///   containers, and deletes nothing
+  @Json
+  record HostRefused(@Json.Property("Reason") String reason, @Json.Property("Copy") boolean isCopy)
+      implements FromManager {
+    public HostRefused {
+      reason = Fields.text(reason);
+    }
+  }
+
   /// The node was removed from the swarm: it stops its tasks and deletes its membership.
   record NodeRemoved() implements FromManager {}
 }

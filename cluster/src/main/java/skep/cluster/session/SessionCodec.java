@@ -50,6 +50,7 @@ public final class SessionCodec {
                   .named("HeartbeatTaken", AgentMessage.HeartbeatTaken.class)
                   .named("Trust", AgentMessage.Trust.class)
                   .named("Call", AgentMessage.Call.class)
+                  .named("HostRefused" + SumJson.OPTIONAL, AgentMessage.HostRefused.class)
                   .named("NodeRemoved", AgentMessage.NodeRemoved.class)
                   .skippingTo(new AgentMessage.Skipped()))
           .build();

@@ -7,12 +7,19 @@ import skep.cluster.session.SessionLink.SessionHandler;
 /// An open connection between an agent and a manager. Never blocks. Messages on a broken or closed
 /// connection are dropped, and the handler is notified once that it closed.
 public interface SessionLink {
+  /// Where managers serve sessions on the swarm port.
+  String PATH = "/session";
 
   /// The peer's node id, from its certificate.
   String peerNodeId();
 
   /// The peer's address without port.
   String peerAddress();
+
+  /// Whether the peer runs on this host.
+  default boolean isPeerLocal() {
+    return false;
+  }
 
   void send(AgentMessage message);
 

@@ -80,7 +80,7 @@ public final class WebSocketConnector implements SessionConnector, AutoCloseable
   @Override
   public CompletableFuture<SessionLink> connect(String address, SessionHandler handler) {
     var link = new WebSocketLink(loop, handler, settings, "");
-    var request = new ClientUpgradeRequest(URI.create("wss://" + address + WebSocketSessions.PATH));
+    var request = new ClientUpgradeRequest(URI.create("wss://" + address + SessionLink.PATH));
     request.setTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     try {
       return client

@@ -14,6 +14,7 @@ import org.eclipse.jetty.websocket.api.Callback;
 import org.eclipse.jetty.websocket.api.Session;
 import org.eclipse.jetty.websocket.api.StatusCode;
 import org.jspecify.annotations.Nullable;
+import skep.cluster.ca.PeerAddress;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.session.AgentMessage;
 import skep.cluster.session.SessionCodec;
@@ -46,6 +47,7 @@ public final class WebSocketLink implements SessionLink, Session.Listener {
   private final AtomicLong queuedBytes = new AtomicLong();
   private volatile String peerNodeId;
   private volatile String peerAddress = "";
+  private volatile boolean isPeerLocal;
   private volatile @Nullable Session session;
   private volatile long lastReceivedNanos;
 
@@ -94,6 +96,11 @@ public final class WebSocketLink implements SessionLink, Session.Listener {
   @Override
   public String peerAddress() {
     return peerAddress;
+  }
+
+  @Override
+  public boolean isPeerLocal() {
+    return isPeerLocal;
   }
 
   @Override
@@ -147,6 +154,7 @@ public final class WebSocketLink implements SessionLink, Session.Listener {
     if (open.getRemoteSocketAddress() instanceof InetSocketAddress remote
         && remote.getAddress() != null) {
       peerAddress = remote.getAddress().getHostAddress();
+      isPeerLocal = PeerAddress.of(remote, open.getLocalSocketAddress()).isLocal();
     }
     session = open;
     loop.execute(

@@ -12,13 +12,12 @@ import org.eclipse.jetty.websocket.server.ServerWebSocketContainer;
 import org.jspecify.annotations.Nullable;
 import skep.cluster.ca.PeerIdentity;
 import skep.cluster.loop.EventLoop;
+import skep.cluster.session.SessionLink;
 import skep.cluster.session.SessionLink.SessionHandler;
 import skep.cluster.transport.WebSocketLink.LinkSettings;
 
-/// The managers' end of sessions, served at {@link #PATH} on the swarm port.
+/// The managers' end of sessions, served at {@link SessionLink#PATH} on the swarm port.
 public final class WebSocketSessions {
-  public static final String PATH = "/session";
-
   private final EventLoop loop;
   private final SessionHandler handler;
   private final LinkSettings settings;
@@ -39,7 +38,7 @@ public final class WebSocketSessions {
     container.setMaxTextMessageSize(LinkSettings.MESSAGE_BYTES_MAX);
     container.setMaxFrameSize(LinkSettings.MESSAGE_BYTES_MAX);
     container.setIdleTimeout(Duration.ZERO);
-    container.addMapping(PATH, this::create);
+    container.addMapping(SessionLink.PATH, this::create);
   }
 
   private @Nullable Object create(

@@ -3,6 +3,7 @@ package skep.cluster.dispatcher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.session.AgentMessage;
 import skep.cluster.session.SessionLink;
@@ -22,6 +23,9 @@ final class FakeLink implements SessionLink {
   boolean isPoisoned;
 
   Duration allowedSilence = Duration.ZERO;
+
+  /// Present if the agent runs on another host than the manager.
+  Optional<String> remoteAddress = Optional.empty();
 
   FakeLink(String nodeId, EventLoop loop, SessionHandler handler) {
     this.nodeId = nodeId;
@@ -73,7 +77,12 @@ final class FakeLink implements SessionLink {
 
   @Override
   public String peerAddress() {
-    return "10.0.0.7";
+    return remoteAddress.orElse("10.0.0.7");
+  }
+
+  @Override
+  public boolean isPeerLocal() {
+    return remoteAddress.isEmpty();
   }
 
   @Override

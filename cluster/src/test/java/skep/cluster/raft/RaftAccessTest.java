@@ -11,10 +11,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.cluster.api.SampleSwarm;
+import skep.core.dispatch.HostRule.PeerHost;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
+import skep.model.Node.NodeState;
+import skep.model.Node.NodeStatus;
 import skep.view.GroupView;
 import skep.view.GroupView.RaftRole;
 
@@ -60,6 +63,56 @@ class RaftAccessTest {
     assertThat(access.isDemoted(node, WRITTEN.minusSeconds(age)))
         .as(description)
         .isEqualTo(isRefused);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # case | state | address | leaderless, s | it answers | accepted
+          its own address                  | READY   | 10.0.0.1 | 0 | true  | true
+          another, while it answers        | READY   | 10.0.0.2 | 0 | true  | false
+          another, while it restarts       | READY   | 10.0.0.2 | 0 | false | false
+          another, during an election      | UNKNOWN | 10.0.0.2 | 4 | false | false
+          another, once it is down         | DOWN    | 10.0.0.2 | 0 | false | true
+          down, but its manager answers    | DOWN    | 10.0.0.2 | 0 | true  | false
+          another, and no leader for long  | READY   | 10.0.0.2 | 5 | false | true
+          no leader for long, and answers  | READY   | 10.0.0.2 | 5 | true  | false
+          """)
+  void a_manager_is_accepted_at_another_address_only_when_it_is_gone(
+      String description,
+      NodeState state,
+      String address,
+      int leaderless,
+      boolean answers,
+      boolean isAccepted) {
+    var node = manager("a", "ra").withStatus(new NodeStatus(state, "", "10.0.0.1"));
+    var leader = Optional.of("rb").filter(_ -> leaderless == 0);
+    // The first member is the one that decides, and always answers.
+    var group = group(leader, leaderless, answers ? "ra" : "rb");
+    var access = new RaftAccess(() -> state(node), () -> Optional.of(group));
+
+    assertThat(access.isOwnHost("a", PeerHost.of(address, false)))
+        .as(description)
+        .isEqualTo(isAccepted);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "rb ra, 192.168.0.1/24, true",
+    "rb ra, 10.0.0.1/24, false",
+    "ra rb, 192.168.0.1/24, false",
+    "rb ra rc, 192.168.0.1/24, false"
+  })
+  void only_the_other_of_two_managers_may_change_its_nat_without_a_wait(
+      String members, String ownAddress, boolean isAccepted) {
+    var node = manager("a", "ra").withStatus(new NodeStatus(NodeState.READY, "", "10.0.0.1"));
+    var state = state(node.withDescription(node.description().withAddresses(List.of(ownAddress))));
+    var group = group(Optional.of("rb"), 0, members.split(" "));
+    var access = new RaftAccess(() -> state, () -> Optional.of(group));
+
+    assertThat(access.isOwnHost("a", PeerHost.of("10.0.0.2", false))).isEqualTo(isAccepted);
   }
 
   @Test

@@ -35,6 +35,9 @@ final class SimNetwork {
   private final Set<String> cuts = new LinkedHashSet<>();
   private final List<Connection> connections = new ArrayList<>();
 
+  /// The host whose certificate a host has, if it is not its own.
+  private final TreeMap<String, String> originals = new TreeMap<>();
+
   private boolean isRepeating = true;
   private boolean isDelaying = true;
 
@@ -53,6 +56,11 @@ final class SimNetwork {
   void cut(String from, String to) {
     cuts.add(from + ">" + to);
     connections.stream().filter(c -> c.joins(from, to)).toList().forEach(Connection::noticeSilence);
+  }
+
+  /// From now on `host` presents the certificate of `original`, which may be the host itself.
+  void certify(String host, String original) {
+    originals.put(host, original);
   }
 
   /// From now on no message arrives twice.
@@ -187,7 +195,7 @@ final class SimNetwork {
 
     @Override
     public String peerNodeId() {
-      return SimCluster.nodeId(other().host);
+      return SimCluster.nodeId(originals.getOrDefault(other().host, other().host));
     }
 
     @Override

@@ -74,6 +74,7 @@ public final class NodeServer implements AutoCloseable {
     server.addConnector(connector);
     server.setHandler(
         new Handler.Sequence(
+            new HostGate(routes.admission(), responder),
             new OutdatedCertificates(routes.roles()),
             new AdmissionHandler(routes.admission(), routes.roles(), responder),
             new GroupHandler(routes.group(), routes.roles(), responder),

@@ -213,7 +213,10 @@ public final class AgentRuntime implements AutoCloseable {
 
   /// Why there is no session, for the operator; empty: nothing is known to be wrong.
   public String trouble() {
-    return dialer.reason();
+    var reason = dialer.reason();
+    return reason.isEmpty()
+        ? agent.refusal().map(AgentMessage.HostRefused::reason).orElse("")
+        : reason;
   }
 
   /// Seals project files and web certificates with the current data key. Blocks.

@@ -20,6 +20,9 @@ import skep.cluster.ca.RootCa;
 import skep.cluster.ca.SwarmTls;
 import skep.cluster.node.address.Addresses;
 import skep.cluster.node.address.HostPort;
+import skep.core.dispatch.HostRule;
+import skep.core.dispatch.HostRule.PeerHost;
+import skep.core.dispatch.HostRule.Presence;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.core.requests.ControlRequest;
@@ -61,6 +64,28 @@ public final class SwarmAdmission implements Admission {
     boolean isRemoved =
         manager.state().rootKey().filter(key -> key.removedNodes().containsKey(nodeId)).isPresent();
     return new Standing(InstantSource.system().instant(), isRemoved);
+  }
+
+  /// The leader has recorded where a node's session comes from. Other managers may see the node at
+  /// another address, and so may the leader if a NAT has several. There, an undecided peer passes:
+  /// it gets no grant and no call without a session.
+  @Override
+  public Optional<ControlException> refusal(String nodeId, PeerHost peer, boolean isRenewal) {
+    var node = manager.state().node(nodeId).orElse(null);
+    if (node == null) {
+      return Optional.empty();
+    }
+    var verdict = HostRule.verdict(node, Presence.of(node), peer);
+    boolean isRefused =
+        switch (verdict) {
+          case ACCEPT -> false;
+          case UNDECIDED ->
+              isRenewal || (manager.group().isLeader() && !HostRule.isBehindNat(node));
+          case COPY -> true;
+        };
+    return isRefused
+        ? Optional.of(new ControlException(Kind.FORBIDDEN, HostRule.refusal(node, verdict)))
+        : Optional.empty();
   }
 
   @Override
