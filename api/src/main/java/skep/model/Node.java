@@ -256,13 +256,16 @@ public record Node(
   /// @param addr the node's address as the leader sees it, without port
   /// @param awaitedUntil the node announced a restart of its daemon and is not marked Down before
   ///   this time
+  /// @param copies addresses of other hosts that have this node's certificate, and are refused
+  ///   (skep's field). Earlier versions drop it, so it does not raise the log's level
   @Json
   @RecordBuilder
   public record NodeStatus(
       @Json.Property("State") NodeState state,
       @Json.Property("Message") String message,
       @Json.Property("Addr") String addr,
-      @Json.Property("AwaitedUntil") Optional<Instant> awaitedUntil)
+      @Json.Property("AwaitedUntil") Optional<Instant> awaitedUntil,
+      @Json.Property("SkepCopies") List<String> copies)
       implements NodeStatusBuilder.With {
 
     /// Longest announced restart. A host that dies during its restart is marked Down this much
@@ -275,6 +278,13 @@ public record Node(
       message = Fields.text(message);
       addr = Fields.text(addr);
       awaitedUntil = Fields.option(awaitedUntil);
+      copies = Fields.list(copies);
+    }
+
+    /// The status of a node without copies.
+    public NodeStatus(
+        NodeState state, String message, String addr, Optional<Instant> awaitedUntil) {
+      this(state, message, addr, awaitedUntil, List.of());
     }
 
     /// A status without an announced restart.
@@ -290,7 +300,11 @@ public record Node(
       boolean isOver =
           now == NodeState.DOWN || (now == NodeState.READY && state != NodeState.READY);
       return new NodeStatus(
-          now, why, seenAt.isEmpty() ? addr : seenAt, isOver ? Optional.empty() : awaitedUntil);
+          now,
+          why,
+          seenAt.isEmpty() ? addr : seenAt,
+          isOver ? Optional.empty() : awaitedUntil,
+          copies);
     }
 
     /// Whether the node is in an announced restart. A wrong clock at the announcement cannot extend

@@ -63,6 +63,8 @@ public enum ProblemKind {
   CAPACITY_LOW(Subject.SWARM),
   /// A registry refuses every login with which a node would pull a service's image.
   LOGIN_REFUSED(Subject.SWARM),
+  /// Another host has a node's certificate, as after the start of a disk snapshot.
+  HOST_COPIED(Subject.SWARM),
   /// Reported by a later version, or recorded without a kind.
   UNKNOWN(Subject.SWARM);
 

@@ -96,6 +96,7 @@ public final class ProblemList {
     var list = new ProblemList(services, nodes, reports, now);
 
     services.stream().filter(row -> row.state() == ServiceState.FAILING).forEach(list::service);
+    nodes.forEach(node -> CopiedHosts.problem(node, reports.data()).ifPresent(list.problems::add));
     nodes.forEach(list::resources);
     list.managers();
     new IngressProblems(services, list.absent, certificates, reports, now)

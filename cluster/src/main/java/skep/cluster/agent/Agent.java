@@ -479,6 +479,10 @@ public final class Agent {
         LOG.log(next.isCopy() ? Level.ERROR : Level.WARNING, next.reason());
       }
       refusal = Optional.of(next);
+      if (next.isCopy()) {
+        copies.listed(List.of());
+        runner.halt();
+      }
     }
 
     @Override

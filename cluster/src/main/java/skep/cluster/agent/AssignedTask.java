@@ -319,11 +319,9 @@ final class AssignedTask {
   /// @param mayClear whether containers of unassigned tasks are removed
   /// @param all tasks of the node
   TaskStep next(Instant now, boolean mayClear, Collection<AssignedTask> all) {
-    var container = seen.container().map(TaskContainer::containerId);
-    if (isStale && container.isPresent() && seen.running().isEmpty()) {
-      return seen.isEngineReachable()
-          ? TaskStep.run(new EngineOperation.Inspect(container.get()))
-          : TaskStep.WAIT;
+    var inspection = inspection();
+    if (inspection.isPresent()) {
+      return inspection.get();
     }
     if (task.isPresent()) {
       var own = task.get();
@@ -345,6 +343,27 @@ final class AssignedTask {
                       early.instead(AgentReconciler.next(own, orders, shown, now), own, current)));
     }
     return mayClear ? AgentReconciler.clear(seen, grace) : TaskStep.WAIT;
+  }
+
+  /// The next call that stops its container, and keeps it.
+  Optional<EngineOperation> halt() {
+    return inspection()
+        .orElseGet(() -> AgentReconciler.clear(seen, grace))
+        .operation()
+        .filter(operation -> !(operation instanceof EngineOperation.Remove));
+  }
+
+  /// Present if the container may have changed since it was last seen.
+  private Optional<TaskStep> inspection() {
+    if (!isStale || seen.running().isPresent()) {
+      return Optional.empty();
+    }
+    return seen.container()
+        .map(
+            found ->
+                seen.isEngineReachable()
+                    ? TaskStep.run(new EngineOperation.Inspect(found.containerId()))
+                    : TaskStep.WAIT);
   }
 
   /// `status` with what only the agent knows about the container.

@@ -77,6 +77,7 @@ final class TaskRunner {
   private Optional<EngineOutage> outage = Optional.empty();
   private boolean isAssigned;
   private boolean isClearing;
+  private boolean isHalted;
   private boolean isStopped;
   private boolean isHealthCheckPlanned;
   private Optional<EventLoop.Timer> listTimer = Optional.empty();
@@ -185,6 +186,7 @@ final class TaskRunner {
       SortedMap<String, FileSpec> fileData,
       NodeDescription node) {
     isAssigned = true;
+    isHalted = false;
     var gone = new TreeSet<>(removed);
     if (isWhole) {
       gone.addAll(tasks.keySet());
@@ -206,6 +208,12 @@ final class TaskRunner {
     tellPorts();
     changed.forEach(this::advance);
     advanceWaitingWriters();
+  }
+
+  /// Stops all containers, and neither starts nor removes one until the next assignment.
+  void halt() {
+    isHalted = true;
+    advanceAll();
   }
 
   /// Stops and removes everything of this swarm, then calls {@link Outcome#cleared}.
@@ -394,6 +402,10 @@ final class TaskRunner {
       return;
     }
     task.see(task.seen().withIsEngineReachable(isEngineReachable && isListed));
+    if (isHalted) {
+      task.halt().ifPresent(operation -> begin(task, operation));
+      return;
+    }
     for (int taken = 0; taken < MAX_STEPS; taken++) {
       task.see(
           task.seen()

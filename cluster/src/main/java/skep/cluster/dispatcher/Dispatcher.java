@@ -364,7 +364,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     var verdict =
         hosts.judge(node.get(), Optional.ofNullable(sessions.get(nodeId)), peer, liveness.now());
     if (verdict != Verdict.ACCEPT) {
-      refuse(link, node.get(), verdict);
+      refuse(link, node.get(), peer, verdict);
       return;
     }
     var session =
@@ -386,8 +386,11 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     session.sendJobs(CopyJobs.of(store.state(), nodeId));
   }
 
-  private void refuse(SessionLink link, Node node, Verdict verdict) {
+  private void refuse(SessionLink link, Node node, HostRule.PeerHost peer, Verdict verdict) {
     boolean isCopy = verdict == Verdict.COPY;
+    if (isCopy && !node.status().copies().contains(peer.address())) {
+      leader.hostCopySeen(node.id(), peer.address(), true);
+    }
     link.send(new AgentMessage.HostRefused(HostRule.refusal(node, verdict), isCopy));
     link.close();
   }
@@ -497,6 +500,9 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
 
     for (var node : store.state().nodes().values()) {
       sayAgain(node);
+      hosts
+          .goneCopies(store.state(), node, now)
+          .forEach(address -> leader.hostCopySeen(node.id(), address, false));
       if (node.status().state() == NodeState.DOWN) {
         continue;
       }

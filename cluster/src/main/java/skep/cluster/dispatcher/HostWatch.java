@@ -1,6 +1,7 @@
 package skep.cluster.dispatcher;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -8,7 +9,10 @@ import skep.core.dispatch.HostRule;
 import skep.core.dispatch.HostRule.PeerHost;
 import skep.core.dispatch.HostRule.Presence;
 import skep.core.dispatch.HostRule.Verdict;
+import skep.core.store.ClusterState;
+import skep.model.IpRange;
 import skep.model.Node;
+import skep.model.Node.NodeState;
 
 /// Gathers what [HostRule] needs to know about the hosts that ask for sessions, during one term of
 /// leadership. Times are those of [Liveness#now]. Runs on the dispatcher's loop.
@@ -46,6 +50,24 @@ final class HostWatch {
       refused.put(key, new Refused(session, first, now));
     }
     return verdict;
+  }
+
+  /// The node's recorded copies that no longer ask. While the node is away, one that is only off
+  /// stays recorded, because it might return first.
+  List<String> goneCopies(ClusterState state, Node node, long now) {
+    return node.status().copies().stream()
+        .filter(
+            address -> {
+              var host = refused.get(key(node, address));
+              return now - (host == null ? 0 : host.lastNanos()) > GONE_NANOS;
+            })
+        .filter(address -> node.status().state() == NodeState.READY || hasJoined(state, address))
+        .toList();
+  }
+
+  private static boolean hasJoined(ClusterState state, String address) {
+    return state.nodes().values().stream()
+        .anyMatch(node -> IpRange.canonical(node.status().addr()).equals(address));
   }
 
   /// A message of the first period may have been on its way before the host moved.

@@ -197,6 +197,11 @@ public final class LeaderLoop implements Store.Listener {
     add(new NodeSeen(nodeId, state, message, address));
   }
 
+  /// Records that another host with the node's certificate has appeared at `address`, or has gone.
+  public void hostCopySeen(String nodeId, String address, boolean isPresent) {
+    add(new LeaderInput.HostCopySeen(nodeId, address, isPresent));
+  }
+
   public void nodeDescribed(String nodeId, NodeDescription description) {
     add(new NodeDescribed(nodeId, description));
   }
@@ -395,6 +400,7 @@ public final class LeaderLoop implements Store.Listener {
       // Otherwise the node would repeat the report for ever.
       case Reported report -> report.taken().run();
       case NodeSeen _,
+          LeaderInput.HostCopySeen _,
           ManagerSeen _,
           NodeDescribed _,
           LeaderInput.VolumesSeen _,
@@ -418,6 +424,7 @@ public final class LeaderLoop implements Store.Listener {
       case Asked asked -> "the request " + asked.request().getClass().getSimpleName();
       case Reported report -> "a report of node " + report.nodeId();
       case NodeSeen seen -> "the state of node " + seen.nodeId();
+      case LeaderInput.HostCopySeen seen -> "a copy of node " + seen.nodeId();
       case ManagerSeen seen -> "the state of manager " + seen.nodeId();
       case LeaderInput.VolumesSeen seen -> "the volumes of node " + seen.nodeId();
       case LeaderInput.CopySeen seen -> "a copy job of node " + seen.nodeId();
@@ -674,6 +681,8 @@ public final class LeaderLoop implements Store.Listener {
 
     record NodeSeen(String nodeId, NodeState state, String message, String address)
         implements LeaderInput {}
+
+    record HostCopySeen(String nodeId, String address, boolean isPresent) implements LeaderInput {}
 
     /// @param message why the manager with this raft id has no vote; empty when nothing prevents it
     record ManagerSeen(String nodeId, String raftId, String message) implements LeaderInput {}

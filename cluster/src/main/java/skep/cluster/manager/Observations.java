@@ -14,6 +14,7 @@ import skep.cluster.manager.LeaderLoop.LeaderInput.Reported;
 import skep.cluster.session.AgentMessage.Observed;
 import skep.core.canary.Canaries;
 import skep.core.canary.Trials;
+import skep.core.dispatch.HostCopies;
 import skep.core.orchestrator.ContainerOrders;
 import skep.core.store.Draft;
 import skep.core.volumes.CopyJobs;
@@ -51,6 +52,8 @@ final class Observations {
           statuses.forEach(observed -> task(nodeId, observed));
       case NodeSeen(var nodeId, var state, var message, var address) ->
           node(nodeId, state, message, address);
+      case LeaderInput.HostCopySeen(var nodeId, var address, var isPresent) ->
+          HostCopies.record(draft, nodeId, address, isPresent, now);
       case NodeDescribed(var nodeId, var description) -> description(nodeId, description);
       case LeaderInput.VolumesSeen(var nodeId, var copies, var engineId) ->
           volumes(nodeId, copies, engineId);

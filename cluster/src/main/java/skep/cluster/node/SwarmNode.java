@@ -183,7 +183,11 @@ final class SwarmNode implements NodeControl, AutoCloseable {
           mayLeave(force);
           var now = member.parts();
           if (now.isPresent()) {
-            resign(now.get());
+            if (now.get().agent().isCopy()) {
+              directory.forgetHostId();
+            } else {
+              resign(now.get());
+            }
             now.get().agent().leave();
           }
           return member.forgetSwarm();

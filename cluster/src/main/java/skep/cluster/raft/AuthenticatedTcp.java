@@ -203,7 +203,7 @@ final class AuthenticatedTcp extends TCP {
   /// @throws IOException when the connection must end
   private Peer admitted(DataInput connection) throws IOException {
     var peer = peers.get(connection);
-    if (peer == null || isDemoted(peer)) {
+    if (peer == null || isDemoted(peer) || security.access().isCopy(peer.nodeId(), peer.host())) {
       throw new IOException("the peer is not a manager");
     }
     return peer;

@@ -65,6 +65,16 @@ public final class RaftAccess {
         .orElse(true);
   }
 
+  /// Whether the peer is known to be a copy of the node's host. That ends open connections too.
+  boolean isCopy(String nodeId, PeerHost peer) {
+    return state
+        .get()
+        .node(nodeId)
+        .filter(node -> !node.status().copies().isEmpty()) // Asked for each message.
+        .filter(node -> HostRule.verdict(node, Presence.SILENT, peer) == Verdict.COPY)
+        .isPresent();
+  }
+
   private Presence presence(Node node) {
     var view = group.get().orElse(null);
     if (view == null) {

@@ -98,6 +98,17 @@ class RaftAccessTest {
         .isEqualTo(isAccepted);
   }
 
+  @Test
+  void a_recorded_copy_is_refused_even_if_its_vote_is_needed() {
+    var status = new NodeStatus(NodeState.DOWN, "", "10.0.0.1").withCopies(List.of("10.0.0.2"));
+    var state = state(manager("a", "ra").withStatus(status));
+    var access = new RaftAccess(() -> state, () -> Optional.of(group(Optional.empty(), 60, "rb")));
+
+    assertThat(access.isOwnHost("a", PeerHost.of("10.0.0.2", false))).isFalse();
+    assertThat(access.isCopy("a", PeerHost.of("10.0.0.2", false))).isTrue();
+    assertThat(access.isCopy("a", PeerHost.of("10.0.0.1", false))).isFalse();
+  }
+
   @ParameterizedTest
   @CsvSource({
     "rb ra, 192.168.0.1/24, true",

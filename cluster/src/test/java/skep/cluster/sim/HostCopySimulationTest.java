@@ -97,6 +97,11 @@ class HostCopySimulationTest {
       return hosts.build().toList();
     }
 
+    void startCopy() {
+      copy.start();
+      await("the refusal", () -> status().copies().equals(List.of(copy.name)));
+    }
+
     /// Runs for a while, in which `refused` must neither become the node nor run its task.
     void runWithout(Host refused, Duration time) {
       boolean hasTakenOver =
@@ -132,10 +137,18 @@ class HostCopySimulationTest {
           () -> running().equals(List.of(host)) && home().state() == HomeState.MARKED);
     }
 
+    /// The simulated group may lose its leader, and then the request is repeated under its id.
     void ask(ControlRequest request) {
-      var response = cluster.submit("request " + ++requests, request).orElseThrow();
-      await("a response to " + request, response::isDone);
-      assertThat(response).isCompleted();
+      var id = "request " + ++requests;
+      for (int attempt = 1; ; attempt++) {
+        var response = leader().manager().orElseThrow().leader().submit(id, request);
+        await("a response to " + request, response::isDone);
+        if (!response.isCompletedExceptionally() || attempt == 5) {
+          assertThat(response).isCompleted();
+          return;
+        }
+        world.runFor(Duration.ofSeconds(1));
+      }
     }
 
     void await(String what, BooleanSupplier condition) {
@@ -180,6 +193,91 @@ class HostCopySimulationTest {
     assertThat(site.copy.engine.all()).containsOnlyKeys(containers);
     assertThat(site.copy.content).containsEntry("rows", snapshot);
     assertThat(site.standbyRows()).isGreaterThan(snapshot);
+    assertThat(site.status().copies()).containsExactly("h6");
+  }
+
+  @Test
+  void a_copy_that_has_joined_as_a_new_node_has_older_data_than_the_home() {
+    var site = new Site(1);
+    site.startCopy();
+    site.awaitOnlyOn(site.original);
+    site.original.die(true);
+    site.await("the home is down", () -> site.status().state() == NodeState.DOWN);
+
+    site.joinAsNewNode(site.copy, "new");
+
+    site.await("the end of the problem", () -> site.status().copies().isEmpty());
+    assertThat(site.facts().volumes().marker("node-new", "rows").orElseThrow().generation())
+        .isLessThan(site.home().marker().generation());
+    assertThat(site.running()).isEmpty();
+    site.original.start();
+    site.awaitOnlyOn(site.original);
+  }
+
+  @Test
+  void a_copy_that_is_switched_off_is_forgotten() {
+    var site = new Site(1);
+    site.startCopy();
+
+    site.copy.die(true);
+
+    site.await("the end of the problem", () -> site.status().copies().isEmpty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void an_original_that_returns_too_late_is_refused_and_the_operator_chooses(boolean isChosen) {
+    var site = new Site(1);
+    Stream.of("h1", "h2", "h3").forEach(manager -> site.cluster.network().cut("h4", manager));
+    site.copy.start();
+    site.await("the copy's task", () -> site.running().contains(site.copy));
+    var containers = List.copyOf(site.original.engine.all().keySet());
+
+    site.cluster.network().healAll();
+
+    site.await("the refusal", () -> site.status().copies().equals(List.of("h4")));
+    site.awaitOnlyOn(site.copy);
+    long kept = site.original.content.getOrDefault("rows", 0L);
+    site.runWithout(site.original, Duration.ofSeconds(30));
+    assertThat(site.original.engine.all()).containsOnlyKeys(containers);
+
+    site.joinAsNewNode(site.original, "new");
+    site.await("the end of the problem", () -> site.status().copies().isEmpty());
+    assertThat(site.original.content).containsEntry("rows", kept);
+    if (isChosen) {
+      site.ask(new ControlRequest.SetVolumeHome("rows", "node-new", Optional.empty(), false));
+    }
+    site.awaitOnlyOn(isChosen ? site.original : site.copy);
+    assertThat(site.copy.engine.disk).containsKey("rows");
+  }
+
+  /// The copy is a snapshot with memory, so its container runs at first.
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5})
+  void no_fault_lets_a_copy_run_the_task_once_it_has_reached_a_leader(long seed) {
+    var site = new Site(seed);
+    var random = site.world.random("faults");
+    site.copy.engine.all().putAll(site.original.engine.all());
+    site.startCopy();
+    site.awaitOnlyOn(site.original);
+
+    for (int round = 0; round < 8; round++) {
+      var victim = List.of(site.original, site.copy, site.leader()).get(random.nextInt(3));
+      boolean isCut = random.nextInt(3) == 0;
+      if (isCut) {
+        site.cluster.hosts().keySet().stream()
+            .filter(other -> !other.equals(victim.name))
+            .forEach(other -> site.cluster.network().cut(victim.name, other));
+      } else {
+        victim.die(random.nextBoolean());
+      }
+      site.runWithout(site.copy, Duration.ofSeconds(1 + random.nextInt(25)));
+      site.cluster.network().healAll();
+      victim.start();
+      site.runWithout(site.copy, Duration.ofSeconds(10));
+    }
+
+    site.awaitOnlyOn(site.original);
   }
 
   @ParameterizedTest

@@ -57,6 +57,10 @@ public final class HostRule {
         || includes(node.labelledAddresses().stream(), peer.address())) {
       return Verdict.ACCEPT;
     }
+    // Also while the node is Down: a reboot of its host must not hand it to old data.
+    if (node.status().copies().contains(peer.address())) {
+      return Verdict.COPY;
+    }
     if (isRecorded(node, peer)) {
       return Verdict.ACCEPT;
     }

@@ -59,7 +59,7 @@ public final class NewEpoch {
     var status =
         node.status().state() == NodeState.DOWN
             ? node.status()
-            : new NodeStatus(unseen.state(), unseen.message(), node.status().addr());
+            : unseen.withAddr(node.status().addr()).withCopies(node.status().copies());
     return node.withSpec(worker).withStatus(status).withManagerStatus(Optional.empty());
   }
 

@@ -37,6 +37,15 @@ public final class HomeUpdates {
     return new HomeUpdates(facts, volume.name(), now).updated(volume);
   }
 
+  /// The volume after a copy of this node's whole host has appeared, which reports no volumes.
+  public static Volume cloned(VolumeFacts facts, Volume volume, String nodeId, Instant now) {
+    return volume
+        .homeOn(nodeId)
+        .filter(new HomeUpdates(facts, volume.name(), now)::isCurrent)
+        .map(home -> volume.plusHome(aheadOfClone(home)))
+        .orElse(volume);
+  }
+
   private Volume updated(Volume before) {
     var volume =
         before.withSetAside(
@@ -156,18 +165,24 @@ public final class HomeUpdates {
             .withIsInDoubt(before.isInDoubt() && !facts.awaitedNodes().isEmpty());
     boolean isCloned =
         isReady
-            && !home.isInDoubt()
-            && generation(home.nodeId(), home) == home.marker().generation()
+            && isCurrent(home)
             && rivals(home).stream()
                 .anyMatch(
                     other ->
                         VolumeFacts.isReady(other)
                             && generation(other.id(), home) == home.marker().generation());
-    // A clone falls behind from now on, and must not pass for the home later.
-    return isCloned
-        ? home.withMarker(new Marker(home.marker().id(), home.marker().generation() + 1))
-            .withState(HomeState.EXISTING)
-        : home;
+    return isCloned ? aheadOfClone(home) : home;
+  }
+
+  /// Whether the home's node is known to have the newest data.
+  private boolean isCurrent(Home home) {
+    return !home.isInDoubt() && generation(home.nodeId(), home) == home.marker().generation();
+  }
+
+  /// A clone falls behind from now on, and must not pass for the home later.
+  private static Home aheadOfClone(Home home) {
+    return home.withMarker(new Marker(home.marker().id(), home.marker().generation() + 1))
+        .withState(HomeState.EXISTING);
   }
 
   /// Moves the state from NEW over EXISTING to MARKED.

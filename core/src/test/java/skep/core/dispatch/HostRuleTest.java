@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import skep.core.dispatch.HostRule.PeerHost;
 import skep.core.dispatch.HostRule.Presence;
 import skep.core.dispatch.HostRule.Verdict;
@@ -67,6 +68,17 @@ class HostRuleTest {
     assertThat(HostRule.verdict(node(), presence, new PeerHost(source, false, addresses)))
         .as(description)
         .isEqualTo(verdict);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void a_recorded_copy_stays_refused_unless_the_operator_labels_its_address(Presence presence) {
+    var copies = List.of("10.0.0.4", "203.0.113.3", "198.51.100.9");
+    var node = node().withStatus(node().status().withCopies(copies));
+
+    assertThat(
+            copies.stream().map(each -> HostRule.verdict(node, presence, PeerHost.of(each, false))))
+        .containsExactly(Verdict.COPY, Verdict.COPY, Verdict.ACCEPT);
   }
 
   @Test

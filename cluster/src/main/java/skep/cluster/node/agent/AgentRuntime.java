@@ -239,6 +239,11 @@ public final class AgentRuntime implements AutoCloseable {
     agent.certified(info);
   }
 
+  /// Whether the leader has refused this host as a copy of another.
+  public boolean isCopy() {
+    return agent.refusal().filter(AgentMessage.HostRefused::isCopy).isPresent();
+  }
+
   public void sayGoodbye() {
     agent.sayGoodbye();
   }

@@ -74,6 +74,12 @@ public record StateDirectory(Path path) {
     return new String(Files.readAllBytes(file), US_ASCII);
   }
 
+  /// For a host whose id was copied from another one. Its next join makes a new id.
+  public void forgetHostId() throws IOException {
+    Files.deleteIfExists(path.resolve(HOST_ID));
+    AtomicFile.sync(path);
+  }
+
   public boolean isMember() {
     return NodeIdentity.isSavedIn(certificates());
   }
