@@ -58,7 +58,20 @@ public record CanaryCounts(
     return text("the canary");
   }
 
-  /// The same with another name for the new tasks.
+  /// Whether the new tasks have failed a larger share of their requests than the old ones.
+  public boolean hasMoreFailures() {
+    return failed * Math.max(1, oldRequests) > oldFailed * requests;
+  }
+
+  /// Why the new tasks are worse. The requests of one client can hide that on the old side.
+  public String failureText(String subject) {
+    return hasMoreFailures()
+        ? text(subject)
+        : "%s failed the requests of %d visitors, the old tasks those of %d"
+            .formatted(subject, visitors(0).failed(), visitors(0).oldFailed());
+  }
+
+  /// Like [#text()], with another name for the new tasks.
   public String text(String subject) {
     return "%s failed %d of %d requests, the old tasks %d of %d"
         .formatted(subject, failed, requests, oldFailed, oldRequests);

@@ -69,11 +69,25 @@ public record CanaryProgress(
           startedAt.isEmpty()
               ? "the canary is starting"
               : "%s; so far %s".formatted(StatusTexts.canary(rule), counts.text());
-      case FAILED -> counts.text();
-      case PASSED -> "no worse than before: " + counts.text();
-      case TOO_FEW_REQUESTS ->
-          "not judged, too few different visitors came to tell: " + counts.text();
+      case FAILED -> counts.failureText("the canary") + "; --canary 0 deploys without one";
+      case PASSED, TOO_FEW_REQUESTS -> passedText();
       case NO_OLD_TASK -> "the canary has nothing to compare with, because no old task runs";
     };
+  }
+
+  private String passedText() {
+    if (counts.requests() == 0) {
+      return "no visitor reached the canary";
+    }
+    var answered =
+        "the canary answered %d of %d requests, the old tasks %d of %d"
+            .formatted(
+                counts.requests() - counts.failed(),
+                counts.requests(),
+                counts.oldRequests() - counts.oldFailed(),
+                counts.oldRequests());
+    return counts.hasMoreFailures()
+        ? answered + "; too few different visitors failed to blame the new version"
+        : answered;
   }
 }

@@ -4,6 +4,7 @@ import io.avaje.jsonb.Json;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import skep.model.CanaryProgress.CanaryOutcome;
 
@@ -13,10 +14,11 @@ import skep.model.CanaryProgress.CanaryOutcome;
 /// @param followsVisitors whether a browser stays on one version, as after a canary
 /// @param urlTimeout how long the new version may take for a good response at its URL
 /// @param outcome so far. It is `OPEN` for a service without a route, whose requests nobody counts
-/// @param reason why the new version has failed, or what its URL check waits for
-/// @param awaitsUrl whether the old tasks stay until the leader has checked the new version's URL
-/// @param urlDeadline present once that check had to wait
+/// @param reason why the new version has failed, or what the old tasks wait for
+/// @param awaitsUrl whether the old tasks stay until the leader has judged the release
+/// @param urlDeadline present while that takes longer than the observation
 /// @param doubtedUntil the old tasks stay until then, because the new ones may be worse
+/// @param admitted ids of the new tasks that get visitors beside the old ones; absent: all do
 @Json
 @RecordBuilder
 public record Comparison(
@@ -27,15 +29,40 @@ public record Comparison(
     @Json.Property("Reason") String reason,
     @Json.Property("AwaitsUrl") boolean awaitsUrl,
     @Json.Property("UrlDeadline") Optional<Instant> urlDeadline,
-    @Json.Property("DoubtedUntil") Optional<Instant> doubtedUntil)
+    @Json.Property("DoubtedUntil") Optional<Instant> doubtedUntil,
+    @Json.Property("Admitted") Optional<List<String>> admitted)
     implements ComparisonBuilder.With {
 
+  @Json.Creator
   public Comparison {
     urlTimeout = Fields.or(urlTimeout, Duration.ZERO);
     outcome = Fields.need(outcome, "Outcome");
     reason = Fields.text(reason);
     urlDeadline = Fields.option(urlDeadline);
     doubtedUntil = Fields.option(doubtedUntil);
+    admitted = Fields.option(admitted);
+  }
+
+  /// With all new tasks admitted.
+  public Comparison(
+      boolean takesBack,
+      boolean followsVisitors,
+      Duration urlTimeout,
+      CanaryOutcome outcome,
+      String reason,
+      boolean awaitsUrl,
+      Optional<Instant> urlDeadline,
+      Optional<Instant> doubtedUntil) {
+    this(
+        takesBack,
+        followsVisitors,
+        urlTimeout,
+        outcome,
+        reason,
+        awaitsUrl,
+        urlDeadline,
+        doubtedUntil,
+        Optional.empty());
   }
 
   public static Comparison begun(
@@ -59,6 +86,7 @@ public record Comparison(
     return withoutUrlWait()
         .withOutcome(CanaryOutcome.FAILED)
         .withReason(why)
+        .withAdmitted(takesBack ? admitted : Optional.empty())
         .withDoubtedUntil(Optional.empty());
   }
 

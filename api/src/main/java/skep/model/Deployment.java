@@ -24,7 +24,7 @@ import skep.text.GoDuration;
 /// @param changesServices false if it only waits for services that were not settled
 /// @param source of the files, or of the revision to which a rollback returned
 /// @param services those that it changed or waits for, by name
-/// @param reason for a verdict other than success, for people; without values of variables
+/// @param reason for the verdict, for people; without values of variables
 /// @param replacedBy the revision that took its place; 0 if none did, or the stack was removed
 /// @param request a hash of the id of the request that began it. Earlier versions drop it without
 ///   harm, so it does not raise the log's level
@@ -330,13 +330,12 @@ public record Deployment(
       return verdict.wire() + (isInCanary() ? " (canary)" : "");
     }
     long seconds = Math.max(0, Duration.between(startedAt, endedAt.get()).toSeconds());
-    return "%s%s %s %s%s"
+    return "%s%s %s %s"
         .formatted(
             verdict.wire().replace('-', ' '),
             replacedBy == 0 ? "" : " by revision " + replacedBy,
             verdict == DeploymentVerdict.SUCCEEDED ? "in" : "after",
-            GoDuration.format(Duration.ofSeconds(seconds)),
-            isUnjudged() ? ", not judged" : "");
+            GoDuration.format(Duration.ofSeconds(seconds)));
   }
 
   @Override
@@ -356,6 +355,9 @@ public record Deployment(
 
   @Override
   public Feature feature() {
+    if (urlCheck.flatMap(UrlCheck::baselines).isPresent()) {
+      return Feature.RELEASE_EVIDENCE;
+    }
     boolean hasTrials =
         urlCheck.isPresent()
             || services.stream()

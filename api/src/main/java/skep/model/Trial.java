@@ -55,7 +55,9 @@ public record Trial(
 
   @Override
   public Feature feature() {
-    return Feature.TRIALS;
+    return comparison.flatMap(Comparison::admitted).isPresent()
+        ? Feature.RELEASE_EVIDENCE
+        : Feature.TRIALS;
   }
 
   @Override

@@ -8,13 +8,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// The last step of a [Deployment]: the leader sends requests to the stack's URLs.
+/// The leader's judgement of a [Deployment] by the stack's URLs.
 ///
-/// @param services names of those whose URLs count
+/// @param services names of those whose URLs have to work; the others must not get worse
 /// @param timeout for the first good response
 /// @param deadline present from the time at which all services run
-/// @param reason what it waits for, or why it has failed, for people
+/// @param reason what it waits for, what it has seen, or why it has failed, for people
 /// @param hint the next step after a failure
+/// @param baselines of the URLs that have had visitors, or have failed
 @Json
 @RecordBuilder
 public record UrlCheck(
@@ -23,9 +24,11 @@ public record UrlCheck(
     @Json.Property("Deadline") Optional<Instant> deadline,
     @Json.Property("Outcome") UrlOutcome outcome,
     @Json.Property("Reason") String reason,
-    @Json.Property("Hint") String hint)
+    @Json.Property("Hint") String hint,
+    @Json.Property("Baselines") Optional<List<UrlBaseline>> baselines)
     implements UrlCheckBuilder.With {
 
+  @Json.Creator
   public UrlCheck {
     services = Fields.list(services);
     timeout = Fields.or(timeout, Duration.ZERO);
@@ -33,6 +36,38 @@ public record UrlCheck(
     outcome = Fields.need(outcome, "Outcome");
     reason = Fields.text(reason);
     hint = Fields.text(hint);
+    baselines = Fields.option(baselines);
+  }
+
+  /// Without baselines.
+  public UrlCheck(
+      List<String> services,
+      Duration timeout,
+      Optional<Instant> deadline,
+      UrlOutcome outcome,
+      String reason,
+      String hint) {
+    this(services, timeout, deadline, outcome, reason, hint, Optional.empty());
+  }
+
+  /// The requests that the visitors of one URL last got from a good release.
+  ///
+  /// @param failsProbes whether a later release has failed the leader's requests, and stayed
+  /// @param failsVisitors the same for the requests of visitors
+  @Json
+  public record UrlBaseline(
+      @Json.Property("Url") String url,
+      @Json.Property("Requests") long requests,
+      @Json.Property("Failed") long failed,
+      @Json.Property("FailsProbes") boolean failsProbes,
+      @Json.Property("FailsVisitors") boolean failsVisitors) {
+    public UrlBaseline {
+      url = Fields.text(url);
+    }
+
+    public boolean isFailing() {
+      return failsProbes || failsVisitors;
+    }
   }
 
   /// What the requests have shown.
@@ -53,7 +88,7 @@ public record UrlCheck(
     return new UrlCheck(services, timeout, Optional.empty(), UrlOutcome.OPEN, "", "");
   }
 
-  /// Whether the leader is sending the requests.
+  /// Whether all services run, and only this check is open.
   public boolean isRunning() {
     return outcome == UrlOutcome.OPEN && deadline.isPresent();
   }

@@ -30,6 +30,9 @@ public final class ServedTrial {
   /// Values of `Sec-Fetch-Dest` for files whose names bundlers tie to a version.
   private static final List<String> ASSETS = List.of("script", "style", "font", "image", "worker");
 
+  /// A client that leaves earlier may just have gone to another page.
+  private static final Duration LONG_WAIT = Duration.ofSeconds(5);
+
   private final String nodeId;
   private final LongSupplier random;
 
@@ -56,7 +59,7 @@ public final class ServedTrial {
   /// @param cookie the value of the trial's cookie; empty: none
   /// @param stickyTo id of the task that a sticky route's cookie names; empty: none
   /// @param isAsset whether a browser loads it as part of a page
-  public record Visitor(String cookie, String stickyTo, boolean isAsset) {}
+  public record Visitor(String address, String cookie, String stickyTo, boolean isAsset) {}
 
   ServedTrial(String nodeId, LongSupplier random) {
     this.nodeId = nodeId;
@@ -102,17 +105,18 @@ public final class ServedTrial {
     return now == null ? "" : now.cookie();
   }
 
-  public Visitor visitor(RequestHead request, String stickyTo) {
+  public Visitor visitor(RequestHead request, String address, String stickyTo) {
     var name = cookieName();
     if (name.isEmpty()) {
-      return new Visitor("", stickyTo, false);
+      return new Visitor(address, "", stickyTo, false);
     }
     boolean isAsset = request.listOf("Sec-Fetch-Dest").stream().anyMatch(ASSETS::contains);
-    return new Visitor(request.cookie(name), stickyTo, isAsset);
+    return new Visitor(address, request.cookie(name), stickyTo, isAsset);
   }
 
-  /// Chooses the side of a request. Two kinds of clients without a cookie stay where they are, and
-  /// are no random sample: one that sticks to a task, and a page from before the trial.
+  /// Chooses the side of a request. Two kinds of clients without a cookie stay where they are: one
+  /// that sticks to a task, and a page from before the trial. Such a request belongs to the visitor
+  /// that last came to that side from its address.
   ///
   /// @param own the route's tasks
   /// @return null if only one version serves
@@ -133,16 +137,20 @@ public final class ServedTrial {
     var known = idIn(visitor.cookie(), now);
     boolean sticksToNew = find(fresh, visitor.stickyTo()).isPresent();
     boolean sticks = sticksToNew || find(old, visitor.stickyTo()).isPresent();
-    if (known.isEmpty() && (sticks || (visitor.isAsset() && !now.cookie().isEmpty()))) {
-      var task = choose(sticksToNew ? fresh : old, visitor);
-      return new TrialDraw(now, task, sticksToNew, 0, 0, false);
-    }
     int percent =
         now.isCanary() ? now.percent() : Math.clamp(100L * fresh.size() / ready.size(), 1, 99);
+    if (known.isEmpty() && (sticks || (visitor.isAsset() && !now.cookie().isEmpty()))) {
+      var task = choose(sticksToNew ? fresh : old, visitor);
+      long last = now.tally().lastVisitor(visitor.address(), sticksToNew);
+      return new TrialDraw(now, task, sticksToNew, percent, last, false);
+    }
     long id = known.orElseGet(random);
     long lot = now.cookie().isEmpty() ? id : hash(now.key(), id);
     boolean isOfNew = Math.floorMod(lot, 100) < percent;
     var task = choose(isOfNew ? fresh : old, visitor);
+    if (known.isEmpty() && !now.cookie().isEmpty()) {
+      now.tally().came(visitor.address(), isOfNew, id);
+    }
     return new TrialDraw(now, task, isOfNew, percent, id, known.isEmpty());
   }
 
@@ -179,7 +187,8 @@ public final class ServedTrial {
     return Optional.ofNullable(split).map(now -> now.tally().report());
   }
 
-  /// The side that one request has drawn. Only its first result counts. One thread at a time.
+  /// The side that one request has drawn. Only its first attempt counts, and that has failed if it
+  /// gets no status below 500. One thread at a time.
   public static final class TrialDraw {
     private final Split split;
     private final Target task;
@@ -187,11 +196,10 @@ public final class ServedTrial {
     private final long id;
     private final boolean isNewVisitor;
 
-    /// The new version's share; 0 if chance did not choose the side.
+    /// The new version's share.
     private final int percent;
 
     private boolean isOpen = true;
-    private boolean isRepeated;
 
     private TrialDraw(
         Split split, Target task, boolean isOfNew, int percent, long id, boolean isNewVisitor) {
@@ -205,9 +213,7 @@ public final class ServedTrial {
 
     /// Empty if any of the route's own tasks is to get the request.
     public Optional<Target> task() {
-      return isOpen && !task.isLeaving() && (isOfNew || !isRepeated)
-          ? Optional.of(task)
-          : Optional.empty();
+      return isOpen && !task.isLeaving() ? Optional.of(task) : Optional.empty();
     }
 
     /// The value of `Set-Cookie` for a new visitor.
@@ -225,30 +231,21 @@ public final class ServedTrial {
       return !split.cookie().isEmpty() && (isNewVisitor || (isOfNew && split.isCanary()));
     }
 
-    /// The task has not accepted the connection, and another one gets the request. No visitor
-    /// notices that, so it counts only in a canary's trial.
-    public void refused() {
-      if (split.isCanary()) {
+    /// The task has refused or closed the connection, or has sent no HTTP.
+    public void failed() {
+      count(true);
+    }
+
+    /// The task has responded with this status.
+    public void responded(int status) {
+      count(status >= 500);
+    }
+
+    /// The client has left after waiting so long for the head of the task's response.
+    public void abandoned(long nanos) {
+      if (nanos >= LONG_WAIT.toNanos()) {
         count(true);
       }
-      isOpen = false;
-    }
-
-    /// The task has closed the connection, and the request is repeated. In a canary's trial it
-    /// stays on its side, and its last attempt counts.
-    public void repeated() {
-      isOpen &= split.isCanary();
-      isRepeated = true;
-    }
-
-    /// The client gets this status. In a plain update, a new version may say that it is not ready
-    /// until its first good response; the check of its URL limits that time.
-    public void responded(int status) {
-      boolean isNotReady = status >= 502 && status <= 504;
-      if (isNotReady && isOfNew && !split.isCanary() && !split.tally().hasNewServed()) {
-        isOpen = false;
-      }
-      count(status >= 500);
     }
 
     private void count(boolean hasFailed) {
@@ -261,9 +258,9 @@ public final class ServedTrial {
       if (isOfNew && isNewVisitor) {
         tally.drawn();
       }
-      if (hasFailed && percent > 0 && split.cookie().isEmpty()) {
+      if (hasFailed && split.cookie().isEmpty()) {
         tally.failed(isOfNew, percent);
-      } else if (hasFailed && percent > 0) {
+      } else if (hasFailed) {
         tally.failed(new FailedVisitor(id, isOfNew, percent));
       }
     }

@@ -1,8 +1,10 @@
 package skep.ingress;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import skep.ingress.table.CanaryReport;
@@ -24,10 +26,10 @@ final class TrialTally {
   private final String serviceId;
   private final Version specVersion;
   private final Set<Long> failedIds = new HashSet<>();
+  private final Map<String, Long> lastIds = new HashMap<>();
   private final List<FailedVisitor> named = new ArrayList<>();
   private CanaryCounts requests = CanaryCounts.NONE;
   private VisitorCounts visitors = VisitorCounts.NONE;
-  private volatile boolean hasNewServed;
 
   TrialTally(String serviceId, Version specVersion) {
     this.serviceId = serviceId;
@@ -38,9 +40,17 @@ final class TrialTally {
     return serviceId.equals(service) && specVersion.equals(version);
   }
 
-  /// Whether the new version has given a good response.
-  boolean hasNewServed() {
-    return hasNewServed;
+  /// Chance has sent the visitor with this id to one side.
+  synchronized void came(String address, boolean isOfNew, long id) {
+    if (lastIds.size() < REMEMBERED_MAX) {
+      lastIds.put(isOfNew + address, id);
+    }
+  }
+
+  /// The id of the visitor that last [#came] to this side from `address`. If none came through this
+  /// node, all nodes agree on one id for the address.
+  synchronized long lastVisitor(String address, boolean isOfNew) {
+    return lastIds.getOrDefault(isOfNew + address, (long) (isOfNew + address).hashCode());
   }
 
   synchronized void request(boolean isOfNew, boolean hasFailed) {
@@ -48,9 +58,6 @@ final class TrialTally {
     requests =
         requests.plus(
             isOfNew ? new CanaryCounts(1, failed, 0, 0) : new CanaryCounts(0, 0, 1, failed));
-    if (isOfNew && !hasFailed) {
-      hasNewServed = true;
-    }
   }
 
   /// Chance has sent a new visitor to the new version.

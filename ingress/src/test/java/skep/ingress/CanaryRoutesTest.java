@@ -186,7 +186,7 @@ class CanaryRoutesTest extends DataPathFixture {
   }
 
   @Test
-  void sessions_and_pages_from_before_the_trial_stay_and_a_chosen_task_proves_nothing()
+  void sessions_and_pages_from_before_the_trial_stay_and_a_client_that_chooses_its_task_fails_once()
       throws IOException {
     var label = "80/http,sticky";
     var cookie = RouteLabels.route("a.test", label).cookie();
@@ -201,7 +201,7 @@ class CanaryRoutesTest extends DataPathFixture {
     }
 
     assertThat(counts()).isEqualTo(new CanaryCounts(10, 10, 20, 0));
-    assertThat(failedVisitors()).isZero();
+    assertThat(failedVisitors()).isOne();
   }
 
   @Test
@@ -230,16 +230,39 @@ class CanaryRoutesTest extends DataPathFixture {
     assertThat(post("Cookie: a=b")).contains("cache-control: public").doesNotContain("set-cookie");
   }
 
-  @Test
-  void in_a_plain_update_a_task_that_is_not_ready_has_not_failed() throws IOException {
-    var old = web("old", 204);
-    compare(old, web("new", 503));
-    assertThat(post(30, "a=b")).contains("503");
-    var gone = TcpTask.naming("gone");
+  @ParameterizedTest
+  @ValueSource(strings = {"503", "refuses", "closes"})
+  void an_attempt_without_a_good_status_fails_on_either_side_even_if_it_is_repeated(String fault)
+      throws IOException {
+    var gone = TcpTask.naming("bad");
     gone.close();
-    compare(old, gone.backend());
+    var bad =
+        switch (fault) {
+          case "503" -> web("bad", 503);
+          case "refuses" -> gone.backend();
+          default -> started(TcpTask.dyingOnceAsked("bad")).backend();
+        };
+    var good = web("good", 204);
 
-    assertThat(post(30, "a=b")).containsOnly("204");
-    assertThat(counts().requests()).isZero();
+    compare(good, bad);
+    get(30);
+    var first = counts();
+    compare(bad, good);
+    get(30);
+
+    assertThat(first.failed()).isEqualTo(first.requests()).isPositive();
+    assertThat(first.oldFailed()).isZero();
+    assertThat(counts().failed()).isEqualTo(first.failed());
+    assertThat(counts().oldFailed()).isEqualTo(counts().oldRequests() - first.oldRequests());
+  }
+
+  private void get(int count) throws IOException {
+    for (int i = 0; i < count; i++) {
+      try (var socket = Client.connect(port)) {
+        var request = "GET / HTTP/1.1\r\nHost: a.test\r\nConnection: close\r\n\r\n";
+        socket.getOutputStream().write(request.getBytes(ISO_8859_1));
+        assertThat(socket.getInputStream().readAllBytes()).isNotEmpty();
+      }
+    }
   }
 }

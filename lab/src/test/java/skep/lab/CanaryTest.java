@@ -61,8 +61,7 @@ final class CanaryTest {
           .containsPattern("failed: .*the canary failed \\d+ of \\d+ requests, the old tasks 0 of");
       assertThat(project.containers()).containsAll(old);
 
-      assertThat(project.run("VERSION=2 skep up").ok())
-          .contains("trial_web is no worse than before");
+      assertThat(project.run("VERSION=2 skep up").ok()).contains("trial_web: the canary answered");
       Await.within(
           Skep.SOON,
           "the old tasks have stopped",
@@ -109,7 +108,7 @@ final class CanaryTest {
           defaults.replace("replicas: 2", "replicas: 1, update_config: {order: stop-first}"));
       var alone = project.run("VERSION=bad FAILING=256 skep up");
       assertThat(alone.exit()).as(alone.stdout()).isEqualTo(1);
-      assertThat(alone.stderr()).contains("has begun to fail its visitors", "skep rollback");
+      assertThat(alone.stderr()).contains("fails its visitors", "skep rollback");
       Stream.of(first, second, third, fourth).forEach(loop -> seen.addAll(loop.stop()));
     }
     assertThat(project.run("skep releases --format {{.Verdict}}").ok().lines())

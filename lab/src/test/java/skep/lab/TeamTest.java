@@ -172,8 +172,25 @@ final class TeamTest {
         });
   }
 
+  /// Only the project's nginx has a port, and it does not change.
   @Test
   @Order(5)
+  void a_web_that_responds_with_500_behind_the_proxy_is_taken_back() throws IOException {
+    var fault =
+        "rm -f compose.override.yaml; sed 's/send_response(200)/send_response(500)/' %s >web/app.py\n"
+            .formatted(Path.of("../examples/guestbook/web/app.py").toAbsolutePath());
+
+    var failed = ci.job(fault + deployment());
+
+    assertThat(failed.exit()).as(failed.stdout()).isEqualTo(1);
+    assertThat(failed.stdout() + failed.stderr()).contains("rolled back", "status 500");
+    for (int i = 0; i < 5; i++) {
+      assertGoodVersionServes();
+    }
+  }
+
+  @Test
+  @Order(6)
   void a_revocation_ends_what_is_open() throws Exception {
     var open =
         List.of(
@@ -197,7 +214,7 @@ final class TeamTest {
   }
 
   @Test
-  @Order(6)
+  @Order(7)
   void a_reset_removes_the_account() {
     skep.host(1).start();
     assertThat(holds(1, HAS_ACCOUNT)).isTrue();

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import skep.core.canary.Canaries;
 import skep.core.canary.CanaryJudge;
+import skep.core.canary.SideCounts;
 import skep.core.canary.Trials;
 import skep.core.routing.IngressRouter;
 import skep.core.store.ClusterState;
@@ -32,9 +33,6 @@ final class CanaryTally {
 
   /// The longest time for which a leader that has not watched a canary waits for visitors.
   private static final Duration WATCH_MAX = Duration.ofMinutes(2);
-
-  /// @param completeAt every node has reported its requests until then
-  record Sum(CanaryReport report, Optional<Instant> completeAt) {}
 
   /// The reports of one node after the end of a canary's time.
   private record Heard(Instant end, Instant first, Instant last) {
@@ -97,9 +95,9 @@ final class CanaryTally {
   /// The sum for each open canary, and for each comparison that has reports.
   ///
   /// @param isRouted whether the nodes count the requests of this service's canary
-  List<Sum> sums(ClusterState state, Predicate<String> isRouted, Instant now) {
+  List<SideCounts> sums(ClusterState state, Predicate<String> isRouted, Instant now) {
     follow(state);
-    var sums = new ArrayList<Sum>();
+    var sums = new ArrayList<SideCounts>();
     byService.forEach(
         (id, counts) -> {
           var sum = sum(state, id, counts);
@@ -112,7 +110,7 @@ final class CanaryTally {
                               || (haveAllReported(state, counts, end)
                                   && hasWatched(state, id, sum, now)));
           var report = new CanaryReport(id, counts.specVersion(), sum, List.of());
-          sums.add(new Sum(report, completeAt));
+          sums.add(new SideCounts(report, completeAt));
         });
     return sums;
   }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import skep.cluster.dispatcher.CanaryTally.Sum;
+import skep.core.canary.SideCounts;
 import skep.core.reconcile.World;
 import skep.ingress.table.CanaryReport;
 import skep.ingress.table.CanaryReport.FailedVisitor;
@@ -41,7 +41,7 @@ final class CanaryTallyTest {
     tally.take(world.state(), node, List.of(reports), at);
   }
 
-  private Sum sum(Instant at) {
+  private SideCounts sum(Instant at) {
     return tally.sums(world.state(), _ -> true, at).getFirst();
   }
 
@@ -99,6 +99,6 @@ final class CanaryTallyTest {
         .contains(end);
 
     take("n2", back.plusSeconds(1), report(200));
-    assertThat(sum(back.plusSeconds(1))).isEqualTo(new Sum(report(201), Optional.of(end)));
+    assertThat(sum(back.plusSeconds(1))).isEqualTo(new SideCounts(report(201), Optional.of(end)));
   }
 }

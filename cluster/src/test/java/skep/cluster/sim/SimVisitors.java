@@ -51,7 +51,7 @@ final class SimVisitors {
 
   /// @return the client's cookie afterwards
   private String request(ServedRoute route, String cookie, boolean isBad) {
-    var draw = route.draw(new Visitor(cookie, "", false));
+    var draw = route.draw(new Visitor("", cookie, "", false));
     if (draw == null) {
       return cookie;
     }

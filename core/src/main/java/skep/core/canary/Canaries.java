@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import skep.core.store.ClusterState;
-import skep.core.store.Draft;
 import skep.model.Canary;
 import skep.model.CanaryCounts;
 import skep.model.CanaryProgress.CanaryOutcome;
@@ -25,27 +24,22 @@ public final class Canaries {
         .filter(canary -> canary.specVersion().equals(specVersion) && canary.progress().isOpen());
   }
 
-  /// Judges the counts of all nodes. Those of a new leader may be below the stored ones, until all
-  /// nodes have reported to it.
+  /// The canary with the counts of all nodes; empty if they need not be stored yet. Those of a new
+  /// leader may be below the stored ones, until all nodes have reported to it.
   ///
   /// @param completeAt every node has reported its requests until then. Only this ends a canary,
   ///   because the clock also runs while nobody looks
-  public static void record(
-      Draft draft,
-      String serviceId,
-      Version specVersion,
+  public static Optional<Canary> counted(
+      ClusterState state,
+      Canary canary,
       CanaryCounts counts,
       Optional<Instant> completeAt,
       Instant now) {
-    var canary = open(draft.state(), serviceId, specVersion);
-    if (canary.isEmpty()) {
-      return;
-    }
-    var progress = canary.get().progress();
+    var progress = canary.progress();
     boolean isNews = counts.total() > progress.counts().total();
     int percent = progress.rule().percent();
     var outcome = CanaryJudge.outcome(counts, percent);
-    var shown = Trials.canStore(draft.state()) ? counts : counts.withVisitors(Optional.empty());
+    var shown = Trials.canStore(state) ? counts : counts.withVisitors(Optional.empty());
     if (outcome != CanaryOutcome.FAILED && counts.total() < progress.counts().total()) {
       shown = progress.counts();
       if (shown.visitors().isPresent()) {
@@ -54,12 +48,12 @@ public final class Canaries {
     }
     boolean isOver =
         completeAt.flatMap(at -> progress.endsAt().filter(end -> !at.isBefore(end))).isPresent();
-    boolean isDue =
-        Duration.between(canary.get().updatedAt(), now).abs().compareTo(STORE_PERIOD) >= 0;
+    boolean isDue = Duration.between(canary.updatedAt(), now).abs().compareTo(STORE_PERIOD) >= 0;
     if (outcome == CanaryOutcome.FAILED || isOver) {
-      draft.put(canary.get().with(progress.with(shown, outcome), now));
-    } else if (isDue && isNews) {
-      draft.put(canary.get().with(progress.with(shown, CanaryOutcome.OPEN), now));
+      return Optional.of(canary.with(progress.with(shown, outcome), now));
     }
+    return isDue && isNews
+        ? Optional.of(canary.with(progress.with(shown, CanaryOutcome.OPEN), now))
+        : Optional.empty();
   }
 }

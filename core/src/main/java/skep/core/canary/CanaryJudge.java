@@ -40,7 +40,7 @@ public final class CanaryJudge {
   }
 
   /// Whether a doubt goes on. The evidence of a few seconds swings widely.
-  static boolean staysDoubtful(VisitorCounts visitors) {
+  public static boolean staysDoubtful(VisitorCounts visitors) {
     return visitors.failed() >= FAILURES_MIN && evidence(visitors) >= DOUBT_END;
   }
 

@@ -6,10 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import skep.core.store.ClusterState;
-import skep.core.store.Draft;
 import skep.model.Canary;
-import skep.model.CanaryCounts;
-import skep.model.CanaryProgress.CanaryOutcome;
 import skep.model.ClusterObject.Version;
 import skep.model.Comparison;
 import skep.model.Deployment.ServiceRollout;
@@ -20,15 +17,19 @@ import skep.model.Task;
 import skep.model.Trial;
 import skep.spec.StartTimeout;
 
-/// Fetches the stored canaries and trials, and records what comparisons show.
+/// Fetches the stored canaries and trials, and tells what their comparisons have decided.
 public final class Trials {
   /// How long old tasks stay for more requests when the new ones seem worse.
-  private static final Duration DOUBT_TIME = Duration.ofSeconds(30);
+  public static final Duration DOUBT_TIME = Duration.ofSeconds(30);
 
   private Trials() {}
 
   public static boolean canStore(ClusterState state) {
     return state.managersWithout(Feature.TRIALS).isEmpty();
+  }
+
+  public static boolean canStoreEvidence(ClusterState state) {
+    return state.managersWithout(Feature.RELEASE_EVIDENCE).isEmpty();
   }
 
   /// The service's rollout with its canary and trial, which [Service#rollout] lacks.
@@ -63,7 +64,8 @@ public final class Trials {
         after
             .object(Trial.KIND, rollout.id())
             .filter(trial -> trial.specVersion().equals(rollout.specVersion()))
-            .flatMap(Trial::comparison);
+            .flatMap(Trial::comparison)
+            .map(it -> it.withAdmitted(Optional.empty()));
     return rollout
         .withCanary(canary.or(rollout::canary))
         .withComparison(comparison.or(() -> rollout.comparison().map(Comparison::ended)));
@@ -94,39 +96,32 @@ public final class Trials {
         .filter(trial -> trial.comparison().filter(it -> !it.hasFailed()).isPresent());
   }
 
-  /// Judges the counts of all nodes. Only a change of the judgement is stored.
-  public static void record(
-      Draft draft, String serviceId, Version specVersion, CanaryCounts counts, Instant now) {
-    var trial = comparing(draft.state(), serviceId, specVersion);
-    if (trial.isEmpty() || counts.total() == 0) {
-      return;
-    }
-    var known = trial.get().comparison().orElseThrow();
-    int percent = (int) (100 * counts.requests() / counts.total());
-    var outcome = CanaryJudge.outcome(counts, percent);
-    var visitors = counts.visitors(percent);
-    boolean isDoubted =
-        known.takesBack()
-            && (known.doubtedUntil().isPresent()
-                ? CanaryJudge.staysDoubtful(visitors)
-                : CanaryJudge.isDoubtful(visitors));
-    var until = known.doubtedUntil().orElse(now.plus(DOUBT_TIME));
-    var next =
-        outcome == CanaryOutcome.FAILED
-            ? known.failed(counts.text("the new version"))
-            : known
-                .withOutcome(outcome)
-                .withDoubtedUntil(isDoubted ? Optional.of(until) : Optional.empty());
-    if (!next.equals(known)) {
-      draft.put(trial.get().with(next, now));
-    }
+  /// The new tasks that get no visitors yet. Nobody admits the tasks of a paused update.
+  public static List<Task> withheld(ClusterState state, Service service) {
+    var rollout = of(state, service);
+    var admitted = rollout.comparison().flatMap(Comparison::admitted);
+    return admitted.isEmpty() || rollout.isPaused()
+        ? List.of()
+        : state.tasksOfService(service.id()).values().stream()
+            .filter(
+                task ->
+                    !service.isOutdated(task, state::node) && !admitted.get().contains(task.id()))
+            .toList();
   }
 
-  /// Whether the old tasks have to stay, because the comparison may still take the new version
-  /// back. A time far ahead was written by a leader with a wrong clock.
+  /// Whether the old tasks have to stay, because the judge may still take the new version back.
+  public static boolean isUndecided(Optional<Comparison> comparison, Instant now) {
+    return comparison.filter(Comparison::awaitsUrl).isPresent() || keepsOldTasks(comparison, now);
+  }
+
+  /// Whether the old tasks have to stay, and no more new ones start, because the new version has
+  /// not responded well or seems worse. A time far ahead was written by a leader with a wrong
+  /// clock.
   public static boolean keepsOldTasks(Optional<Comparison> comparison, Instant now) {
     var doubt = comparison.flatMap(Comparison::doubtedUntil);
-    return comparison.filter(Comparison::awaitsUrl).isPresent()
+    return comparison
+            .filter(it -> it.awaitsUrl() && it.admitted().orElse(List.of()).isEmpty())
+            .isPresent()
         || doubt.filter(end -> end.isAfter(now) && !end.isAfter(now.plus(DOUBT_TIME))).isPresent();
   }
 }

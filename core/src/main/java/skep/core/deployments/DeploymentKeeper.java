@@ -12,6 +12,7 @@ import skep.core.orchestrator.Dirty;
 import skep.core.orchestrator.Plan;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.revisions.RevisionTrust;
+import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.urls.UrlTargets;
@@ -44,6 +45,10 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
     for (var id : dirty.services()) {
       after.service(id).or(() -> before.service(id)).map(Service::stack).ifPresent(stacks::add);
     }
+    // A deployment that only removes services has none that its check could make dirty.
+    after.all(Deployment.KIND).values().stream()
+        .filter(it -> it.isRunning() && it.services().isEmpty())
+        .forEach(it -> stacks.add(it.stack()));
     var keeper = new DeploymentKeeper(before, after, dirty, now);
     var plan = new PlanBuilder();
     plan.addAll(pass);
@@ -77,6 +82,11 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
     if (verdict == DeploymentVerdict.SUCCEEDED) {
       return judgedByVisitors(next);
     }
+    var failedCheck = next.urlCheck().filter(check -> check.outcome() == UrlOutcome.FAILED);
+    if (verdict == DeploymentVerdict.ROLLED_BACK && failedCheck.isPresent()) {
+      // The service that fails was not among those that could be taken back.
+      return ended(next, DeploymentVerdict.FAILED, failedCheck.get().reason());
+    }
     long current = Deployments.revision(after, next.stack());
     boolean hasSuccessor = verdict == DeploymentVerdict.REPLACED && current > next.revision();
     return ended(next, verdict, reason(services, verdict))
@@ -92,34 +102,24 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
         return ended(deployment, DeploymentVerdict.FAILED, reason);
       }
     }
-    var check = deployment.urlCheck().map(this::begun);
+    var check = deployment.urlCheck().map(it -> begun(it, deployment.stack()));
     var next = deployment.withUrlCheck(check);
+    var reason = check.map(UrlCheck::reason).orElse("");
     return switch (check.map(UrlCheck::outcome).orElse(UrlOutcome.NO_URL)) {
       case OPEN -> next;
-      case FAILED -> ended(next, DeploymentVerdict.FAILED, check.orElseThrow().reason());
-      case PASSED, NO_URL -> ended(next, DeploymentVerdict.SUCCEEDED, unjudged(next));
+      case FAILED -> ended(next, DeploymentVerdict.FAILED, reason);
+      case PASSED, NO_URL -> ended(next, DeploymentVerdict.SUCCEEDED, reason);
     };
   }
 
-  private UrlCheck begun(UrlCheck check) {
-    if (check.deadline().isPresent()) {
+  private UrlCheck begun(UrlCheck check, String stack) {
+    if (check.deadline().isPresent() || check.outcome() != UrlOutcome.OPEN) {
       return check;
     }
-    return UrlTargets.of(after, check.services()).isEmpty()
+    var names = Revisions.servicesOf(after, stack).stream().map(Service::name).toList();
+    return UrlTargets.of(after, names).isEmpty() && UrlTargets.of(after, check.services()).isEmpty()
         ? check.withOutcome(UrlOutcome.NO_URL)
         : check.withDeadline(Optional.of(now.plus(check.timeout())));
-  }
-
-  private static String unjudged(Deployment deployment) {
-    var names =
-        deployment.services().stream()
-            .filter(ServiceRollout::isUnjudged)
-            .map(ServiceRollout::name)
-            .toList();
-    return names.isEmpty()
-        ? ""
-        : "too few visitors came to compare %s with its old tasks"
-            .formatted(String.join(", ", names));
   }
 
   private Deployment ended(Deployment deployment, DeploymentVerdict verdict, String reason) {

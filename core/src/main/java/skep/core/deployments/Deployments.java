@@ -168,7 +168,7 @@ public final class Deployments {
             "",
             0,
             Optional.empty(),
-            urlCheck(state, covered, request.visitors()));
+            urlCheck(state, request.stack(), covered, request.visitors()));
     draft.put(deployment);
     return Optional.of(deployment.id());
   }
@@ -180,10 +180,8 @@ public final class Deployments {
   }
 
   private static Optional<UrlCheck> urlCheck(
-      ClusterState state, List<Service> services, VisitorTerms terms) {
-    boolean hasUrl =
-        services.stream()
-            .anyMatch(it -> UrlTargets.hasRoute(state, it) || UrlTargets.hasWebPort(it));
+      ClusterState state, String stack, List<Service> services, VisitorTerms terms) {
+    boolean hasUrl = UrlTargets.hasUrl(state, Revisions.servicesOf(state, stack));
     return hasUrl && terms.urlTimeout().isPositive() && Trials.canStore(state)
         ? Optional.of(
             UrlCheck.of(services.stream().map(Service::name).toList(), terms.urlTimeout()))

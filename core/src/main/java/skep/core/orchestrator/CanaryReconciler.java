@@ -12,7 +12,7 @@ import skep.model.CanaryProgress;
 import skep.model.Service;
 
 /// Starts the time of each [Canary] when it serves beside an old task, and removes those that have
-/// no effect any more. [Canaries#record] ends the time.
+/// no effect any more. [Canaries#counted] ends the time.
 public final class CanaryReconciler implements Reconciler {
 
   @Override
@@ -44,9 +44,10 @@ public final class CanaryReconciler implements Reconciler {
 
   private static CanaryProgress next(
       ClusterState state, Service service, CanaryProgress progress, Instant now) {
+    var withheld = Trials.withheld(state, service);
     var running =
         state.tasksOfService(service.id()).values().stream()
-            .filter(task -> NodeFitness.isRunning(state, task))
+            .filter(task -> NodeFitness.isRunning(state, task) && !withheld.contains(task))
             .collect(Collectors.partitioningBy(task -> service.isOutdated(task, state::node)));
     if (running.values().stream().anyMatch(List::isEmpty)) {
       return progress.interrupted();

@@ -1,6 +1,7 @@
 package skep.core.requests;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import skep.core.canary.Trials;
 import skep.core.deployments.Rollouts;
@@ -76,11 +77,13 @@ record TrialRequests(Draft draft, Instant now) {
                 known ->
                     known.hasFailed() && image(old).equals(image(next))
                         ? known.withReason(FAILED_BEFORE)
-                        : Comparison.begun(
-                            known.takesBack(),
-                            known.followsVisitors(),
-                            known.urlTimeout(),
-                            UrlTargets.hasRoute(before, next)));
+                        : gated(
+                            before,
+                            Comparison.begun(
+                                known.takesBack(),
+                                known.followsVisitors(),
+                                known.urlTimeout(),
+                                UrlTargets.hasRoute(before, next))));
     draft.put(
         new Trial(
             next.id(),
@@ -125,9 +128,19 @@ record TrialRequests(Draft draft, Instant now) {
     boolean hasRoute = UrlTargets.hasRoute(state, service);
     boolean takesBack = terms.takesBack() && service.rules().triesNewVersions();
     var comparison = Comparison.begun(takesBack, hasCanary, terms.urlTimeout(), hasRoute);
-    boolean canTell = hasRoute || (comparison.awaitsUrl() && UrlTargets.hasWebPort(service));
+    boolean canTell =
+        hasRoute
+            || (comparison.awaitsUrl()
+                && UrlTargets.hasUrl(state, Revisions.servicesOf(state, service.stack())));
     return overlaps && canTell && RolloutLabels.compares(service.labels())
-        ? Optional.of(comparison)
+        ? Optional.of(gated(state, comparison))
         : Optional.empty();
+  }
+
+  /// New tasks get visitors when the leader admits them, if it sends requests at all.
+  private static Comparison gated(ClusterState state, Comparison comparison) {
+    return comparison.urlTimeout().isPositive() && Trials.canStoreEvidence(state)
+        ? comparison.withAdmitted(Optional.of(List.of()))
+        : comparison;
   }
 }

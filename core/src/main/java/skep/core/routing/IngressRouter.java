@@ -200,7 +200,8 @@ public final class IngressRouter {
     var port = PortConfig.of("tcp", spec.targetPort(), 0, "ingress");
     Supplier<Optional<PortConfig>> earlier = () -> MovedPorts.ofRoute(service, asked, shared);
     var old = backends(state, service, trusted(state, service), port, earlier);
-    var fresh = backends(state, service, canaries(state, service), port, earlier);
+    var canaries = admitted(state, service, canaries(state, service));
+    var fresh = backends(state, service, canaries, port, earlier);
     // A new route may lead to a port that only the canary has.
     boolean isNewPort =
         old.isEmpty() && trusted(state, service).stream().anyMatch(task -> isServing(state, task));
@@ -250,11 +251,35 @@ public final class IngressRouter {
             .toList();
   }
 
-  /// The service's tasks without its [#canaries].
+  /// The service's admitted tasks without its [#canaries].
   private static List<Task> trusted(ClusterState state, Service service) {
     var tasks = new ArrayList<>(state.tasksOfService(service.id()).values());
     tasks.removeAll(canaries(state, service));
-    return tasks;
+    return admitted(state, service, tasks);
+  }
+
+  /// While an old task serves, a new one gets no visitors until the leader admits it.
+  private static List<Task> admitted(ClusterState state, Service service, List<Task> tasks) {
+    var withheld = Trials.withheld(state, service);
+    return withheld.isEmpty()
+            || Trials.oldTasks(state, service).stream().noneMatch(old -> isServing(state, old))
+        ? tasks
+        : tasks.stream().filter(task -> !withheld.contains(task)).toList();
+  }
+
+  /// All tasks that could serve the route, also canaries and those that are not admitted.
+  public static List<Backend> candidates(ClusterState state, Service service, RouteSpec route) {
+    var tasks = List.copyOf(state.tasksOfService(service.id()).values());
+    var port = PortConfig.of("tcp", route.targetPort(), 0, "ingress");
+    return backends(
+        state, service, tasks, port, () -> MovedPorts.ofRoute(service, route, sharedLabels(state)));
+  }
+
+  /// The same for a published port.
+  public static List<Backend> candidates(ClusterState state, Service service, PortConfig port) {
+    var tasks = state.tasksOfService(service.id()).values().stream();
+    return route(state, service, port, tasks.filter(task -> staysRunning(state, task)).toList())
+        .backends();
   }
 
   /// @param earlier for tasks that lack `port`

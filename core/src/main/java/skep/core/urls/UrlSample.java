@@ -1,84 +1,86 @@
 package skep.core.urls;
 
 import java.time.Duration;
-import skep.core.urls.UrlTargets.UrlTarget;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import skep.ingress.table.RouteOutcomes;
+import skep.model.VisitorCounts;
 
-/// The replies of one task to consecutive requests for a URL. Failures before the first good
-/// response may be part of the start. After it, a mix with server errors fails the version.
-///
-/// @param attempts before the first good response
-/// @param requests from that response on
-/// @param failed those among them with a status of 500 or more
-/// @param lastBad the latest reply that was not good
-public record UrlSample(int attempts, int requests, int failed, ProbeReply lastBad) {
-  public static final UrlSample NONE =
-      new UrlSample(0, 0, 0, new ProbeReply.NoConnection("no task runs"));
+/// How the requests for one URL have ended, oldest first: the leader's own, or those of visitors.
+public record UrlSample(List<RouteOutcomes.Outcome> outcomes) {
+  public static final UrlSample NONE = new UrlSample(List.of());
 
-  private static final int ATTEMPTS_MAX = 3;
+  private static final int OUTCOMES_MAX = 1_000;
 
-  /// A version that fails half of its requests passes these once in 30,000 times.
-  private static final int GOOD_REQUESTS = 16;
+  /// Failures are over after so many good requests in at least this time.
+  private static final int CALM_REQUESTS = 20;
 
-  /// With 2 % of errors, a version gets [#FAILURES] among these once in 1,000 times.
-  private static final int REQUESTS_MAX = 40;
+  private static final Duration CALM_TIME = Duration.ofSeconds(4);
 
-  private static final int FAILURES = 5;
-
-  /// A slow application gets fewer requests.
-  private static final Duration GOOD_TIME = Duration.ofSeconds(3);
-
-  private static final Duration TIME_MAX = Duration.ofSeconds(30);
-
-  /// What a complete sample shows.
-  public enum SampleResult {
-    PASSED,
-    /// The port has no web server.
-    NO_URL,
-    NO_GOOD_RESPONSE,
-    MIXED;
-
-    public boolean isBad() {
-      return this == NO_GOOD_RESPONSE || this == MIXED;
-    }
+  public UrlSample with(Instant time, long requests, long failed) {
+    var added = Stream.of(new RouteOutcomes.Outcome(time, requests, failed));
+    return new UrlSample(Stream.concat(last(OUTCOMES_MAX).outcomes.stream(), added).toList());
   }
 
-  public UrlSample with(ProbeReply reply) {
-    if (reply.isGood()) {
-      return new UrlSample(attempts, requests + 1, failed, lastBad);
-    }
-    if (requests == 0) {
-      return new UrlSample(attempts + 1, 0, 0, reply);
-    }
-    return reply instanceof ProbeReply.Status
-        ? new UrlSample(attempts, requests + 1, failed + 1, reply)
-        : new UrlSample(attempts, requests + 1, failed, lastBad);
+  public long requests() {
+    return outcomes.stream().mapToLong(RouteOutcomes.Outcome::requests).sum();
   }
 
-  /// @param elapsed since the first good response
-  public boolean isComplete(Duration elapsed) {
-    if (requests == 0) {
-      return attempts >= (lastBad instanceof ProbeReply.Status ? ATTEMPTS_MAX : 1);
-    }
-    return failed == 0
-        ? requests >= GOOD_REQUESTS || elapsed.compareTo(GOOD_TIME) >= 0
-        : failed >= FAILURES || requests >= REQUESTS_MAX || elapsed.compareTo(TIME_MAX) >= 0;
+  public long failed() {
+    return outcomes.stream().mapToLong(RouteOutcomes.Outcome::failed).sum();
   }
 
-  public SampleResult result(UrlTarget target) {
-    if (requests == 0) {
-      return attempts > 0 && target.isNoUrl(lastBad)
-          ? SampleResult.NO_URL
-          : SampleResult.NO_GOOD_RESPONSE;
-    }
-    // A slow application may not get to five failures.
-    boolean isMixed = failed >= FAILURES || (failed >= 3 && 3 * failed >= requests);
-    return isMixed ? SampleResult.MIXED : SampleResult.PASSED;
+  boolean isEmpty() {
+    return outcomes.isEmpty();
   }
 
-  /// What is wrong, for people.
-  public String text() {
-    return requests == 0
-        ? lastBad.text()
-        : "%d of %d requests failed: %s".formatted(failed, requests, lastBad.text());
+  boolean hasGoodResponse() {
+    return failed() < requests();
+  }
+
+  /// The share of the requests that have failed.
+  double share() {
+    return (double) failed() / Math.max(1, requests());
+  }
+
+  /// The time of the first outcome, which must exist.
+  Instant start() {
+    return outcomes.getFirst().time();
+  }
+
+  UrlSample since(Instant time) {
+    return new UrlSample(outcomes.stream().filter(it -> !it.time().isBefore(time)).toList());
+  }
+
+  UrlSample last(int count) {
+    return new UrlSample(outcomes.subList(Math.max(0, outcomes.size() - count), outcomes.size()));
+  }
+
+  /// The outcomes since the current failures began; empty if there were none, or they are over.
+  ///
+  /// @param limit the share of failures that is usual
+  UrlSample trouble(double limit) {
+    int from = outcomes.size();
+    long calm = 0;
+    var lastBad = Instant.EPOCH;
+    for (int i = 0; i < outcomes.size(); i++) {
+      var outcome = outcomes.get(i);
+      calm += outcome.requests();
+      if (outcome.failed() > limit * outcome.requests()) {
+        from = Math.min(from, i);
+        calm = 0;
+        lastBad = outcome.time();
+      } else if (calm >= CALM_REQUESTS && !outcome.time().isBefore(lastBad.plus(CALM_TIME))) {
+        from = outcomes.size();
+      }
+    }
+    return last(outcomes.size() - from);
+  }
+
+  /// The failures of this sample and of another one, with each request as a visitor.
+  VisitorCounts against(long otherRequests, long otherFailed) {
+    long percent = Math.ceilDiv(100 * requests(), Math.max(1, requests() + otherRequests));
+    return new VisitorCounts(requests(), failed(), otherFailed, percent * (failed() + otherFailed));
   }
 }

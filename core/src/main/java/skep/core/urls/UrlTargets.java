@@ -1,7 +1,6 @@
 package skep.core.urls;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +16,7 @@ import skep.model.DiscoveryRole;
 import skep.model.PortConfig;
 import skep.model.RolloutLabels;
 import skep.model.RouteLabels;
+import skep.model.RouteSpec.Match;
 import skep.model.Service;
 
 /// Chooses the URLs by which the leader checks services: each route, or without routes the
@@ -34,6 +34,7 @@ public final class UrlTargets {
   public record UrlTarget(
       String service,
       String name,
+      Optional<Match> route,
       int port,
       ProbeRequest request,
       Expectation expected,
@@ -60,6 +61,11 @@ public final class UrlTargets {
   }
 
   private record Published(Service service, PortConfig port) {}
+
+  /// Whether one of the services has a route or a port that may be a URL.
+  public static boolean hasUrl(ClusterState state, List<Service> services) {
+    return services.stream().anyMatch(it -> hasRoute(state, it) || hasWebPort(it));
+  }
 
   public static boolean hasRoute(ClusterState state, Service service) {
     return RouteLabels.areIn(service.labels())
@@ -102,17 +108,18 @@ public final class UrlTargets {
     }
     return routes.stream()
         .filter(route -> route.maintenance().isEmpty() && route.spec().closed().isEmpty())
-        .map(UrlTargets::target)
+        .map(route -> target(state, route))
         .toList();
   }
 
-  private static UrlTarget target(HttpRoute route) {
+  private static UrlTarget target(ClusterState state, HttpRoute route) {
     var spec = route.spec();
-    var backends = new ArrayList<>(route.backends());
-    route.canary().ifPresent(canary -> backends.addAll(canary.backends()));
+    var backends =
+        IngressRouter.candidates(state, state.service(route.serviceId()).orElseThrow(), spec);
     return new UrlTarget(
         route.serviceName(),
         (spec.wantsTls() ? "https://" : "http://") + spec.match(),
+        Optional.of(spec.match()),
         spec.targetPort(),
         ProbeRequest.of(spec),
         Expectation.ROUTE,
@@ -140,12 +147,7 @@ public final class UrlTargets {
   private static UrlTarget target(ClusterState state, Published best, List<Service> services) {
     var service = best.service();
     var port = best.port();
-    var backends =
-        IngressRouter.routes(state, service.id()).stream()
-            .filter(route -> route.published().port() == port.publishedPort())
-            .filter(route -> route.published().protocol().equals(port.protocol()))
-            .flatMap(route -> route.backends().stream())
-            .toList();
+    var backends = IngressRouter.candidates(state, service, port);
     var address = backends.stream().findFirst().map(Backend::address).orElse("localhost");
     var host = address.contains(":") ? "[" + address + "]" : address;
     var expected = WebPorts.expectation(port);
@@ -157,6 +159,7 @@ public final class UrlTargets {
     return new UrlTarget(
         service.name(),
         "port " + port.publishedPort(),
+        Optional.empty(),
         port.targetPort(),
         ProbeRequest.of(port, host + ":" + port.publishedPort()),
         expected,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.client.StackDocument.StackChanges;
+import skep.core.deployments.OpenRelease;
+import skep.core.deployments.ReleaseWatch;
 import skep.core.deployments.VisitorTerms;
 import skep.core.overlay.table.OverlayRouter;
 import skep.core.reconcile.World;
@@ -25,6 +28,7 @@ import skep.core.requests.ControlRequest.DeployTerms;
 import skep.core.routing.IngressRouter;
 import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
+import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressTable.Backend;
 import skep.model.Canary;
 import skep.model.CanaryCounts;
@@ -60,6 +64,7 @@ final class CanariesTest {
   private static final CanaryCounts GOOD = new CanaryCounts(100, 1, 900, 7);
 
   private final World world = new World().nodes("n1", "n2");
+  private Duration urlTimeout = Duration.ZERO;
   private ServiceMode mode = ServiceMode.replicated(2);
 
   @BeforeEach
@@ -112,7 +117,7 @@ final class CanariesTest {
                 false,
                 false,
                 rule,
-                new VisitorTerms(Duration.ZERO, true),
+                new VisitorTerms(urlTimeout, true),
                 false,
                 List.of()));
     return ModelJson.read(StackChanges.class, world.ask(request));
@@ -138,10 +143,25 @@ final class CanariesTest {
   }
 
   private void report(CanaryCounts counts) {
+    report(counts, Optional.of(world.now()));
+  }
+
+  /// One step of the leader's judge.
+  private void report(CanaryCounts counts, Optional<Instant> completeAt) {
     var draft = new Draft(world.state());
     var service = service("web");
-    Canaries.record(
-        draft, service.id(), service.specVersion(), counts, Optional.of(world.now()), world.now());
+    var sum = new CanaryReport(service.id(), service.specVersion(), counts, List.of());
+    for (var release : OpenRelease.all(world.state())) {
+      new ReleaseWatch(Map.of(), world.now())
+          .step(
+              world.state(),
+              release,
+              List.of(new SideCounts(sum, completeAt)),
+              Map.of(),
+              world.now())
+          .changes()
+          .forEach(draft::put);
+    }
     world.commit(draft);
   }
 
@@ -211,13 +231,14 @@ final class CanariesTest {
     assertThat(live("web")).map(Task::id).isEqualTo(old.stream().map(Task::id).toList());
     assertThat(of(changes).verdict()).isEqualTo(DeploymentVerdict.ROLLED_BACK);
     assertThat(of(changes).reason())
-        .endsWith("the canary failed 6 of 12 requests, the old tasks 0 of 100");
+        .endsWith(
+            "the canary failed 6 of 12 requests, the old tasks 0 of 100; --canary 0 deploys without one");
     assertThat(rollout(changes).canary().orElseThrow().counts()).isEqualTo(BAD);
     assertThat(world.state().all(Canary.KIND)).isEmpty();
   }
 
   @ParameterizedTest
-  @CsvSource({"100, no worse than before", "3, not judged"})
+  @CsvSource({"100, the canary answered 99 of 100", "3, the canary answered 2 of 3"})
   void after_its_time_the_rollout_goes_on(long requests, String outcome) {
     var changes = canary();
     count(new CanaryCounts(requests, 1, 9 * requests, 0));
@@ -230,7 +251,7 @@ final class CanariesTest {
     count(new CanaryCounts(requests, 1, 9 * requests, 0));
     after(30);
 
-    assertThat(of(changes).outcome().endsWith(", not judged")).isEqualTo(requests == 3);
+    assertThat(of(changes).isUnjudged()).isEqualTo(requests == 3);
     assertThat(images("web")).containsExactly("web:2", "web:2");
     assertThat(of(changes).verdict()).isEqualTo(DeploymentVerdict.SUCCEEDED);
     assertThat(rollout(changes).canary().orElseThrow().text()).startsWith(outcome);
@@ -414,10 +435,7 @@ final class CanariesTest {
   void a_new_replica_of_a_held_service_never_copies_a_canary(boolean isRejected) {
     canary();
     if (isRejected) {
-      var draft = new Draft(world.state());
-      var web = service("web");
-      Canaries.record(draft, web.id(), web.specVersion(), BAD, Optional.empty(), world.now());
-      world.commit(draft);
+      report(BAD, Optional.empty());
       world.settle();
     }
     var needs = new TreeMap<>(Map.of("db", DependencyCondition.SERVICE_HEALTHY));
@@ -512,10 +530,7 @@ final class CanariesTest {
     for (int i = 0; i < 5; i++) {
       world.run().pass(Duration.ofMillis(100));
     }
-    var draft = new Draft(world.state());
-    var service = service("web");
-    Trials.record(draft, service.id(), service.specVersion(), counts, world.now());
-    world.commit(draft);
+    report(counts, Optional.empty());
     return changes;
   }
 
@@ -548,7 +563,8 @@ final class CanariesTest {
     assertThat(images("web")).hasSize(2).containsOnly(compares ? "web:1" : "web:2");
     if (compares) {
       assertThat(of(changes).reason())
-          .endsWith("the new version failed 15 of 30 requests, the old tasks 0 of 60");
+          .contains("the new version failed 15 of 30 requests, the old tasks 0 of 60")
+          .endsWith("skep.compose.compare=false on web turns this check off");
     }
   }
 
@@ -600,6 +616,40 @@ final class CanariesTest {
     assertThat(of(changes).verdict()).isEqualTo(DeploymentVerdict.SUCCEEDED);
     assertThat(of(changes).isUnjudged()).isEqualTo(isUnjudged);
     assertThat(world.state().all(Trial.KIND)).isEmpty();
+  }
+
+  /// At level 45 the trial has the form that 0.6.0 stores. Without a URL, readiness decides.
+  @ParameterizedTest
+  @ValueSource(ints = {45, 46})
+  void old_tasks_stay_for_the_judge_which_stores_only_what_all_managers_know(int level) {
+    var node = World.node("n1");
+    world.put(
+        node.withSpec(node.spec().withRole(Node.NodeRole.MANAGER))
+            .withDescription(node.description().withLevel(level)));
+    world.lowerLevel(level);
+    up("", web(1));
+    urlTimeout = Duration.ofMinutes(2);
+    var changes = up("", label(web(2), RolloutLabels.CHECK_URL, "false"));
+    assertThat(images("web")).contains("web:1");
+    assertThat(Trials.all(world.state()))
+        .singleElement()
+        .matches(it -> it.feature().level() == level);
+
+    var watch = new ReleaseWatch(Map.of(), world.now());
+    for (int i = 0; i < 80; i++) {
+      var draft = new Draft(world.state());
+      for (var release : OpenRelease.all(world.state())) {
+        var step = watch.step(world.state(), release, List.of(), Map.of(), world.now());
+        assertThat(step.probes()).isEmpty();
+        assertThat(step.changes()).allMatch(it -> it.feature().level() <= level);
+        step.changes().forEach(draft::put);
+      }
+      world.commit(draft);
+      world.run().pass(Duration.ofMillis(250));
+    }
+
+    assertThat(images("web")).containsExactly("web:2", "web:2");
+    assertThat(of(changes).verdict()).isEqualTo(DeploymentVerdict.SUCCEEDED);
   }
 
   @Test

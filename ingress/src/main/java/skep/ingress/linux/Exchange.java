@@ -65,7 +65,8 @@ final class Exchange {
   private int repeatsLeft = REPEATS;
   private int refusalsLeft = REFUSALS;
 
-  Exchange(ServerConnection client, Forward<ServedRoute> decision, RequestHead request) {
+  Exchange(
+      ServerConnection client, Forward<ServedRoute> decision, RequestHead request, String address) {
     this.client = client;
     this.http = client.http;
     this.loop = client.loop;
@@ -80,7 +81,9 @@ final class Exchange {
     this.keptBody = spec.isTaskHttp2() ? new KeptBody() : null;
     var stickyTo = spec.cookie().isEmpty() ? "" : request.cookie(spec.cookie());
     this.draw =
-        route.trial().isActive() ? route.draw(route.trial().visitor(request, stickyTo)) : null;
+        route.trial().isActive()
+            ? route.draw(route.trial().visitor(request, address, stickyTo))
+            : null;
     this.connector =
         new TaskConnector(this, client, route.requests(), spec.isTaskHttp2(), stickyTo, draw);
   }
@@ -176,6 +179,11 @@ final class Exchange {
 
   /// Called once, by the connection. Closes the connection to a task that is still in use.
   void close() {
+    // A stream or an upload may rightly get no response for a long time.
+    boolean isStream = isUpgrade || spec.isTaskHttp2() || !requestBody.isComplete();
+    if (draw != null && task != null && !isStream) {
+      draw.abandoned(client.logged.nanos());
+    }
     isClosed = true;
     head = HttpEnd.NOTHING;
     connector.stopWaiting();
@@ -183,11 +191,11 @@ final class Exchange {
     route.requests().closed();
   }
 
-  /// No task responds to the request.
+  /// No task responds to the request. Status 503 is the proxy's own, and says nothing of a version.
   void fail(int status, String reason) {
     route.requests().refused();
-    if (draw != null) {
-      draw.responded(status);
+    if (draw != null && status != 503) {
+      draw.failed();
     }
     client.respond(failure(status, reason).withCookies(authCookies));
   }

@@ -444,7 +444,7 @@ final class ServerConnection extends HttpEnd {
         if (forward.spec().bodyMax() > 0) {
           requestBody.limit(forward.spec().bodyMax());
         }
-        var begun = new Exchange(this, forward, request);
+        var begun = new Exchange(this, forward, request, origin.address());
         exchange = begun;
         state = State.EXCHANGE;
         begun.start(request, origin);

@@ -65,9 +65,7 @@ final class TaskConnector implements Attempt.Dialing, HeldClients.HeldClient {
   /// The same after a task has closed without a response. Other idle connections may be as stale.
   void reconnect() {
     stickyTo = "";
-    if (draw != null) {
-      draw.repeated();
-    }
+    countFailure();
     reconnectToSame();
   }
 
@@ -155,7 +153,7 @@ final class TaskConnector implements Attempt.Dialing, HeldClients.HeldClient {
         case UNREACHABLE -> {
           loop.budget().give(1);
           rotation.failed(target, loop.nowNanos());
-          tellRefusal();
+          countFailure();
         }
         case FAILED_HERE -> loop.budget().give(1);
       }
@@ -167,9 +165,9 @@ final class TaskConnector implements Attempt.Dialing, HeldClients.HeldClient {
     }
   }
 
-  private void tellRefusal() {
+  private void countFailure() {
     if (draw != null) {
-      draw.refused();
+      draw.failed();
     }
   }
 
@@ -212,7 +210,7 @@ final class TaskConnector implements Attempt.Dialing, HeldClients.HeldClient {
       return;
     }
     stickyTo = "";
-    tellRefusal();
+    countFailure();
     if (retries.failed(target, isTimeout, loop.nowNanos())) {
       loop.schedule(ConnectRetries.PAUSE.toNanos(), this::tryNextAndResume);
     } else {

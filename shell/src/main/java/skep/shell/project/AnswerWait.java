@@ -3,6 +3,7 @@ package skep.shell.project;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import skep.common.Exit;
@@ -40,8 +41,11 @@ final class AnswerWait {
   private final Duration limit;
   private final Instant deadline;
   private final Consumer<String> progress;
+  private final BooleanSupplier isJudged;
 
-  AnswerWait(Pacer pacer, Duration limit, Consumer<String> progress) {
+  /// @param isJudged whether the leader has seen the URLs work, so that no reply fails the command
+  AnswerWait(Pacer pacer, Duration limit, Consumer<String> progress, BooleanSupplier isJudged) {
+    this.isJudged = isJudged;
     this.pacer = pacer;
     this.limit = limit;
     this.deadline = pacer.now().plus(limit);
@@ -49,7 +53,7 @@ final class AnswerWait {
   }
 
   /// @param siblings the service's other ports
-  /// @return a good status, or a reply that shows that this is no web server
+  /// @return a good status, a reply that shows that this is no web server, or any after a verdict
   /// @throws UserError if it does not answer in time
   ProbeReply await(ProbeTarget target, List<ProbeTarget> siblings) {
     var start = pacer.now();
@@ -68,7 +72,8 @@ final class AnswerWait {
                 (isLate || waited.compareTo(UNUSED_AFTER) >= 0)
                     && siblings.stream().anyMatch(other -> standsIn(other, target));
           };
-      if (isFinal) {
+      if (isFinal
+          || ((isRoute || isLate || waited.compareTo(SHORT) >= 0) && isJudged.getAsBoolean())) {
         return reply;
       }
       if (isLate) {

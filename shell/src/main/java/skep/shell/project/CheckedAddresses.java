@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import skep.base.Failures;
@@ -70,9 +71,9 @@ final class CheckedAddresses {
   private final Map<Published, Optional<String>> answeredSites = new ConcurrentHashMap<>();
   private ProxiedSites sites = new ProxiedSites(List.of());
 
-  CheckedAddresses(CommandContext context, Duration limit) {
+  CheckedAddresses(CommandContext context, Duration limit, BooleanSupplier isJudged) {
     this(
-        new AnswerWait(context.pacer(), limit, context::line),
+        new AnswerWait(context.pacer(), limit, context::line, isJudged),
         context::warn,
         service ->
             context.list(Task.class, ApiPath.of("tasks").filter("service", service.id())).stream()

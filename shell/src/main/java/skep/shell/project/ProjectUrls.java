@@ -14,12 +14,14 @@ import skep.client.TcpProbe;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.compose.StackSpecs;
+import skep.core.deployments.StackState;
 import skep.core.urls.WebPorts;
 import skep.model.Node;
 import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.UrlCheck.UrlOutcome;
 import skep.project.stack.Stacks;
 import skep.shell.context.DirectHosts;
 import skep.shell.format.TextTable;
@@ -37,10 +39,15 @@ final class ProjectUrls {
 
   private ProjectUrls() {}
 
+  /// @param deployment the id of the one that the command has waited for
   /// @param answerLimit how long the application may take to answer
   /// @throws UserError when a route does not serve its clients, or the application does not answer
   static Exit print(
-      CommandContext context, Arguments arguments, StackSpecs specs, Duration answerLimit) {
+      CommandContext context,
+      Arguments arguments,
+      StackSpecs specs,
+      Optional<String> deployment,
+      Duration answerLimit) {
     var wait = new CertificateWait(context, specs.services().keySet(), RouteInfo::refusesClients);
     var exit = wait.run(arguments);
     if (exit != Exit.OK) {
@@ -55,7 +62,9 @@ final class ProjectUrls {
     var ports = ports(context, services, nodes);
     var addresses =
         ProjectAddresses.sorted(
-            new CheckedAddresses(context, answerLimit).of(services, served, ports));
+            new CheckedAddresses(
+                    context, answerLimit, () -> hasPassed(context, specs.stack(), deployment))
+                .of(services, served, ports));
     if (!addresses.isEmpty() && nodes.stream().filter(ProjectUrls::isReady).count() > 1) {
       otherHosts(ports, addresses.getLast()).ifPresent(context::warn);
     }
@@ -66,6 +75,15 @@ final class ProjectUrls {
         wait.routes().stream().noneMatch(RouteInfo::refusesClients));
     wait.requireServed();
     return Exit.OK;
+  }
+
+  /// Whether the leader has seen the URLs of this deployment work.
+  private static boolean hasPassed(CommandContext context, String stack, Optional<String> id) {
+    return id.isPresent()
+        && context.get(StackState.class, ApiPath.of("skep", "stacks", stack)).deployments().stream()
+            .filter(it -> it.id().equals(id.get()))
+            .flatMap(it -> it.urlCheck().stream())
+            .anyMatch(check -> check.outcome() == UrlOutcome.PASSED);
   }
 
   /// The note for an address that names one host, although all have its port.

@@ -150,6 +150,7 @@ public final class UpCommand {
         context.through(target.context()),
         UpRun.withTimeout(arguments, flags.timeout()),
         result.get().specs(),
+        result.get().changes().deployment(),
         options.visitors().urlTimeout());
   }
 

@@ -167,9 +167,8 @@ public final class RolloutText {
 
   private void tellOutcome(String service, CanaryProgress canary) {
     switch (canary.outcome()) {
-      case PASSED -> context.line("%s is %s".formatted(service, canary.text()));
-      case TOO_FEW_REQUESTS, NO_OLD_TASK ->
-          context.warn("warning: %s: %s".formatted(service, canary.text()));
+      case PASSED, TOO_FEW_REQUESTS -> context.line("%s: %s".formatted(service, canary.text()));
+      case NO_OLD_TASK -> context.warn("warning: %s: %s".formatted(service, canary.text()));
       case OPEN, FAILED -> {}
     }
   }

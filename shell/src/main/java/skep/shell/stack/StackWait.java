@@ -20,6 +20,7 @@ import skep.common.UserError;
 import skep.core.deployments.RolloutJudge.RolloutGoal;
 import skep.core.deployments.Rollouts;
 import skep.model.ComposeOrder;
+import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
@@ -38,6 +39,7 @@ import skep.shell.service.RolloutSteps;
 import skep.shell.service.RolloutText;
 import skep.shell.service.TaskStart;
 import skep.text.GoDuration;
+import skep.view.SafeText;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 import skep.view.TaskHealth;
@@ -170,8 +172,15 @@ public final class StackWait {
     }
     if (exit == Exit.OK) {
       watch.deployment().ifPresent(visitors::finish);
+      watch.deployment().ifPresent(this::tellEvidence);
     }
     return exit;
+  }
+
+  private void tellEvidence(Deployment deployment) {
+    if (goal.needsVisitors() && !isQuiet && !deployment.reason().isEmpty()) {
+      context.line("%s: %s".formatted(stack, SafeText.line(deployment.reason())));
+    }
   }
 
   private String psCommand() {

@@ -53,7 +53,8 @@ final class SimDaemons {
             manager.leader(),
             (task, request, timeout) -> reply(manager.host(), task, request, timeout),
             () -> String.valueOf(++requests),
-            manager.dispatcher()::ingressServed)
+            manager.dispatcher()::ingressServed,
+            manager.dispatcher()::sideCounts)
         .start();
   }
 

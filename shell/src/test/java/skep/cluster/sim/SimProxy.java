@@ -130,7 +130,8 @@ final class SimProxy implements Ingress {
       this.then = then;
       this.stickyTo = client.stickyCookie();
       this.draw =
-          Optional.ofNullable(route.draw(new Visitor(client.trialCookie(), stickyTo, false)));
+          Optional.ofNullable(
+              route.draw(new Visitor(client.name(), client.trialCookie(), stickyTo, false)));
     }
 
     void start() {
@@ -159,7 +160,7 @@ final class SimProxy implements Ingress {
           return;
         }
         stickyTo = "";
-        draw.ifPresent(TrialDraw::refused);
+        draw.ifPresent(TrialDraw::failed);
         var _ = retries.failed(next.get(), false, world.nanoTime());
       }
       holdOrFail(502);
@@ -214,7 +215,7 @@ final class SimProxy implements Ingress {
       leaveTask();
       if (repeatsLeft-- > 0) {
         stickyTo = "";
-        draw.ifPresent(TrialDraw::repeated);
+        draw.ifPresent(TrialDraw::failed);
         tryNext();
       } else {
         fail(502);
@@ -223,7 +224,9 @@ final class SimProxy implements Ingress {
 
     private void fail(int status) {
       route.requests().refused();
-      draw.ifPresent(it -> it.responded(status));
+      if (status != 503) {
+        draw.ifPresent(TrialDraw::failed);
+      }
       close(Reply.status(status));
     }
 
@@ -233,6 +236,9 @@ final class SimProxy implements Ingress {
     }
 
     private void close(Reply reply) {
+      if (task.isPresent()) {
+        draw.ifPresent(it -> it.abandoned(world.nanoTime() - startNanos));
+      }
       isClosed = true;
       patience.cancel();
       leaveTask();

@@ -85,7 +85,9 @@ final class VirtualManager extends SimManager implements Store.Listener {
     new Notifier(loop, store, leader, webhook, ids, () -> LeaderReports.read(this, loop.now()))
         .start();
     var tasks = clock.holding(UrlChecker.UrlClient.class, VirtualManager::askContainer);
-    new UrlChecker(loop, store, leader, tasks, ids, dispatcher::ingressServed).start();
+    new UrlChecker(
+            loop, store, leader, tasks, ids, dispatcher::ingressServed, dispatcher::sideCounts)
+        .start();
     new BackupScheduler(loop, this, leader::isReady, ids).start();
     new LoginScheduler(loop, this, leader::isReady, ids).start();
   }

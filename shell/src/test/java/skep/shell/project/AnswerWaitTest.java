@@ -61,7 +61,8 @@ final class AnswerWaitTest {
           """)
   void only_a_web_server_that_does_not_work_is_a_failure(
       Expectation expected, String replies, String sibling, String outcome) {
-    var wait = new AnswerWait(new FakePacer(Instant.EPOCH), Duration.ofMinutes(2), _ -> {});
+    var wait =
+        new AnswerWait(new FakePacer(Instant.EPOCH), Duration.ofMinutes(2), _ -> {}, () -> false);
     var siblings =
         sibling.equals("-")
             ? List.<ProbeTarget>of()

@@ -84,7 +84,8 @@ final class CheckedAddressesTest {
   private String last() {
     var checked =
         new CheckedAddresses(
-            new AnswerWait(new FakePacer(Instant.EPOCH), Duration.ofSeconds(20), _ -> {}),
+            new AnswerWait(
+                new FakePacer(Instant.EPOCH), Duration.ofSeconds(20), _ -> {}, () -> false),
             warnings::add,
             _ -> true,
             (service, _) -> () -> connection(servers.getOrDefault(service.id(), _ -> 0)));

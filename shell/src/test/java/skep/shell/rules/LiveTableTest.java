@@ -130,7 +130,8 @@ final class LiveTableTest {
     skep("up", 0);
 
     assertThat(skep("env set LEVEL=1", 0).text())
-        .containsPattern("shop_web +done +2/2 running\nshop was updated in \\d+ s\n$");
+        .containsPattern(
+            "shop_web +done +2/2 running\nshop: its URL answered.*\nshop was updated in \\d+ s\n$");
     var restart = skep("restart shop_web shop_db", 0);
     assertThat(restart.frames()).noneMatch(frame -> frame.contains("verify:"));
     assertThat(restart.frame("shop_web +./2 updated")).contains("SERVICE");
@@ -138,7 +139,8 @@ final class LiveTableTest {
         .containsPattern(
             "shop_web +done .*\nshop_db +done .*\nshop_web, shop_db were restarted in ");
     assertThat(skep("rollback", 0).text())
-        .containsPattern("shop_web +done .*\nshop was rolled back in \\d+ s\n$");
+        .containsPattern(
+            "shop_web +done .*\nshop: its URL answered.*\nshop was rolled back in \\d+ s\n$");
   }
 
   @Test

@@ -190,6 +190,17 @@ final class ReleasesTest {
   }
 
   @Test
+  void a_release_that_only_removes_a_service_gets_its_verdict() throws IOException {
+    name = "fewer";
+    up(1, "200").exits(0);
+    swarm.skep(project(1, "200", -1, "\n  extra: {<<: *base}").line("up")).exits(0);
+
+    var up = swarm.skep(project(1, "200", -1, "").line("up --remove-orphans")).exits(0);
+
+    assertThat(up.out()).contains("fewer: its URL answered");
+  }
+
+  @Test
   void env_set_checks_the_url() throws IOException {
     name = "vars";
     swarm.skep(project(1, "${STATUS:-200}", -1, "").line("up")).exits(0);

@@ -37,7 +37,7 @@ final class CanaryScreensTest {
       textBlock =
           """
           OPEN   | CANARY      | RUNNING     | canary      | running \\(canary\\) +web: a canary gets 10% .* failed 6 of 11
-          PASSED | STARTING    | RUNNING     | deploying   | running +web: no worse than before
+          PASSED | STARTING    | RUNNING     | deploying   | running +web: the canary answered
           FAILED | ROLLED_BACK | ROLLED_BACK | rolled back | web: the canary failed 6 of 11 requests, the old tasks 0 of 97
           OPEN   | REPLACED    | REPLACED    | replaced    | replaced +web: new image
           """)

@@ -245,7 +245,13 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
       new LoginScheduler(managerLoop, this, leader::isReady, new RandomIds(RANDOM)).start();
       var tasks = new TaskClient(tls.identity().nodeId());
       new UrlChecker(
-              managerLoop, store, leader, tasks, new RandomIds(RANDOM), dispatcher::ingressServed)
+              managerLoop,
+              store,
+              leader,
+              tasks,
+              new RandomIds(RANDOM),
+              dispatcher::ingressServed,
+              dispatcher::sideCounts)
           .start();
       new QuorumNotifier(managerLoop, store, webhook).start();
       reports = new GroupReports(this, group, wiring.tls(), wiring.ended()::outdated);

@@ -1,0 +1,137 @@
+package skep.core.deployments;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import skep.core.canary.Canaries;
+import skep.core.canary.Trials;
+import skep.core.store.ClusterState;
+import skep.core.urls.ReleaseEvidence.ReleaseKind;
+import skep.core.urls.UrlSample;
+import skep.ingress.table.RouteOutcomes;
+import skep.model.Canary;
+import skep.model.Comparison;
+import skep.model.Deployment;
+import skep.model.Deployment.DeploymentCause;
+import skep.model.Deployment.DeploymentVerdict;
+import skep.model.Service;
+import skep.model.Trial;
+import skep.model.UrlCheck;
+import skep.model.UrlCheck.UrlBaseline;
+import skep.model.UrlCheck.UrlOutcome;
+
+/// Versions that are judged together: those of a deployment whose check is open, or else the open
+/// canaries and comparisons of a stack, which can outlast their deployment.
+///
+/// @param services those that get a new version and keep running
+public record OpenRelease(String stack, Optional<Deployment> deployment, List<Service> services) {
+  /// For this long, a route's counters may still have the requests of a release that has ended.
+  private static final Duration AFTERMATH = Duration.ofMinutes(2);
+
+  public static List<OpenRelease> all(ClusterState state) {
+    var releases = new ArrayList<OpenRelease>();
+    var others = new TreeSet<String>();
+    Trials.all(state).stream().map(Trial::id).forEach(others::add);
+    Trials.canaries(state).stream().map(Canary::id).forEach(others::add);
+    for (var deployment : state.all(Deployment.KIND).values()) {
+      if (deployment.isRunning() && isOpen(state, deployment)) {
+        var services =
+            deployment.services().stream()
+                .flatMap(rollout -> state.service(rollout.id()).stream())
+                .filter(it -> !it.spec().runsToEnd() && !Rollouts.isStopped(it))
+                .filter(it -> others.remove(it.id()) || !isJudged(releases, it))
+                .toList();
+        releases.add(new OpenRelease(deployment.stack(), Optional.of(deployment), services));
+      }
+    }
+    var byStack = new TreeMap<String, List<Service>>();
+    others.stream()
+        .flatMap(id -> state.service(id).stream())
+        .filter(it -> !it.rollout().isHeld() && !it.rollout().isPaused() && !hasFailed(state, it))
+        .filter(
+            it ->
+                Canaries.open(state, it.id(), it.specVersion()).isPresent()
+                    || Trials.of(state, it).comparison().isPresent())
+        .forEach(it -> byStack.computeIfAbsent(it.stack(), _ -> new ArrayList<>()).add(it));
+    byStack.forEach((stack, all) -> releases.add(new OpenRelease(stack, Optional.empty(), all)));
+    return releases;
+  }
+
+  private static boolean isJudged(List<OpenRelease> releases, Service service) {
+    return releases.stream().anyMatch(release -> release.services().contains(service));
+  }
+
+  /// A deployment of which a part has failed has its verdict without the check.
+  private static boolean isOpen(ClusterState state, Deployment deployment) {
+    return deployment.urlCheck().filter(check -> check.outcome() == UrlOutcome.OPEN).isPresent()
+        && deployment.services().stream()
+            .noneMatch(
+                it ->
+                    (Rollouts.hasFailed(it) && !it.isOptional())
+                        || state.service(it.id()).filter(own -> hasFailed(state, own)).isPresent());
+  }
+
+  private static boolean hasFailed(ClusterState state, Service service) {
+    return Trials.of(state, service).comparison().filter(Comparison::hasFailed).isPresent();
+  }
+
+  /// Stays the same while the release is open.
+  public String key() {
+    return deployment.map(Deployment::id).orElse(stack);
+  }
+
+  Optional<UrlCheck> check() {
+    return deployment.flatMap(Deployment::urlCheck);
+  }
+
+  ReleaseKind kind() {
+    if (deployment.filter(it -> it.cause() == DeploymentCause.ROLLBACK).isPresent()) {
+      return ReleaseKind.ROLLBACK;
+    }
+    return deployment.map(Deployment::changesServices).orElse(true)
+        ? ReleaseKind.CHANGE
+        : ReleaseKind.REPETITION;
+  }
+
+  /// For the first good response of a URL; zero if no URL is checked.
+  Duration timeout(ClusterState state) {
+    var ofTrials =
+        services.stream()
+            .flatMap(it -> Trials.of(state, it).comparison().stream())
+            .map(Comparison::urlTimeout);
+    return check()
+        .map(UrlCheck::timeout)
+        .or(() -> ofTrials.max(Comparator.naturalOrder()))
+        .orElse(Duration.ZERO);
+  }
+
+  /// The baseline that a release since the last good one has stored, as long as the route's
+  /// counters show such a release. Otherwise these counters are the baseline.
+  ///
+  /// @param counters from the start of this release
+  UrlBaseline baseline(ClusterState state, String url, RouteOutcomes counters, Instant now) {
+    var latest = new UrlSample(counters.isExpired(now) ? List.of() : counters.reports());
+    return Deployments.of(state, stack).reversed().stream()
+        .takeWhile(it -> it.verdict() != DeploymentVerdict.SUCCEEDED)
+        .flatMap(
+            it ->
+                stored(it)
+                    .filter(known -> known.url().equals(url))
+                    .filter(
+                        known ->
+                            known.isFailing()
+                                || it.endedAt().orElse(now).plus(AFTERMATH).isAfter(now)))
+        .findFirst()
+        .orElse(new UrlBaseline(url, latest.requests(), latest.failed(), false, false));
+  }
+
+  private static Stream<UrlBaseline> stored(Deployment deployment) {
+    return deployment.urlCheck().flatMap(UrlCheck::baselines).orElse(List.of()).stream();
+  }
+}

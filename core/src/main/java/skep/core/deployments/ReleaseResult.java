@@ -1,0 +1,157 @@
+package skep.core.deployments;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import skep.core.canary.Canaries;
+import skep.core.canary.CanaryJudge;
+import skep.core.canary.SideCounts;
+import skep.core.canary.Trials;
+import skep.core.store.ClusterState;
+import skep.core.urls.ReleaseDecision;
+import skep.core.urls.ReleaseDecision.Succeeded;
+import skep.core.urls.ReleaseDecision.WaitCause;
+import skep.core.urls.ReleaseDecision.WaitUntil;
+import skep.core.urls.ReleaseDecision.Worse;
+import skep.core.urls.ReleaseEvidence;
+import skep.core.urls.ReleaseEvidence.ServiceEvidence;
+import skep.model.ClusterObject;
+import skep.model.Comparison;
+import skep.model.ComposeOrder;
+import skep.model.UrlCheck;
+import skep.model.UrlCheck.UrlBaseline;
+import skep.model.UrlCheck.UrlOutcome;
+
+/// Writes a [ReleaseDecision] into the canaries, the trials and the deployment of its release,
+/// where the reconcilers read it.
+record ReleaseResult(
+    ClusterState state, OpenRelease release, ReleaseEvidence evidence, ReleaseDecision decision) {
+
+  /// The objects that change.
+  ///
+  /// @param counts by the name of the service, like `admitted`
+  /// @param admitted ids of the new tasks that may have visitors
+  List<ClusterObject> changes(
+      Map<String, SideCounts> counts,
+      Map<String, List<String>> admitted,
+      List<UrlBaseline> baselines) {
+    var changes = new ArrayList<ClusterObject>();
+    var now = evidence.now();
+    boolean endsCanaries =
+        !(decision instanceof Worse
+            || (decision instanceof WaitUntil wait
+                && wait.cause() == WaitCause.URL
+                && !wait.reason().isEmpty()));
+    for (int i = 0; i < release.services().size(); i++) {
+      var service = release.services().get(i);
+      var seen = evidence.services().get(i);
+      var completeAt = Optional.ofNullable(counts.get(seen.name())).flatMap(SideCounts::completeAt);
+      Canaries.open(state, service.id(), service.specVersion())
+          .flatMap(
+              it ->
+                  Canaries.counted(
+                      state, it, seen.sides(), endsCanaries ? completeAt : Optional.empty(), now))
+          .ifPresent(changes::add);
+      var rollout = Trials.of(state, service);
+      rollout
+          .comparison()
+          .map(known -> compared(known, seen, admitted.getOrDefault(seen.name(), List.of())))
+          .filter(next -> !rollout.comparison().equals(Optional.of(next)))
+          .ifPresent(next -> changes.add(rollout.trial().orElseThrow().with(next, now)));
+    }
+    var check = release.check().map(known -> checked(known, baselines));
+    if (!check.equals(release.check())) {
+      changes.add(release.deployment().orElseThrow().withUrlCheck(check));
+    }
+    return changes;
+  }
+
+  private Comparison compared(Comparison known, ServiceEvidence service, List<String> admitted) {
+    boolean hasCanary = service.canary().isPresent();
+    if (decision instanceof Worse worse) {
+      return known
+          .withTakesBack(hasCanary || (known.takesBack() && worse.takesBack()))
+          .failed(worse.reason() + "; " + worse.hint());
+    }
+    boolean holds = known.takesBack() && known.urlTimeout().isPositive();
+    boolean hasStarted = service.observedAt().filter(Instant.EPOCH::isBefore).isPresent();
+    // A doubt that has had its time stays stored, so that it does not begin again.
+    var next =
+        known
+            .withoutUrlWait()
+            .withAwaitsUrl(holds && (decision instanceof WaitUntil || !hasStarted))
+            .withAdmitted(known.admitted().map(_ -> admitted))
+            .withDoubtedUntil(known.doubtedUntil().filter(end -> !end.isAfter(evidence.now())));
+    if (!hasCanary && service.sides().total() > 0) {
+      next = next.withOutcome(CanaryJudge.outcome(service.sides(), service.percent()));
+    }
+    if (!(decision instanceof WaitUntil wait) || wait.reason().isEmpty()) {
+      return next;
+    }
+    var until = Optional.of(wait.until());
+    if (wait.cause() == WaitCause.COMPARISON && wait.service().equals(service.name())) {
+      return next.withDoubtedUntil(until);
+    }
+    return holds
+            && (wait.cause() == WaitCause.SERVICE
+                ? hasStarted && !hasCanary
+                : hasStarted || hasCanary)
+        ? next.withUrlDeadline(until)
+            .withReason(until.equals(known.urlDeadline()) ? known.reason() : wait.reason())
+        : next;
+  }
+
+  private UrlCheck checked(UrlCheck known, List<UrlBaseline> baselines) {
+    var check = withBaselines(known, baselines);
+    return switch (decision) {
+      case Succeeded(var reason) ->
+          check
+              .withOutcome(reason.isEmpty() ? UrlOutcome.NO_URL : UrlOutcome.PASSED)
+              .withReason(reason);
+      case WaitUntil wait
+          when check.isRunning()
+              && !wait.reason().isEmpty()
+              && (check.reason().isEmpty()
+                  || !check.deadline().equals(Optional.of(wait.until()))) ->
+          check.withDeadline(Optional.of(wait.until())).withReason(wait.reason());
+      case Worse worse when !isTakenBack(worse) -> {
+        var failing =
+            baselines.stream()
+                .map(it -> worse.baseline().filter(own -> own.url().equals(it.url())).orElse(it));
+        yield withBaselines(check, failing.toList())
+            .withOutcome(UrlOutcome.FAILED)
+            .withReason(worse.reason())
+            .withHint("see `skep logs`; " + worse.hint());
+      }
+      default -> check;
+    };
+  }
+
+  private UrlCheck withBaselines(UrlCheck check, List<UrlBaseline> baselines) {
+    var kept = baselines.stream().filter(it -> it.requests() > 0 || it.isFailing()).toList();
+    return kept.isEmpty() || !Trials.canStoreEvidence(state)
+        ? check
+        : check.withBaselines(Optional.of(kept));
+  }
+
+  /// Whether the old tasks of all likely causes serve on: of the service that has shown the fault,
+  /// or if that is unchanged, of those that it depends on.
+  private boolean isTakenBack(Worse worse) {
+    var services = evidence.services();
+    var needed =
+        Optional.ofNullable(state.serviceIds().get(worse.service()))
+            .flatMap(state::service)
+            .stream()
+            .flatMap(it -> ComposeOrder.of(it.spec()).dependencies().keySet().stream())
+            .toList();
+    var causes =
+        services.stream().anyMatch(it -> it.name().equals(worse.service()))
+            ? List.of(worse.service())
+            : needed;
+    return (worse.takesBack() || services.stream().anyMatch(it -> it.canary().isPresent()))
+        && services.stream().anyMatch(ServiceEvidence::canReturn)
+        && services.stream().allMatch(it -> it.canReturn() || !causes.contains(it.name()));
+  }
+}

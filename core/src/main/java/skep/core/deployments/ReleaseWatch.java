@@ -1,0 +1,306 @@
+package skep.core.deployments;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import skep.core.canary.Canaries;
+import skep.core.canary.SideCounts;
+import skep.core.canary.Trials;
+import skep.core.revisions.Revisions;
+import skep.core.routing.IngressRouter;
+import skep.core.store.ClusterState;
+import skep.core.urls.ReleaseEvidence;
+import skep.core.urls.ReleaseEvidence.ServiceEvidence;
+import skep.core.urls.ReleaseEvidence.UrlEvidence;
+import skep.core.urls.ReleaseJudge;
+import skep.core.urls.UrlTargets;
+import skep.core.urls.UrlTargets.UrlTarget;
+import skep.core.urls.UrlWatch;
+import skep.core.urls.UrlWatch.Surroundings;
+import skep.core.urls.UrlWatch.UrlProbe;
+import skep.ingress.table.RouteOutcomes;
+import skep.model.Canary;
+import skep.model.CanaryCounts;
+import skep.model.CanaryProgress;
+import skep.model.ClusterObject;
+import skep.model.Comparison;
+import skep.model.ComposeOrder;
+import skep.model.DeployHold;
+import skep.model.RolloutLabels;
+import skep.model.RouteSpec.Match;
+import skep.model.Service;
+import skep.model.ServiceSpec.UpdateConfig;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.model.UrlCheck;
+
+/// Gathers the evidence of one [OpenRelease] for [ReleaseJudge]. Only baselines and decisions are
+/// stored, so a new leader begins again.
+public final class ReleaseWatch {
+  /// The decision is stored this long before the monitor time ends, so that it delays nothing.
+  private static final Duration LEAD = Duration.ofMillis(500);
+
+  /// A successor that stays prepared for this long waits for room, which old tasks may have to
+  /// make.
+  private static final Duration PREPARED_MAX = Duration.ofSeconds(3);
+
+  /// The routes' counters from the start of the release.
+  private final Map<Match, RouteOutcomes> atStart;
+
+  private final TreeMap<String, UrlWatch> watches = new TreeMap<>();
+
+  /// By [#version]: when its first task was ready, and the latest counts of its two sides.
+  private final TreeMap<String, Instant> readyAt = new TreeMap<>();
+
+  private final TreeMap<String, SideCounts> sides = new TreeMap<>();
+  private final TreeSet<String> readyTasks = new TreeSet<>();
+  private final TreeMap<String, UrlTarget> targets = new TreeMap<>();
+  private final TreeSet<String> requiredUrls = new TreeSet<>();
+  private long targetsRevision = -1;
+  private Instant startedAt;
+  private boolean isRolledOut;
+
+  /// What the leader has to do now.
+  ///
+  /// @param changes the objects with the decision, as far as they change
+  public record Step(List<UrlProbe> probes, List<ClusterObject> changes) {}
+
+  public ReleaseWatch(Map<Match, RouteOutcomes> counters, Instant now) {
+    atStart = counters;
+    startedAt = now;
+  }
+
+  /// @param counts of all versions on trial
+  public Step step(
+      ClusterState state,
+      OpenRelease release,
+      List<SideCounts> counts,
+      Map<Match, RouteOutcomes> counters,
+      Instant now) {
+    var timeout = release.timeout(state);
+    var members = Revisions.servicesOf(state, release.stack());
+    var admitted = new TreeMap<String, List<String>>();
+    var counted = new TreeMap<String, SideCounts>();
+    var oldTasks = new TreeSet<String>();
+    var services = new ArrayList<ServiceEvidence>();
+    boolean hasGap = isDependencyDown(state, release, members);
+    if (!isRolledOut && release.check().filter(UrlCheck::isRunning).isPresent()) {
+      isRolledOut = true;
+      startedAt = now;
+    }
+    for (var service : release.services()) {
+      var ready = new ArrayList<String>();
+      var serving = serving(state, service);
+      serving.forEach(
+          task ->
+              (service.rollout().isHeld() || service.isOutdated(task, state::node)
+                      ? oldTasks
+                      : ready)
+                  .add(task.id()));
+      if (readyTasks.addAll(ready) && !isRolledOut) {
+        readyAt.putIfAbsent(version(service), now);
+        startedAt = now;
+      }
+      counts.stream()
+          .filter(it -> it.report().serviceId().equals(service.id()))
+          .filter(it -> it.report().specVersion().equals(service.specVersion()))
+          .forEach(it -> sides.put(version(service), it));
+      Optional.ofNullable(sides.get(version(service)))
+          .ifPresent(it -> counted.put(service.name(), it));
+      services.add(evidence(state, release, service, now));
+      admitted.put(service.name(), ready);
+      hasGap |= serving.isEmpty() && services.getLast().observedAt().isEmpty();
+    }
+    boolean isStarting = services.stream().anyMatch(it -> it.observedAt().isEmpty());
+    boolean hasStarted = release.services().stream().anyMatch(it -> hasStarted(state, it));
+    if (timeout.isPositive() && targetsRevision != state.revision()) {
+      findTargets(state, release, members);
+    }
+    var probes = new ArrayList<UrlProbe>();
+    var urls = new ArrayList<UrlEvidence>();
+    for (var target : targets.values()) {
+      var watch = watches.computeIfAbsent(target.name(), _ -> watch(state, release, target, now));
+      var own =
+          release.services().stream().filter(it -> it.name().equals(target.service())).findFirst();
+      if (!isRolledOut
+          && !own.map(it -> readyAt.containsKey(version(it))).orElse(!readyAt.isEmpty())) {
+        probes.addAll(watch.probeBefore(target, !hasGap && !hasStarted, now));
+        continue;
+      }
+      var observedAt = startedAt.plus(UpdateConfig.DEFAULT_MONITOR);
+      probes.addAll(
+          watch.probe(
+              target,
+              new Surroundings(own.isPresent(), oldTasks, hasGap, isStarting, observedAt),
+              now));
+      watch.count(ofUrl(counters, target));
+      boolean hasOldTasks =
+          target.backends().stream().anyMatch(it -> oldTasks.contains(it.taskId()));
+      var url =
+          watch.evidence(
+              target,
+              requiredUrls.contains(target.name()) || watch.baseline().isFailing(),
+              own.isPresent() && services.size() == 1,
+              hasOldTasks,
+              members.stream()
+                  .anyMatch(
+                      it ->
+                          it.name().equals(target.service())
+                              && RolloutLabels.compares(it.labels())),
+              now);
+      urls.add(url);
+      if (hasOldTasks) {
+        admitted
+            .getOrDefault(target.service(), new ArrayList<>())
+            .removeIf(task -> !watch.admits(url, task, timeout, now));
+      }
+    }
+    var lastStart =
+        Stream.concat(
+            Stream.of(startedAt),
+            services.stream().flatMap(it -> it.canary().flatMap(CanaryProgress::endsAt).stream()));
+    var evidence =
+        new ReleaseEvidence(
+            release.kind(),
+            services,
+            urls,
+            timeout,
+            Collections.max(lastStart.toList()),
+            isRolledOut,
+            now);
+    var baselines = watches.values().stream().map(UrlWatch::baseline).toList();
+    var result = new ReleaseResult(state, release, evidence, ReleaseJudge.decide(evidence));
+    return new Step(probes, result.changes(counted, admitted, baselines));
+  }
+
+  private ServiceEvidence evidence(
+      ClusterState state, OpenRelease release, Service service, Instant now) {
+    var comparison = Trials.of(state, service).comparison();
+    var canary = Canaries.open(state, service.id(), service.specVersion()).map(Canary::progress);
+    var monitor =
+        Collections.min(
+            List.of(service.updateRules().monitorOrDefault(), UpdateConfig.DEFAULT_MONITOR));
+    var observedAt =
+        canary.isPresent()
+            ? canary.get().endsAt()
+            : Optional.ofNullable(readyAt.get(version(service)))
+                .map(at -> at.plus(monitor).minus(LEAD));
+    if (observedAt.isEmpty() && (isRolledOut || awaitsOldTasks(state, release, service, now))) {
+      observedAt = Optional.of(Instant.EPOCH);
+    }
+    return new ServiceEvidence(
+        service.name(),
+        observedAt,
+        Optional.ofNullable(sides.get(version(service)))
+            .map(it -> it.report().counts())
+            .orElse(CanaryCounts.NONE),
+        canary,
+        comparison.filter(it -> it.takesBack() || canary.isPresent()).isPresent()
+            && Trials.oldTasks(state, service).stream()
+                .anyMatch(it -> IngressRouter.isServing(state, it)),
+        comparison.flatMap(Comparison::doubtedUntil));
+  }
+
+  /// Whether the service may start only when old tasks of other services have stopped, so that
+  /// these cannot wait for it.
+  private static boolean awaitsOldTasks(
+      ClusterState state, OpenRelease release, Service service, Instant now) {
+    if (service.rollout().isHeld()) {
+      var needed = new TreeSet<String>();
+      addDependencies(state, service, needed);
+      return service.rollout().hold().filter(DeployHold::hasFailed).isPresent()
+          || release.services().stream()
+              .anyMatch(
+                  it ->
+                      needed.contains(it.name()) && Trials.of(state, it).comparison().isPresent());
+    }
+    return state.tasksOfService(service.id()).values().stream()
+            .filter(task -> task.desiredState() == TaskState.READY)
+            .filter(task -> task.state() == TaskState.READY || task.nodeId().isEmpty())
+            .map(task -> task.updatedAt().plus(PREPARED_MAX).isBefore(now))
+            .reduce(Boolean::logicalAnd)
+            .orElse(false)
+        && Trials.oldTasks(state, service).size() > 0;
+  }
+
+  private static void addDependencies(ClusterState state, Service service, Set<String> names) {
+    for (var name : ComposeOrder.of(service.spec()).dependencies().keySet()) {
+      if (names.add(name)) {
+        Optional.ofNullable(state.serviceIds().get(name))
+            .flatMap(state::service)
+            .ifPresent(it -> addDependencies(state, it, names));
+      }
+    }
+  }
+
+  /// Whether a service that others depend on, and that the release leaves alone, has no sound task.
+  private static boolean isDependencyDown(
+      ClusterState state, OpenRelease release, List<Service> members) {
+    var needed = new TreeSet<String>();
+    members.forEach(it -> needed.addAll(ComposeOrder.of(it.spec()).dependencies().keySet()));
+    return members.stream()
+        .filter(it -> needed.contains(it.name()) && !release.services().contains(it))
+        .anyMatch(
+            it ->
+                !it.spec().runsToEnd() && !Rollouts.isStopped(it) && serving(state, it).isEmpty());
+  }
+
+  /// The URLs of the project, of the services that the command has named, and the ports of those
+  /// that are compared with their old tasks.
+  private void findTargets(ClusterState state, OpenRelease release, List<Service> members) {
+    var changed = release.services().stream().map(Service::name).toList();
+    var required = UrlTargets.of(state, release.check().map(UrlCheck::services).orElse(changed));
+    targetsRevision = state.revision();
+    targets.clear();
+    requiredUrls.clear();
+    required.forEach(it -> requiredUrls.add(it.name()));
+    var ports =
+        release.services().stream()
+            .filter(
+                it -> UrlTargets.hasWebPort(it) && Trials.of(state, it).comparison().isPresent())
+            .map(it -> UrlTargets.of(state, List.of(it.name())));
+    Stream.concat(
+            Stream.of(required, UrlTargets.of(state, members.stream().map(Service::name).toList())),
+            ports)
+        .flatMap(List::stream)
+        .forEach(it -> targets.putIfAbsent(it.name(), it));
+  }
+
+  private UrlWatch watch(ClusterState state, OpenRelease release, UrlTarget target, Instant now) {
+    var admitted =
+        release.services().stream()
+            .flatMap(it -> Trials.of(state, it).comparison().flatMap(Comparison::admitted).stream())
+            .flatMap(List::stream)
+            .toList();
+    return new UrlWatch(
+        release.baseline(state, target.name(), ofUrl(atStart, target), now), admitted);
+  }
+
+  private static RouteOutcomes ofUrl(Map<Match, RouteOutcomes> counters, UrlTarget target) {
+    return target.route().map(counters::get).orElse(RouteOutcomes.NONE);
+  }
+
+  private static boolean hasStarted(ClusterState state, Service service) {
+    return state.tasksOfService(service.id()).values().stream()
+        .filter(task -> task.specVersion().equals(service.specVersion()))
+        .anyMatch(task -> task.desiredState() == TaskState.RUNNING);
+  }
+
+  private static List<Task> serving(ClusterState state, Service service) {
+    return state.tasksOfService(service.id()).values().stream()
+        .filter(task -> IngressRouter.isServing(state, task))
+        .toList();
+  }
+
+  private static String version(Service service) {
+    return service.id() + " " + service.specVersion().index();
+  }
+}
