@@ -18,6 +18,7 @@ import skep.cluster.session.AgentMessage.FromAgent;
 import skep.cluster.session.AgentMessage.Trust;
 import skep.cluster.session.SessionLink;
 import skep.cluster.session.SessionLink.SessionHandler;
+import skep.core.canary.SideCounts;
 import skep.core.dispatch.HostRule;
 import skep.core.dispatch.HostRule.Verdict;
 import skep.core.dispatch.NodeTasks;
@@ -304,6 +305,11 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     return tables.ingress.facts();
   }
 
+  /// What the nodes have counted for the versions on trial. On the loop only.
+  public List<SideCounts> sideCounts() {
+    return canaries.sums(store.state(), id -> CanaryTally.isRouted(store.state(), id), loop.now());
+  }
+
   /// The revision whose web certificates every node serves at least. On the loop only.
   public long certificatesServed() {
     return tables.certificates.servedEverywhere(store.state());
@@ -488,9 +494,6 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     }
     if (leader.isReady()) {
       downSilentNodes();
-      canaries
-          .sums(store.state(), id -> CanaryTally.isRouted(store.state(), id), loop.now())
-          .forEach(sum -> leader.canarySeen(sum.report(), sum.completeAt()));
     }
     check = loop.schedule(CHECK_EVERY, this::checkLiveness);
   }

@@ -43,7 +43,6 @@ import skep.core.store.ClusterState;
 import skep.core.store.ClusterState.RequestOutcome;
 import skep.core.store.Draft;
 import skep.core.store.StoreAction;
-import skep.ingress.table.CanaryReport;
 import skep.model.CopyJob.CopyOutcome;
 import skep.model.HistoryEntry.Author;
 import skep.model.ModelJson;
@@ -217,13 +216,6 @@ public final class LeaderLoop implements Store.Listener {
   /// Processes the outcome of a node's copy job.
   public void copySeen(String nodeId, CopyOutcome outcome) {
     add(new LeaderInput.CopySeen(nodeId, outcome));
-  }
-
-  /// Judges what all nodes have counted for a version on trial.
-  ///
-  /// @param completeAt every node has reported its requests until then
-  public void canarySeen(CanaryReport sum, Optional<Instant> completeAt) {
-    add(new LeaderInput.CanarySeen(sum, completeAt));
   }
 
   /// Lists are stored only as far as services need them ({@link VolumeReports}), so a service with
@@ -404,7 +396,6 @@ public final class LeaderLoop implements Store.Listener {
           ManagerSeen _,
           NodeDescribed _,
           LeaderInput.VolumesSeen _,
-          LeaderInput.CanarySeen _,
           LeaderInput.CopySeen _ -> {}
     }
   }
@@ -428,7 +419,6 @@ public final class LeaderLoop implements Store.Listener {
       case ManagerSeen seen -> "the state of manager " + seen.nodeId();
       case LeaderInput.VolumesSeen seen -> "the volumes of node " + seen.nodeId();
       case LeaderInput.CopySeen seen -> "a copy job of node " + seen.nodeId();
-      case LeaderInput.CanarySeen seen -> "the canary of service " + seen.sum().serviceId();
       case NodeDescribed described -> "the description of node " + described.nodeId();
     };
   }
@@ -692,8 +682,6 @@ public final class LeaderLoop implements Store.Listener {
         implements LeaderInput {}
 
     record CopySeen(String nodeId, CopyOutcome outcome) implements LeaderInput {}
-
-    record CanarySeen(CanaryReport sum, Optional<Instant> completeAt) implements LeaderInput {}
 
     record NodeDescribed(String nodeId, NodeDescription description) implements LeaderInput {}
   }

@@ -12,8 +12,6 @@ import skep.cluster.manager.LeaderLoop.LeaderInput.NodeDescribed;
 import skep.cluster.manager.LeaderLoop.LeaderInput.NodeSeen;
 import skep.cluster.manager.LeaderLoop.LeaderInput.Reported;
 import skep.cluster.session.AgentMessage.Observed;
-import skep.core.canary.Canaries;
-import skep.core.canary.Trials;
 import skep.core.dispatch.HostCopies;
 import skep.core.orchestrator.ContainerOrders;
 import skep.core.store.Draft;
@@ -59,10 +57,6 @@ final class Observations {
           volumes(nodeId, copies, engineId);
       case LeaderInput.CopySeen(var nodeId, var outcome) ->
           CopyJobs.record(draft, nodeId, outcome, now);
-      case LeaderInput.CanarySeen(var sum, var completeAt) -> {
-        Trials.record(draft, sum.serviceId(), sum.specVersion(), sum.counts(), now);
-        Canaries.record(draft, sum.serviceId(), sum.specVersion(), sum.counts(), completeAt, now);
-      }
       case ManagerSeen(var nodeId, var raftId, var message) -> manager(nodeId, raftId, message);
     }
   }
