@@ -133,6 +133,7 @@ public record Dirty(
     addDependents(before, after, services);
     if (!services.isEmpty()) {
       services.addAll(StopOrder.waiting(after));
+      services.addAll(Wave.waiting(after));
     }
     return new Dirty(services, nodes, volumes);
   }

@@ -38,13 +38,22 @@ public record Plan(List<Decision> decisions, SortedMap<String, Instant> wakeAt) 
     private static final long BYTES_MAX = 4 << 20;
 
     private final List<Plan.Decision> decisions = new ArrayList<>();
+    private final SortedMap<String, Task> tasks = new TreeMap<>();
     private long bytes;
     private final SortedMap<String, Instant> wakeAt = new TreeMap<>();
 
     /// Stores `object`.
     public void put(String cause, ClusterObject object) {
       decisions.add(new Plan.Decision(cause, new StoreAction.Put(object)));
-      bytes += object instanceof Task task ? TaskSize.bytes(task.spec()) : 0;
+      if (object instanceof Task task) {
+        tasks.put(task.id(), task);
+        bytes += TaskSize.bytes(task.spec());
+      }
+    }
+
+    /// The task as it was last [#put], or else `stored`.
+    Task latest(Task stored) {
+      return tasks.getOrDefault(stored.id(), stored);
     }
 
     public void remove(String cause, ObjectKind<?> kind, String id) {

@@ -38,7 +38,7 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
       case Held _, Paused _ -> slots.forEach(keeper::keep);
       case InCanary _ -> keepCanary(keeper, slots);
       case Rolling _, Settled _ -> {
-        var wave = Wave.of(inputs.state(), service, slots, inputs.now(), this::isDue);
+        var wave = Wave.of(inputs.state(), service, slots, inputs.now(), this::isDue, plan);
         update(new SlotKeeper(inputs, service, plan, wave), withdrawSurplus(keeper, slots), wave);
       }
     }

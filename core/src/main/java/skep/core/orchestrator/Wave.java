@@ -10,12 +10,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import skep.core.canary.Trials;
+import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.store.ClusterState;
 import skep.core.volumes.UpdateRoom;
 import skep.core.volumes.VolumeFacts;
 import skep.model.ComposeOrder;
 import skep.model.Feature;
 import skep.model.RolloutLabels;
+import skep.model.RolloutState.Rolling;
+import skep.model.RolloutState.Settled;
 import skep.model.Service;
 import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.Task;
@@ -26,7 +29,8 @@ import skep.model.TaskProbe;
 ///
 /// 1. Each slot whose node has room for it gets a successor, which is prepared.
 /// 2. One successor starts alone.
-/// 3. When that one serves, all others start that fit into their node's memory. The rest wait.
+/// 3. When that one serves, all others start that fit into their node's memory, beside the
+///    successors of all services. The rest wait.
 /// 4. The old tasks stop when every started successor has run for the monitor time.
 ///
 /// Nothing of this is stored: each pass derives it from the tasks.
@@ -60,9 +64,20 @@ record Wave(Optional<Slot> next, Set<String> waiting, boolean keepsOldTasks) {
             || !RolloutLabels.openParallelism(service.labels()).contains(key));
   }
 
-  /// @param isDue whether a slot waits for its turn in the update
+  /// The wave by the stored state alone.
   static Wave of(
       ClusterState state, Service service, List<Slot> slots, Instant now, Predicate<Slot> isDue) {
+    return of(state, service, slots, now, isDue, new PlanBuilder());
+  }
+
+  /// @param isDue whether a slot waits for its turn in the update
+  static Wave of(
+      ClusterState state,
+      Service service,
+      List<Slot> slots,
+      Instant now,
+      Predicate<Slot> isDue,
+      PlanBuilder plan) {
     var members = new ArrayList<Handover>();
     boolean isBusy = false;
     boolean hasReady = false;
@@ -91,7 +106,7 @@ record Wave(Optional<Slot> next, Set<String> waiting, boolean keepsOldTasks) {
     }
     boolean isProven =
         hasReady && !Trials.keepsOldTasks(Trials.of(state, service).comparison(), now);
-    var memory = new NodeMemory(state, slots);
+    var memory = new NodeMemory(state, plan);
     var waiting = new TreeSet<String>();
     boolean isObserving = false;
     for (var member : members) {
@@ -126,27 +141,44 @@ record Wave(Optional<Slot> next, Set<String> waiting, boolean keepsOldTasks) {
         .isPresent();
   }
 
-  /// The memory of each node, by the probes of the old tasks. These are usually taken before any
-  /// successor starts, so a started one counts until its old task has ended.
+  /// The ids of the services whose successors may wait for memory that another service frees.
+  static List<String> waiting(ClusterState state) {
+    return state.services().values().stream()
+        .filter(service -> service.rollout().isUpdating() && Handover.appliesTo(service))
+        .map(Service::id)
+        .toList();
+  }
+
+  /// The memory of each node, by the probes of the old tasks of all services. These are usually
+  /// taken before any successor starts, so a started one counts until its old task has ended. A
+  /// canary or a paused update may last for hours, so no other service waits for it.
   private static final class NodeMemory {
     private final TreeMap<String, Long> available = new TreeMap<>();
     private final TreeMap<String, Long> taken = new TreeMap<>();
 
-    NodeMemory(ClusterState state, List<Slot> slots) {
-      for (var slot : slots) {
-        var newest = slot.newest().orElseThrow();
-        for (var old : slot.tasks()) {
-          var probe = old.probe().filter(it -> it.successorId().equals(newest.id()));
-          if (probe.isPresent() && NodeFitness.mayBeRunning(state, old)) {
-            if (probe.get().availableBytes() > 0) {
-              available.merge(node(old), probe.get().availableBytes(), Math::min);
-            }
-            if (newest.desiredState() == TaskState.RUNNING) {
-              taken.merge(node(newest), UpdateOrder.neededBytes(probe.get()), Long::sum);
-            }
-          }
+    /// @param plan may have started successors of other services in this pass
+    NodeMemory(ClusterState state, PlanBuilder plan) {
+      for (var old : state.tasks().values()) {
+        var probe = old.probe().filter(_ -> NodeFitness.mayBeRunning(state, old));
+        var successor = probe.flatMap(it -> state.task(it.successorId())).map(plan::latest);
+        if (successor.isEmpty() || !successor.get().isLive() || !goesOn(state, old)) {
+          continue;
+        }
+        if (probe.get().availableBytes() > 0) {
+          available.merge(node(old), probe.get().availableBytes(), Math::min);
+        }
+        if (successor.get().desiredState() == TaskState.RUNNING) {
+          taken.merge(node(successor.get()), UpdateOrder.neededBytes(probe.get()), Long::sum);
         }
       }
+    }
+
+    private static boolean goesOn(ClusterState state, Task task) {
+      return state
+          .service(task.serviceId())
+          .map(service -> Trials.of(state, service))
+          .filter(rollout -> rollout instanceof Rolling || rollout instanceof Settled)
+          .isPresent();
     }
 
     /// Counts the successor if it fits beside the others on its node. Whether it fits alone is a

@@ -181,6 +181,36 @@ final class WaveTest {
     assertThat(slots()).isEqualTo("2 2 2");
   }
 
+  private List<String> startedSuccessors() {
+    return live().stream()
+        .filter(task -> task.spec().containerSpec().image().equals("v2"))
+        .filter(task -> task.desiredState() == TaskState.RUNNING)
+        .map(Task::name)
+        .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void the_successors_of_all_services_share_their_nodes_memory(int replicas) {
+    var names = List.of("api", "web", "worker");
+    world.measured(new TaskProbe("", List.of(), 400 << 20, 1100 << 20));
+    world.nodes("n1");
+    names.forEach(name -> world.service(spec(replicas, V1, "", "").withName(name)));
+    world.run();
+    names.forEach(name -> world.image(name, "v2"));
+
+    world.run();
+    assertThat(startedSuccessors()).hasSize(2);
+
+    for (int round = 0; round < 3 * replicas; round++) {
+      observe();
+      long old =
+          live().stream().filter(it -> it.spec().containerSpec().image().equals("v1")).count();
+      assertThat(old + startedSuccessors().size()).isLessThanOrEqualTo(3L * replicas + 2);
+    }
+    assertThat(live()).map(Task::name).isEqualTo(startedSuccessors());
+  }
+
   @Test
   void without_memory_for_any_successor_one_old_task_at_a_time_stops_first() {
     world.measured(new TaskProbe("", List.of(), 400 << 20, 300 << 20));
