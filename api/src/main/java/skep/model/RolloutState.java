@@ -152,6 +152,19 @@ public sealed interface RolloutState {
     return keptByHold().or(() -> previous.filter(spec -> isKnown || stillRuns(spec)));
   }
 
+  /// The spec that is still [#serving] after the current version has failed: its update is paused,
+  /// or a dependency for which it was held has failed.
+  default Optional<ServiceSpec> servingAfterFailure() {
+    boolean hasFailed = hold().map(DeployHold::hasFailed).orElse(isPaused() && !isRollback());
+    return hasFailed ? serving() : Optional.empty();
+  }
+
+  /// The same for a client, which knows the service's tasks but not its trial.
+  default Optional<ServiceSpec> servingAfterFailure(Collection<Task> tasks) {
+    return of(forms().service, Optional.empty(), Optional.empty(), tasks, _ -> Optional.empty())
+        .servingAfterFailure();
+  }
+
   private boolean stillRuns(ServiceSpec previous) {
     var service = forms().service;
     var nodes = forms().hidden().nodes();

@@ -36,6 +36,7 @@ import skep.core.requests.CheckedRequests;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlHandler;
 import skep.core.requests.ControlRequest;
+import skep.core.requests.ImageRules;
 import skep.core.requests.Rollbacks;
 import skep.core.revisions.RevisionKeeper;
 import skep.core.store.Batch;
@@ -446,6 +447,7 @@ public final class LeaderLoop implements Store.Listener {
                     input ->
                         input instanceof Asked it && Rollbacks.concerns(it.request(), service)));
     var plan = DeploymentKeeper.run(before, draft, dirty, now, pass);
+    ImageRules.followServices(before, draft, now);
     FailureRecorder.record(requested, draft, now);
     var batch = draft.batch();
     if (batch.isEmpty()) {

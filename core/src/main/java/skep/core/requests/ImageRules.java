@@ -5,12 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.core.canary.Trials;
 import skep.core.images.BuiltTags;
 import skep.core.images.ImageCopies;
 import skep.core.images.NamedImages;
 import skep.core.requests.ControlException.Kind;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
+import skep.core.store.StoreAction;
 import skep.model.Feature;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
@@ -72,13 +74,54 @@ public final class ImageRules {
   /// @param reference `name@digest`
   void name(String reference) {
     var name = ImageName.complete(ImageName.withoutDigest(reference));
-    var image =
-        PushedImage.idIn(reference)
-            .flatMap(id -> draft.state().object(PushedImage.KIND, id))
-            .orElseThrow(() -> missing(reference));
+    var image = stored(draft.state(), reference).orElseThrow(() -> missing(reference));
     if (!image.hasTag(name)) {
       var _ = push(PushedImage.of(name, image.variants()).withBuiltTags(List.of(name)));
     }
+  }
+
+  /// Lets the name of a build follow its service to another pushed image, whatever in this pass has
+  /// caused the change. So no command finds a rejected build by its name. A name stays if it means
+  /// a third image, such as a later build, or if `skep image push` has given it.
+  public static void followServices(ClusterState before, Draft draft, Instant now) {
+    for (var action : draft.batch().actions()) {
+      if (action instanceof StoreAction.Put(Service service)) {
+        before
+            .service(service.id())
+            .map(old -> chosenImage(before, old))
+            .ifPresent(left -> new ImageRules(draft, now).follow(service, left));
+      }
+    }
+  }
+
+  private void follow(Service service, String left) {
+    var state = draft.state();
+    var chosen = chosenImage(state, service);
+    var name = ImageName.complete(ImageName.withoutDigest(chosen));
+    boolean meansLeft =
+        !chosen.equals(left)
+            && stored(state, left).filter(image -> image.builtTags().contains(name)).isPresent();
+    if (meansLeft && stored(state, chosen).filter(it -> mayName(service, it, name)).isPresent()) {
+      name(chosen);
+    }
+  }
+
+  /// The image of the service's own version, or of the one that serves once that has failed.
+  private static String chosenImage(ClusterState state, Service service) {
+    return imageOf(Trials.of(state, service).servingAfterFailure().orElse(service.spec()));
+  }
+
+  /// A deployer must not put an image of their own under a name that other stacks use.
+  private boolean mayName(Service service, PushedImage image, String name) {
+    return image.name().equals(name)
+        || draft.state().services().values().stream()
+            .filter(other -> other.stack().isEmpty() || !other.stack().equals(service.stack()))
+            .map(other -> ImageName.complete(ImageName.withoutDigest(imageOf(other.spec()))))
+            .noneMatch(name::equals);
+  }
+
+  private static Optional<PushedImage> stored(ClusterState state, String reference) {
+    return PushedImage.idIn(reference).flatMap(id -> state.object(PushedImage.KIND, id));
   }
 
   private static ControlException missing(String reference) {
@@ -90,8 +133,7 @@ public final class ImageRules {
 
   /// A service has got this spec, so its image needs no hold any more.
   void deployed(ServiceSpec spec) {
-    PushedImage.idIn(imageOf(spec))
-        .flatMap(id -> draft.state().object(PushedImage.KIND, id))
+    stored(draft.state(), imageOf(spec))
         .filter(image -> image.heldUntil().isPresent())
         .ifPresent(image -> draft.put(image.withHeldUntil(Optional.empty())));
   }

@@ -31,6 +31,7 @@ import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.RouteLabels;
+import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.ContainerStatus;
 import skep.model.Task.TaskState;
@@ -42,6 +43,7 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
+import skep.text.JsonText;
 import skep.text.ShellWords;
 import skep.text.Value;
 
@@ -120,7 +122,7 @@ public final class ServiceRun {
     if (isAttached) {
       ServiceExec.checkTerminal(context, arguments);
     }
-    var service = context.get("services", words.getFirst());
+    var service = withServingSpec(context, context.get("services", words.getFirst()));
     var command = ServiceExec.command(words);
     var spec = spec(RunVolumes.spec(context, service), command, arguments.texts("--env"));
     spec = withFlags(spec, arguments);
@@ -149,6 +151,20 @@ public final class ServiceRun {
     var exec = new ExecSpec(whole, isTty, hasInput, List.of(), "", "");
     return inJob(
         context, idle(spec), limit, (_, task) -> ServiceExec.run(context, target(task), exec));
+  }
+
+  /// The service's document, with the version that serves in place of one that has failed.
+  private static Value withServingSpec(CommandContext context, Value document) {
+    var service = ModelJson.read(Service.class, JsonText.write(document));
+    var rollout = service.rollout();
+    if (!rollout.isHeld() && !rollout.isPaused()) {
+      return document;
+    }
+    var tasks = context.api().swarm().tasksOfService(service.id());
+    var earlier = rollout.keptByHold().isPresent() ? "SkepHold.Serving" : "PreviousSpec";
+    return rollout.servingAfterFailure(tasks).isPresent()
+        ? document.with("Spec", document.at(earlier))
+        : document;
   }
 
   /// The spec of a deployed service, with the volumes and the node that give a job its data.
