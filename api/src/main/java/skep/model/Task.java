@@ -383,7 +383,8 @@ public record Task(
     if (isStopped()) {
       return TaskState.READY;
     }
-    return status.isIn(ManualPhase.STARTING) ? TaskState.STARTING : state();
+    boolean isRestarting = state() == TaskState.RUNNING && status.restarts().isStarting();
+    return isRestarting || status.isIn(ManualPhase.STARTING) ? TaskState.STARTING : state();
   }
 
   /// The task as views, verdicts and dependencies judge it: COMPLETE or FAILED if it lives on only
@@ -442,6 +443,9 @@ public record Task(
     var feature = spec.feature().and(PortConfig.feature(endpoint.ports()));
     if (order.isPresent() || !status.manual().equals(ManualState.NONE)) {
       feature = feature.and(Feature.STOPPED_CONTAINERS);
+    }
+    if (status.restarts().count() > 0) {
+      feature = feature.and(Feature.LOCAL_RESTARTS);
     }
     return stopTimeout.isPresent() ? feature.and(Feature.STOP_TIMEOUTS) : feature;
   }
@@ -537,6 +541,14 @@ public record Task(
       return withContainerStatus(containerStatus.map(its -> its.withManual(Optional.of(manual))));
     }
 
+    public LocalRestarts restarts() {
+      return containerStatus.flatMap(ContainerStatus::restarts).orElse(LocalRestarts.NONE);
+    }
+
+    public TaskStatus withRestarts(LocalRestarts given) {
+      return withContainerStatus(containerStatus.map(its -> its.withRestarts(Optional.of(given))));
+    }
+
     /// See [Task#unhealthy].
     public Optional<String> unhealthy() {
       return state == TaskState.RUNNING
@@ -588,6 +600,7 @@ public record Task(
   ///   informs, like the next
   /// @param takenName the name that it should have, and that another container has (skep's field)
   /// @param manual absent until somebody stops, starts or pauses the container (skep's field)
+  /// @param restarts absent until its node restarts it without a leader (skep's field)
   @Json
   public record ContainerStatus(
       @Json.Property("ContainerID") String containerId,
@@ -599,7 +612,8 @@ public record Task(
       @Json.Property("SkepUnhealthy") Optional<String> unhealthy,
       @Json.Property("SkepName") Optional<String> name,
       @Json.Property("SkepTakenName") Optional<String> takenName,
-      @Json.Property("SkepManual") Optional<ManualState> manual) {
+      @Json.Property("SkepManual") Optional<ManualState> manual,
+      @Json.Property("SkepRestarts") Optional<LocalRestarts> restarts) {
 
     @Json.Creator
     public ContainerStatus {
@@ -611,6 +625,48 @@ public record Task(
       name = Fields.option(name);
       takenName = Fields.option(takenName);
       manual = Fields.option(manual);
+      restarts = Fields.option(restarts).filter(it -> it.count() > 0);
+    }
+
+    /// Without restarts.
+    public ContainerStatus(
+        String containerId,
+        int pid,
+        int exitCode,
+        Optional<TaskImage> image,
+        Optional<TaskProbe> probe,
+        Optional<OomKills> oomKills,
+        Optional<String> unhealthy,
+        Optional<String> name,
+        Optional<String> takenName,
+        Optional<ManualState> manual) {
+      this(
+          containerId,
+          pid,
+          exitCode,
+          image,
+          probe,
+          oomKills,
+          unhealthy,
+          name,
+          takenName,
+          manual,
+          Optional.empty());
+    }
+
+    public ContainerStatus withRestarts(Optional<LocalRestarts> given) {
+      return new ContainerStatus(
+          containerId,
+          pid,
+          exitCode,
+          image,
+          probe,
+          oomKills,
+          unhealthy,
+          name,
+          takenName,
+          manual,
+          given);
     }
 
     /// Without a manual state.
@@ -639,7 +695,17 @@ public record Task(
 
     public ContainerStatus withManual(Optional<ManualState> given) {
       return new ContainerStatus(
-          containerId, pid, exitCode, image, probe, oomKills, unhealthy, name, takenName, given);
+          containerId,
+          pid,
+          exitCode,
+          image,
+          probe,
+          oomKills,
+          unhealthy,
+          name,
+          takenName,
+          given,
+          restarts);
     }
 
     /// Under its task's name, and not unhealthy.
@@ -664,17 +730,47 @@ public record Task(
 
     public ContainerStatus withPid(int given) {
       return new ContainerStatus(
-          containerId, given, exitCode, image, probe, oomKills, unhealthy, name, takenName, manual);
+          containerId,
+          given,
+          exitCode,
+          image,
+          probe,
+          oomKills,
+          unhealthy,
+          name,
+          takenName,
+          manual,
+          restarts);
     }
 
     public ContainerStatus withNames(Optional<String> own, Optional<String> taken) {
       return new ContainerStatus(
-          containerId, pid, exitCode, image, probe, oomKills, unhealthy, own, taken, manual);
+          containerId,
+          pid,
+          exitCode,
+          image,
+          probe,
+          oomKills,
+          unhealthy,
+          own,
+          taken,
+          manual,
+          restarts);
     }
 
     public ContainerStatus withUnhealthy(Optional<String> check) {
       return new ContainerStatus(
-          containerId, pid, exitCode, image, probe, oomKills, check, name, takenName, manual);
+          containerId,
+          pid,
+          exitCode,
+          image,
+          probe,
+          oomKills,
+          check,
+          name,
+          takenName,
+          manual,
+          restarts);
     }
 
     /// Without kills.
@@ -694,12 +790,32 @@ public record Task(
 
     public ContainerStatus withProbe(Optional<TaskProbe> probe) {
       return new ContainerStatus(
-          containerId, pid, exitCode, image, probe, oomKills, unhealthy, name, takenName, manual);
+          containerId,
+          pid,
+          exitCode,
+          image,
+          probe,
+          oomKills,
+          unhealthy,
+          name,
+          takenName,
+          manual,
+          restarts);
     }
 
     public ContainerStatus withOomKills(Optional<OomKills> kills) {
       return new ContainerStatus(
-          containerId, pid, exitCode, image, probe, kills, unhealthy, name, takenName, manual);
+          containerId,
+          pid,
+          exitCode,
+          image,
+          probe,
+          kills,
+          unhealthy,
+          name,
+          takenName,
+          manual,
+          restarts);
     }
 
     /// Without its image.

@@ -64,6 +64,50 @@ final class QuorumTest {
     names.forEach(skep.socket(LEFT)::remove);
   }
 
+  @Test
+  void a_crashed_container_serves_again_without_a_quorum() {
+    awaitState(WORKER, 0, "HEALTHY  3/3 managers, can lose 1");
+    skep.typed(LEFT, "network create inner").ok();
+    var create = "service create -q --network inner --constraint node.hostname==docker-node0";
+    var image = skep.image("nginx");
+    skep.typed(LEFT, create + LEFT + " --name caller " + image).ok();
+    skep.typed(
+            LEFT,
+            create + WORKER + " --name site -p 8080:80 -l skep.route.site.test=80/http " + image)
+        .ok();
+    var site = skep.containers(WORKER, "site").getFirst();
+    var call =
+        "docker exec %s timeout 3 wget -qO- http://site"
+            .formatted(skep.containers(LEFT, "caller").getFirst());
+    var port = "curl -fsS -m 2 http://127.0.0.1:8080";
+    awaitPage(LEFT, call);
+    skep.killDaemon(2);
+    skep.killDaemon(3);
+    awaitState(WORKER, 6, "NO QUORUM");
+
+    skep.shell(WORKER, "kill -9 $(docker inspect -f '{{.State.Pid}}' %s)".formatted(site)).ok();
+    skep.shell(WORKER, "docker wait " + site).ok();
+
+    awaitPage(WORKER, port);
+    awaitPage(WORKER, "curl -fsS -m 2 -H 'Host: site.test' http://127.0.0.1");
+    awaitPage(LEFT, call);
+    skep.startDaemon(2);
+    skep.startDaemon(3);
+    awaitPage(LEFT, port);
+    awaitState(LEFT, 0, "HEALTHY  3/3 managers, can lose 1");
+    assertThat(skep.containers(WORKER, "site")).containsExactly(site);
+    assertThat(skep.typed(LEFT, "changes site").ok())
+        .contains("restarted without a leader", "non-zero exit (137)");
+    skep.typed(LEFT, "service rm site caller").ok();
+  }
+
+  private static void awaitPage(int node, String command) {
+    Await.within(
+        Duration.ofSeconds(40),
+        "h" + node + " gets the page by " + command,
+        () -> skep.shell(node, command).stdout().contains("index page"));
+  }
+
   private static void everyNodeTells() {
     for (int node : new int[] {LEFT, WORKER}) {
       awaitState(node, 6, "NO QUORUM  1/3 managers, 2 needed");

@@ -19,6 +19,7 @@ final class OrderOwnersTest {
         "skep.leaving",
         "skep.health-order",
         "skep.outlives-stop",
+        "skep.restart-order",
         "skep.wanted-name",
         "skep.masked-ports",
         "skep.handover."

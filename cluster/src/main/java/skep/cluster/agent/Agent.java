@@ -510,6 +510,11 @@ public final class Agent {
     }
 
     @Override
+    public void ownBackends(OwnBackends backends) {
+      ingress.ownBackends(backends);
+    }
+
+    @Override
     public void engineReturned() {
       describe();
     }

@@ -76,6 +76,17 @@ final class AssignedTask {
   /// Whether somebody has removed its container while the agent was watching.
   private boolean wasRemoved;
 
+  /// Whether the node has lost its leader since the task was last assigned.
+  private boolean isAlone;
+
+  /// The last status in which the task was running.
+  private Optional<TaskStatus> lastRunning = Optional.empty();
+
+  /// When the restart that [#next] waits for is due.
+  private Optional<Instant> restartAt = Optional.empty();
+
+  private Optional<EventLoop.Timer> restartTimer = Optional.empty();
+
   private boolean isStale;
   private Optional<EventLoop.Timer> retry = Optional.empty();
 
@@ -114,6 +125,9 @@ final class AssignedTask {
 
   void see(Observation seen) {
     this.seen = seen;
+    if (seen.status().state() == TaskState.RUNNING) {
+      lastRunning = Optional.of(seen.status());
+    }
     isStartDue = isIn(Phase.EXITED) && (isStartDue || seen.status().state() == TaskState.READY);
     if (seen.container().isPresent() || seen.status().state().isTerminal()) {
       fileData = Collections.emptySortedMap();
@@ -194,7 +208,8 @@ final class AssignedTask {
 
   /// Includes a container that was not inspected since it was told to start.
   boolean mayBeRunning() {
-    boolean mayBeStarted = isIn(Phase.CREATED) || seen.status().isIn(ManualPhase.STOPPED);
+    boolean mayBeStarted =
+        isIn(Phase.CREATED) || seen.status().isIn(ManualPhase.STOPPED) || isRestarting();
     return isIn(Phase.RUNNING)
         || (mayBeStarted
             && seen.container().isPresent()
@@ -203,7 +218,36 @@ final class AssignedTask {
 
   boolean isAboutToStart() {
     return (seen.status().state() == TaskState.STARTING && (isIn(Phase.CREATED) || isStartDue))
-        || (seen.status().isIn(ManualPhase.STOPPED) && task.filter(Task::isToStart).isPresent());
+        || (seen.status().isIn(ManualPhase.STOPPED) && task.filter(Task::isToStart).isPresent())
+        || isRestarting();
+  }
+
+  private boolean isRestarting() {
+    var status = seen.status();
+    return isIn(Phase.EXITED)
+        && status.state() == TaskState.RUNNING
+        && status.restarts().isStarting();
+  }
+
+  boolean isAlone() {
+    return isAlone;
+  }
+
+  /// Takes back an exit to which no leader has reacted, so that the container can be restarted. If
+  /// a leader has stored that end after all, its next assignment brings it back.
+  ///
+  /// @return the status that replaces the end
+  Optional<TaskStatus> leaderLost() {
+    health.leaderLost();
+    isAlone = true;
+    boolean isUnanswered =
+        seen.status().state().isTerminal()
+            && isIn(Phase.EXITED)
+            && orders.restart().isPresent()
+            && task.filter(Task::isLive).isPresent();
+    var restored = isUnanswered ? lastRunning : Optional.<TaskStatus>empty();
+    restored.ifPresent(status -> see(seen.withStatus(status)));
+    return restored;
   }
 
   /// Whether its health check's output or its start timeout may need a report soon.
@@ -228,6 +272,7 @@ final class AssignedTask {
   void assign(Task sent, SortedMap<String, FileSpec> data, NodeDescription node) {
     var assigned = task.map(known -> OrdersCodec.withEarlierLabels(sent, known)).orElse(sent);
     orders = OrdersCodec.read(assigned);
+    isAlone = false;
     name = assigned.name();
     serviceName = assigned.serviceName();
     // A removed service has no labels, and its tasks may be sent again before they are to stop.
@@ -283,6 +328,7 @@ final class AssignedTask {
 
   void unassign() {
     orders = TaskOrders.NONE;
+    isAlone = false;
     task = Optional.empty();
   }
 
@@ -319,6 +365,7 @@ final class AssignedTask {
   /// @param mayClear whether containers of unassigned tasks are removed
   /// @param all tasks of the node
   TaskStep next(Instant now, boolean mayClear, Collection<AssignedTask> all) {
+    restartAt = Optional.empty();
     var inspection = inspection();
     if (inspection.isPresent()) {
       return inspection.get();
@@ -332,15 +379,25 @@ final class AssignedTask {
       var facts = new NameFacts(nameHolder(all), refusedName, isRenameDue);
       var shown = health.shown(ProbeRunner.withReadiness(orders, current));
       var manual = new ManualSteps(own, orders, current, now);
-      return manual
-          .next(wasRemoved)
-          .or(() -> health.report(current, now).map(TaskStep::report))
-          .or(() -> ComposeSteps.next(own, orders, current, facts, goesWithService))
-          .or(() -> EndedSteps.next(this, all))
-          .orElseGet(
-              () ->
-                  manual.outlivingExit(
-                      early.instead(AgentReconciler.next(own, orders, shown, now), own, current)));
+      var restarts = new RestartSteps(own, orders, current, now);
+      var planned =
+          manual
+              .next(wasRemoved)
+              .or(restarts::runsAgain)
+              .or(() -> health.report(current, now).map(TaskStep::report))
+              .or(() -> ComposeSteps.next(own, orders, current, facts, goesWithService))
+              .or(() -> EndedSteps.next(this, all))
+              .orElseGet(
+                  () ->
+                      manual.outlivingExit(
+                          early.instead(
+                              AgentReconciler.next(own, orders, shown, now), own, current)));
+      if (isAlone && !NetworkOwner.isShared(this, all)) {
+        restartAt = restarts.dueAt(planned);
+      }
+      return restartAt
+          .map(at -> at.isAfter(now) ? TaskStep.WAIT : restarts.restart(planned))
+          .orElse(planned);
     }
     return mayClear ? AgentReconciler.clear(seen, grace) : TaskStep.WAIT;
   }
@@ -373,6 +430,9 @@ final class AssignedTask {
         given.manual().equals(ManualState.NONE) && !manual.equals(ManualState.NONE)
             ? given.withManual(manual)
             : given;
+    if (status.restarts().count() == 0) {
+      status = status.withRestarts(seen.status().restarts());
+    }
     return task.isPresent() && seen.container().isPresent()
         ? ComposeSteps.described(status, task.get(), orders, seen.container().get(), refusedName)
         : status;
@@ -424,6 +484,17 @@ final class AssignedTask {
   void started() {
     isStartDue = false;
     isStale = true;
+    seen = seen.withIsUnhealthy(false);
+  }
+
+  /// Runs `advance` when the delay of a restart is over.
+  void awaitRestart(EventLoop loop, Runnable advance) {
+    restartTimer.ifPresent(EventLoop.Timer::cancel);
+    var now = loop.now();
+    restartTimer =
+        restartAt
+            .filter(now::isBefore)
+            .map(at -> loop.schedule(Duration.between(now, at), advance));
   }
 
   boolean isWaitingToRetry() {

@@ -95,7 +95,10 @@ final class HookSteps {
   private TaskStep afterPostStart(
       Task own, TaskContainer container, TaskStep planned, TaskStatus status) {
     boolean wasStopped = status.isIn(ManualPhase.STOPPED);
-    boolean isStarting = wasStopped ? own.isToStart() : status.state() == TaskState.STARTING;
+    boolean isStarting =
+        wasStopped
+            ? own.isToStart()
+            : status.state() == TaskState.STARTING || status.restarts().isStarting();
     // It has run them, or somebody has started it by hand.
     if (!isStarting
         && (status.state() == TaskState.RUNNING || own.desiredState() == TaskState.READY)) {

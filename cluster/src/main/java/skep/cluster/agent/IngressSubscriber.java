@@ -45,6 +45,7 @@ final class IngressSubscriber {
   private final RouteErrors errors = new RouteErrors();
   private final TreeMap<String, Certificate> certificates = new TreeMap<>();
   private IngressTable table = IngressTable.EMPTY;
+  private OwnBackends own = OwnBackends.NONE;
   private List<PortFault> faults = List.of();
   private AgentMessage.IngressTraffic lastTraffic = NOTHING;
   private Optional<AgentMessage.IngressServed> lastServed = Optional.empty();
@@ -141,6 +142,15 @@ final class IngressSubscriber {
     }
   }
 
+  /// Serves the table again if these corrections change it.
+  void ownBackends(OwnBackends backends) {
+    boolean isChange = !backends.equals(own) && !backends.applied(table).equals(own.applied(table));
+    own = backends;
+    if (isChange) {
+      serve();
+    }
+  }
+
   /// Until the first call, the rules of the last daemon stay.
   void maskedSockets(List<TaskSocket> sockets) {
     if (!Optional.of(sockets).equals(masked)) {
@@ -175,7 +185,7 @@ final class IngressSubscriber {
       return;
     }
     isServing = true;
-    var serving = table;
+    var serving = own.applied(table);
     int session = sessionOfTable;
     var _ =
         ingress

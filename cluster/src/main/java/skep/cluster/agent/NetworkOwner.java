@@ -1,5 +1,6 @@
 package skep.cluster.agent;
 
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import skep.cluster.engine.TaskContainer;
@@ -43,5 +44,14 @@ final class NetworkOwner {
             .filter(assigned -> assigned.networkOf().equals(Optional.of(owner.id())))
             .flatMap(assigned -> container(assigned, all))
             .isPresent();
+  }
+
+  /// Whether another task has joined the network namespace of `owner`. It would lose its network in
+  /// a restart of that container, and nothing would replace it.
+  static boolean isShared(AssignedTask owner, Collection<AssignedTask> all) {
+    return all.stream()
+        .filter(other -> !other.isLeaving())
+        .anyMatch(
+            other -> other.assigned().flatMap(Task::networkOf).equals(Optional.of(owner.id())));
   }
 }

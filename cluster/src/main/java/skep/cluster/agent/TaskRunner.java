@@ -94,6 +94,9 @@ final class TaskRunner {
     /// See {@link MaskedSockets}. Called whether or not they changed.
     void maskedSockets(List<TaskSocket> sockets);
 
+    /// Called whether or not they changed.
+    void ownBackends(OwnBackends backends);
+
     void engineReturned();
 
     /// The result of [TaskRunner#outage] has changed.
@@ -286,6 +289,7 @@ final class TaskRunner {
           .forEach(port -> ports.add(new PublishedPort(port.publishedPort(), port.protocol())));
     }
     outcome.taskPorts(ports);
+    outcome.ownBackends(OwnBackends.of(tasks.values()));
     if (isAssigned) {
       outcome.maskedSockets(MaskedSockets.of(tasks.values()));
     }
@@ -320,7 +324,11 @@ final class TaskRunner {
   }
 
   void leaderLost() {
-    tasks.values().forEach(task -> task.health().leaderLost());
+    for (var task : tasks.values()) {
+      task.leaderLost().ifPresent(status -> outcome.observed(task.id(), status));
+    }
+    tellPorts();
+    advanceAll();
   }
 
   TaskTally.TallyReading takeTally() {
@@ -423,6 +431,7 @@ final class TaskRunner {
       } else {
         step.operation().ifPresent(operation -> begin(task, operation));
         planHealthCheck(task);
+        task.awaitRestart(loop, () -> advance(task));
         hooks.check(task);
         probes.check(task);
         earlyChecks.check(task);
@@ -469,6 +478,9 @@ final class TaskRunner {
     task.assigned().ifPresent(assigned -> tally.reported(assigned, task.seen().status(), status));
     task.see(task.seen().withStatus(status).withReportedAt(loop.now()));
     outcome.observed(task.id(), status);
+    if (status.restarts().count() > 0) {
+      tellPorts();
+    }
   }
 
   private void probed(AssignedTask task, TaskProbe probe) {

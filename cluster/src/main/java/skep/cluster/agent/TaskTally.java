@@ -29,7 +29,8 @@ public final class TaskTally {
       SortedMap<String, Long> memoryKills) {}
 
   void reported(Task task, TaskStatus before, TaskStatus after) {
-    if (!before.state().isTerminal() && isRestart(task, after)) {
+    if ((!before.state().isTerminal() && isRestart(task, after))
+        || after.restarts().count() > before.restarts().count()) {
       restarts.merge(task.serviceName(), 1L, Long::sum);
     }
     long kills = (long) OomKills.count(after.oomKills()) - OomKills.count(before.oomKills());

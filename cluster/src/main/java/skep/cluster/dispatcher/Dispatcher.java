@@ -23,6 +23,7 @@ import skep.core.dispatch.HostRule;
 import skep.core.dispatch.HostRule.Verdict;
 import skep.core.dispatch.NodeTasks;
 import skep.core.orchestrator.HealthOrder;
+import skep.core.orchestrator.RestartOrder;
 import skep.core.orchestrator.StopOrder;
 import skep.core.routing.SourceAddresses;
 import skep.core.store.Batch;
@@ -236,7 +237,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
             || batch.isAbout(RetiredCopy.KIND);
     planFlush();
     if (batch.isAbout(Node.KIND)
-        && Stream.of(Feature.CONTAINER_NAMES, Feature.STOPPED_CONTAINERS)
+        && Stream.of(Feature.CONTAINER_NAMES, Feature.STOPPED_CONTAINERS, Feature.LOCAL_RESTARTS)
             .anyMatch(
                 it ->
                     before.managersWithout(it).isEmpty() != after.managersWithout(it).isEmpty())) {
@@ -246,6 +247,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       task.nodeId().ifPresent(node -> touch(node, task.id()));
     }
     HealthOrder.changed(before, after, batch).forEach(service -> touchTasks(after, service.id()));
+    RestartOrder.changed(before, after, batch).forEach(id -> touchTasks(after, id));
     for (var action : batch.actions()) {
       switch (after.subject(action, before).orElse(null)) {
         case Task task -> task.nodeId().ifPresent(node -> touch(node, task.id()));

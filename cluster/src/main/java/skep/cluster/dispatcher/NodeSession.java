@@ -16,6 +16,7 @@ import skep.cluster.session.AgentMessage;
 import skep.cluster.session.SessionLink;
 import skep.core.images.RegistryLogins;
 import skep.core.orchestrator.OrdersCodec;
+import skep.core.orchestrator.RestartOrder;
 import skep.core.orchestrator.TaskOrders;
 import skep.model.ContainerOrder;
 import skep.model.CopyJob;
@@ -59,6 +60,7 @@ final class NodeSession {
       Optional<Duration> stopTimeout,
       Optional<ContainerOrder> order,
       boolean isLeaving,
+      Optional<RestartOrder> restart,
       String hostname,
       SortedMap<String, String> composeLabels,
       List<PortConfig> maskedPorts) {
@@ -69,6 +71,7 @@ final class NodeSession {
           task.stopTimeout(),
           task.order(),
           orders.isLeaving(),
+          orders.restart(),
           task.spec().containerSpec().hostname(),
           task.rules().hasComposeLabels() ? task.serviceLabels() : Collections.emptySortedMap(),
           orders.maskedPorts(task));

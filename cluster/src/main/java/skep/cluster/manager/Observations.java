@@ -13,6 +13,7 @@ import skep.cluster.manager.LeaderLoop.LeaderInput.NodeSeen;
 import skep.cluster.manager.LeaderLoop.LeaderInput.Reported;
 import skep.cluster.session.AgentMessage.Observed;
 import skep.core.dispatch.HostCopies;
+import skep.core.history.FailureCause;
 import skep.core.orchestrator.ContainerOrders;
 import skep.core.store.Draft;
 import skep.core.volumes.CopyJobs;
@@ -149,6 +150,12 @@ final class Observations {
                             it.limited(
                                 isTime(it.since()) ? it.since() : Instant.EPOCH,
                                 text -> Limits.shortened(text, Limits.TASK_TEXT_MAX))))
+            .withRestarts(
+                given
+                    .restarts()
+                    .filter(it -> it.times().stream().allMatch(Observations::isTime))
+                    .filter(_ -> isKnown(Feature.LOCAL_RESTARTS))
+                    .map(it -> it.withLastExit(readable(it.lastExit()))))
             .withNames(
                 hasNames ? given.name().map(Limits::shortened) : Optional.empty(),
                 hasNames ? given.takenName().map(Limits::shortened) : Optional.empty())
@@ -166,6 +173,11 @@ final class Observations {
             || draft.state().managersWithout(Feature.TASK_IMAGES).isEmpty()
         ? reported
         : new ContainerStatus(reported.containerId(), reported.pid(), reported.exitCode());
+  }
+
+  /// Viewers read this text too, so it has no output of a health check.
+  private static String readable(String exit) {
+    return FailureCause.withoutCheckOutput(Limits.shortened(exit, Limits.TASK_TEXT_MAX));
   }
 
   private static boolean isNews(Task task, TaskStatus status) {

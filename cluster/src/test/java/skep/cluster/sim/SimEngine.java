@@ -321,7 +321,7 @@ final class SimEngine implements Engine {
         200,
         () -> {
           var container = get(containerId);
-          if (container.phase() == Phase.CREATED) {
+          if (container.phase() != Phase.RUNNING) {
             containers.put(containerId, running(container));
             programs.started(containerId);
             onStart.accept(container.taskId());

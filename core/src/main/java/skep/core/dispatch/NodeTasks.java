@@ -14,6 +14,7 @@ import skep.core.orchestrator.EarlyChecks;
 import skep.core.orchestrator.Handover;
 import skep.core.orchestrator.HealthOrder;
 import skep.core.orchestrator.OrdersCodec;
+import skep.core.orchestrator.RestartOrder;
 import skep.core.orchestrator.StopOrder;
 import skep.core.orchestrator.TaskOrders;
 import skep.core.routing.SourceAddresses;
@@ -65,7 +66,8 @@ public final class NodeTasks {
         SourceAddresses.maskedTargets(service, task),
         probeFor(service, task),
         isStarting ? AwaitedPorts.of(state, service, task) : AwaitedPorts.NONE,
-        EarlyChecks.of(state, service, task));
+        EarlyChecks.of(state, service, task),
+        state.task(task.id()).flatMap(stored -> RestartOrder.of(state, service, stored)));
   }
 
   private Optional<String> probeFor(Service service, Task task) {

@@ -100,10 +100,31 @@ public final class FailureRecorder {
           .ifPresent(
               service -> count(service, "process killed", List.of(task), kills, OomText::cause));
     }
+    int restarts =
+        task.status().restarts().count() - old.map(it -> it.status().restarts().count()).orElse(0);
+    if (restarts > 0) {
+      after
+          .service(task.serviceId())
+          .ifPresent(
+              service ->
+                  count(
+                      service,
+                      "restarted without a leader",
+                      List.of(task),
+                      restarts,
+                      FailureRecorder::lastExit));
+    }
     if (isFailed(task) && old.filter(FailureRecorder::isFailed).isEmpty()) {
       var group = task.status().cause().kind() == CauseKind.INTERRUPTED ? interrupted : failed;
       group.computeIfAbsent(task.serviceId(), _ -> new ArrayList<>()).add(task);
     }
+  }
+
+  private static String lastExit(Task task) {
+    var exit = task.status().restarts().lastExit();
+    return exit.isEmpty()
+        ? "exit code 0"
+        : FailureCause.of(task.withStatus(task.status().withErr(exit)));
   }
 
   private void node(Node old, Node node) {

@@ -210,6 +210,7 @@ public record Dirty(
         && !LostContact.isNoted(after)
         && before.order().equals(after.order())
         && before.status().manual().equals(after.status().manual())
+        && before.status().restarts().equals(after.status().restarts())
         && before.unhealthy().equals(after.unhealthy())
         && (before.state() == after.state()
             || (before.state().compareTo(TaskState.ASSIGNED) >= 0

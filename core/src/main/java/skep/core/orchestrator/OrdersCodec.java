@@ -1,5 +1,6 @@
 package skep.core.orchestrator;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,7 @@ public final class OrdersCodec {
   private static final String PROBE_FOR = "skep.handover.probe-for";
   private static final String AWAITED = "skep.handover.awaited-ports";
   private static final String EARLY = "skep.handover.early-check-ports";
+  private static final String RESTART = "skep.restart-order";
 
   private OrdersCodec() {}
 
@@ -41,7 +43,17 @@ public final class OrdersCodec {
         list(labels.get(MASKED)),
         Optional.ofNullable(labels.get(PROBE_FOR)),
         list(labels.get(AWAITED)).map(AwaitedPorts::new).orElse(AwaitedPorts.NONE),
-        list(labels.get(EARLY)).map(AwaitedPorts::new));
+        list(labels.get(EARLY)).map(AwaitedPorts::new),
+        list(labels.get(RESTART)).flatMap(OrdersCodec::restartOrder));
+  }
+
+  /// The attempts are seconds since the epoch. Any other text is a service's own label.
+  private static Optional<RestartOrder> restartOrder(List<String> attempts) {
+    return attempts.stream().allMatch(it -> it.matches("\\d{1,12}"))
+        ? Optional.of(
+            new RestartOrder(
+                attempts.stream().map(Long::valueOf).map(Instant::ofEpochSecond).toList()))
+        : Optional.empty();
   }
 
   /// `task` with `orders` among its service labels. A service's own label with the name of an order
@@ -56,6 +68,7 @@ public final class OrdersCodec {
     set(labels, HEALTH, orders.health().map(HealthOrder::name));
     set(labels, OUTLIVES_STOP, flag(orders.outlivesStop()));
     set(labels, NAME, orders.containerName());
+    set(labels, RESTART, orders.restart().map(OrdersCodec::text));
     orders.files().ifPresent(files -> labels.put(CONFIG_FILES, files.configFiles()));
     orders.files().ifPresent(files -> labels.put(ENV_FILES, files.envFiles()));
     orders.maskedTargets().ifPresent(targets -> labels.put(MASKED, String.join(",", targets)));
@@ -91,6 +104,10 @@ public final class OrdersCodec {
 
   private static Optional<String> text(Optional<AwaitedPorts> ports) {
     return ports.map(it -> String.join(",", it.ports()));
+  }
+
+  private static String text(RestartOrder order) {
+    return String.join(",", order.attempts().stream().map(it -> "" + it.getEpochSecond()).toList());
   }
 
   private static Optional<List<String>> list(@Nullable String text) {

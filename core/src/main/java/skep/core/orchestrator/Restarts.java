@@ -3,6 +3,7 @@ package skep.core.orchestrator;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import skep.base.Backoff;
 import skep.model.ComposeOrder;
 import skep.model.ComposeOrder.OrderRole;
@@ -39,6 +40,11 @@ final class Restarts {
     if (endedByItself(ended) && ComposeOrder.of(service.spec()).role() == OrderRole.ONCE) {
       return false;
     }
+    return policyAllows(ended, earlierAttempts(ended, inSlot.stream()), now);
+  }
+
+  /// @param earlier the [#earlierAttempts]
+  static boolean policyAllows(Task ended, Stream<Instant> earlier, Instant now) {
     var policy = ended.spec().restartPolicy();
     boolean allowed =
         switch (policy.condition()) {
@@ -50,18 +56,27 @@ final class Restarts {
       return allowed;
     }
     var window = policy.window().orElse(Duration.ZERO);
-    long earlier = 0;
-    for (var task : inSlot) {
-      boolean isInWindow = window.isZero() || task.status().timestamp().isAfter(now.minus(window));
-      if (!task.id().equals(ended.id())
-          && isSameSpec(task, ended)
-          && endedByItself(task)
-          && !isInterrupted(task)
-          && isInWindow) {
-        earlier++;
-      }
-    }
-    return earlier < policy.maxAttempts();
+    long used =
+        Stream.concat(earlier, localAttempts(ended))
+            .filter(time -> window.isZero() || time.isAfter(now.minus(window)))
+            .count();
+    return used < policy.maxAttempts();
+  }
+
+  /// When the other tasks of the slot have used up an attempt: by their end, or by a restart on
+  /// their node.
+  static Stream<Instant> earlierAttempts(Task task, Stream<Task> inSlot) {
+    return inSlot
+        .filter(other -> !other.id().equals(task.id()) && isSameSpec(other, task))
+        .flatMap(
+            other ->
+                endedByItself(other) && !isInterrupted(other)
+                    ? Stream.concat(Stream.of(other.status().timestamp()), localAttempts(other))
+                    : localAttempts(other));
+  }
+
+  private static Stream<Instant> localAttempts(Task task) {
+    return task.status().restarts().allTimes().limit(task.spec().restartPolicy().maxAttempts());
   }
 
   /// Time from `now` until the replacement of `ended` may start.
@@ -71,13 +86,16 @@ final class Restarts {
   ///
   /// @param nodes number of nodes that can run the replacement
   static Duration delay(Task ended, int nodes, Instant now) {
-    var base = ended.spec().restartPolicy().delayOrDefault();
     int tries = ended.state() == TaskState.REJECTED ? Math.clamp(nodes, 1, MAX_TRIES_PER_DELAY) : 1;
-    int doublings = Math.min(failuresBefore(ended, now) / tries, 30);
-    if (ended.state() == TaskState.COMPLETE || base.compareTo(MAX_DELAY) >= 0) {
-      return base;
-    }
-    return Backoff.delay(base, MAX_DELAY, doublings);
+    return doubled(
+        ended, ended.state() == TaskState.COMPLETE ? 0 : failuresBefore(ended, now) / tries);
+  }
+
+  private static Duration doubled(Task task, int times) {
+    var base = task.spec().restartPolicy().delayOrDefault();
+    return base.compareTo(MAX_DELAY) >= 0
+        ? base
+        : Backoff.delay(base, MAX_DELAY, Math.clamp(times, 0, 30));
   }
 
   /// When `task` may start; in the past means now. A time beyond the longest delay was written by a
@@ -106,7 +124,9 @@ final class Restarts {
   /// Number of consecutive failures that a task passes on to its replacement when it moves because
   /// of its node.
   static int failuresBefore(Task task, Instant now) {
-    return hasLivedLong(task, now) ? 0 : task.attempt();
+    var restarts = task.status().restarts();
+    int failures = restarts.count() > 0 ? restarts.failures() : task.attempt();
+    return hasLivedLong(task, now) ? 0 : failures;
   }
 
   /// A start time in the future was written with a wrong clock; then the replacement gets a short
@@ -119,10 +139,20 @@ final class Restarts {
                 && task.status().containerStatus().filter(its -> its.pid() > 0).isPresent());
     var base = task.spec().restartPolicy().delayOrDefault().multipliedBy(LONG_UPTIME_DELAYS);
     var enough = base.compareTo(LONG_UPTIME) > 0 ? base : LONG_UPTIME;
-    var start = task.startAfter().orElse(task.createdAt());
+    var start = lastStart(task);
     return started
         && task.desiredState() != TaskState.READY
         && (start.isAfter(now) || !start.plus(enough).isAfter(now));
+  }
+
+  /// When the task was last allowed to start: by the leader, or by its node after the delay.
+  private static Instant lastStart(Task task) {
+    var restarts = task.status().restarts();
+    return restarts
+        .lastExitAt()
+        .map(exit -> exit.plus(doubled(task, restarts.failures() - 1)))
+        .or(task::startAfter)
+        .orElse(task.createdAt());
   }
 
   static boolean endedByItself(Task task) {

@@ -19,6 +19,7 @@ import skep.model.Task;
 /// @param probeFor id of the successor for which the running task is to be probed
 /// @param awaitedPorts what makes the starting task ready
 /// @param earlyCheckPorts present if the starting task gets [EarlyChecks], once it listens there
+/// @param restart present if the node may restart the task's container while it has no leader
 @RecordBuilder
 public record TaskOrders(
     boolean isLeaving,
@@ -29,7 +30,8 @@ public record TaskOrders(
     Optional<List<String>> maskedTargets,
     Optional<String> probeFor,
     AwaitedPorts awaitedPorts,
-    Optional<AwaitedPorts> earlyCheckPorts)
+    Optional<AwaitedPorts> earlyCheckPorts,
+    Optional<RestartOrder> restart)
     implements TaskOrdersBuilder.With {
   public static final TaskOrders NONE =
       TaskOrdersBuilder.builder().awaitedPorts(AwaitedPorts.NONE).build();

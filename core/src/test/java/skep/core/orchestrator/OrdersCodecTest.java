@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 import static skep.core.orchestrator.TaskOrders.NONE;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -51,6 +52,8 @@ class OrdersCodecTest {
         arguments(
             NONE.withMaskedTargets(Optional.of(PORTS.ports())), "skep.masked-ports=80/tcp,53/udp"),
         arguments(NONE.withMaskedTargets(Optional.of(List.of())), "skep.masked-ports="),
+        arguments(
+            NONE.withRestart(Optional.of(new RestartOrder(List.of()))), "skep.restart-order="),
         arguments(NONE.withProbeFor(Optional.of("t2")), "skep.handover.probe-for=t2"),
         arguments(NONE.withAwaitedPorts(PORTS), "skep.handover.awaited-ports=80/tcp,53/udp"),
         arguments(
@@ -82,7 +85,9 @@ class OrdersCodecTest {
             Optional.of(List.of("25/tcp")),
             Optional.of("t2"),
             PORTS,
-            Optional.of(new AwaitedPorts(List.of("any"))));
+            Optional.of(new AwaitedPorts(List.of("any"))),
+            Optional.of(
+                new RestartOrder(List.of(Instant.ofEpochSecond(7), Instant.ofEpochSecond(9)))));
 
     assertThat(OrdersCodec.read(OrdersCodec.write(TASK, all))).isEqualTo(all);
   }
@@ -95,6 +100,8 @@ class OrdersCodecTest {
         arguments("skep.health-order=unknown", NONE, ""),
         arguments("skep.outlives-stop=true", NONE, ""),
         arguments("skep.outlives-stop=no", NONE.withOutlivesStop(true), "skep.outlives-stop=true"),
+        arguments("skep.restart-order=", NONE, ""),
+        arguments("skep.restart-order=soon", NONE, ""),
         arguments("skep.wanted-name=db", NONE, ""),
         arguments(FILES + "=/own.yml", NONE, FILES + "=/own.yml"),
         arguments(
