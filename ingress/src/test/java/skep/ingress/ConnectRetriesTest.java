@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
-import skep.ingress.tls.HostCertificates;
+import skep.ingress.tls.SampleCertificates;
 
 final class ConnectRetriesTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
@@ -17,7 +17,7 @@ final class ConnectRetriesTest {
       new ServedPort(
               DataPathFixture.route(
                   PublishedPort.tcp(80), RouteOptions.NONE, List.of(TcpTask.backend("a", 8080))),
-              DataPathSettings.of("here", _ -> {}, HostCertificates.none()))
+              DataPathSettings.of("here", _ -> {}, SampleCertificates.none()))
           .rotation();
   private final Target task = rotation.next().orElseThrow();
   private final ConnectRetries retries = new ConnectRetries(rotation);

@@ -25,7 +25,7 @@ import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
-import skep.ingress.tls.HostCertificates;
+import skep.ingress.tls.SampleCertificates;
 
 /// One data path hands its listening sockets to the next, as in an upgrade.
 @EnabledOnOs(OS.LINUX)
@@ -102,7 +102,7 @@ final class HandOverTest extends DataPathFixture {
     var next =
         started(
             new LinuxDataPath(
-                DataPathSettings.of("here", _ -> {}, HostCertificates.none()), inherited));
+                DataPathSettings.of("here", _ -> {}, SampleCertificates.none()), inherited));
 
     await("it is open", () -> next.apply(new IngressTable(1, List.of(route))).problems().isEmpty());
 
@@ -133,7 +133,7 @@ final class HandOverTest extends DataPathFixture {
     var next =
         started(
             new LinuxDataPath(
-                DataPathSettings.of("here", _ -> {}, HostCertificates.none()), inherited));
+                DataPathSettings.of("here", _ -> {}, SampleCertificates.none()), inherited));
     assertThat(next.apply(new IngressTable(1, List.of(routes))).problems()).isEmpty();
   }
 }

@@ -37,6 +37,7 @@ import skep.ingress.linux.ListeningSockets;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.tls.HostCertificates;
+import skep.ingress.tls.SampleCertificates;
 import skep.model.RouteLabels;
 
 /// Clients that leave, half-close or stop reading. The proxy's clock moves only when a test moves
@@ -64,7 +65,8 @@ class IdleClientsTest extends DataPathFixture {
   private final Semaphore resumes = new Semaphore(0);
   private final long begun = System.nanoTime();
   private final AtomicLong clock = new AtomicLong(begun);
-  private DataPathSettings settings = DataPathSettings.of("here", _ -> {}, HostCertificates.none());
+  private DataPathSettings settings =
+      DataPathSettings.of("here", _ -> {}, SampleCertificates.none());
   private long memoryBytes = 64 << 20;
   private Socket tcp = new Socket();
 

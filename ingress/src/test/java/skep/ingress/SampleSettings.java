@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.tls.HostCertificates;
+import skep.ingress.tls.SampleCertificates;
 
 /// Settings of a data path that differ from those of a node.
 final class SampleSettings {
@@ -23,7 +24,7 @@ final class SampleSettings {
         ejection,
         udpIdle,
         onBug,
-        HostCertificates.none(),
+        SampleCertificates.none(),
         new RequestLog(),
         0,
         HttpTimeouts.DEFAULT,

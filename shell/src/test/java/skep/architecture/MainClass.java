@@ -8,6 +8,7 @@ import java.lang.classfile.ClassFile;
 import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.classfile.constantpool.MemberRefEntry;
 import java.lang.classfile.constantpool.Utf8Entry;
+import java.lang.reflect.AccessFlag;
 import java.net.URI;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -27,7 +28,9 @@ import java.util.stream.Stream;
 /// @param name the binary name, such as `skep.model.Task$Slot`
 /// @param types all classes that its code, signatures and annotations name
 /// @param members the fields, methods and constructors that it uses, also by method references
-record MainClass(String name, Set<String> types, List<MemberUse> members) {
+/// @param declared its methods and constructors, without those that the compiler adds
+record MainClass(
+    String name, Set<String> types, List<MemberUse> members, List<MemberUse> declared) {
   private static final Pattern TYPE_IN_SIGNATURE = Pattern.compile("L(\\w+/[\\w/$]+)[;<]");
 
   static final List<MainClass> ALL = readAll();
@@ -103,7 +106,16 @@ record MainClass(String name, Set<String> types, List<MemberUse> members) {
         default -> {}
       }
     }
-    return new MainClass(nameOf(model.thisClass()), types, members);
+    var name = nameOf(model.thisClass());
+    var declared =
+        model.methods().stream()
+            .filter(method -> !method.flags().has(AccessFlag.SYNTHETIC))
+            .map(
+                method ->
+                    new MemberUse(
+                        name, method.methodName().stringValue(), method.methodType().stringValue()))
+            .toList();
+    return new MainClass(name, types, members, declared);
   }
 
   private static boolean isOfMethod(Utf8Entry text) {

@@ -87,10 +87,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   private EventLoop.@Nullable Timer check;
 
   /// In the swarm's first epoch.
-  public Dispatcher(EventLoop loop, Store store, LeaderLoop leader) {
-    this(loop, store, leader, Epoch.FIRST);
-  }
-
+  ///
   /// @param epoch of the group this manager belongs to
   public Dispatcher(EventLoop loop, Store store, LeaderLoop leader, Epoch epoch) {
     this.loop = loop;

@@ -64,7 +64,7 @@ final class Membership {
   private volatile Optional<Parts> parts = Optional.empty();
   private volatile @Nullable EpochFile epochs;
   private volatile @Nullable KeyFile keys;
-  private volatile MemberMessages messages;
+  volatile MemberMessages messages;
   private volatile CountDownLatch connected = new CountDownLatch(1);
   private volatile boolean hasSession;
   private volatile boolean isOutdated;
@@ -153,11 +153,6 @@ final class Membership {
 
   void setParts(Parts next) {
     parts = Optional.of(next);
-  }
-
-  /// Where the parts of the present membership send what managers say.
-  MemberMessages messages() {
-    return messages;
   }
 
   Optional<ManagerRuntime> manager() {

@@ -32,6 +32,7 @@ import skep.core.certificates.CertificateStep;
 import skep.core.reconcile.World;
 import skep.ingress.ca.WebCertificate;
 import skep.ingress.ca.WebKey;
+import skep.ingress.jdktls.JdkTls;
 import skep.ingress.pem.Pem;
 import skep.ingress.tls.HostCertificates;
 import skep.model.AcmeAccount;
@@ -58,7 +59,7 @@ class AcmeWorkerTest {
   @TempDir private static Path directory;
   private static Pebble pebble;
   private static HttpServer node;
-  private static final HostCertificates CHALLENGES = HostCertificates.none();
+  private static final HostCertificates CHALLENGES = new HostCertificates(JdkTls::new);
 
   private final World world = new World();
   private NameResult finding = new NameResult.Ours();

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.testing.Await;
 import skep.cluster.acme.NameProbe.NameResult;
 import skep.ingress.ca.WebKey;
+import skep.ingress.jdktls.JdkTls;
 import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.tls.HostCertificates;
 
@@ -150,7 +151,7 @@ class HostCheckTest {
   }
 
   private InetSocketAddress serve(HttpServer server, String swarmId, Filter... filters) {
-    var certificates = HostCertificates.none();
+    var certificates = new HostCertificates(JdkTls::new);
     certificates.replace(swarmId, List.of());
     var context =
         server.createContext(

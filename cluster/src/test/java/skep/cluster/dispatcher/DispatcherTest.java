@@ -34,6 +34,7 @@ import skep.model.ClusterSpec;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ContainerSpec.PullOptions;
+import skep.model.Epoch;
 import skep.model.Feature;
 import skep.model.Node.Availability;
 import skep.model.Node.ManagerStatus;
@@ -61,7 +62,7 @@ class DispatcherTest {
   private int idsMade;
   private final LeaderLoop leader =
       new LeaderLoop(loop, store, () -> "id%04d".formatted(++idsMade));
-  private final Dispatcher dispatcher = new Dispatcher(loop, store, leader);
+  private final Dispatcher dispatcher = new Dispatcher(loop, store, leader, Epoch.FIRST);
 
   /// Managers m1 and m2, and the worker n1 that has not connected yet.
   DispatcherTest() {

@@ -16,6 +16,7 @@ import skep.cluster.sim.SimLoop;
 import skep.cluster.sim.SimScheduler;
 import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
+import skep.model.Epoch;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
@@ -31,7 +32,7 @@ class HostWatchTest {
   private final SimLoop loop = world.process("m1");
   private final FakeStore store = new FakeStore(loop);
   private final Dispatcher dispatcher =
-      new Dispatcher(loop, store, new LeaderLoop(loop, store, () -> "id"));
+      new Dispatcher(loop, store, new LeaderLoop(loop, store, () -> "id"), Epoch.FIRST);
 
   HostWatchTest() {
     var draft = new Draft(store.state());

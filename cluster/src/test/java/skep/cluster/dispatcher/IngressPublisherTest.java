@@ -33,6 +33,7 @@ import skep.model.ClientAddress;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
 import skep.model.ClusterSpec.IngressConfig;
+import skep.model.Epoch;
 import skep.model.Feature;
 import skep.model.Maintenance;
 import skep.model.Maintenance.MaintenanceScope;
@@ -64,7 +65,7 @@ class IngressPublisherTest {
   private final SimLoop loop = world.process("m1");
   private final FakeStore store = new FakeStore(loop);
   private final LeaderLoop leader = new LeaderLoop(loop, store, () -> "id");
-  private final Dispatcher dispatcher = new Dispatcher(loop, store, leader);
+  private final Dispatcher dispatcher = new Dispatcher(loop, store, leader, Epoch.FIRST);
 
   /// Nodes n1 and n2; the service web of two tasks, t1 on n1 and t2 on n2, both running.
   @BeforeEach

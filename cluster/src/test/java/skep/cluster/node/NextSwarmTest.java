@@ -23,7 +23,7 @@ class NextSwarmTest extends NodesTest {
     start("m1");
     newSwarm();
     var node = daemon("m1").node();
-    var earlier = node.member.messages();
+    var earlier = node.member.messages;
 
     var leaving = node.leave(true);
     earlier.removedFromSwarm(); // comes to the node's thread when the node has left

@@ -304,7 +304,7 @@ final class SimCluster {
         managerLoop.skewWallClock(clockSkew);
         var store = group.start(name, managerLoop);
         var leader = new LeaderLoop(managerLoop, store, ids(name));
-        var dispatcher = new Dispatcher(managerLoop, store, leader);
+        var dispatcher = new Dispatcher(managerLoop, store, leader, Epoch.FIRST);
         manager = new Manager(name, managerLoop, store, leader, dispatcher);
         onManagerStart.accept(manager);
       }

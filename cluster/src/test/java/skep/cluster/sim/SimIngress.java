@@ -12,6 +12,7 @@ import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.HttpTimeouts;
 import skep.ingress.RequestLog;
 import skep.ingress.ServedRoute;
+import skep.ingress.jdktls.JdkTls;
 import skep.ingress.table.CanaryReport;
 import skep.ingress.table.CanaryRoute;
 import skep.ingress.table.IngressFacts.PortCounters;
@@ -33,7 +34,7 @@ final class SimIngress implements Ingress {
           Duration.ZERO,
           Duration.ZERO,
           _ -> {},
-          HostCertificates.none(),
+          new HostCertificates(JdkTls::new),
           new RequestLog(),
           0,
           HttpTimeouts.DEFAULT,

@@ -55,18 +55,9 @@ public final class HostCertificates {
     this(loader, true);
   }
 
-  private HostCertificates(Supplier<TlsLibrary> loader, boolean isAble) {
+  HostCertificates(Supplier<TlsLibrary> loader, boolean isAble) {
     this.loader = loader;
     this.isAble = isAble;
-  }
-
-  /// For a node that serves no HTTPS.
-  public static HostCertificates none() {
-    return new HostCertificates(
-        () -> {
-          throw new IllegalStateException("this node serves no HTTPS");
-        },
-        false);
   }
 
   /// Whether this node has a TLS library.

@@ -23,7 +23,7 @@ import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
-import skep.ingress.tls.HostCertificates;
+import skep.ingress.tls.SampleCertificates;
 import skep.model.ClientAddress;
 
 /// The loop's thread is never started: the test is the thread.
@@ -46,7 +46,7 @@ final class AttemptsTest {
     var route =
         new PortRoute(
             PublishedPort.tcp(80), "s1", "web", 80, RouteOptions.NONE, List.of(backend), 0);
-    var settings = DataPathSettings.of("here", bugs::add, HostCertificates.none());
+    var settings = DataPathSettings.of("here", bugs::add, SampleCertificates.none());
     port = new ServedPort(route, settings);
     var files = new FileBudget(1024);
     loop = new EpollLoop(1, files, new HoldLimit(files), 1 << 20, settings);
@@ -80,7 +80,7 @@ final class AttemptsTest {
             loop.budget(),
             new HoldLimit(loop.budget()),
             1 << 20,
-            DataPathSettings.of("here", bugs::add, HostCertificates.none()));
+            DataPathSettings.of("here", bugs::add, SampleCertificates.none()));
     running.execute(
         () -> {
           throw bug;

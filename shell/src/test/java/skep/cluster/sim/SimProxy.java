@@ -19,6 +19,7 @@ import skep.ingress.ServedRoute;
 import skep.ingress.ServedTrial.TrialDraw;
 import skep.ingress.ServedTrial.Visitor;
 import skep.ingress.Target;
+import skep.ingress.jdktls.JdkTls;
 import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressFacts.PortCounters;
 import skep.ingress.table.IngressFacts.PortFault;
@@ -48,7 +49,7 @@ final class SimProxy implements Ingress {
   SimProxy(SimScheduler world, String nodeId, AppTasks tasks) {
     this.world = world;
     this.tasks = tasks;
-    this.settings = DataPathSettings.of(nodeId, _ -> {}, HostCertificates.none());
+    this.settings = DataPathSettings.of(nodeId, _ -> {}, new HostCertificates(JdkTls::new));
     this.random = new Random(world.random("proxy " + nodeId).nextLong());
   }
 
