@@ -161,8 +161,8 @@ public sealed interface RolloutState {
 
   /// The same for a client, which knows the service's tasks but not its trial.
   default Optional<ServiceSpec> servingAfterFailure(Collection<Task> tasks) {
-    return of(forms().service, Optional.empty(), Optional.empty(), tasks, _ -> Optional.empty())
-        .servingAfterFailure();
+    var known = new Forms.Hidden(Optional.empty(), Optional.empty(), tasks, _ -> Optional.empty());
+    return new Forms(forms().service, Optional.of(known)).state().servingAfterFailure();
   }
 
   private boolean stillRuns(ServiceSpec previous) {
