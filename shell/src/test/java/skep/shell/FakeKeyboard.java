@@ -22,6 +22,9 @@ final class FakeKeyboard implements Keyboard {
 
   @Override
   public String line(String prompt) {
+    if (Operator.AGREES.equals(typed.peek())) {
+      return Operator.answer(prompt);
+    }
     return typed.isEmpty() ? "" : typed.pop();
   }
 
