@@ -142,7 +142,7 @@ final class DoctorCommand {
               : Finding.note(
                   DoctorCheck.PROGRAM,
                   "this is skep " + context.version() + ", the daemon " + daemon,
-                  "skep bootstrap apply brings all hosts to one version"));
+                  "`skep bootstrap apply` brings all hosts to one version"));
       return true;
     } catch (UnreachableException e) {
       exit = Exit.UNREACHABLE;

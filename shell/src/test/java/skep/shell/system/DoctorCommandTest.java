@@ -213,7 +213,7 @@ class DoctorCommandTest {
              X networks: app on m1: ip link add: exit 2
                  on m1: the daemon's log says more
              i program: this is skep 1.2.3, the daemon 1.2.2
-                 skep bootstrap apply brings all hosts to one version
+                 `skep bootstrap apply` brings all hosts to one version
              i quorum: DEGRADED  2/3 managers, can lose 0
                  skep swarm status
              i networks: m1: names lead to tasks, not to virtual addresses: nft is missing

@@ -1,7 +1,7 @@
 #!/bin/sh
 # A stand-in for restic, for repositories in a directory. A snapshot is a plain copy in ID/, and a
 # line in the file `snapshots`. A server's repository is the directory with its path, and the S3 key
-# of ID is key-of-ID.
+# of ID is key-of-ID. `forget` removes nothing.
 set -eu
 repo='' password='' host='' time=$(date '+%F %T') tags='' command='' id='' input=''
 for word; do
@@ -36,7 +36,7 @@ esac
 cmp -s "$password" "$repo/password" || fail "wrong password or no key found"
 
 case $command in
-  cat | unlock) ;;
+  cat | unlock | forget) ;;
   backup)
     id=$(od -An -N32 -tx1 /dev/urandom | tr -d ' \n')
     mkdir "$repo/$id"
