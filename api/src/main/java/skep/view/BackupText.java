@@ -78,7 +78,8 @@ public final class BackupText {
                         name,
                         "/verify",
                         text,
-                        "skep volume verify " + name,
+                        // Verifying the same snapshot would fail again.
+                        "skep volume backup %1$s && skep volume verify %1$s".formatted(name),
                         StepKind.VERIFY)));
     own.flatMap(BackupText::hold)
         .map(hold -> "removes no old snapshots: " + hold)

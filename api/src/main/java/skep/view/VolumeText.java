@@ -247,7 +247,7 @@ public final class VolumeText {
         case CopyInfo.READY -> {
           if (volume.state() == VolumeState.MISSING) {
             lines.add(
-                "restore the volume on %s, then: %s"
+                "if you put the files back on %s yourself, `%s` accepts them"
                     .formatted(home.node(), command + home.node() + service));
           }
         }
