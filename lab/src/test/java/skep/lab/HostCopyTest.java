@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import skep.base.testing.Obeys;
 
 /// Host 4 starts with a snapshot of host 3, which is a manager and the home of a volume. The test
 /// then does what `skep doctor` says.
@@ -24,6 +25,7 @@ final class HostCopyTest {
     Skep.scrap(skep.lab());
   }
 
+  @Obeys("host-copied")
   @Test
   void a_copy_of_a_manager_is_refused_until_it_is_made_a_new_node() {
     skep.form("manager", "manager");

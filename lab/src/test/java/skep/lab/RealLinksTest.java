@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import skep.base.testing.Obeys;
 
 /// Networks on hosts like rented ones: a VPN, a small MTU, routed subnets, 1:1 NAT, addresses that
 /// change. Hosts 1 to 3 are nodes; host 4 is the NAT. Each test forms its own swarm on them.
@@ -200,6 +202,27 @@ final class RealLinksTest {
         TIMEOUT,
         "the two that moved have a quorum",
         () -> skep.typed(2, "node update --label-add a=b self").exit() == 0);
+  }
+
+  @Obeys("data-path-lost")
+  @Test
+  void the_advice_for_a_lost_data_path_address_reconnects_the_tasks() {
+    sh(1, "ip addr add %s/24 dev eth0".formatted(address(31)));
+    init(address(11) + " --data-path-addr " + address(31));
+    join(2, "worker", 12, 11);
+    deploy("app", "", "");
+    awaitTransfers("app", 1, 2);
+
+    sh(1, "ip addr del %s/24 dev eth0".formatted(address(31)));
+
+    var advice = Pattern.compile("on docker-node01: (skep swarm readdress .*)").matcher("");
+    Await.within(
+        TIMEOUT, "doctor advises", () -> advice.reset(skep.typed(1, "doctor").stdout()).find());
+    assertThat(downloads("app", 2, 1)).isFalse();
+    sh(1, advice.group(1).replace("ADDRESS", address(11)));
+
+    awaitTransfers("app", 1, 2);
+    assertThat(skep.typed(1, "doctor").stdout()).doesNotContain("data path address");
   }
 
   private String sh(int host, String script) {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.Directories;
+import skep.base.testing.Obeys;
 import skep.cluster.data.copier.InProcessCopier;
 import skep.cluster.engine.scripted.ScriptedContainer;
 import skep.cluster.sim.VirtualSwarm;
@@ -51,6 +52,7 @@ final class RepairEndsTest {
     InProcessCopier.requirePrograms();
   }
 
+  @Obeys("certificate-failing")
   @TestFactory
   Stream<DynamicTest> the_offered_steps_end_the_problem() {
     return Stream.of(

@@ -27,6 +27,7 @@ import skep.cluster.node.address.HostPort;
 import skep.common.Api;
 import skep.ingress.table.IngressFacts.PortCounters;
 import skep.ingress.table.IngressFacts.PortFault;
+import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
 import skep.shell.ClientApi;
 import skep.shell.Run;
@@ -46,12 +47,20 @@ public abstract class ScriptedSwarm implements AutoCloseable {
   private final List<ScriptedHost> hosts = new ArrayList<>();
 
   private volatile List<PortFault> portFaults = List.of();
+  private volatile List<RouteCounters> routeCounters = List.of();
+  private volatile IngressTable ingressTable = IngressTable.EMPTY;
 
   private final Ingress withoutPorts =
       new Ingress() {
         @Override
         public CompletableFuture<List<PortFault>> serve(IngressTable table) {
+          ingressTable = table;
           return CompletableFuture.completedFuture(portFaults);
+        }
+
+        @Override
+        public List<RouteCounters> routes() {
+          return routeCounters;
         }
 
         @Override
@@ -94,6 +103,16 @@ public abstract class ScriptedSwarm implements AutoCloseable {
   /// What the nodes that serve no ports report about them from now on.
   public void reportPortFaults(PortFault... faults) {
     portFaults = List.of(faults);
+  }
+
+  /// What the nodes that serve no ports report about their routes from now on.
+  public void reportRoutes(RouteCounters... counters) {
+    routeCounters = List.of(counters);
+  }
+
+  /// The last table that a node without ports has received.
+  public IngressTable ingressTable() {
+    return ingressTable;
   }
 
   public abstract Path socket(int node);

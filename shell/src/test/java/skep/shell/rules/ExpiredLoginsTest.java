@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.testing.Obeys;
 import skep.cluster.engine.scripted.ScriptedLogins;
 import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
@@ -62,6 +63,7 @@ final class ExpiredLoginsTest {
     return swarm.skep("status -p shop").out();
   }
 
+  @Obeys("login-refused")
   @Test
   void every_command_names_a_refused_login_until_its_advice_is_obeyed() throws IOException {
     registry.accept("token");

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.Directories;
+import skep.base.testing.Obeys;
 import skep.cluster.data.copier.InProcessCopier;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.sim.VirtualSwarm;
@@ -80,6 +81,7 @@ final class InPlaceTest {
     swarm.pass(Duration.ofSeconds(1));
   }
 
+  @Obeys("volume-copy")
   @Test
   void a_volume_that_a_script_has_restored_is_accepted_with_one_warning() throws IOException {
     var app =
