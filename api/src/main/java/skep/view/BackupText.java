@@ -24,6 +24,8 @@ public final class BackupText {
   /// How long a due backup may wait, as behind another one to the same repository.
   public static final Duration LATE_AFTER = Duration.ofMinutes(30);
 
+  private static final String BEFORE_RESUMPTION = "restore what is missing, if anything; then ";
+
   private BackupText() {}
 
   /// `3h ago`, `3h ago, FAILED`, `none yet`; empty for a volume without plan and backups.
@@ -125,8 +127,7 @@ public final class BackupText {
   }
 
   private static String resumption(String name) {
-    return "restore what is missing, if anything; then skep volume backup --resume-retention "
-        + name;
+    return BEFORE_RESUMPTION + "skep volume backup --resume-retention " + name;
   }
 
   /// What is wrong with the volume's own scheduled backups, as the rest of a sentence that begins
@@ -156,16 +157,7 @@ public final class BackupText {
 
   /// What is wrong with the scheduled backups of the swarm's own state.
   public static Optional<String> swarmWarning(VolumeBackup backup, Instant now) {
-    var info =
-        new BackupInfo(
-            backup.lastBackup(),
-            backup.id(),
-            backup.plan(),
-            backup.nextRun(),
-            backup.run().map(VolumeBackup.BackupRun::startedAt),
-            backup.failure(),
-            backup.retention(),
-            Optional.empty());
+    var info = ofSwarm(backup);
     return trouble(info, now)
         .or(
             () ->
@@ -174,6 +166,25 @@ public final class BackupText {
                         "removes no old snapshots: %s; `skep swarm backup --resume-retention` accepts that"
                             ::formatted))
         .map(text -> "the backup of the swarm " + text);
+  }
+
+  /// What ends the [#swarmWarning]; empty if another backup does.
+  public static Optional<String> swarmFix(VolumeBackup backup, Instant now) {
+    return trouble(ofSwarm(backup), now).isPresent()
+        ? Optional.empty()
+        : Optional.of(BEFORE_RESUMPTION + "skep swarm backup --resume-retention");
+  }
+
+  private static BackupInfo ofSwarm(VolumeBackup backup) {
+    return new BackupInfo(
+        backup.lastBackup(),
+        backup.id(),
+        backup.plan(),
+        backup.nextRun(),
+        backup.run().map(VolumeBackup.BackupRun::startedAt),
+        backup.failure(),
+        backup.retention(),
+        Optional.empty());
   }
 
   static boolean hasFailed(BackupInfo backup) {

@@ -629,7 +629,7 @@ public final class ProblemList {
                 Tone.BAD,
                 text,
                 text,
-                "skep swarm backup",
+                warning.fix().orElse("skep swarm backup"),
                 List.of(),
                 List.of(
                     StepKind.BACK_UP.of(VolumeBackup.OF_SWARM),

@@ -8,7 +8,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -353,6 +355,26 @@ final class ObeyedAdviceTest {
 
     assertThat(shop.obey(ProblemKind.BACKUP_FAILING, "doctor")).containsExactly("swarm backup");
     assertThat(repository().resolve("snapshots")).content().hasLineCount(1);
+  }
+
+  @Obeys("backup-failing")
+  @Test
+  void retention_is_resumed_after_the_state_of_the_swarm_has_shrunk() throws IOException {
+    InProcessCopier.requirePrograms();
+    start(0);
+    var noise = new byte[100_000];
+    new Random(1).nextBytes(noise);
+    secret("large", HexFormat.of().formatHex(noise));
+    ok("swarm backup" + plan().replace("@yearly", "'* * * * *'"));
+    var snapshots = repository().resolve("snapshots");
+    swarm.await("a scheduled backup", () -> Files.exists(snapshots));
+    ok("secret rm large");
+    swarm.await("retention stops", () -> !shop.problems().isEmpty());
+
+    assertThat(shop.await(ProblemKind.BACKUP_FAILING).fix())
+        .endsWith("; then skep swarm backup --resume-retention");
+    shop.choose(ProblemKind.BACKUP_FAILING, "doctor", "swarm backup");
+    assertThat(Files.readAllLines(snapshots)).hasSizeGreaterThanOrEqualTo(2);
   }
 
   @Obeys("verification-failed")

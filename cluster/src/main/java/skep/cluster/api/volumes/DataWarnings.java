@@ -44,9 +44,14 @@ public final class DataWarnings {
         .forEach(split -> all.addAll(named(split.tie().member(), List.of(split.text()))));
     state
         .object(VolumeBackup.KIND, VolumeBackup.OF_SWARM)
-        .flatMap(backup -> BackupText.swarmWarning(backup, now))
-        .ifPresent(text -> all.add(new DataWarning(VolumeBackup.OF_SWARM, "swarm", text)));
+        .flatMap(backup -> ofBackup(backup, now))
+        .ifPresent(all::add);
     return all;
+  }
+
+  private static Optional<DataWarning> ofBackup(VolumeBackup backup, Instant now) {
+    return BackupText.swarmWarning(backup, now)
+        .map(text -> new DataWarning(backup.id(), "swarm", text, BackupText.swarmFix(backup, now)));
   }
 
   private static List<DataWarning> recentMoves(ClusterState state, Instant now) {
