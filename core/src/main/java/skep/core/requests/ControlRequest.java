@@ -97,11 +97,7 @@ public sealed interface ControlRequest {
   /// @param blamedAt the revision of the state in which the current release is blamed; 0 if it is
   ///   not
   record RollBack(String name, boolean isStack, long number, Duration urlTimeout, long blamedAt)
-      implements ControlRequest {
-    public RollBack(String name, boolean isStack, long number, Duration urlTimeout) {
-      this(name, isStack, number, urlTimeout, 0);
-    }
-  }
+      implements ControlRequest {}
 
   /// Stores a login in place of the registry's earlier one.
   record PutLogin(RegistryLogin login) implements ControlRequest {}

@@ -158,8 +158,8 @@ class DeployerRightsTest extends DeployerFixture {
     var previous = service("shop_web").previousSpec().orElseThrow();
     long version = service("shop_web").version().index();
     refused(DEPLOYER, new UpdateService("shop_web", version, previous, true), text);
-    refused(DEPLOYER, new RollBack("shop_web", false, 2, Duration.ZERO), text);
-    refused(DEPLOYER, new RollBack("shop", true, 2, Duration.ZERO), text);
+    refused(DEPLOYER, new RollBack("shop_web", false, 2, Duration.ZERO, 0), text);
+    refused(DEPLOYER, new RollBack("shop", true, 2, Duration.ZERO, 0), text);
   }
 
   @Test
@@ -186,7 +186,7 @@ class DeployerRightsTest extends DeployerFixture {
     ask(DEPLOYER, deploy(web));
     world.settle();
     ask(DEPLOYER, update(web.withMode(ServiceMode.replicated(2))));
-    ask(DEPLOYER, new RollBack("shop", true, 1, Duration.ZERO));
+    ask(DEPLOYER, new RollBack("shop", true, 1, Duration.ZERO, 0));
     assertThat(AccessRules.checkEntry(CI, world.state(), service("shop_web"))).isEmpty();
     ask(DEPLOYER, down("shop"));
     assertThat(world.state().serviceIds()).containsOnlyKeys("blog_web");
@@ -355,7 +355,7 @@ class DeployerRightsTest extends DeployerFixture {
     ask(ADMIN, deploy(spec("shop_web", "C.Image='myapp'")));
     ask(DEPLOYER, push("myapp", 'f'));
     ask(DEPLOYER, deploy(spec("shop_web", "C.Image='myapp'")));
-    ask(DEPLOYER, new RollBack("shop", true, 1, Duration.ZERO));
+    ask(DEPLOYER, new RollBack("shop", true, 1, Duration.ZERO, 0));
 
     var shown = Owners.images(CI, world.state());
     assertThat(world.state().all(PushedImage.KIND).values().stream().map(shown))
