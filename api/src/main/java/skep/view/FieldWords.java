@@ -207,6 +207,7 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       compose.source  record of its Compose files  NOTE
       compose.open-parallelism  automatic parallelism  NOTE
       compose.hides-texts  record of its variables  NOTE
+      compose.real-paths  record of its linked files  NOTE
       compose.earlier-files  earlier form of its files  NOTE
       compose.replaces-image  record of a replaced image  NOTE
       files.path  directory
@@ -217,14 +218,14 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       files.version  version of its files  NOTE
       """;
 
-  /// Labels that only skep's containers and networks have, or a single `run`.
+  /// Labels that only skep's containers, networks and nodes have, or a single `run`.
   private static final String MARKS =
       """
       run.attach compose.run.service compose.run.stack leaving swarm.id scratch-of ingress.ports
       host.ports network.first network.own-address network.id resolver wanted-name masked-ports
       volume.created-by image.digests image.pull-error marker marker.volume marker.created-by
       marker.created-at health-order outlives-stop handover.probe-for handover.awaited-ports
-      handover.early-check-ports restart-order
+      handover.early-check-ports restart-order rebooting reboot-due
       """;
 
   private static final String SKEP_LABEL = "Labels.skep.";

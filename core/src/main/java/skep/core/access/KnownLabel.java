@@ -97,6 +97,8 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
           new KnownLabel("skep.files.required", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.claimed-by", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.inventory-name", RESERVED, SetBy.SKEP),
+          new KnownLabel("skep.rebooting", RESERVED, SetBy.SKEP),
+          new KnownLabel("skep.reboot-due", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.swarm.id", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.scratch-of", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.ingress.ports", RESERVED, SetBy.SKEP),

@@ -14,7 +14,7 @@ import skep.core.access.KnownLabel.SetBy;
 import skep.view.DifferenceText;
 
 class KnownLabelTest {
-  /// Names of files and hosts, and a prefix by which the code recognizes several labels.
+  /// Names of files, hosts and a package, and a prefix by which the code recognizes several labels.
   private static final List<String> NO_LABELS =
       List.of(
           "skep.conf",
@@ -25,6 +25,7 @@ class KnownLabelTest {
           "skep.openrc",
           "skep.init",
           "skep.invalid",
+          "skep.project.",
           "skep.files.");
 
   @Test
