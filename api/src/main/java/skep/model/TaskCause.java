@@ -78,6 +78,8 @@ public record TaskCause(
     START_TIMEOUT,
     /// Was stopped because a `post_start` hook failed.
     HOOK_FAILED,
+    /// Runs in place, and does not start beside the other tool's containers in the subjects.
+    FOREIGN_CONTAINER,
     /// Any other error.
     OTHER;
 

@@ -19,6 +19,7 @@ import skep.cluster.engine.TaskMounts;
 import skep.cluster.loop.EventLoop;
 import skep.core.orchestrator.OrdersCodec;
 import skep.core.orchestrator.TaskOrders;
+import skep.core.store.TaskReason;
 import skep.model.ClusterObject;
 import skep.model.ContainerSpec;
 import skep.model.ManualState;
@@ -296,6 +297,9 @@ final class AssignedTask {
             && assigned.status().cause().kind() == CauseKind.CONTACT_LOST;
     if (isNoted || assigned.state().compareTo(seen.status().state()) > 0) {
       seen = seen.withStatus(assigned.status());
+      // After a restart of the daemon, the task still waits for a container that it has named.
+      var reported = new TaskReason(assigned.status().cause(), assigned.status().err());
+      seen = ForeignGuard.isCause(reported) ? seen.withVolumeProblem(reported) : seen;
     }
     if (OomKills.count(assigned.oomKills()) > OomKills.count(seen.oomKills())) {
       seen = seen.withOomKills(assigned.oomKills());

@@ -8,6 +8,7 @@ import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.engine.TaskContainer.Phase;
 import skep.core.orchestrator.TaskOrders;
+import skep.core.store.TaskReason;
 import skep.model.ComposeLabels;
 import skep.model.ContainerOrder;
 import skep.model.ContainerOrder.ContainerAction;
@@ -50,14 +51,15 @@ record ManualSteps(Task task, TaskOrders orders, Observation seen, Instant now) 
     } else if (!seen.isEngineReachable()) {
       return WAIT;
     } else if (seen.container().isEmpty()) {
-      return wasStopped() || wasRemoved || isCreatedAndGone() ? removed() : Optional.empty();
+      boolean isRemoved = wasStopped() || wasRemoved || isCreatedAndGone();
+      return isRemoved ? foreign().or(this::removed) : Optional.empty();
     }
     var container = seen.container().get();
     if (container.phase() == Phase.RUNNING) {
       return running(container);
     }
     return wasStopped() && !container.changedAt().isAfter(known().since())
-        ? stopped(container)
+        ? foreign().or(() -> stopped(container))
         : ended(container);
   }
 
@@ -170,6 +172,16 @@ record ManualSteps(Task task, TaskOrders orders, Observation seen, Instant now) 
         ? report(
             seen.status(),
             new ManualState(ManualPhase.RUNNING, container.changedAt(), done(true), ""))
+        : Optional.empty();
+  }
+
+  /// Reports that another tool has taken the service of a stopped task over, or no longer has it.
+  private Optional<TaskStep> foreign() {
+    var reason = Optional.of(seen.volumeProblem()).filter(ForeignGuard::isCause);
+    var status = reason.orElse(TaskReason.NONE).in(seen.status());
+    boolean wasForeign = seen.status().cause().kind() == CauseKind.FOREIGN_CONTAINER;
+    return wasStopped() && (wasForeign || reason.isPresent()) && !status.equals(seen.status())
+        ? Optional.of(TaskStep.report(status))
         : Optional.empty();
   }
 

@@ -23,7 +23,7 @@ import skep.model.Task.TaskStatus;
 /// @param busyMount a volume or host path of the task that a stopping container still writes
 /// @param busyPort a host port of the task that another task's container still has
 /// @param listening the ports of its container at the last probe
-/// @param volumeProblem why the last check of its volumes and files failed, if it did
+/// @param volumeProblem why the last check before its start failed, such as that of its volumes
 /// @param reportedAt when this agent last reported a status of the task
 /// @param oomKills counted from the engine's events, reported or not
 @RecordBuilder

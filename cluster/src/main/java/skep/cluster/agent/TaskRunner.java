@@ -62,6 +62,7 @@ final class TaskRunner {
   private final EarlyCheckRunner earlyChecks;
   private final HookRunner hooks;
   private final UnhealthyWatch unhealthy;
+  private final ForeignGuard foreign;
   private final RandomGenerator random;
   private final Outcome outcome;
   private final TreeMap<String, AssignedTask> tasks = new TreeMap<>();
@@ -126,6 +127,7 @@ final class TaskRunner {
     this.earlyChecks = new EarlyCheckRunner(loop, engine, this::advance);
     this.hooks = new HookRunner(loop, engine, this::changedInEngine);
     this.unhealthy = new UnhealthyWatch(loop, engine, this::advance);
+    this.foreign = new ForeignGuard(loop, engine);
     this.random = random;
     this.outcome = outcome;
   }
@@ -269,6 +271,7 @@ final class TaskRunner {
     }
     for (var task : tasks.values()) {
       task.retryName();
+      foreign.watch(task, () -> advance(task));
       if (task.seen().container().filter(c -> !present.contains(c.containerId())).isPresent()) {
         task.markStale();
       }
@@ -552,6 +555,11 @@ final class TaskRunner {
             problem ->
                 problem.isEmpty()
                     ? prepareFiles(task, operation)
+                    : CompletableFuture.completedFuture(problem))
+        .thenCompose(
+            problem ->
+                problem.isEmpty()
+                    ? foreign.check(task)
                     : CompletableFuture.completedFuture(problem))
         .thenCompose(
             ofData -> {

@@ -17,7 +17,7 @@ import skep.model.Task;
 import skep.model.TaskProbe;
 
 /// The container engine of one node. It handles only containers created by {@link #create}, which
-/// carry this swarm's labels; all others are never listed, stopped or removed.
+/// carry this swarm's labels; all others are never stopped or removed.
 ///
 /// No method blocks. Futures fail with {@link EngineException}; they and listeners are called on
 /// any thread. Every call has a time limit (a pull: 60 s without a byte).
@@ -33,6 +33,13 @@ public interface Engine {
   default CompletableFuture<Optional<TaskContainer>> containerOf(String taskId) {
     return containers()
         .thenApply(all -> all.stream().filter(each -> each.taskId().equals(taskId)).findFirst());
+  }
+
+  /// The containers, in any state, that Docker Compose or another swarm has made for this service
+  /// of a Compose project.
+  default CompletableFuture<List<ForeignContainer>> foreignContainers(
+      String project, String service) {
+    return CompletableFuture.completedFuture(List.of());
   }
 
   /// Pulls the task's image if it is absent or named by a tag without a digest, unless its pull
@@ -198,6 +205,11 @@ public interface Engine {
     /// Nothing was run: the container has no check, or one with a start interval.
     LEFT_TO_ENGINE
   }
+
+  /// One of [#foreignContainers].
+  ///
+  /// @param isRunning also true while it is paused or about to be restarted
+  record ForeignContainer(String name, boolean isRunning) {}
 
   /// A container that is not a task of the swarm.
   ///

@@ -80,7 +80,8 @@ final class PlannedGaps {
   /// Whether the task will not run until somebody acts.
   private static boolean isStuck(Task task) {
     return switch (task.status().cause().kind()) {
-      case CONSTRAINTS, NO_NODE, VOLUME_BLOCKED, CONTACT_LOST, START_TIMEOUT -> true;
+      case CONSTRAINTS, NO_NODE, VOLUME_BLOCKED, CONTACT_LOST, START_TIMEOUT, FOREIGN_CONTAINER ->
+          true;
       default -> false;
     };
   }

@@ -44,6 +44,7 @@ import skep.cluster.engine.HookCommands;
 import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskNetworks;
 import skep.cluster.engine.TaskStreams;
+import skep.core.orchestrator.ContainerLabels;
 import skep.core.overlay.plan.BridgeNetwork;
 import skep.model.ContainerHooks.Hook;
 import skep.model.Fields;
@@ -233,6 +234,22 @@ public final class DockerEngine implements Engine, AutoCloseable {
             ids(Map.of(Labels.SWARM_ID, clusterId, Labels.TASK_ID, taskId)).stream()
                 .findFirst()
                 .flatMap(this::inspectIfPresent));
+  }
+
+  @Override
+  public CompletableFuture<List<ForeignContainer>> foreignContainers(
+      String project, String service) {
+    var labels = Map.of(ContainerLabels.PROJECT, project, ContainerLabels.SERVICE, service);
+    return async(
+        () ->
+            client.listContainersCmd().withShowAll(true).withLabelFilter(labels).exec().stream()
+                .filter(found -> Labels.areForeign(found.getLabels(), clusterId))
+                .map(
+                    found ->
+                        new ForeignContainer(
+                            found.getNames()[0].replaceFirst(".*/", ""),
+                            !List.of("created", "exited", "dead").contains(found.getState())))
+                .toList());
   }
 
   private Optional<TaskContainer> inspectIfPresent(String containerId) {

@@ -1,6 +1,8 @@
 package skep.cluster.engine.docker;
 
+import java.util.Map;
 import skep.cluster.engine.TaskContainer;
+import skep.core.orchestrator.ContainerLabels;
 import skep.core.overlay.plan.BridgeNetwork;
 
 /// Labels of a task's container. The `com.docker.swarm` labels are those of Docker's swarm mode, so
@@ -50,4 +52,12 @@ final class Labels {
   static final String PULL_ERROR = "skep.image.pull-error";
 
   private Labels() {}
+
+  /// Whether Docker Compose or another swarm has made the container. A plain container inherits the
+  /// project and service from an image that Compose has built, but not the hash.
+  static boolean areForeign(Map<String, String> labels, String swarmId) {
+    return !swarmId.equals(labels.get(SWARM_ID))
+        && (labels.containsKey(SWARM_ID)
+            || labels.containsKey(ContainerLabels.PREFIX + "config-hash"));
+  }
 }

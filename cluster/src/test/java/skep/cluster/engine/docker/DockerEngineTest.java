@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -26,6 +27,7 @@ import skep.cluster.engine.Engine;
 import skep.cluster.engine.Engine.CheckOutcome;
 import skep.cluster.engine.Engine.Connection;
 import skep.cluster.engine.Engine.EngineException;
+import skep.cluster.engine.Engine.ForeignContainer;
 import skep.cluster.engine.EngineContract;
 import skep.cluster.engine.HealthCheckContract;
 import skep.cluster.engine.TaskContainer;
@@ -428,6 +430,34 @@ class DockerEngineTest implements TaskStreamsContract, HealthCheckContract {
     assertThat(exited(stopped).isInterrupted()).isTrue();
     EngineContract.get(engine.remove(finished));
     EngineContract.get(engine.remove(stopped));
+  }
+
+  @Test
+  void foreign_containers_are_those_of_compose_or_another_swarm() throws Exception {
+    var service = "-l com.docker.compose.project=shop -l com.docker.compose.service=";
+    var hash = " -l com.docker.compose.config-hash=1";
+    var labels =
+        Map.of(
+            "of-compose", service + "db" + hash,
+            "of-other-swarm", service + "db -l skep.swarm.id=other",
+            "of-other-service", service + "web" + hash,
+            "of-built-image", service + "db",
+            "of-this-swarm", service + "db -l skep.swarm.id=swarm-of-this-test" + hash);
+    for (var each : labels.entrySet()) {
+      host.docker(
+          "create --network none --name %s %s %s /bin/busybox sleep 60"
+              .formatted(each.getKey(), each.getValue(), DockerHost.IMAGE));
+    }
+    try {
+      host.docker("start of-compose");
+
+      assertThat(EngineContract.get(engine.foreignContainers("shop", "db")))
+          .containsExactlyInAnyOrder(
+              new ForeignContainer("of-compose", true),
+              new ForeignContainer("of-other-swarm", false));
+    } finally {
+      host.docker("rm -f " + String.join(" ", labels.keySet()));
+    }
   }
 
   @Test

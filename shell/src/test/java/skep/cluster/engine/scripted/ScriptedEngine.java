@@ -39,6 +39,9 @@ public final class ScriptedEngine extends EmbeddedEngine {
 
   private final ScriptedLogins logins = new ScriptedLogins();
 
+  private final Map<String, CompletableFuture<List<ForeignContainer>>> foreign =
+      new ConcurrentHashMap<>();
+
   private volatile Optional<String> fullDisk = Optional.empty();
   private volatile boolean refusesInspections;
 
@@ -81,6 +84,18 @@ public final class ScriptedEngine extends EmbeddedEngine {
   /// While the agent cannot inspect containers, it reports no change of them.
   public void refuseInspections(boolean refuses) {
     refusesInspections = refuses;
+  }
+
+  /// Sets the engine's response to [#foreignContainers] for one service.
+  public void foreign(
+      String project, String service, CompletableFuture<List<ForeignContainer>> response) {
+    foreign.put(project + "/" + service, response);
+  }
+
+  @Override
+  public CompletableFuture<List<ForeignContainer>> foreignContainers(
+      String project, String service) {
+    return foreign.getOrDefault(project + "/" + service, super.foreignContainers(project, service));
   }
 
   public void fillDisk(boolean isFull) {
