@@ -16,6 +16,8 @@ public enum ProblemKind {
   OOM_KILL(Subject.SERVICE),
   /// A scheduled job has missed a time, because its last run has not ended.
   RUNS_SKIPPED(Subject.SERVICE),
+  /// Another tool, such as Docker Compose, has a container for a service that runs in place.
+  FOREIGN_CONTAINER(Subject.SERVICE),
   NODE_DOWN(Subject.NODE),
   /// The node is not ready, and does not count as down yet.
   NODE_SILENT(Subject.NODE),

@@ -3,10 +3,16 @@ package skep.view;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import skep.model.BackupInfo;
 import skep.model.BackupResult;
+import skep.model.Constraint;
+import skep.model.Node;
+import skep.model.Node.Availability;
+import skep.model.NodeAbility;
 import skep.model.RetiredCopy;
 import skep.model.StandbyInfo;
 import skep.model.VolumeInfo;
@@ -169,6 +175,28 @@ public final class StandbyText {
     boolean isDoubted = volume.backup().flatMap(BackupInfo::doubt).isPresent();
     return age(last.takenAt().orElseThrow(), now)
         + (isDoubted ? " old, but may lack data" : " old");
+  }
+
+  /// The node on which to restore `last`. It must be able to read the backup and to run the
+  /// volume's services, or the leader refuses. The home is best, then the node of the standby copy.
+  public static Optional<Node> restoreNode(
+      VolumeInfo volume, BackupResult last, List<ServiceHealth> services, Collection<Node> nodes) {
+    var constraints =
+        services.stream()
+            .filter(row -> volume.services().contains(row.name()))
+            .flatMap(row -> row.service().spec().taskTemplate().placement().constraints().stream())
+            .toList();
+    var homes = volume.copies(CopyRole.HOME).stream().map(CopyInfo::node).toList();
+    var standby = volume.standby().map(StandbyInfo::node).orElse("");
+    return nodes.stream()
+        .filter(node -> NodeAbility.of(node).takesWork() && Constraint.allMet(constraints, node))
+        .filter(node -> node.spec().availability() == Availability.ACTIVE)
+        .filter(node -> !last.isOnNode() || node.name().equals(last.node()))
+        .min(
+            Comparator.comparing((Node node) -> !homes.contains(node.name()))
+                .thenComparing(node -> !node.name().equals(standby))
+                .thenComparing(node -> NodeAbility.of(node) == NodeAbility.DISK_FULL)
+                .thenComparing(Node::name, NaturalOrder.ORDER));
   }
 
   /// @param node gets the data, unless only one can read the repository

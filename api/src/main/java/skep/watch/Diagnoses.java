@@ -11,6 +11,7 @@ import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Node;
 import skep.model.VolumeInfo;
+import skep.model.VolumeInfo.VolumeState;
 import skep.view.NodeHealth;
 import skep.view.Problem;
 import skep.view.ProblemKind;
@@ -35,6 +36,7 @@ record Diagnoses(
           .filter(node -> problem.kind() == ProblemKind.NODE_DOWN && node.id().equals(problem.id()))
           .forEach(node -> deadNode(node, problem).ifPresent(found::add));
     }
+    data.volumes().forEach(volume -> missingData(volume).ifPresent(found::add));
     release().ifPresent(found::add);
     if (!unexplained(found).isEmpty()) {
       disturbance(unexplained(found)).ifPresent(found::add);
@@ -48,6 +50,7 @@ record Diagnoses(
         dependency(problem, open).ifPresent(found::add);
       }
     }
+    project.forEach(row -> absence(row, unexplained(found)).ifPresent(found::add));
     // A task's failure names its own cause, but that of a request does not.
     for (var problem : unexplained(found)) {
       if (problem.kind() == ProblemKind.ROUTE_FAILING) {
@@ -115,6 +118,27 @@ record Diagnoses(
               .formatted(needed.getFirst().name());
     }
     return Optional.of(new Diagnosis(cause, remedy, command, consequences, Optional.of(problem)));
+  }
+
+  /// The home of a volume answers and lacks the data, which a copy can replace.
+  private Optional<Diagnosis> missingData(VolumeInfo volume) {
+    var users = volume.services();
+    if (volume.state() != VolumeState.MISSING || users.stream().noneMatch(this::isOwn)) {
+      return Optional.empty();
+    }
+    var caused = new ArrayList<>(problems);
+    caused.removeIf(it -> !isOwn(it) || !(users.contains(it.name()) || failsWithout(it, users)));
+    caused.add(consequence(ProblemKind.VOLUME_UNAVAILABLE, volume.name(), volume.problem(), users));
+    caused.addAll(waiters(users));
+    return VolumeCure.first(List.of(volume), project, nodes, now)
+        .map(
+            cure ->
+                new Diagnosis(
+                    "the data of volume %s is missing".formatted(volume.name()),
+                    "Bring its disk back if you can. Otherwise %s.".formatted(cure.text()),
+                    cure.command(),
+                    caused,
+                    Optional.empty()));
   }
 
   /// Returns the volumes of the subjects, and then those of their dependencies.
@@ -216,6 +240,24 @@ record Diagnoses(
                     "skep volume inspect --pretty " + volume.name(),
                     failures,
                     Optional.empty()));
+  }
+
+  /// A service that is stopped, starting or taken over, while its route or its dependents fail.
+  private Optional<Diagnosis> absence(ServiceHealth row, List<Problem> failures) {
+    var own = List.of(row.name());
+    var caused = new ArrayList<>(failures);
+    caused.removeIf(it -> !it.services().getFirst().equals(row.name()) && !failsWithout(it, own));
+    if (caused.isEmpty() || row.running() > 0) {
+      return Optional.empty();
+    }
+    var foreign = ForeignContainers.problem(row);
+    if (foreign.isPresent()) {
+      caused.addFirst(foreign.get());
+      var cause = "another tool has taken %s over".formatted(row.name());
+      return Optional.of(new Diagnosis(cause, "", foreign.get().fix(), caused, Optional.empty()));
+    }
+    return DownService.of(row)
+        .map(it -> new Diagnosis(it.text(), "", it.command(), caused, Optional.empty()));
   }
 
   /// The failures of the project that none of `found` explains, and no update is blamed for.

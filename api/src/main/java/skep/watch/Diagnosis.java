@@ -26,8 +26,8 @@ public record Diagnosis(
     consequences = List.copyOf(consequences);
   }
 
-  /// Groups the result of [ProblemList] by cause: dead nodes, a blamed release, silent nodes,
-  /// restores, dependencies.
+  /// Groups the result of [ProblemList] by cause: dead nodes, missing data, a blamed release,
+  /// silent nodes, restores, failing dependencies, stopped services.
   ///
   /// @param project the services of one project, or a single service that is in none
   /// @param subjects names of the services that were asked about; their data is recovered first

@@ -322,6 +322,11 @@ public final class ProblemList {
   }
 
   private void service(ServiceHealth health) {
+    var foreign = ForeignContainers.problem(health);
+    if (foreign.isPresent()) {
+      problems.add(foreign.get());
+      return;
+    }
     if (!isUnwell(health)) {
       health
           .service()

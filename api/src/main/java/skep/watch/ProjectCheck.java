@@ -14,10 +14,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import skep.client.RevisionInfo;
 import skep.client.SwarmStatus;
-import skep.model.ComposeLabels;
 import skep.model.Deployment;
 import skep.model.Node;
-import skep.model.RunState;
 import skep.model.Service;
 import skep.spec.DataMounts;
 import skep.spec.ProjectData;
@@ -195,21 +193,9 @@ public final class ProjectCheck {
     if (staleness(swarm).isPresent()) {
       return false;
     }
-    var down =
-        project.services().stream()
-            .filter(row -> isDown(row) || !row.stoppedByHand().isEmpty())
-            .toList();
-    for (var row : down) {
-      boolean isByHand = !row.stoppedByHand().isEmpty();
-      var text =
-          isByHand
-              ? "%s was stopped by hand (%s tasks run)".formatted(row.name(), row.count())
-              : "%s is %s".formatted(row.name(), row.word());
-      boolean canStart =
-          isByHand || (row.desired() == 0 && row.service().spec().mode().isReplicated());
-      var next = (canStart ? "skep start " : "skep why ") + row.name();
-      sheet.add(StatusTopic.HEALTH, row.name(), FAILING, text, next);
-    }
+    var down = project.services().stream().flatMap(row -> DownService.of(row).stream()).toList();
+    down.forEach(
+        it -> sheet.add(StatusTopic.HEALTH, it.service(), FAILING, it.text(), it.command()));
     var paused =
         project.services().stream()
             .filter(row -> row.tasks().stream().anyMatch(it -> it.task().isPaused()))
@@ -219,23 +205,6 @@ public final class ProjectCheck {
       sheet.add(StatusTopic.HEALTH, row.name(), FAILING, row.name() + " is paused", next);
     }
     return !down.isEmpty() || !paused.isEmpty();
-  }
-
-  /// A service that was deployed without replicas, or has completed, is missed only by the clients
-  /// of its ports.
-  private static boolean isDown(ServiceHealth row) {
-    boolean hasClients = !row.service().ports().isEmpty();
-    boolean isJob = row.service().spec().mode().isJob();
-    return switch (row.state()) {
-      case STOPPED, STOPPING ->
-          row.desired() == 0
-              && (hasClients
-                  || RunState.of(row.service()).wasStopped()
-                  || ComposeLabels.isCreated(row.service().labels()));
-      case COMPLETE -> hasClients && !isJob;
-      case STARTING, UPDATING -> row.running() == 0 && !isJob;
-      case RUNNING, SCHEDULED, PENDING, PAUSED, FAILING -> false;
-    };
   }
 
   private void data() {

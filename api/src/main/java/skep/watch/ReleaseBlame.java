@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import skep.client.RouteInfo;
 import skep.model.Node;
 import skep.model.Node.NodeState;
@@ -99,7 +100,8 @@ record ReleaseBlame(
     boolean isFromRelease =
         switch (problem.kind()) {
           // Any service of the release may have broken the route.
-          case ROUTE_FAILING -> isOnProbation(release, failingSince(problem));
+          case ROUTE_FAILING ->
+              isOnProbation(release, failingSince(problem)) && !wasStopped(release, row);
           case SERVICE_FAILING, SERVICE_PENDING, UPDATE_PAUSED -> hasBroken(release, row);
           case DEPLOYMENT_STALLED -> release.unproven().contains(row.name());
           default -> false;
@@ -169,10 +171,23 @@ record ReleaseBlame(
     if (dependency.state() != ServiceState.RUNNING) {
       return dependency.trouble().isEmpty() || !hasBroken(release, dependency);
     }
+    return hasJustStarted(release, dependency);
+  }
+
+  /// Whether somebody has stopped the service or taken it over, or had until a moment ago.
+  private boolean wasStopped(SuspectRelease release, ServiceHealth row) {
+    return row.state() != ServiceState.UPDATING
+        && (DownService.of(row).isPresent()
+            || ForeignContainers.problem(row).isPresent()
+            || (row.state() == ServiceState.RUNNING && hasJustStarted(release, row)));
+  }
+
+  /// Whether a container has started a moment ago, and not as a part of the release.
+  private boolean hasJustStarted(SuspectRelease release, ServiceHealth service) {
     var settled = release.judgedAt().orElse(now);
-    return dependency.tasks().stream()
+    return service.tasks().stream()
         .filter(TaskHealth::isRunning)
-        .map(row -> row.task().createdAt())
+        .flatMap(row -> Stream.of(row.task().createdAt(), row.task().status().manual().since()))
         .anyMatch(start -> start.isAfter(settled) && start.plus(AFTERMATH).isAfter(now));
   }
 

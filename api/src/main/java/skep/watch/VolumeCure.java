@@ -2,21 +2,16 @@ package skep.watch;
 
 import java.time.Instant;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import skep.model.BackupInfo;
-import skep.model.Constraint;
 import skep.model.Node;
-import skep.model.Node.Availability;
-import skep.model.Node.NodeState;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
-import skep.view.NaturalOrder;
 import skep.view.ServiceHealth;
 import skep.view.StandbyText;
 
-/// The way to continue with a volume whose home is down that loses the least data.
+/// The way to continue with a volume whose data is out of reach that loses the least data.
 ///
 /// @param text what to do and what that loses, as an imperative
 record VolumeCure(String text, String command) {
@@ -44,8 +39,8 @@ record VolumeCure(String text, String command) {
       return Optional.of(new VolumeCure(text, StandbyText.promoteCommand(volume)));
     }
     var backup = StandbyText.restorable(volume);
-    var target = standby.map(copy -> copy.node()).or(() -> target(volume, services, nodes));
-    if (backup.isEmpty() || target.isEmpty()) {
+    var target = backup.flatMap(last -> StandbyText.restoreNode(volume, last, services, nodes));
+    if (target.isEmpty()) {
       return Optional.empty();
     }
     var text =
@@ -54,23 +49,7 @@ record VolumeCure(String text, String command) {
                 StandbyText.age(backup.get().takenAt().orElseThrow(), now),
                 volume.backup().flatMap(BackupInfo::doubt).isPresent() ? " and may lack data" : "");
     return Optional.of(
-        new VolumeCure(text, StandbyText.restoreCommand(volume, backup.get(), target.get())));
-  }
-
-  /// Returns the name of a node that takes tasks, if possible one that may run the services.
-  private static Optional<String> target(
-      VolumeInfo volume, List<ServiceHealth> services, Collection<Node> nodes) {
-    var constraints =
-        services.stream()
-            .filter(row -> volume.services().contains(row.name()))
-            .flatMap(row -> row.service().spec().taskTemplate().placement().constraints().stream())
-            .toList();
-    return nodes.stream()
-        .filter(node -> node.status().state() == NodeState.READY)
-        .filter(node -> node.spec().availability() == Availability.ACTIVE)
-        .min(
-            Comparator.comparing((Node node) -> !Constraint.allMet(constraints, node))
-                .thenComparing(Node::name, NaturalOrder.ORDER))
-        .map(Node::name);
+        new VolumeCure(
+            text, StandbyText.restoreCommand(volume, backup.get(), target.get().name())));
   }
 }

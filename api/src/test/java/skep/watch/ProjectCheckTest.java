@@ -134,7 +134,7 @@ final class ProjectCheckTest {
           'PassedAt' => 'NextRun':'2026-01-01T04:00:00Z',$0 | GAP     | verification is overdue                | backup --verify -p shop
           'PassedAt' => 'Failure':'3 files differ',$0       | FAILING | verification failed: 3 files differ    | backup --verify -p shop
           'Destination':'[^']*' => 'Node':'n1','Destination':'/b' | NOTE | in a directory of n1             | -
-          'State':'ok' => 'State':'missing','Problem':'it is gone' | FAILING | it is gone                   | volume inspect --pretty shop_db
+          'State':'ok' => 'State':'missing','Problem':'it is gone' | FAILING | it is gone                   | volume promote shop_db
           'Backup' => 'X' & 'Standby' => 'Y' & 'local' => 'scratch' | NOTE   | scratch data                           | -
           'Backup' => 'X' & 'Standby' => 'Y' & 'local' => 'shared' | GAP     | cannot back up shared storage          | up
           'Backup' => 'X' & 'Standby' => 'Y' & 'local' => 'shared' & 'Labels':\\{ => $0'skep.compose.no-backup':'shop_db', | NOTE | excluded | -
@@ -218,7 +218,8 @@ final class ProjectCheckTest {
           """
           ('ID':'db1'.*'State':)'running' => $1'failed' | shop_db fails, and shop_web depends on it | service logs shop_db
           DEAD                                          | standby copy on docker-node03, which is 52s old | volume promote shop_db
-          DEAD & 'Standby' => 'X'                       | restore the last backup, which is 35m old | volume restore --node docker-node02 shop_db
+          DEAD & 'Standby' => 'X'                       | No standby copy or backup can replace its data now | node wait docker-node01
+          DEAD & 'Standby' => 'X' & 'node.id==n1' => 'node.id!=n3' & 'no suitable node' => 'volume shop_db is away' & 'State':'ok' => $0,'Problem':'away' | restore the last backup, which is 35m old | volume restore --node docker-node02 shop_db
           """)
   void a_failing_route_points_to_the_cause_behind_it(String edits, String text, String next)
       throws IOException {

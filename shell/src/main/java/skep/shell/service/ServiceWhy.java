@@ -142,7 +142,9 @@ public final class ServiceWhy {
     health.tasks().forEach(this::oomKills);
     var ended = health.slots().stream().map(List::getFirst).filter(this::keepsSlotEmpty).toList();
     ended.forEach(this::ended);
-    if (ended.stream().anyMatch(row -> whyNotRestarted(row.task()).isPresent())) {
+    // A one-shot, such as a migration, belongs to its release: only a deployment runs it again.
+    if (!ComposeOrder.of(service.spec()).isOneShot()
+        && ended.stream().anyMatch(row -> whyNotRestarted(row.task()).isPresent())) {
       boolean isKept =
           ended.stream().allMatch(it -> RunState.of(it.task().status()).exit().isPresent());
       var command =
@@ -308,7 +310,8 @@ public final class ServiceWhy {
       var start = "was stopped by hand; `skep start %s` starts it".formatted(task.serviceName());
       var waits =
           current.error().isEmpty() ? "waits for its node or its dependencies" : current.error();
-      line(current.name() + "  " + (task.isToStart() ? "is to start again: " + waits : start));
+      var stopped = current.error().isEmpty() ? start : "is stopped: " + current.error();
+      line(current.name() + "  " + (task.isToStart() ? "is to start again: " + waits : stopped));
       return;
     }
     if (current.isUnhealthy()) {

@@ -53,6 +53,7 @@ public enum DoctorCheck {
       CheckScope.LISTED,
       ProblemKind.SERVICE_FAILING,
       ProblemKind.SERVICE_PENDING,
+      ProblemKind.FOREIGN_CONTAINER,
       ProblemKind.UPDATE_PAUSED,
       ProblemKind.OOM_KILL,
       ProblemKind.RUNS_SKIPPED),

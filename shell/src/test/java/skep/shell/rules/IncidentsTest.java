@@ -102,6 +102,35 @@ final class IncidentsTest {
   }
 
   @Test
+  void a_home_without_its_data_is_cured_by_the_promotion() throws IOException {
+    skep("volume update --standby 5m shop_data").exits(0);
+    var copied = "volume inspect -f '{{if .Standby.AsOf}}whole{{end}}' shop_data";
+    swarm.await("a standby copy", () -> swarm.skep(copied).out().contains("whole"));
+    skep("stop db").exits(0);
+    swarm.await("the database has stopped", () -> swarm.running("shop_db").isEmpty());
+    swarm.killDaemon(2);
+    swarm.engine(2).volumes().remove("shop_data").join();
+    swarm.startDaemon(2);
+    skep("start -d db").exits(0);
+    swarm.pass(Duration.ofSeconds(30));
+
+    assertThat(commands()).containsExactly("skep volume promote shop_data");
+    assertThat(skep("why db").out()).startsWith("problem: the data of volume shop_data is missing");
+  }
+
+  @Test
+  void a_stopped_dependency_is_the_cause_of_what_fails_without_it() {
+    skep("stop db").exits(0);
+    for (int i = 0; i < 2; i++) {
+      var web = swarm.container("shop_web");
+      web.run("exit 1");
+      swarm.awaitContainer("shop_web", List.of(web));
+    }
+
+    assertIncident("shop_db is stopped", "skep start shop_db", "web");
+  }
+
+  @Test
   void a_dead_host_without_a_copy_has_to_come_back() throws IOException {
     killTheHostOfTheDatabase();
 

@@ -5,13 +5,11 @@ import static skep.view.StandbyText.isLost;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import skep.model.BackupInfo;
 import skep.model.BackupResult;
-import skep.model.Constraint;
 import skep.model.RetiredCopy;
 import skep.model.StandbyInfo;
 import skep.model.VolumeInfo;
@@ -44,7 +42,7 @@ record VolumeRepairs(DashRows rows, VolumeInfo volume) {
           .filter(copy -> copy.exists() && copy.nodeState().equals(CopyInfo.READY))
           .forEach(copy -> steps.add(home(copy)));
     }
-    if (isLost(volume) && steps.isEmpty()) {
+    if (isLost(volume) && steps.isEmpty() && StandbyText.restorable(volume).isEmpty()) {
       steps.add(empty());
     }
     if (volume.problem().isEmpty() && DivergedText.trouble(volume).isPresent()) {
@@ -110,22 +108,10 @@ record VolumeRepairs(DashRows rows, VolumeInfo volume) {
         Start.ASKS);
   }
 
-  /// A node that can read the backup: if possible one that may run the services, then the home,
-  /// then that of the standby copy, as the problem advises, then the least busy.
   private Optional<NodeHealth> target(BackupResult last) {
-    var constraints =
-        rows.services().stream()
-            .filter(row -> volume.services().contains(row.name()))
-            .flatMap(row -> Repairs.constraints(row).stream())
-            .toList();
-    return rows.nodes().stream()
-        .filter(node -> node.isReady() && (!last.isOnNode() || node.name().equals(last.node())))
-        .min(
-            Comparator.comparing((NodeHealth node) -> !Constraint.allMet(constraints, node.node()))
-                .thenComparing(node -> volume.copyOn(node.node().id()).isEmpty())
-                .thenComparing(
-                    node -> volume.standby().filter(it -> it.node().equals(node.name())).isEmpty())
-                .thenComparingInt(NodeHealth::running));
+    return StandbyText.restoreNode(
+            volume, last, rows.services(), rows.swarm().objects().nodes().values())
+        .flatMap(node -> rows.health().node(node.id()));
   }
 
   private RepairStep home(CopyInfo copy) {

@@ -99,6 +99,15 @@ final class RouteBlameTest {
     data = new SwarmData(List.of(ModelJson.read(VolumeInfo.class, json)), List.of());
   }
 
+  private void scale(long replicas) {
+    var web = world.state().services().values().iterator().next();
+    var labels = new TreeMap<>(web.spec().labels());
+    labels.compute(ServiceMode.STOPPED_LABEL, (_, _) -> replicas == 0 ? "1" : null);
+    var spec = web.spec().withMode(ServiceMode.replicated(replicas)).withLabels(labels);
+    world.ask(new ControlRequest.UpdateService(web.id(), web.version().index(), spec));
+    world.run().pass(Duration.ofSeconds(5));
+  }
+
   private void rollBack(long blamedAt) {
     world.ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, blamedAt));
     settle();
@@ -120,6 +129,8 @@ final class RouteBlameTest {
           a silent host       | n1 does not answer     | node wait n1
           a missing manager   | n1 does not answer     | node wait n1
           a host has died     | does not know why      | service logs shop_web
+          it was stopped      | shop_web is stopped    | start shop_web
+          it has just started | does not know why      | service logs shop_web
           a restore           | is being replaced      | volume inspect --pretty shop_db
           """)
   void the_release_is_blamed_only_if_nothing_else_explains_the_errors(
@@ -144,6 +155,11 @@ final class RouteBlameTest {
         world.nodes("n2").nodeState("n1", NodeState.DOWN);
         sessions = List.of("n2");
         settle();
+      }
+      case "it was stopped" -> scale(0);
+      case "it has just started" -> {
+        scale(0);
+        scale(1);
       }
       case "a restore" -> restore(world.now().minusSeconds(5));
       default -> {}
