@@ -205,6 +205,7 @@ public sealed interface ControlRequest {
   /// @param canary for all services that it changes, in place of their own rules
   /// @param edits whether it only edits the deployed versions, which stay held or on trial
   /// @param images references `name@digest` of the pushed images that get these names
+  /// @param blamedAt as in [RollBack]
   record DeployTerms(
       Optional<String> basis,
       boolean interrupts,
@@ -212,7 +213,19 @@ public sealed interface ControlRequest {
       Optional<CanaryRule> canary,
       VisitorTerms visitors,
       boolean edits,
-      List<String> images) {}
+      List<String> images,
+      long blamedAt) {
+    public DeployTerms(
+        Optional<String> basis,
+        boolean interrupts,
+        boolean changesSite,
+        Optional<CanaryRule> canary,
+        VisitorTerms visitors,
+        boolean edits,
+        List<String> images) {
+      this(basis, interrupts, changesSite, canary, visitors, edits, images, 0);
+    }
+  }
 
   /// Stores a volume's settings. An Engine creates the volume with its first task.
   ///

@@ -107,7 +107,7 @@ final class ServiceRequests {
         update.isRollback() ? service : ScheduleRules.requested(service, given),
         given,
         update.isRollback());
-    if (update.isRollback()) {
+    if (update.isRollback() || update.blamedAt() > 0) {
       BadReleases.leave(draft, service, update.blamedAt());
     }
     if (!isInDeployment && service.rules().deploysInOrder()) {

@@ -356,7 +356,8 @@ final class StackDeployment {
           Service.KIND,
           spec.name(),
           details,
-          new ControlRequest.UpdateService(old.id(), old.version().index(), next));
+          new ControlRequest.UpdateService(
+              old.id(), old.version().index(), next, false, wanted.terms().blamedAt()));
     }
     if (isRetry) {
       handler.services().retryUpdate(old.id());

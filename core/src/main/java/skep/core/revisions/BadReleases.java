@@ -17,7 +17,7 @@ import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;
 import skep.model.SuspectRelease;
 
-/// Names the releases that can be blamed, and remembers the blamed ones that a rollback has left.
+/// Names the releases that can be blamed, and remembers the blamed ones that were left.
 public final class BadReleases {
   /// Older releases that have succeeded are not examined, which keeps the swarm's status cheap.
   private static final Duration SUSPECT_FOR = Duration.ofDays(1);
@@ -92,10 +92,10 @@ public final class BadReleases {
         .findFirst();
   }
 
-  /// Marks the version that a rollback leaves, if it is part of a current release that is blamed or
-  /// has failed.
+  /// Marks the version that a rollback or a deployment leaves, if it is part of a current release
+  /// that is blamed or has failed.
   ///
-  /// @param service as it was before the rollback
+  /// @param service as it was before
   /// @param blamedAt the revision of the state in which the release was blamed; 0 if it is not
   public static void leave(Draft draft, Service service, long blamedAt) {
     var state = draft.state();
@@ -130,9 +130,6 @@ public final class BadReleases {
         .filter(revision -> Revisions.isSame(revision.spec(), target))
         .findFirst()
         .filter(ServiceRevision::isBad)
-        .map(
-            bad ->
-                "revision %d of %s turned out bad, and was rolled back"
-                    .formatted(bad.number(), service.name()));
+        .map(bad -> "revision %d of %s turned out bad".formatted(bad.number(), service.name()));
   }
 }

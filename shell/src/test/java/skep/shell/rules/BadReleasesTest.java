@@ -111,6 +111,27 @@ final class BadReleasesTest {
   }
 
   @Test
+  void a_blamed_release_that_a_deployment_has_replaced_is_passed_over() throws IOException {
+    deploy(1, 2);
+    crash();
+    deploy(3);
+
+    assertThat(skep("rollback --dry-run").out()).contains("to revision 1:");
+  }
+
+  @Test
+  void why_does_not_advise_to_repeat_a_migration() throws IOException {
+    project.compose(
+        withMigration(1, "replicated")
+            .replace("*base, environment", "*base, command: exit 0, environment"));
+    skep("up").exits(0);
+
+    assertThat(skep("why shop").out())
+        .contains("shop_migrate.1  completed")
+        .doesNotContain("start it again");
+  }
+
+  @Test
   void a_service_warns_before_it_returns_to_a_bad_version() throws IOException {
     deploy(1, 2);
     crash();

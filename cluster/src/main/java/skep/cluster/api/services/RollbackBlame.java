@@ -10,12 +10,13 @@ import skep.view.ServiceHealth;
 import skep.view.TaskHealth;
 import skep.watch.ProblemList;
 
-/// Asks the list of problems whether the release that a rollback is about to leave is blamed.
+/// Asks the list of problems whether the release that a rollback or a deployment is about to leave
+/// is blamed.
 final class RollbackBlame {
   private RollbackBlame() {}
 
-  /// Completes with the revision of the state in which it is blamed, or else with 0. A rollback
-  /// does not fail because the reports are unavailable.
+  /// Completes with the revision of the state in which it is blamed, or else with 0. A request does
+  /// not fail because the reports are unavailable.
   ///
   /// @param name of the stack or service
   static CompletableFuture<Long> read(ManagerAccess manager, String name, boolean isStack) {

@@ -131,6 +131,14 @@ public final class StackEndpoints {
   /// Makes a stack have the objects of a document, and answers with the changes.
   private static CompletableFuture<ApiResponse> deployStack(ClusterWrites writes, Call call) {
     var given = call.body(StackDocument.class);
+    return call.flag("dryRun")
+        ? deployStack(writes, call, given, 0)
+        : RollbackBlame.read(writes.manager(), call.id(), true)
+            .thenCompose(blamedAt -> deployStack(writes, call, given, blamedAt));
+  }
+
+  private static CompletableFuture<ApiResponse> deployStack(
+      ClusterWrites writes, Call call, StackDocument given, long blamedAt) {
     var request =
         new ControlRequest.DeployStack(
             call.id(),
@@ -149,7 +157,8 @@ public final class StackEndpoints {
                 call.request().query("canary").map(StackEndpoints::canary),
                 new VisitorTerms(urlTimeout(call), call.flag("takeBack")),
                 call.flag("edit"),
-                given.images()));
+                given.images(),
+                blamedAt));
     var before = writes.manager().state();
     var changes =
         call.flag("dryRun")
