@@ -244,8 +244,10 @@ public final class Operator {
     var urgent = new ArrayList<String>();
     var gaps = new ArrayList<String>();
     boolean isStatus = screen.line().startsWith("status");
+    boolean isDoctor = screen.line().equals("doctor");
+    var previous = "";
     // The table of `doctor` and the notes of `status` advise nothing.
-    var section = isStatus || screen.line().equals("doctor") ? new ArrayList<String>() : urgent;
+    var section = isStatus || isDoctor ? new ArrayList<String>() : urgent;
     for (var row : screen.text().lines().toList()) {
       var state = STATUS_LINE.matcher(row).results().map(it -> it.group(1)).findFirst().orElse("");
       if (row.startsWith(" X ") || (isStatus && List.of("FAILING", "UNKNOWN").contains(state))) {
@@ -255,7 +257,11 @@ public final class Operator {
       } else if (isStatus && !state.isEmpty()) {
         section = new ArrayList<>();
       }
-      if (!isStatus || row.contains("$ skep ")) {
+      // The details of `why` list all ways out, among which a person has to choose.
+      boolean isChoice =
+          !isDoctor && row.matches(" +.*: skep .*") && !previous.startsWith("problem: ");
+      previous = row;
+      if (isStatus ? row.contains("$ skep ") : !isChoice) {
         section.addAll(ADVICE.matcher(row).results().map(it -> eitherGroup(it).strip()).toList());
       }
     }

@@ -99,12 +99,16 @@ final class SimCluster {
 
   /// One manager and workers, whose names are IP addresses, as the proxy's code needs them.
   static SimCluster withAddresses(SimScheduler world, int hostCount) {
+    return withAddresses(world, hostCount, 1);
+  }
+
+  static SimCluster withAddresses(SimScheduler world, int hostCount, int managerCount) {
     var addresses = IntStream.rangeClosed(1, hostCount).mapToObj(n -> "192.0.2." + n).toList();
     var cluster =
         new SimCluster(
             world,
             addresses,
-            List.of(addresses.getFirst()),
+            addresses.subList(0, managerCount),
             firstCluster(world.now()),
             RootKey.first(world.now(), "cert", "key", ""),
             NodeDescription.UNKNOWN);

@@ -44,6 +44,9 @@ final class SimEngine implements Engine {
 
   final MemoryVolumes volumes;
 
+  /// The containers of Docker Compose, by `PROJECT/SERVICE`. A change causes no event.
+  final TreeMap<String, ForeignContainer> foreign = new TreeMap<>();
+
   /// How often each of the calls about containers was made, by its name.
   final TreeMap<String, Integer> calls = new TreeMap<>();
 
@@ -196,6 +199,28 @@ final class SimEngine implements Engine {
   public CompletableFuture<List<TaskContainer>> containers() {
     count("list");
     return answer(20, () -> List.copyOf(containers.values()));
+  }
+
+  @Override
+  public CompletableFuture<List<ForeignContainer>> foreignContainers(
+      String project, String service) {
+    return answer(
+        20, () -> Optional.ofNullable(foreign.get(project + "/" + service)).stream().toList());
+  }
+
+  /// `docker stop`
+  void stopByHand(String containerId) {
+    var container = containers.get(containerId);
+    if (container != null && container.phase() == Phase.RUNNING) {
+      containers.put(containerId, ended(container, 143).withIsStoppedByHand(true));
+      programs.ended(containerId, 143);
+      changed(container);
+    }
+  }
+
+  /// `docker rm`, of a container that does not run.
+  void removeByHand(String containerId) {
+    Optional.ofNullable(containers.remove(containerId)).ifPresent(this::changed);
   }
 
   @Override

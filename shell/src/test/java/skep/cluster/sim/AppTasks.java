@@ -22,7 +22,7 @@ import skep.core.urls.ProbeReply;
 import skep.model.Task;
 
 /// Plays an [Application] and the services around it in the engines, and responds to requests.
-final class AppTasks {
+final class AppTasks implements SimProxy.Tasks {
   private static final String PROBE = "skep";
   private static final Duration NGINX_TIMEOUT = Duration.ofSeconds(60);
 
@@ -68,7 +68,8 @@ final class AppTasks {
     return probes;
   }
 
-  boolean accepts(String taskId) {
+  @Override
+  public boolean accepts(String taskId) {
     var program = byTask.get(taskId);
     return program != null && program.isRunning && program.isListening;
   }
@@ -76,7 +77,8 @@ final class AppTasks {
   /// Sends a request to a task that [#accepts] it.
   ///
   /// @param then is called once, when the task responds or closes the connection
-  void send(String taskId, String path, String client, Consumer<Reply> then) {
+  @Override
+  public void send(String taskId, String path, String client, Consumer<Reply> then) {
     var program = Objects.requireNonNull(byTask.get(taskId));
     switch (program.service) {
       case AppShape.NGINX -> forward(path, client, then);

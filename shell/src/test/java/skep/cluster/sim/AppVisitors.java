@@ -50,6 +50,10 @@ final class AppVisitors {
       this.kept = kept;
     }
 
+    static Client withoutCookies(String name) {
+      return new Client(name, KeptCookies.NONE);
+    }
+
     String name() {
       return name;
     }

@@ -328,7 +328,7 @@ final class SimConnection implements Api, Pacer {
   }
 
   /// Long lists come as streams.
-  private static String text(ApiResponse response) {
+  static String text(ApiResponse response) {
     if (!(response.body() instanceof Body.Lines(var source))) {
       return response.text();
     }

@@ -36,7 +36,7 @@ final class SimProxy implements Ingress {
   private static final Duration HOLD_STEP = Duration.ofMillis(250);
 
   private final SimScheduler world;
-  private final AppTasks tasks;
+  private final Tasks tasks;
   private final DataPathSettings settings;
   private final Random random;
   private final TreeMap<String, ServedRoute> byHost = new TreeMap<>();
@@ -46,7 +46,14 @@ final class SimProxy implements Ingress {
 
   private int holdMillis;
 
-  SimProxy(SimScheduler world, String nodeId, AppTasks tasks) {
+  /// The programs behind the proxy.
+  interface Tasks {
+    boolean accepts(String taskId);
+
+    void send(String taskId, String path, String client, Consumer<Reply> then);
+  }
+
+  SimProxy(SimScheduler world, String nodeId, Tasks tasks) {
     this.world = world;
     this.tasks = tasks;
     this.settings = DataPathSettings.of(nodeId, _ -> {}, new HostCertificates(JdkTls::new));

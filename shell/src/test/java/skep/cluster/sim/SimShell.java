@@ -3,6 +3,8 @@ package skep.cluster.sim;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
+import skep.common.Api;
+import skep.common.Pacer;
 import skep.shell.Commands;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.CommandContext.NodeEntry;
@@ -34,10 +36,14 @@ final class SimShell {
 
   /// @return the exit code
   static int run(SimConnection connection, UserCommand command, PrintStream out) {
+    return run(connection, connection, command, out, Console.Keyboard.NOBODY);
+  }
+
+  static int run(
+      Api api, Pacer pacer, UserCommand command, PrintStream out, Console.Keyboard keyboard) {
     var environment = Map.of("PWD", command.release.directory().toString(), "HOME", "/nowhere");
-    var console = new Console(out, out, false, environment, Console.Keyboard.NOBODY);
-    var context =
-        new CommandContext(console, connection, connection, () -> {}, NO_NODE, () -> "1.2.3");
+    var console = new Console(out, out, false, environment, keyboard);
+    var context = new CommandContext(console, api, pacer, () -> {}, NO_NODE, () -> "1.2.3");
     return new Shell(TABLE, context, ShortNames.resolver(ProjectFinder.LOCAL))
         .run(ShellWords.split(command.line));
   }

@@ -1,0 +1,663 @@
+package skep.cluster.sim;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static skep.cluster.sim.OperatorInvariants.require;
+import static skep.cluster.sim.ShopSite.DB;
+import static skep.cluster.sim.ShopSite.WEB;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import skep.cluster.engine.Engine.ForeignContainer;
+import skep.cluster.sim.OperatorInvariants.Check;
+import skep.cluster.sim.ShopSite.Flaw;
+import skep.cluster.sim.SimCluster.Host;
+import skep.cluster.sim.SimProject.Release;
+import skep.shell.Operator;
+import skep.shell.Operator.End;
+import skep.shell.Operator.Screen;
+import skep.shell.Operator.Visit;
+import skep.shell.kit.Console.Keyboard;
+
+/// One seed: a few faults hit a project, and an [Operator] obeys skep after and between them. Then
+/// people do what only they can, and the operator has to reach a healthy project.
+final class OperatorRun implements Operator.Terminal {
+  private static final String STATUS = "status shop";
+  private static final List<String> LOOKS =
+      List.of(STATUS, STATUS, STATUS, STATUS, "why shop", "doctor");
+  private static final Duration COMMAND_LIMIT = Duration.ofMinutes(12);
+
+  /// After this time, skep has all the evidence about a fault.
+  private static final Duration NOTICED = Duration.ofSeconds(35);
+
+  enum Fault {
+    GOOD_RELEASE,
+    BAD_RELEASE,
+    /// The release begins to fail requests after its verdict.
+    LATE_ERRORS,
+    LATE_CRASHES,
+    CRASHING_DEPENDENCY,
+    STOP,
+    RESTORE,
+    NEW_LEADER,
+    /// Somebody removes containers of a project in place, and starts them with Docker Compose.
+    TAKEOVER,
+    DEAD_HOST,
+    CUT_OFF_HOST,
+    HUNG_ENGINE,
+    FULL_DISK,
+    CLONED_HOST,
+    /// The host dies, and returns without Docker's data.
+    REINSTALLED_HOST;
+
+    boolean isOfHost() {
+      return compareTo(DEAD_HOST) >= 0;
+    }
+
+    boolean isRelease() {
+      return compareTo(LATE_CRASHES) <= 0;
+    }
+  }
+
+  /// The faults that were played and the commands that were obeyed, without their arguments.
+  final SortedSet<String> seen = new TreeSet<>();
+
+  final OperatorInvariants invariants;
+
+  private final SimScheduler world;
+  private final Random random;
+  private final Path directory;
+  private final SimCluster cluster;
+  private final UserScript script;
+  private final ShopSite site;
+  private final ShopHosts hosts;
+  private final SimDaemons daemons;
+  private final Optional<Host> inPlace;
+  private final boolean hasOneManager;
+  private final boolean hasStandby;
+  private final boolean hasBackups;
+  private final Map<String, SimThread> threads = new TreeMap<>();
+
+  /// What ends each fault that lasts.
+  private final Map<Fault, Runnable> cures = new EnumMap<>(Fault.class);
+
+  private CompletableFuture<Screen> otherUser =
+      CompletableFuture.completedFuture(new Screen("", 0, ""));
+  private int version;
+
+  /// The developer's version that the operator has last rolled back.
+  private int rolledBack;
+
+  private int commands;
+  private String home = "";
+  private boolean hasLastUpSucceeded;
+
+  /// Whether nothing but the last release can explain a failure, and a good one ran before it.
+  private boolean isReleaseOnlySuspect;
+
+  OperatorRun(long seed, Path directory) {
+    this.directory = directory;
+    world = new SimScheduler(seed);
+    random = new Random(world.random("operator").nextLong());
+    hasOneManager = random.nextInt(3) > 0;
+    cluster = SimCluster.withAddresses(world, 3, hasOneManager ? 1 : 3);
+    inPlace =
+        seed % 4 == 0
+            ? Optional.of(List.copyOf(cluster.hosts().values()).getLast())
+            : Optional.empty();
+    hasStandby = inPlace.isEmpty() && random.nextInt(3) > 0;
+    hasBackups = random.nextBoolean();
+    script = new UserScript(world);
+    site = new ShopSite(world, cluster, script);
+    site.rejectsNewerSchema = random.nextBoolean();
+    hosts = new ShopHosts(world, cluster, site, inPlace);
+    daemons = new SimDaemons(world, cluster, (task, _, _) -> site.probe(task.taskId()));
+    invariants = new OperatorInvariants(world, cluster, site);
+    world.afterEveryEvent(() -> threads.values().forEach(SimThread::poll));
+  }
+
+  String script() {
+    return "# one manager: %b, in place: %b, standby: %b, backups: %b, migration rejects a newer schema: %b\n%s"
+        .formatted(
+            hasOneManager,
+            inPlace.isPresent(),
+            hasStandby,
+            hasBackups,
+            site.rejectsNewerSchema,
+            script.text());
+  }
+
+  void run() {
+    try {
+      setUp();
+      for (int left = 2 + random.nextInt(2); left > 0; left--) {
+        harm(choose());
+        // The operator may come at once, while another user's command still runs.
+        if (random.nextInt(4) > 0) {
+          await(otherUser);
+        }
+        pause(upTo(oneOf(List.of(5, 30, 60))));
+        if (random.nextInt(6) == 0) {
+          var next = oneOf(List.of(Fault.DEAD_HOST, Fault.NEW_LEADER, Fault.CRASHING_DEPENDENCY));
+          var timer = world.schedule(upTo(40), () -> harm(next));
+          attend(oneOf(LOOKS));
+          timer.cancel();
+        } else if (random.nextInt(6) > 0) {
+          attend(oneOf(LOOKS));
+        }
+        await(otherUser);
+        if (random.nextInt(3) == 0) {
+          List.copyOf(cures.keySet()).forEach(this::cure);
+          pause(upTo(30));
+        }
+      }
+      heal();
+    } finally {
+      threads.values().forEach(SimThread::cancel);
+      hosts.close();
+    }
+  }
+
+  private void setUp() {
+    world.runUntil(
+        () ->
+            cluster.committed().nodes().values().stream().noneMatch(it -> it.hostname().isEmpty()),
+        Duration.ofMinutes(1));
+    pause(Duration.ofSeconds(2));
+    cluster.hosts().values().forEach(host -> host.isCopierSteady = true);
+    deploy();
+    require(
+        await(otherUser).exit() == 0,
+        Check.HEALED,
+        "the first up fails:\n%s",
+        otherUser.join().text());
+    site.open();
+    if (hasStandby) {
+      await(byOtherUser("volume update --standby 30s " + WriteLedger.VOLUME));
+    }
+    pause(Duration.ofSeconds(8));
+    watchData(0);
+    pause(Duration.ofSeconds(2));
+  }
+
+  /// Notes where the data is, and makes the scheduled backups.
+  private void watchData(int turn) {
+    var db =
+        site.running(DB)
+            .filter(it -> it.isServing && !site.isolated.contains(it.host.name))
+            .toList();
+    if (db.size() == 1) {
+      home = db.getFirst().host.name;
+      if (hasBackups && turn % 45 == 0 && cluster.group().leader().isPresent()) {
+        hosts.backUp(db.getFirst().host);
+      }
+    }
+    world.schedule(Duration.ofSeconds(1), () -> watchData(turn + 1));
+  }
+
+  private Fault choose() {
+    if (version == 1 && random.nextBoolean()) {
+      return oneOf(
+          List.of(Fault.GOOD_RELEASE, Fault.LATE_ERRORS, Fault.LATE_ERRORS, Fault.LATE_CRASHES));
+    } else if (inPlace.isPresent() && random.nextInt(3) == 0) {
+      return Fault.TAKEOVER;
+    }
+    return random.nextInt(6) == 0 ? Fault.DEAD_HOST : oneOf(List.of(Fault.values()));
+  }
+
+  /// Plays a fault, unless this project cannot have it now.
+  private void harm(Fault fault) {
+    boolean isCalm = cures.isEmpty() && invariants.isUnchangedSince(world.now().minusSeconds(70));
+    boolean isPossible =
+        switch (fault) {
+          case RESTORE -> hosts.snapshot().isPresent() && cures.isEmpty();
+          case TAKEOVER -> inPlace.isPresent() && cures.isEmpty();
+          case NEW_LEADER -> !hasOneManager;
+          case CLONED_HOST -> hasOneManager && !seen.contains(fault.name());
+          case REINSTALLED_HOST ->
+              inPlace.isEmpty()
+                  && (hasStandby || hasBackups)
+                  && seen.stream().noneMatch(it -> it.endsWith("HOST"));
+          default -> true;
+        };
+    if (!isPossible
+        || cures.containsKey(fault)
+        || (fault.isOfHost() && cures.keySet().stream().anyMatch(Fault::isOfHost))) {
+      return;
+    }
+    script.add("# " + fault);
+    if (fault.isRelease()
+        && !(isReleaseOnlySuspect && invariants.isUnchangedSince(world.now().minusSeconds(15)))) {
+      invariants.leftUnblamed.addAll(site.running(WEB).map(it -> it.version).toList());
+      invariants.leftUnblamed.add(version);
+    }
+    if (fault != Fault.NEW_LEADER) {
+      isReleaseOnlySuspect =
+          fault.isRelease()
+              && (isCalm || seen.isEmpty())
+              && site.running(WEB).noneMatch(it -> site.flaws.containsKey(it.version));
+    }
+    seen.add(fault.name());
+    invariants.changed();
+    switch (fault) {
+      case GOOD_RELEASE -> deploy();
+      case BAD_RELEASE -> {
+        site.flaws.put(version + 1, oneOf(List.of(Flaw.values())));
+        deploy();
+      }
+      case LATE_ERRORS, LATE_CRASHES ->
+          deployTurningBad(fault == Fault.LATE_ERRORS ? Flaw.ERRORS : Flaw.CRASHES);
+      case CRASHING_DEPENDENCY -> {
+        site.isDbCrashing = true;
+        cures.put(fault, () -> site.isDbCrashing = false);
+      }
+      case STOP -> stop(oneOf(List.of(DB, WEB)));
+      case RESTORE -> otherUser = byOtherUser("volume restore " + WriteLedger.VOLUME);
+      case NEW_LEADER -> cluster.group().depose();
+      case TAKEOVER -> takeOver(inPlace.orElseThrow());
+      default -> harm(fault, victim());
+    }
+  }
+
+  /// Mostly the host with the data, but never the only manager.
+  private Host victim() {
+    var all =
+        cluster.hosts().values().stream()
+            .filter(it -> it.isRunning() && (!hasOneManager || !it.isManager))
+            .toList();
+    return all.stream()
+        .filter(it -> it.name.equals(home) && random.nextInt(4) > 0)
+        .findFirst()
+        .orElseGet(() -> oneOf(all));
+  }
+
+  private void harm(Fault fault, Host host) {
+    script.add("# ... on " + host.name);
+    switch (fault) {
+      case DEAD_HOST, REINSTALLED_HOST -> {
+        var running = site.all(host).filter(it -> it.isRunning).toList();
+        host.die(true);
+        running.forEach(
+            it ->
+                host.engine
+                    .all()
+                    .computeIfPresent(it.containerId, (_, ended) -> ended.interrupted()));
+        if (fault == Fault.REINSTALLED_HOST) {
+          Stream.of(host.engine.all(), host.engine.disk, host.content, host.copyStore)
+              .forEach(Map::clear);
+        }
+        cures.put(fault, () -> start(host));
+      }
+      case CUT_OFF_HOST -> {
+        site.isolated.add(host.name);
+        for (var other : cluster.hosts().keySet()) {
+          if (!other.equals(host.name)) {
+            cluster.network().cut(host.name, other);
+            cluster.network().cut(other, host.name);
+          }
+        }
+        cures.put(
+            fault,
+            () -> {
+              cluster.network().healAll();
+              site.isolated.remove(host.name);
+            });
+      }
+      case HUNG_ENGINE -> {
+        host.engine.setHung(true);
+        cures.put(fault, () -> host.engine.setHung(false));
+      }
+      case FULL_DISK -> {
+        fill(host, true);
+        cures.put(fault, () -> fill(host, false));
+      }
+      default -> startClone(host);
+    }
+  }
+
+  private static void fill(Host host, boolean isFull) {
+    host.engine.setDiskFull(isFull);
+    host.isCopyStoreFull = isFull;
+  }
+
+  private void start(Host host) {
+    host.start();
+    site.equip(host);
+  }
+
+  /// A snapshot of the host's disk is started at another address, which visitors do not know.
+  private void startClone(Host original) {
+    var copy = cluster.new Host("192.0.2.99", false);
+    cluster.hosts().put(copy.name, copy);
+    copy.engine.disk.putAll(original.engine.disk);
+    copy.content.putAll(original.content);
+    cluster.network().certify(copy.name, original.name);
+    site.isolated.add(copy.name);
+    start(copy);
+    cures.put(
+        Fault.CLONED_HOST,
+        () -> {
+          require(
+              site.all(copy).findAny().isEmpty(), Check.TWO_WRITERS, "the clone has run a task");
+          copy.die(true);
+        });
+  }
+
+  private void stop(String service) {
+    if (inPlace.isPresent() && inPlace.get().isRunning() && random.nextBoolean()) {
+      script.add("docker stop, for " + service);
+      site.running(service).toList().forEach(it -> it.host.engine.stopByHand(it.containerId));
+    } else {
+      otherUser = byOtherUser("stop --timeout 1m " + service);
+    }
+  }
+
+  private void takeOver(Host host) {
+    var services = random.nextBoolean() ? List.of(DB) : List.of(DB, WEB);
+    boolean removes = random.nextInt(3) > 0;
+    script.add(
+        "docker %s, then docker compose up, for %s"
+            .formatted(removes ? "rm -f" : "stop", services));
+    for (var program : site.all(host).filter(it -> services.contains(it.service)).toList()) {
+      host.engine.stopByHand(program.containerId);
+      if (removes) {
+        host.engine.removeByHand(program.containerId);
+      }
+    }
+    services.forEach(
+        it ->
+            host.engine.foreign.put(
+                "shop/" + it, new ForeignContainer("shop-%s-1".formatted(it), true)));
+    cures.put(Fault.TAKEOVER, host.engine.foreign::clear);
+    if (random.nextInt(3) == 0) {
+      otherUser = byOtherUser(oneOf(List.of("start", "restart")) + " --timeout 20s db");
+    }
+  }
+
+  private void deploy() {
+    var file =
+        """
+        name: shop
+        volumes: {data: {}}
+        services:
+          db:
+            image: db:1
+            restart: always
+            volumes: ["data:/data"]
+            healthcheck: &check {test: [CMD, check], interval: 2s}
+            deploy: {placement: {constraints: [%2$s]}}
+          migrate:
+            image: migrate:%1$d
+            depends_on: {db: {condition: service_healthy}}
+          web:
+            image: web:%1$d
+            restart: always
+            healthcheck: *check
+            labels: {skep.route.shop.test: '80,tls=off'}
+            deploy: {replicas: 2}
+            depends_on:
+              db: {condition: service_healthy}
+              migrate: {condition: service_completed_successfully}
+        """
+            .formatted(++version, hasOneManager && inPlace.isEmpty() ? "node.role==worker" : "");
+    try {
+      Files.createDirectories(directory);
+      Files.writeString(directory.resolve("compose.yaml"), file);
+      // Keeps git from reading a repository that contains the directory.
+      Files.writeString(directory.resolve(".git"), "");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    otherUser =
+        byOtherUser("up --pull never --timeout 90s" + (inPlace.isPresent() ? " --in-place" : ""))
+            .whenComplete((screen, _) -> hasLastUpSucceeded = screen.exit() == 0);
+  }
+
+  private void deployTurningBad(Flaw flaw) {
+    deploy();
+    await(otherUser);
+    pause(Duration.ofSeconds(10).plus(upTo(30)));
+    script.add("# web:%d turns bad".formatted(version));
+    site.flaws.put(version, flaw);
+    invariants.changed();
+  }
+
+  private void cure(Fault fault) {
+    script.add("# the end of " + fault);
+    Objects.requireNonNull(cures.remove(fault)).run();
+    invariants.changed();
+  }
+
+  private Visit attend(String look) {
+    var visit = new Operator(this).attend(look);
+    script.add("# the operator's visit ends: " + visit.end());
+    visit.obeyed().forEach(line -> seen.add(line.replaceAll(" (-|shop).*", "")));
+    invariants.visited(visit);
+    if (visit.end() == End.REFUSED || visit.end() == End.CIRCLE) {
+      // That was excused, so the advice has to be right once the world stands still.
+      await(otherUser);
+      pause(NOTICED);
+      return attend(look);
+    }
+    if (look.equals(STATUS) && invariants.isUnchangedSince(world.now().minus(NOTICED))) {
+      checkKnowledge(visit);
+    }
+    return visit;
+  }
+
+  /// An operator may be left without a cure only if skep cannot know one.
+  private void checkKnowledge(Visit visit) {
+    var text =
+        visit.screens().reversed().stream()
+            .filter(it -> it.line().equals(STATUS))
+            .findFirst()
+            .orElseThrow()
+            .text();
+    boolean isDbUp =
+        site.running(DB).anyMatch(it -> it.isServing && !site.isolated.contains(it.host.name));
+    boolean isBad = runsBadVersion();
+    require(
+        !isBad || !isReleaseOnlySuspect,
+        Check.SHOULD_KNOW,
+        "the bad release still runs:\n%s",
+        text);
+    require(
+        isDbUp || cures.containsKey(Fault.HUNG_ENGINE) || !text.contains("does not know why"),
+        Check.SHOULD_KNOW,
+        "the database is away:\n%s",
+        text);
+    require(
+        !cures.isEmpty()
+            || seen.contains(Fault.CRASHING_DEPENDENCY.name())
+            || isBad
+            || !hasLastUpSucceeded
+            || site.failedShare(5) == 0,
+        Check.SHOULD_KNOW,
+        "no fault is left, and requests fail:\n%s",
+        text);
+    if (cures.keySet().equals(Set.of(Fault.TAKEOVER))) {
+      require(
+          text.contains("shop-db-1") && !text.contains("db was stopped by hand"),
+          Check.SHOULD_KNOW,
+          "Docker Compose runs the database:\n%s",
+          text);
+    }
+  }
+
+  private boolean runsBadVersion() {
+    return cluster.committed().tasks().values().stream()
+        .filter(task -> task.isLive() && task.serviceName().endsWith(WEB))
+        .map(task -> task.spec().containerSpec().image())
+        .anyMatch(
+            image -> site.flaws.containsKey(Integer.parseInt(image.substring(WEB.length() + 1))));
+  }
+
+  /// People end the faults. A developer deploys only if the last release is bad or has failed.
+  private void heal() {
+    List.copyOf(cures.keySet()).forEach(this::cure);
+    pause(NOTICED);
+    var visit = attend(STATUS);
+    if (visit.end() != End.HEALTHY && visit.toString().contains("has diverged")) {
+      // `status` leaves the choice to a person, and `doctor` advises one.
+      attend("doctor");
+      visit = attend(STATUS);
+    }
+    if (runsBadVersion() || (visit.end() != End.HEALTHY && !hasLastUpSucceeded)) {
+      isReleaseOnlySuspect = false;
+      deploy();
+      await(otherUser);
+      pause(Duration.ofSeconds(10));
+      visit = attend(STATUS);
+    }
+    // A service that has crashed counts as failing until it has run twice as long as before.
+    boolean hasCrashed = seen.contains(Fault.CRASHING_DEPENDENCY.name());
+    for (int i = 0; i < 10 && hasCrashed && visit.end() == End.ONLY_READS; i++) {
+      pause(Duration.ofSeconds(80));
+      visit = attend(STATUS);
+    }
+    var last =
+        visit.screens().reversed().stream()
+            .filter(it -> it.line().equals(STATUS))
+            .findFirst()
+            .orElseThrow();
+    require(
+        visit.end() == End.HEALTHY,
+        Check.HEALED,
+        "the operator ends with %s:\n%s",
+        visit.end(),
+        last.text());
+    pause(Duration.ofSeconds(10));
+    require(site.failedShare(5) == 0, Check.HEALED, "requests still fail");
+    invariants.checkData();
+  }
+
+  @Override
+  public Screen type(String line) {
+    if (line.equals(STATUS)) {
+      daemons.listening().stream()
+          .filter(it -> cluster.group().leader().equals(Optional.of(it.manager.host())))
+          .flatMap(leader -> AdviceAgreement.disagreement(leader, world.now()).stream())
+          .forEach(how -> require(false, Check.DISAGREEMENT, "%s", how));
+    }
+    if (line.contains("rollback")
+        && otherUser.isDone()
+        && hasLastUpSucceeded
+        && !site.flaws.containsKey(version)) {
+      var silent = Stream.of(Fault.DEAD_HOST, Fault.CUT_OFF_HOST, Fault.REINSTALLED_HOST);
+      invariants.rollsBackGoodRelease(silent.anyMatch(cures::containsKey));
+    }
+    if (line.contains("rollback")) {
+      require(rolledBack != version, Check.CIRCLE, "a rollback is advised after a rollback");
+    }
+    var begin = world.now();
+    double before = site.failedShare(10);
+    invariants.operatorTypes(line);
+    var screen = await(start("operator", line));
+    if (line.contains("rollback") && screen.exit() == 0) {
+      rolledBack = version;
+    }
+    invariants.operatorHasTyped(screen, begin, before);
+    return screen;
+  }
+
+  @Override
+  public void pause(Duration length) {
+    world.runFor(length);
+  }
+
+  private CompletableFuture<Screen> byOtherUser(String line) {
+    invariants.otherUserBegins();
+    return start("developer", line).whenComplete((_, _) -> invariants.otherUserEnds());
+  }
+
+  private Screen await(CompletableFuture<Screen> command) {
+    if (!world.runUntil(command::isDone, COMMAND_LIMIT)) {
+      throw new AssertionError("a command hangs");
+    }
+    return command.join();
+  }
+
+  private CompletableFuture<Screen> start(String user, String line) {
+    var begin = world.now();
+    var homeAtBegin = home;
+    var release = new Release(version, directory, new TreeMap<>());
+    var command =
+        new UserCommand("c" + ++commands, UserCommand.Kind.NODE, release, line, List.of(), begin);
+    var output = new ByteArrayOutputStream();
+    var out = new PrintStream(output, true, UTF_8);
+    var result = new CompletableFuture<Screen>();
+    script.add("skep %s  # %s".formatted(line, user));
+    Runnable body =
+        () -> {
+          var connection =
+              new SimConnection(
+                      world,
+                      daemons,
+                      Objects.requireNonNull(threads.get(command.id)),
+                      command,
+                      () -> false)
+                  .reaching(hosts::transfer);
+          int exit =
+              SimShell.run(hosts.around(connection, line), connection, command, out, agreeing(out));
+          var text = output.toString(UTF_8);
+          var screen =
+              new Screen(
+                  line,
+                  text.contains(ShopHosts.EXPORTED) || text.contains(ShopHosts.NO_LOGS) ? 0 : exit,
+                  text);
+          world.schedule(
+              Duration.ZERO,
+              () -> {
+                threads.remove(command.id);
+                script.detail(text);
+                if (!Operator.onlyReads(line)) {
+                  script.add("# `%s` exits with %d".formatted(line, screen.exit()));
+                }
+                invariants.announced(text, homeAtBegin, begin);
+                result.complete(screen);
+              });
+        };
+    world.schedule(Duration.ZERO, () -> Objects.requireNonNull(threads.get(command.id)).start());
+    threads.put(command.id, new SimThread(world, body));
+    return result;
+  }
+
+  private static Keyboard agreeing(PrintStream out) {
+    return new Keyboard() {
+      @Override
+      public boolean isAttended() {
+        return true;
+      }
+
+      @Override
+      public String line(String prompt) {
+        out.println(prompt + Operator.answer(prompt));
+        return Operator.answer(prompt);
+      }
+    };
+  }
+
+  private Duration upTo(int seconds) {
+    return Duration.ofMillis(random.nextInt(seconds * 1_000));
+  }
+
+  private <T> T oneOf(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+}

@@ -1,0 +1,101 @@
+package skep.cluster.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// An operator obeys every command that skep advises, while faults hit a simulated swarm; see
+/// [OperatorRun] and [OperatorInvariants].
+///
+/// `-Dskep.list=N,N` replays seeds, `-Dskep.verbose=true` adds the commands' output to their
+/// scripts, and `-Dskep.situations=true` lists what each seed reaches. `more_seeds` runs
+/// `-Dskep.seeds=N` seeds from `-Dskep.first=N` on.
+class OperatorSimulationTest {
+  /// Together they reach [#REACHED]. If a change makes them miss a part, find other seeds with
+  /// `-Dskep.situations=true`.
+  private static final List<Long> SEEDS = List.of(107L, 123L, 158L, 164L);
+
+  private static final List<String> REACHED =
+      List.of("TAKEOVER", "rollback", "start", "volume promote", "volume restore");
+
+  @TempDir Path directory;
+
+  private final Set<String> seen = new TreeSet<>();
+  private final List<String> failures = new ArrayList<>();
+
+  @Test
+  void obeying_never_makes_things_worse() {
+    var listed = System.getProperty("skep.list", "");
+    if (!listed.isEmpty()) {
+      Stream.of(listed.split(",")).map(Long::parseLong).forEach(this::run);
+      assertNoFailures();
+      return;
+    }
+    SEEDS.forEach(this::run);
+
+    assertNoFailures();
+    assertThat(seen).containsAll(REACHED);
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("long")
+  @Timeout(24 * 60 * 60)
+  void more_seeds() {
+    long first = Long.getLong("skep.first", 1);
+    long count = Long.getLong("skep.seeds", 500);
+    LongStream.range(first, first + count).forEach(this::run);
+    System.out.printf("%d seeds ran, %d failed; they reached %s%n", count, failures.size(), seen);
+
+    assertNoFailures();
+  }
+
+  private void assertNoFailures() {
+    assertThat(failures).withFailMessage(() -> String.join("\n", failures)).isEmpty();
+  }
+
+  private void run(long seed) {
+    var run = new OperatorRun(seed, directory.resolve("seed-" + seed));
+    // Virtual threads take turns faster among themselves than with a platform thread.
+    var failure =
+        CompletableFuture.runAsync(run::run, Thread::startVirtualThread)
+            .handle((_, thrown) -> Optional.ofNullable(thrown))
+            .join();
+    failure.ifPresent(thrown -> failures.add(report(seed, thrown)));
+    if (failure.isPresent() || Boolean.getBoolean("skep.verbose")) {
+      System.out.printf(
+          "seed %d %s%n%s",
+          seed, failure.map(it -> report(seed, it)).orElse("passes"), run.script());
+    }
+    seen.addAll(run.seen);
+    run.invariants.excuses.forEach(
+        excuse -> System.out.println("seed " + seed + " excuses " + excuse));
+    if (Boolean.getBoolean("skep.situations")) {
+      System.out.println("seed " + seed + " reaches " + run.seen);
+    }
+  }
+
+  private static String report(long seed, Throwable thrown) {
+    var cause = thrown;
+    while (cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    var place =
+        cause instanceof AssertionError
+            ? ""
+            : " at " + Stream.of(cause.getStackTrace()).limit(6).toList();
+    return "fails (replay with -Dskep.list=%d): %s%s".formatted(seed, cause, place);
+  }
+}
