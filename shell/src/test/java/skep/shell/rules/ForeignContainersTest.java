@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.base.testing.Obeys;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.Engine.ForeignContainer;
 import skep.cluster.sim.VirtualSwarm;
@@ -74,6 +75,7 @@ final class ForeignContainersTest {
     assertThat(swarm.running("shop_db")).hasSize(1);
   }
 
+  @Obeys("foreign-container")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void the_advice_names_the_container_and_both_ways_out(boolean isRemoved) throws IOException {
