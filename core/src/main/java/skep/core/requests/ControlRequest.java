@@ -214,18 +214,7 @@ public sealed interface ControlRequest {
       VisitorTerms visitors,
       boolean edits,
       List<String> images,
-      long blamedAt) {
-    public DeployTerms(
-        Optional<String> basis,
-        boolean interrupts,
-        boolean changesSite,
-        Optional<CanaryRule> canary,
-        VisitorTerms visitors,
-        boolean edits,
-        List<String> images) {
-      this(basis, interrupts, changesSite, canary, visitors, edits, images, 0);
-    }
-  }
+      long blamedAt) {}
 
   /// Stores a volume's settings. An Engine creates the volume with its first task.
   ///

@@ -119,7 +119,8 @@ final class CanariesTest {
                 rule,
                 new VisitorTerms(urlTimeout, true),
                 false,
-                List.of()));
+                List.of(),
+                0));
     return ModelJson.read(StackChanges.class, world.ask(request));
   }
 

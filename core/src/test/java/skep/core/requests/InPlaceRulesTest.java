@@ -70,7 +70,8 @@ class InPlaceRulesTest extends DeployerFixture {
             Optional.empty(),
             VisitorTerms.NONE,
             false,
-            List.of());
+            List.of(),
+            0);
     return new DeployStack(
         "shop",
         List.of(),
