@@ -9,6 +9,7 @@ import skep.core.store.ClusterState;
 import skep.core.volumes.VolumeFacts;
 import skep.model.ComposeOrder;
 import skep.model.Feature;
+import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -24,7 +25,9 @@ import skep.spec.StartTimeout;
 /// 4. The old task stops when the successor has been RUNNING for the monitor time.
 ///
 /// A task that [#mayMove] leaves a drained node by the same steps. Such a *move* must end: the old
-/// task also stops when its successor finds no node, fails or is overdue.
+/// task also stops when its successor finds no node, fails or is overdue. On a rebooting node it
+/// outlasts a successor that fails or is overdue, because `bootstrap reboot` cancels the move at
+/// its own deadline.
 ///
 /// Nothing of this is stored: each step follows from the two tasks.
 public record Handover(ClusterState state, Service service, Task old, Task successor) {
@@ -98,13 +101,22 @@ public record Handover(ClusterState state, Service service, Task old, Task succe
     return NodeFitness.evictionReason(state, old).isPresent();
   }
 
-  /// When the old task of a move stops at the latest, as far as is known now.
+  /// Until when the old task of a move serves, as far as is known now.
   Instant moveEndsAt(Instant now) {
-    if (!successor.isLive() || Slot.lacksNode(successor) || successor.unhealthy().isPresent()) {
+    if (Slot.lacksNode(successor)) {
       return now;
     }
-    // The old task's node may be drained because it hangs, and then it never sends its probe.
-    if (hasObstacle() || (isWaitingToStart() && !isPrepared())) {
+    // The old task's node may be left because it hangs, and then it never sends its probe.
+    if (isWaitingToStart() && !isPrepared()) {
+      return afterLastChange(OBSTACLE_TIMEOUT, now);
+    }
+    if (old.nodeId().flatMap(state::node).filter(Node::isRebooting).isPresent()) {
+      return endsAt(now).orElse(now.plus(OBSTACLE_TIMEOUT));
+    }
+    if (!successor.isLive() || successor.unhealthy().isPresent()) {
+      return now;
+    }
+    if (hasObstacle()) {
       return afterLastChange(OBSTACLE_TIMEOUT, now);
     }
     var timeout = StartTimeout.of(service.labels()).orElse(OBSTACLE_TIMEOUT);

@@ -16,6 +16,7 @@ import skep.core.orchestrator.OrdersCodec;
 import skep.core.orchestrator.TaskOrders;
 import skep.model.ComposeLabels;
 import skep.model.ModelJson;
+import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.ServiceSpec;
@@ -201,6 +202,41 @@ final class DrainHandoverTest {
     assertThat(task("t1").desiredState()).isEqualTo(TaskState.SHUTDOWN);
     finish();
     assertThat(live()).isEqualTo("t2 v1 n2 RUNNING");
+  }
+
+  private void reboot() {
+    world.label("n1", Node.REBOOT_LABEL, "active");
+    world.availability("n1", Availability.PAUSE);
+    world.settle();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"REJECTED,no such image", "FAILED,boom", "PREPARING,no files", "STARTING,''"})
+  void on_a_rebooting_node_the_old_task_outlasts_a_bad_successor(TaskState state, String err) {
+    start(spec("web", 1, "", FIRST));
+    reboot();
+    if (state == TaskState.STARTING || state == TaskState.FAILED) {
+      prepare("t2");
+    }
+    world.report("t2", state, err);
+    world.settle();
+    pass(Duration.ofHours(1));
+    assertThat(live()).startsWith("t1 v1 n1 RUNNING, ");
+
+    world.availability("n1", Availability.ACTIVE);
+    finish();
+    assertThat(live()).isEqualTo("t1 v1 n1 RUNNING");
+  }
+
+  @Test
+  void a_rebooting_node_that_sends_no_probe_still_loses_its_task() {
+    start(spec("web", 1, "", FIRST));
+    reboot();
+    world.report("t2", TaskState.READY, "");
+    world.settle();
+    pass(Duration.ofSeconds(61));
+
+    assertThat(task("t1").desiredState()).isEqualTo(TaskState.SHUTDOWN);
   }
 
   @Test
