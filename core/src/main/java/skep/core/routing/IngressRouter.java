@@ -91,12 +91,13 @@ public final class IngressRouter {
         version, routes, httpPorts(state), http, PageConfigs.contents(state, http));
   }
 
-  /// The ports of HTTP routes, with the proxies that are trusted there and the drained nodes.
+  /// The ports of HTTP routes, with the proxies that are trusted there and the nodes that load
+  /// balancers should avoid, which are the drained and the rebooting ones.
   public static HttpPorts httpPorts(ClusterState state) {
     var config = state.cluster().flatMap(cluster -> cluster.spec().ingress());
     var drained =
         state.nodes().values().stream()
-            .filter(node -> node.spec().availability() == Availability.DRAIN)
+            .filter(node -> node.spec().availability() == Availability.DRAIN || node.isRebooting())
             .map(Node::id)
             .toList();
     return HttpPorts.DEFAULT

@@ -19,6 +19,7 @@ import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
 import skep.model.ClientAddress;
+import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeState;
@@ -164,6 +165,15 @@ class IngressRouterTest {
     world.settle();
 
     assertThat(tasks()).containsExactly("t2");
+    assertThat(IngressRouter.httpPorts(world.state()).drained()).containsExactly("n1");
+  }
+
+  @Test
+  void load_balancers_avoid_a_rebooting_node_but_not_one_that_is_only_paused() {
+    world.label("n1", Node.REBOOT_LABEL, "active");
+    world.availability("n1", Availability.PAUSE);
+    world.availability("n2", Availability.PAUSE);
+
     assertThat(IngressRouter.httpPorts(world.state()).drained()).containsExactly("n1");
   }
 
