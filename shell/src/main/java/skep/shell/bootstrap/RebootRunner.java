@@ -24,6 +24,7 @@ import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeSpec;
 import skep.model.Node.NodeState;
+import skep.model.NodeAbility;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
@@ -102,12 +103,17 @@ record RebootRunner(Hosts hosts, Pacer pacer, Duration timeout, Consumer<String>
       say(host, "waiting for its node, the quorum and the services");
       awaitSwarm(host);
     }
+    awaitEngine(host);
+    // Until the turn ends, tasks with bind mounts wait for the node, which may be gone again.
     try {
       awaitServices(host, unwell, false);
     } catch (UserError e) {
-      update(hosts.manager(host), host, node -> node.ended(true));
+      if (missingEngine(host).isEmpty()) {
+        update(hosts.manager(host), host, node -> node.ended(true));
+      }
       throw e;
     }
+    awaitEngine(host);
     update(hosts.manager(host), host, node -> node.ended(true));
     awaitServices(host, unwell, true);
     say(host, "ok: rebooted, " + RunLines.seconds(Duration.between(start, pacer.now())));
@@ -133,6 +139,20 @@ record RebootRunner(Hosts hosts, Pacer pacer, Duration timeout, Consumer<String>
           return missingIf(!missing.isEmpty(), "the swarm misses " + missing)
               .or(() -> missingIf(!swarm.status().writable(), "the swarm has no leader"));
         });
+  }
+
+  private void awaitEngine(RebootHost host) throws InterruptedException {
+    var hint = "see `journalctl -u docker -u skep` on the host; " + notBackHint(host.shownName());
+    await(host, POLL, Duration.ZERO, hint, () -> missingEngine(host));
+  }
+
+  /// A node whose Engine has not come up is READY for a while, but has no Engine version.
+  private Optional<String> missingEngine(RebootHost host) throws HostException {
+    var node = hosts.manager(host).swarm().node(host.nodeId());
+    var ability = NodeAbility.of(node);
+    boolean hasNoEngine = node.description().engine().engineVersion().isEmpty();
+    return missingIf(hasNoEngine, "its Docker Engine has not started")
+        .or(() -> missingIf(!ability.takesWork(), ability.reason()));
   }
 
   /// Transfers the leadership, which avoids an election.
@@ -177,18 +197,34 @@ record RebootRunner(Hosts hosts, Pacer pacer, Duration timeout, Consumer<String>
         });
   }
 
-  /// The slots with a task that should serve and does not, or that is still stopping on the host.
+  /// The slots with a task that should serve and does not, or that has yet to end on the host. A
+  /// host whose Engine hangs ends no task before its reboot.
   private static SortedSet<String> unsettled(Api api, RebootHost host, boolean needsAll) {
     var ready = api.swarm().nodes().stream().filter(RebootRunner::isReady).map(Node::id).toList();
-    return api.swarm().tasks().stream()
+    var node = api.swarm().node(host.nodeId());
+    var tasks = api.swarm().tasks();
+    return tasks.stream()
         .filter(task -> task.jobIteration().isEmpty() && !task.staysStopped())
         .filter(
             task ->
-                task.desiredState().isTerminal()
-                    ? !task.state().isTerminal() && task.nodeId().equals(Optional.of(host.nodeId()))
-                    : !serves(task, ready) && (needsAll || !lacksNode(task)))
+                (NodeAbility.of(node).takesWork() && isLeaving(task, node, tasks))
+                    || (!task.desiredState().isTerminal()
+                        && !serves(task, ready)
+                        && (needsAll || !lacksNode(task))))
         .map(Task::name)
         .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /// Whether `task` is stopping on `node`, or still serves there beside its successor.
+  private static boolean isLeaving(Task task, Node node, List<Task> tasks) {
+    if (task.state().isTerminal() || !task.nodeId().equals(Optional.of(node.id()))) {
+      return false;
+    }
+    return task.desiredState().isTerminal()
+        || (RebootProgress.of(node).hasBegun()
+            && tasks.stream()
+                .filter(other -> other.isLive() && other.name().equals(task.name()))
+                .anyMatch(other -> other.createdAt().isAfter(task.createdAt())));
   }
 
   private static boolean serves(Task task, List<String> readyNodes) {

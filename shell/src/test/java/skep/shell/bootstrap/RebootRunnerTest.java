@@ -20,12 +20,15 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.cluster.sim.VirtualSwarm;
 import skep.common.Api;
 import skep.common.Pacer;
 import skep.model.Node;
+import skep.model.NodeDescription.EngineOutage;
 import skep.shell.ClientApi;
 import skep.shell.Run;
 import skep.shell.bootstrap.RebootPlan.RebootHost;
@@ -41,6 +44,8 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
   private final int[] boots = new int[4];
   private final Set<Integer> off = new TreeSet<>();
   private final Set<Integer> broken = new TreeSet<>();
+
+  private Runnable afterPause = () -> {};
 
   RebootRunnerTest() throws IOException {}
 
@@ -114,6 +119,74 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
     assertThat(nodes()).allMatch(node -> node.contains("active {skep.reboot-due=0}"));
   }
 
+  @Test
+  void a_run_stops_at_a_host_whose_engine_does_not_start() {
+    swarm.engine(2).failToStart();
+
+    assertThatThrownBy(() -> run(plan()))
+        .hasMessage("stopped at node2 after waiting 60 s: its Docker Engine has not started");
+
+    assertThat(reboots).containsExactly("node2: ");
+    assertThat(api(1).swarm().node("node2").isRebooting()).isTrue();
+  }
+
+  @Test
+  void a_host_whose_engine_hangs_is_rebooted() throws Exception {
+    swarm.skep("service create -d --name web --replicas 3 busybox").exits(0);
+    swarm.await("web runs", () -> swarm.running("web").size() == 3);
+    swarm.pass(Duration.ofSeconds(5));
+    swarm.engine(2).reportOutage(EngineOutage.SILENT);
+    swarm.pass(Duration.ofSeconds(5));
+
+    // The successor starts only when the old task's time to stop is over.
+    new RebootRunner(this, this, Duration.ofMinutes(3), _ -> {}).run(plan());
+
+    assertThat(reboots).containsExactly("node2: web", "node3: ", "node1: ");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"type=bind,src=/srv/db,dst=/data", "src=data,dst=/data"})
+  void a_host_that_goes_down_again_keeps_its_turn_and_its_tasks(String mount) {
+    swarm.skep("node update --availability pause node1").exits(0);
+    swarm.skep("node update --availability pause node3").exits(0);
+    swarm.skep("service create -d --name db --mount " + mount + " busybox").exits(0);
+    swarm.container("db");
+    swarm.skep("node update --availability active node3").exits(0);
+    afterPause =
+        () -> {
+          if (boots[2] > 0 && containers(2).equals("db")) {
+            shutDown(2);
+          }
+        };
+
+    assertThatThrownBy(() -> run(plan())).hasMessageStartingWith("stopped at node2");
+
+    swarm.pass(Duration.ofMinutes(1));
+    assertThat(api(1).swarm().node("node2").isRebooting()).isTrue();
+    assertThat(swarm.running("db")).isEmpty();
+  }
+
+  @Test
+  void a_host_is_rebooted_only_when_a_task_that_starts_first_has_left(@TempDir Path directory)
+      throws Exception {
+    Files.writeString(
+        Files.createDirectory(directory.resolve("here")).resolve("compose.yaml"),
+        """
+            services:
+              web:
+                image: registry.test/app
+                restart: always
+                deploy: {replicas: 3, update_config: {order: start-first, monitor: 20s}}
+            """);
+    compose(directory, "up");
+
+    var plan = plan();
+    assertThat(plan.turns()).allMatch(turn -> turn.costs().isEmpty());
+    run(plan);
+
+    assertThat(reboots).containsExactly("node2: ", "node3: ", "node1: ");
+  }
+
   private Run compose(Path directory, String line) throws IOException {
     var path = directory.toRealPath().resolve("here").toString();
     return swarm.skep(Map.of("HOME", "/nowhere", "PWD", path), line).exits(0);
@@ -180,6 +253,10 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
     assertThat(node.managerStatus().orElseThrow().leader()).isFalse();
     assertThat(off).isEmpty();
     reboots.add(host.name() + ": " + containers(number));
+    shutDown(number);
+  }
+
+  private void shutDown(int number) {
     off.add(number);
     try {
       swarm.shutDownHost(number);
@@ -213,6 +290,7 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
   @Override
   public void pause(Duration length) {
     swarm.pass(length);
+    afterPause.run();
   }
 
   @Override

@@ -23,6 +23,7 @@ import skep.cluster.engine.TaskNetworks;
 import skep.cluster.engine.embedded.EmbeddedEngine;
 import skep.cluster.engine.embedded.EmbeddedEngine.Timing;
 import skep.model.NodeDescription;
+import skep.model.NodeDescription.EngineOutage;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.TaskProbe;
@@ -44,6 +45,8 @@ public final class ScriptedEngine extends EmbeddedEngine {
 
   private volatile Optional<String> fullDisk = Optional.empty();
   private volatile boolean refusesInspections;
+
+  private volatile boolean isAbsent;
 
   public ScriptedEngine(String node, Path dataRoot, Timing timing) {
     super(node, "test", new ConcurrentHashMap<>(), timing);
@@ -103,6 +106,16 @@ public final class ScriptedEngine extends EmbeddedEngine {
     // The agent then describes its node again, without waiting for its timer.
     listeners.forEach(listener -> listener.reachable(false));
     listeners.forEach(listener -> listener.reachable(true));
+  }
+
+  /// The running daemon takes its Engine to be silent or stopped.
+  public void reportOutage(EngineOutage outage) {
+    listeners.forEach(listener -> listener.outage(outage));
+  }
+
+  /// A daemon that starts from now on finds no Engine.
+  public void failToStart() {
+    isAbsent = true;
   }
 
   /// Ends a container as the kernel does at its memory limit.
@@ -215,6 +228,10 @@ public final class ScriptedEngine extends EmbeddedEngine {
 
   @Override
   public AutoCloseable watch(EngineListener listener) {
+    if (isAbsent) {
+      listener.reachable(false);
+      return () -> {};
+    }
     listeners.add(listener);
     var watch = super.watch(listener);
     return () -> {
@@ -240,6 +257,8 @@ public final class ScriptedEngine extends EmbeddedEngine {
 
   @Override
   public CompletableFuture<NodeDescription> describe() {
-    return super.describe().thenApply(description -> description.withFullDisk(fullDisk));
+    return isAbsent
+        ? CompletableFuture.failedFuture(EngineException.refused("no engine"))
+        : super.describe().thenApply(description -> description.withFullDisk(fullDisk));
   }
 }
