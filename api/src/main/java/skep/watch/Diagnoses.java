@@ -29,6 +29,8 @@ record Diagnoses(
     List<RevisionInfo> revisions,
     Instant now) {
 
+  private static final String REBOOTING = "It is rebooting, so wait for it.";
+
   List<Diagnosis> all() {
     var found = new ArrayList<Diagnosis>();
     for (var problem : problems) {
@@ -106,7 +108,18 @@ record Diagnoses(
     var cure = VolumeCure.first(needed, project, nodes, now);
     var remedy = "Start %s or restore its network.".formatted(node.name());
     var command = "skep node wait " + node.name();
-    if (cure.isPresent()) {
+    var engineFix = NodeHealth.engineFix(node);
+    if (engineFix.isPresent()) {
+      remedy = "The host itself answers.";
+      command = engineFix.get();
+    } else if (node.isRebooting() && moving.isEmpty()) {
+      remedy = REBOOTING;
+      if (cure.isPresent()) {
+        remedy +=
+            " Only if it never returns, run `%s` to %s."
+                .formatted(cure.get().command(), cure.get().text());
+      }
+    } else if (cure.isPresent()) {
       remedy = "Start %s if you can. Otherwise %s.".formatted(node.name(), cure.get().text());
       command = cure.get().command();
     } else if (moving.isPresent()) {
@@ -219,8 +232,12 @@ record Diagnoses(
       if (absence.filter(it -> it.kind() != ProblemKind.NODE_DOWN).isPresent()
           && ReleaseBlame.hasRunOn(project, node, now)) {
         var cause = node.name() + " does not answer, and has tasks of this project";
-        var remedy = "Start it or restore its network.";
-        var command = "skep node wait " + node.name();
+        var engineFix = NodeHealth.engineFix(node);
+        var remedy =
+            engineFix.isPresent()
+                ? "Its Docker Engine is at fault."
+                : node.isRebooting() ? REBOOTING : "Start it or restore its network.";
+        var command = engineFix.orElse("skep node wait " + node.name());
         return Optional.of(new Diagnosis(cause, remedy, command, failures, absence));
       }
     }

@@ -230,11 +230,13 @@ public final class ProblemList {
     var detail =
         isConnected ? NodeAbility.of(node).reason() : NodeHealth.cause(node.status().message());
     var engineFix = NodeHealth.engineFix(node);
+    // Such a node returns with its data, whereas a copy would lose writes.
+    boolean isExpectedBack = engineFix.isPresent() || node.isRebooting();
     var promotable =
         reports.data().volumes().stream()
             .filter(
                 volume -> StandbyText.isFirstOfGroup(volume) && StandbyText.isPromotable(volume))
-            .filter(volume -> hasHomeOn(volume, node))
+            .filter(volume -> !isExpectedBack && hasHomeOn(volume, node))
             .toList();
     var rest =
         (detail.isEmpty() ? "" : ": " + detail)
@@ -260,6 +262,9 @@ public final class ProblemList {
             .orElse(
                 "check that %s is on and reachable, then run skep doctor there"
                     .formatted(node.name()));
+    if (node.isRebooting()) {
+      fix = "it is rebooting, so wait for it: skep node wait " + node.name();
+    }
     var kind =
         NodeAbility.of(node) == NodeAbility.ENGINE_SILENT
             ? ProblemKind.ENGINE_SILENT
@@ -274,7 +279,7 @@ public final class ProblemList {
         engineFix.orElse(fix),
         waiting,
         kind,
-        state == NodeState.DOWN && engineFix.isEmpty()
+        state == NodeState.DOWN && !isExpectedBack
             ? stepsWithout(node, waiting, caused)
             : List.of(),
         caused);

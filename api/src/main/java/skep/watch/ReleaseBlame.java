@@ -194,6 +194,7 @@ record ReleaseBlame(
   /// A node counts as Down only after some time. Its session and the other managers tell earlier.
   private boolean isMissed(Node node) {
     return node.status().state() != NodeState.READY
+        || node.isRebooting()
         || problems.stream().anyMatch(problem -> reportsAbsence(problem, node))
         || reports.routes().stream()
             .map(RouteInfo::nodes)
@@ -207,13 +208,14 @@ record ReleaseBlame(
             || problem.kind() == ProblemKind.MANAGER_UNREACHABLE);
   }
 
-  /// Whether the node runs a task of the project, or did until that was given up after `since`.
+  /// Whether the node runs a task of the project, or did until that was given up after `since`. The
+  /// tasks of a rebooting node have ended in order.
   static boolean hasRunOn(List<ServiceHealth> project, Node node, Instant since) {
     return project.stream()
         .flatMap(row -> row.tasks().stream())
         .map(TaskHealth::task)
         .filter(task -> task.nodeId().equals(Optional.of(node.id())))
-        .filter(task -> task.state() == TaskState.RUNNING)
+        .filter(task -> task.state() == TaskState.RUNNING || node.isRebooting())
         .anyMatch(task -> task.isLive() || task.updatedAt().isAfter(since));
   }
 

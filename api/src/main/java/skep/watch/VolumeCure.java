@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import skep.model.BackupInfo;
 import skep.model.Node;
+import skep.model.NodeAbility;
 import skep.model.VolumeInfo;
-import skep.model.VolumeInfo.CopyInfo;
 import skep.view.ServiceHealth;
 import skep.view.StandbyText;
 
@@ -28,7 +28,8 @@ record VolumeCure(String text, String command) {
 
   private static Optional<VolumeCure> of(
       VolumeInfo volume, List<ServiceHealth> services, Collection<Node> nodes, Instant now) {
-    var standby = volume.standby().filter(copy -> copy.nodeState().equals(CopyInfo.READY));
+    var able = nodes.stream().filter(it -> NodeAbility.of(it).takesWork()).map(Node::id).toList();
+    var standby = volume.standby().filter(copy -> able.contains(copy.nodeId()));
     if (standby.isPresent()
         && StandbyText.isPromotable(volume)
         && StandbyText.newerBackup(volume).isEmpty()) {

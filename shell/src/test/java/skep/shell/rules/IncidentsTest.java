@@ -11,7 +11,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.cluster.sim.VirtualSwarm;
+import skep.model.NodeDescription.EngineOutage;
 import skep.shell.Run;
 
 /// `status`, `why` and `doctor`, which prints the list of problems, name the same cause and
@@ -99,6 +102,41 @@ final class IncidentsTest {
     assertThat(skep("status").out())
         .doesNotContain("cause")
         .containsPattern("swarm +GAP +node2 is down");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void no_copy_is_advised_while_the_home_reboots_or_its_docker_is_stopped(boolean isReboot)
+      throws IOException {
+    skep("volume update --standby 5m shop_data").exits(0);
+    var copied = "volume inspect -f '{{if .Standby.AsOf}}whole{{end}}' shop_data";
+    swarm.await("a standby copy", () -> swarm.skep(copied).out().contains("whole"));
+    if (isReboot) {
+      beginReboot("node2");
+      swarm.shutDownHost(2);
+    } else {
+      swarm.engine(2).reportOutage(EngineOutage.STOPPED);
+    }
+    swarm.pass(Duration.ofMinutes(1));
+
+    var command = isReboot ? "skep node wait node2" : "on node2: sudo systemctl start docker";
+    assertThat(commands()).containsExactly(command);
+    assertThat(skep("doctor").out()).contains(command).doesNotContain("volume promote");
+  }
+
+  private void beginReboot(String node) {
+    skep("node update --availability pause --label-add skep.rebooting=active " + node).exits(0);
+  }
+
+  @Test
+  void no_release_is_blamed_while_a_host_of_the_project_reboots() throws IOException {
+    project.compose(SHOP.formatted("exit 1"));
+    skep("up").exits(1);
+    assertThat(commands()).containsExactly("skep rollback -p shop");
+
+    beginReboot("node2");
+
+    assertThat(commands()).doesNotContain("skep rollback -p shop");
   }
 
   @Test
