@@ -28,7 +28,7 @@ public enum NodeAbility {
   public static NodeAbility of(Node node) {
     if (node.status().state() != NodeState.READY) {
       // The description of a node without a session may be out of date.
-      return node.status().message().equals(ENGINE_STOPPED.reason) ? ENGINE_STOPPED : ABSENT;
+      return StatusTexts.isEngineStopped(node.status().message()) ? ENGINE_STOPPED : ABSENT;
     }
     var outage = node.description().engineOutage();
     if (outage.isPresent()) {

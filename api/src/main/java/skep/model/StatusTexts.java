@@ -55,6 +55,10 @@ public final class StatusTexts {
     return nodeMessage.equals(NODE_LEFT);
   }
 
+  static boolean isEngineStopped(String nodeMessage) {
+    return nodeMessage.equals(NodeAbility.ENGINE_STOPPED.reason());
+  }
+
   public static boolean isAutomaticRollback(String updateMessage) {
     return updateMessage.startsWith(ROLLED_BACK);
   }

@@ -427,7 +427,7 @@ public final class World {
     var goal = task.desiredState() == TaskState.REMOVE ? TaskState.SHUTDOWN : task.desiredState();
     boolean isNew = task.state().compareTo(TaskState.READY) < 0;
     if (isNew && goal != TaskState.SHUTDOWN && brokenNodes.contains(node.get().id())) {
-      report(task.id(), TaskState.REJECTED, "no space left on device");
+      report(task.id(), TaskState.REJECTED, "read-only file system");
     } else if (task.state().compareTo(goal) < 0) {
       report(task.id(), goal, "");
     }
