@@ -72,8 +72,9 @@ record ForeignGuard(EventLoop loop, Engine engine) {
   }
 
   private static TaskReason unknown(Throwable error) {
-    var message = Failures.message(Failures.unwrap(error));
     return TaskReason.of(
-        CauseKind.OTHER, "cannot tell whether another tool runs this service: " + message);
+        CauseKind.OTHER,
+        "cannot tell whether another tool runs this service: "
+            + Failures.message(Failures.unwrap(error)));
   }
 }
