@@ -33,6 +33,7 @@ import skep.cluster.sim.UserCommand.Kind;
 import skep.cluster.sim.UserInvariants.Check;
 import skep.cluster.sim.UserScript.Situation;
 import skep.model.Canary;
+import skep.model.Task.TaskState;
 
 /// One seed: two users run random commands on one project, while hosts and connections fail. Then
 /// everything heals, and a good release has to deploy.
@@ -281,11 +282,17 @@ final class UserRun {
     return "node drain " + host;
   }
 
-  /// Chance alone would rarely hit the few seconds in which a bad canary serves.
+  /// Chance alone would rarely hit the few seconds in which a bad canary runs.
   private void disturbCanary() {
     var canary =
         cluster.committed().all(Canary.KIND).values().stream()
-            .filter(it -> it.progress().startedAt().isPresent())
+            .filter(
+                it ->
+                    cluster.committed().tasksOfService(it.id()).values().stream()
+                        .anyMatch(
+                            task ->
+                                task.specVersion().equals(it.specVersion())
+                                    && task.state() == TaskState.RUNNING))
             .findFirst();
     if (canary.isEmpty()
         || issued > COMMANDS
@@ -300,8 +307,7 @@ final class UserRun {
       case 5 -> world.schedule(delay, this::endOldTask);
       case 6 -> world.schedule(delay, () -> harm(random.nextInt(FREEZE)));
       case 7 -> world.schedule(delay, () -> harm(FREEZE));
-      case 8 -> free.ifPresent(user -> user.plan(delay, this::removeWorker));
-      default -> {}
+      default -> free.ifPresent(user -> user.plan(delay, this::removeWorker));
     }
   }
 

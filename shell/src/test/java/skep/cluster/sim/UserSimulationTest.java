@@ -30,7 +30,8 @@ import skep.cluster.sim.UserScript.Situation;
 class UserSimulationTest {
   /// Together they reach every situation. When a change makes them miss a [Situation], further
   /// seeds follow; then put the one that reaches it here.
-  private static final List<Long> SEEDS = List.of(164L, 896L, 253L, 200L, 209L, 232L, 71L, 136L);
+  private static final List<Long> SEEDS =
+      List.of(164L, 217L, 896L, 253L, 200L, 202L, 219L, 238L, 250L);
 
   private static final int FURTHER_SEEDS_MAX = 40;
 
