@@ -110,18 +110,24 @@ public final class Trials {
   }
 
   /// Whether the old tasks have to stay, because the judge may still take the new version back.
-  public static boolean isUndecided(Optional<Comparison> comparison, Instant now) {
-    return comparison.filter(Comparison::awaitsUrl).isPresent() || keepsOldTasks(comparison, now);
+  public static boolean keepsOldTasks(Optional<Comparison> comparison, Instant now) {
+    return comparison.filter(it -> it.awaitsUrl() || isDoubted(it, now)).isPresent();
   }
 
-  /// Whether the old tasks have to stay, and no more new ones start, because the new version has
-  /// not responded well or seems worse. A time far ahead was written by a leader with a wrong
-  /// clock.
-  public static boolean keepsOldTasks(Optional<Comparison> comparison, Instant now) {
-    var doubt = comparison.flatMap(Comparison::doubtedUntil);
+  /// Whether no more new tasks should start, because none has responded well, or they seem worse.
+  public static boolean holdsReplicas(Optional<Comparison> comparison, Instant now) {
     return comparison
-            .filter(it -> it.awaitsUrl() && it.admitted().orElse(List.of()).isEmpty())
-            .isPresent()
-        || doubt.filter(end -> end.isAfter(now) && !end.isAfter(now.plus(DOUBT_TIME))).isPresent();
+        .filter(
+            it ->
+                (it.awaitsUrl() && it.admitted().orElse(List.of()).isEmpty()) || isDoubted(it, now))
+        .isPresent();
+  }
+
+  /// A time far ahead was written by a leader with a wrong clock.
+  private static boolean isDoubted(Comparison comparison, Instant now) {
+    return comparison
+        .doubtedUntil()
+        .filter(end -> end.isAfter(now) && !end.isAfter(now.plus(DOUBT_TIME)))
+        .isPresent();
   }
 }

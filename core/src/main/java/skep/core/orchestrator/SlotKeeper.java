@@ -109,7 +109,7 @@ final class SlotKeeper {
 
   /// Whether a comparison may still take the service's version back.
   boolean keepsOldTasks() {
-    return Trials.isUndecided(Trials.of(inputs.state(), service).comparison(), inputs.now());
+    return Trials.keepsOldTasks(Trials.of(inputs.state(), service).comparison(), inputs.now());
   }
 
   /// Creates the first task of a free slot.

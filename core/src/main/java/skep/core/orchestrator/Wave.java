@@ -105,7 +105,7 @@ record Wave(Optional<Slot> next, Set<String> waiting, boolean keepsOldTasks) {
       return NONE;
     }
     boolean isProven =
-        hasReady && !Trials.keepsOldTasks(Trials.of(state, service).comparison(), now);
+        hasReady && !Trials.holdsReplicas(Trials.of(state, service).comparison(), now);
     var memory = new NodeMemory(state, plan);
     var waiting = new TreeSet<String>();
     boolean isObserving = false;
