@@ -355,7 +355,7 @@ public record Deployment(
 
   @Override
   public Feature feature() {
-    if (urlCheck.flatMap(UrlCheck::baselines).isPresent()) {
+    if (urlCheck.filter(check -> !check.baselines().isEmpty()).isPresent()) {
       return Feature.RELEASE_EVIDENCE;
     }
     boolean hasTrials =

@@ -25,7 +25,7 @@ public record UrlCheck(
     @Json.Property("Outcome") UrlOutcome outcome,
     @Json.Property("Reason") String reason,
     @Json.Property("Hint") String hint,
-    @Json.Property("Baselines") Optional<List<UrlBaseline>> baselines)
+    @Json.Property("Baselines") List<UrlBaseline> baselines)
     implements UrlCheckBuilder.With {
 
   @Json.Creator
@@ -36,7 +36,7 @@ public record UrlCheck(
     outcome = Fields.need(outcome, "Outcome");
     reason = Fields.text(reason);
     hint = Fields.text(hint);
-    baselines = Fields.option(baselines);
+    baselines = Fields.list(baselines);
   }
 
   /// Without baselines.
@@ -47,7 +47,7 @@ public record UrlCheck(
       UrlOutcome outcome,
       String reason,
       String hint) {
-    this(services, timeout, deadline, outcome, reason, hint, Optional.empty());
+    this(services, timeout, deadline, outcome, reason, hint, List.of());
   }
 
   /// The requests that the visitors of one URL last got from a good release.

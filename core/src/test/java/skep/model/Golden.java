@@ -77,6 +77,8 @@ public record Golden(String name) {
       }
       case Collection<?> list -> {
         assertThat(list).as(where).isNotEmpty();
+        // The JSON library reads a record as a map if its type is nested too deeply for it.
+        assertThat(list).as(where).noneMatch(Map.class::isInstance);
         list.forEach(held -> everythingIsSet(where, held));
       }
       case Map<?, ?> map -> assertThat(map).as(where).isNotEmpty();

@@ -132,6 +132,6 @@ public record OpenRelease(String stack, Optional<Deployment> deployment, List<Se
   }
 
   private static Stream<UrlBaseline> stored(Deployment deployment) {
-    return deployment.urlCheck().flatMap(UrlCheck::baselines).orElse(List.of()).stream();
+    return deployment.urlCheck().map(UrlCheck::baselines).orElse(List.of()).stream();
   }
 }

@@ -131,9 +131,7 @@ record ReleaseResult(
 
   private UrlCheck withBaselines(UrlCheck check, List<UrlBaseline> baselines) {
     var kept = baselines.stream().filter(it -> it.requests() > 0 || it.isFailing()).toList();
-    return kept.isEmpty() || !Trials.canStoreEvidence(state)
-        ? check
-        : check.withBaselines(Optional.of(kept));
+    return kept.isEmpty() || !Trials.canStoreEvidence(state) ? check : check.withBaselines(kept);
   }
 
   /// Whether the old tasks of all likely causes serve on: of the service that has shown the fault,
