@@ -70,7 +70,15 @@ final class DashProjectsTest {
     up("", web("web"));
     up("--no-wait", web("crash"));
     operator.awaitScreen("1 PROBLEM");
-    assertThat(dash.screen()).containsPattern("shop_web .* b roll back");
+    // The release that can be blamed comes with the next status of the swarm.
+    swarm.await(
+        () -> "the problem's line offers a rollback in\n" + dash.screen(),
+        () ->
+            operator
+                .refresh()
+                .screen()
+                .lines()
+                .anyMatch(it -> it.matches(".*shop_web .* b roll back.*")));
 
     dash.type("!b");
 

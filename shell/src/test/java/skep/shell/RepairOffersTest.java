@@ -84,6 +84,7 @@ final class RepairOffersTest {
         new ByHand("only the user knows the right address", "skep swarm readdress"));
     keys("disk is full", "i1y", "image prune", "remove unused images");
     keys("disk has no inodes", "i1y", "image prune", "remove unused images");
+    REMEDIES.put("Engine hangs", new ByHand("it needs root on the host", "restart Docker"));
     REMEDIES.put("disk is read-only", new ByHand("it needs root on the host", "sudo dmesg"));
     REMEDIES.put(
         "conntrack table is full", new ByHand("it needs root on the host", "raise the sysctl"));

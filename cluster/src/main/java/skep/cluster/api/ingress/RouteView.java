@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import skep.client.RouteInfo;
 import skep.client.RouteInfo.RequestsOfNode;
 import skep.client.RouteInfo.RouteTask;
 import skep.core.certificates.PortWait;
 import skep.core.certificates.RouteCertificates;
+import skep.core.revisions.Revisions;
 import skep.core.routing.IngressRouter;
 import skep.core.routing.MaintainedRoutes;
 import skep.core.store.ClusterState;
@@ -157,14 +159,24 @@ public record RouteView(ClusterState state, IngressFacts facts) {
             : Optional.empty());
   }
 
-  /// Requests from before the route's newest task started say nothing about its tasks.
+  /// Requests from before the route's newest task started, or before its project was rolled back,
+  /// say nothing about the version that serves.
   private Optional<RouteOutcomes.Outcome> failure(HttpRoute route, double threshold, Instant now) {
-    var since =
+    var starts =
         route.backends().stream()
             .flatMap(backend -> state.task(backend.taskId()).stream())
-            .map(RouteView::settledAt)
-            .max(Comparator.naturalOrder())
-            .orElse(Instant.MIN);
+            .map(RouteView::settledAt);
+    var rollbacks =
+        state.service(route.serviceId()).stream()
+            .flatMap(
+                own ->
+                    own.stack().isEmpty()
+                        ? Stream.of(own)
+                        : Revisions.servicesOf(state, own.stack()).stream())
+            .filter(service -> service.rollout().isRollback())
+            .flatMap(service -> service.updateStatus().stream())
+            .flatMap(update -> update.completedAt().or(update::startedAt).stream());
+    var since = Stream.concat(starts, rollbacks).max(Comparator.naturalOrder()).orElse(Instant.MIN);
     return outcomes(route.match()).shownFailure(since, now, threshold);
   }
 

@@ -10,9 +10,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.ReportedProblem;
+import skep.client.RouteInfo;
 import skep.cluster.manager.jobs.RouteOnsets;
 import skep.core.notices.NoticeReconciler;
 import skep.core.notices.NoticeReconciler.TroubleChange;
@@ -34,6 +36,7 @@ import skep.model.Node.NodeState;
 import skep.model.RouteSpec.Match;
 import skep.model.ServiceMode;
 import skep.model.ServiceRevision;
+import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.VolumeInfo;
 import skep.model.Webhook;
 import skep.view.Problem;
@@ -182,6 +185,32 @@ final class RouteBlameTest {
     assertThat(found.getFirst().command()).isEqualTo("skep " + command);
     assertThat(problems.stream().anyMatch(it -> it.text().endsWith("; after release 2")))
         .isEqualTo(command.startsWith("rollback"));
+  }
+
+  @Test
+  void the_errors_of_a_version_that_was_taken_back_are_over() {
+    var web = world.state().services().values().iterator().next();
+    var returns =
+        new UpdateConfig(1, Optional.empty(), "rollback", Optional.empty(), 0, "start-first");
+    var spec =
+        web.spec()
+            .withUpdateConfig(Optional.of(returns))
+            .withTaskTemplate(web.spec().taskTemplate().withImage("web:3"));
+    var outcomes = RouteOutcomes.NONE.with(new SpellReport(8_000, 0, 24, 6), world.now());
+    var facts =
+        new IngressFacts(
+            1, new TreeMap<>(), new TreeMap<>(Map.of(new Match("a.test", "/"), outcomes)));
+    var before = new RouteView(world.state(), facts).routes(world.now()).getFirst();
+
+    world.broken(List.of("n1"));
+    world.pass(Duration.ofSeconds(1));
+    world.ask(new ControlRequest.UpdateService(web.id(), web.version().index(), spec));
+    world.run();
+
+    assertThat(before.state()).isEqualTo(RouteInfo.FAILING);
+    assertThat(world.state().service(web.id()).orElseThrow().rollout().isRollback()).isTrue();
+    assertThat(new RouteView(world.state(), facts).routes(world.now()).getFirst().state())
+        .isNotEqualTo(RouteInfo.FAILING);
   }
 
   @ParameterizedTest
