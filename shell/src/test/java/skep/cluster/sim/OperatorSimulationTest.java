@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class OperatorSimulationTest {
   /// Together they reach [#REACHED]. If a change makes them miss a part, find other seeds with
   /// `-Dskep.situations=true`.
-  private static final List<Long> SEEDS = List.of(107L, 123L, 158L, 164L);
+  private static final List<Long> SEEDS = List.of(12L, 34L, 107L, 114L, 123L, 158L, 164L);
 
   private static final List<String> REACHED =
       List.of("TAKEOVER", "rollback", "start", "volume promote", "volume restore");

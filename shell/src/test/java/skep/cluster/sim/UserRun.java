@@ -47,7 +47,7 @@ final class UserRun {
 
   /// One draw for each kind of command in [#commandFor], and two for those that keep a canary.
   private static final List<Integer> KINDS =
-      List.of(45, 45, 55, SECRET_UPDATE, 60, 64, 70, 70, 78, 85, 85, 95);
+      List.of(45, 45, 55, SECRET_UPDATE, 60, 64, 70, 70, 78, 78, 78, 78, 85, 85, 95);
 
   private static final String UP = "up --pull never --timeout 4m";
   private static final String COMPOSE_UP = "compose up -d --pull never";
