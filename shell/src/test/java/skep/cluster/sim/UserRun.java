@@ -45,9 +45,12 @@ final class UserRun {
   /// The last of the faults in [#harm].
   private static final int FREEZE = 4;
 
-  /// One draw for each kind of command in [#commandFor], and two for those that keep a canary.
+  /// One draw for each kind of command in [#commandFor], and more for those that keep a canary.
   private static final List<Integer> KINDS =
       List.of(45, 45, 55, SECRET_UPDATE, 60, 64, 70, 70, 78, 78, 78, 78, 85, 85, 95);
+
+  /// The same for a variable, a number of replicas and a restart.
+  private static final List<Integer> EDITS = List.of(45, 70, 78);
 
   private static final String UP = "up --pull never --timeout 4m";
   private static final String COMPOSE_UP = "compose up -d --pull never";
@@ -301,6 +304,13 @@ final class UserRun {
     }
     var delay = upTo(oneOf(List.of(1, 1, 30)));
     var free = Stream.of(ann, bob).filter(user -> user.next.isPresent()).findFirst();
+    var template = cluster.committed().service(canary.get().id()).orElseThrow().taskSpec();
+    if (project.quality(template.containerSpec().image()).failsVisitors()
+        && random.nextInt(3) > 0) {
+      // Such a canary is taken back within a few seconds.
+      free.ifPresent(user -> user.plan(Duration.ZERO, () -> commandFor(oneOf(EDITS), WEB)));
+      return;
+    }
     switch (random.nextInt(10)) {
       case 0, 1, 2, 3, 4 ->
           free.ifPresent(user -> user.plan(delay, () -> commandFor(oneOf(KINDS), WEB)));

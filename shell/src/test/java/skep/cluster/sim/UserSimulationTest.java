@@ -30,8 +30,7 @@ import skep.cluster.sim.UserScript.Situation;
 class UserSimulationTest {
   /// Together they reach every situation. When a change makes them miss a [Situation], further
   /// seeds follow; then put the one that reaches it here.
-  private static final List<Long> SEEDS =
-      List.of(164L, 217L, 896L, 253L, 200L, 202L, 219L, 238L, 250L);
+  private static final List<Long> SEEDS = List.of(1003L, 1014L, 1018L, 1044L, 1058L, 1068L);
 
   private static final int FURTHER_SEEDS_MAX = 40;
 
