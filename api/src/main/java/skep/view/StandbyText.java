@@ -178,7 +178,8 @@ public final class StandbyText {
   }
 
   /// The node on which to restore `last`. It must be able to read the backup and to run the
-  /// volume's services, or the leader refuses. The home is best, then the node of the standby copy.
+  /// volume's services, or the leader refuses. The node of the standby copy is best, as [#advice]
+  /// says, and then the home.
   public static Optional<Node> restoreNode(
       VolumeInfo volume, BackupResult last, List<ServiceHealth> services, Collection<Node> nodes) {
     var constraints =
@@ -193,8 +194,8 @@ public final class StandbyText {
         .filter(node -> node.spec().availability() == Availability.ACTIVE)
         .filter(node -> !last.isOnNode() || node.name().equals(last.node()))
         .min(
-            Comparator.comparing((Node node) -> !homes.contains(node.name()))
-                .thenComparing(node -> !node.name().equals(standby))
+            Comparator.comparing((Node node) -> !node.name().equals(standby))
+                .thenComparing(node -> !homes.contains(node.name()))
                 .thenComparing(node -> NodeAbility.of(node) == NodeAbility.DISK_FULL)
                 .thenComparing(Node::name, NaturalOrder.ORDER));
   }

@@ -123,10 +123,16 @@ record ReleaseBlame(
     return one.stack().isEmpty() ? one.id().equals(other.id()) : one.stack().equals(other.stack());
   }
 
+  /// A route stays a problem for a while after its errors have ended. They are then not the
+  /// release's, which may be what has ended them. Earlier managers do not tell when errors began.
   private Instant failingSince(Problem problem) {
     return reports.routes().stream()
         .filter(route -> route.route().equals(problem.id()))
-        .flatMap(route -> route.failingSince().stream())
+        .map(
+            route -> {
+              boolean hasEnded = reports.releases().isPresent() && route.errorsPerSecond() == 0;
+              return route.failingSince().orElse(hasEnded ? Instant.MIN : now);
+            })
         .findFirst()
         .orElse(now);
   }

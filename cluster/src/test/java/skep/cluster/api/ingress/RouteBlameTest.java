@@ -53,6 +53,7 @@ final class RouteBlameTest {
   private List<String> sessions = List.of("n1");
   private List<ReportedProblem> reported = List.of();
   private SwarmData data = SwarmData.NONE;
+  private boolean hasEnded;
   private Duration failingFor = Duration.ofSeconds(8);
 
   @BeforeEach
@@ -80,6 +81,10 @@ final class RouteBlameTest {
             1, List.of(), List.of(), new TreeMap<>(), List.of(), List.of(), RecentRequests.NONE);
     sessions.forEach(id -> nodes.put(id, quiet));
     var outcomes = RouteOutcomes.NONE.with(new SpellReport(failingFor.toMillis(), 0, 24, 6), now);
+    if (hasEnded) {
+      var earlier = List.of(new RouteOutcomes.Outcome(now.minusSeconds(5), 24, 20));
+      outcomes = new RouteOutcomes(earlier, outcomes.windows(), Optional.empty());
+    }
     var facts =
         new IngressFacts(1, nodes, new TreeMap<>(Map.of(new Match("a.test", "/"), outcomes)));
     var routes = new RouteView(world.state(), facts).routes(now);
@@ -134,6 +139,7 @@ final class RouteBlameTest {
           a host has died     | does not know why      | service logs shop_web
           it was stopped      | shop_web is stopped    | start shop_web
           it has just started | does not know why      | service logs shop_web
+          it has ended        | does not know why      | service logs shop_web
           a restore           | is being replaced      | volume inspect --pretty shop_db
           """)
   void the_release_is_blamed_only_if_nothing_else_explains_the_errors(
@@ -164,6 +170,7 @@ final class RouteBlameTest {
         scale(0);
         scale(1);
       }
+      case "it has ended" -> hasEnded = true;
       case "a restore" -> restore(world.now().minusSeconds(5));
       default -> {}
     }
