@@ -30,6 +30,9 @@ public final class Operator {
   /// How often advice is read again that changes nothing or was obeyed, before it is final.
   private static final int PATIENCE = 3;
 
+  /// The exit code of a command that has changed nothing, and may be typed again.
+  private static final int NO_QUORUM = 6;
+
   private static final int ROUNDS_MAX = 20;
 
   private static final Pattern STYLE = Pattern.compile("\033\\[[0-9;]*m");
@@ -167,8 +170,11 @@ public final class Operator {
       if (change.isPresent() && !obeyed.contains(change.get())) {
         obeyed.add(change.get());
         idleRounds = 0;
-        if (isRefusal(typeChain(change.get(), screens))) {
+        var result = typeChain(change.get(), screens);
+        if (isRefusal(result)) {
           return new Visit(End.REFUSED, screens, obeyed);
+        } else if (result.exit() == NO_QUORUM) {
+          obeyed.removeLast();
         }
       } else if (++idleRounds == PATIENCE) {
         var end = read.stream().anyMatch(Operator::needsPerson) ? End.NEEDS_PERSON : End.ONLY_READS;

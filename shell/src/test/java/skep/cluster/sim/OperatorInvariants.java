@@ -202,7 +202,8 @@ final class OperatorInvariants {
         excuse(Check.REFUSED, look, visit, "the world changed between the advice and the command");
       }
       case CIRCLE -> {
-        var first = lastTyped(visit.obeyed().getFirst().split(" && ", -1)[0]);
+        var line = visit.obeyed().stream().findFirst().orElse(visit.screens().getFirst().line());
+        var first = lastTyped(line.split(" && ", -1)[0]);
         excuse(Check.CIRCLE, first, visit, "a new fault came after the first time");
       }
       case HEALTHY, NEEDS_PERSON, ONLY_READS -> {}

@@ -58,6 +58,9 @@ final class OperatorRun implements Operator.Terminal {
     NEW_LEADER,
     /// Somebody removes containers of a project in place, and starts them with Docker Compose.
     TAKEOVER,
+    /// A service outside the swarm fails. It follows only a rollback, because skep rightly takes
+    /// such errors for those of a new release.
+    OUTSIDE_FAILURE,
     DEAD_HOST,
     CUT_OFF_HOST,
     HUNG_ENGINE,
@@ -162,6 +165,13 @@ final class OperatorRun implements Operator.Terminal {
           attend(oneOf(LOOKS));
         }
         await(otherUser);
+        if (world.seed() % 3 == 1 && rolledBack == version && cures.isEmpty()) {
+          harm(Fault.OUTSIDE_FAILURE);
+          pause(Duration.ofSeconds(15));
+          attend(STATUS);
+          cure(Fault.OUTSIDE_FAILURE);
+          pause(NOTICED);
+        }
         if (random.nextInt(3) == 0) {
           List.copyOf(cures.keySet()).forEach(this::cure);
           pause(upTo(30));
@@ -218,7 +228,8 @@ final class OperatorRun implements Operator.Terminal {
     } else if (inPlace.isPresent() && random.nextInt(3) == 0) {
       return Fault.TAKEOVER;
     }
-    return random.nextInt(6) == 0 ? Fault.DEAD_HOST : oneOf(List.of(Fault.values()));
+    var drawn = Stream.of(Fault.values()).filter(it -> it != Fault.OUTSIDE_FAILURE).toList();
+    return random.nextInt(6) == 0 ? Fault.DEAD_HOST : oneOf(drawn);
   }
 
   /// Plays a fault, unless this project cannot have it now.
@@ -267,6 +278,10 @@ final class OperatorRun implements Operator.Terminal {
         site.isDbCrashing = true;
         cures.put(fault, () -> site.isDbCrashing = false);
       }
+      case OUTSIDE_FAILURE -> {
+        site.isOutsideFailing = true;
+        cures.put(fault, () -> site.isOutsideFailing = false);
+      }
       case STOP -> stop(oneOf(List.of(DB, WEB)));
       case RESTORE -> otherUser = byOtherUser("volume restore " + WriteLedger.VOLUME);
       case NEW_LEADER -> cluster.group().depose();
@@ -293,6 +308,8 @@ final class OperatorRun implements Operator.Terminal {
       case DEAD_HOST, REINSTALLED_HOST -> {
         var running = site.all(host).filter(it -> it.isRunning).toList();
         host.die(true);
+        // The simulated group takes every connected manager for a live one.
+        disconnect(host);
         running.forEach(
             it ->
                 host.engine
@@ -302,16 +319,16 @@ final class OperatorRun implements Operator.Terminal {
           Stream.of(host.engine.all(), host.engine.disk, host.content, host.copyStore)
               .forEach(Map::clear);
         }
-        cures.put(fault, () -> start(host));
+        cures.put(
+            fault,
+            () -> {
+              cluster.network().healAll();
+              start(host);
+            });
       }
       case CUT_OFF_HOST -> {
         site.isolated.add(host.name);
-        for (var other : cluster.hosts().keySet()) {
-          if (!other.equals(host.name)) {
-            cluster.network().cut(host.name, other);
-            cluster.network().cut(other, host.name);
-          }
-        }
+        disconnect(host);
         cures.put(
             fault,
             () -> {
@@ -328,6 +345,15 @@ final class OperatorRun implements Operator.Terminal {
         cures.put(fault, () -> fill(host, false));
       }
       default -> startClone(host);
+    }
+  }
+
+  private void disconnect(Host host) {
+    for (var other : cluster.hosts().keySet()) {
+      if (!other.equals(host.name)) {
+        cluster.network().cut(host.name, other);
+        cluster.network().cut(other, host.name);
+      }
     }
   }
 

@@ -25,10 +25,14 @@ import org.junit.jupiter.api.io.TempDir;
 class OperatorSimulationTest {
   /// Together they reach [#REACHED]. If a change makes them miss a part, find other seeds with
   /// `-Dskep.situations=true`.
-  private static final List<Long> SEEDS = List.of(12L, 34L, 107L, 114L, 123L, 158L, 164L);
+  ///
+  /// In seed 12 the operator comes while Docker Compose runs the database. In seed 127 requests
+  /// fail after a rollback, which must not be blamed.
+  private static final List<Long> SEEDS = List.of(12L, 107L, 127L, 158L);
 
   private static final List<String> REACHED =
-      List.of("TAKEOVER", "rollback", "start", "volume promote", "volume restore");
+      List.of(
+          "OUTSIDE_FAILURE", "TAKEOVER", "rollback", "start", "volume promote", "volume restore");
 
   @TempDir Path directory;
 

@@ -41,6 +41,7 @@ final class ShopSite implements SimProxy.Tasks {
   final Set<String> isolated = new TreeSet<>();
 
   boolean isDbCrashing;
+  boolean isOutsideFailing;
 
   /// Whether a migration fails on the schema of a later one, as Alembic does.
   boolean rejectsNewerSchema;
@@ -199,7 +200,10 @@ final class ShopSite implements SimProxy.Tasks {
     if (isBad) {
       failures.merge(version, 1, Integer::sum);
     }
-    var reply = isBad || running(DB).noneMatch(this::isReachable) ? Reply.status(500) : Reply.OK;
+    var reply =
+        isBad || isOutsideFailing || running(DB).noneMatch(this::isReachable)
+            ? Reply.status(500)
+            : Reply.OK;
     world.schedule(Reply.QUICK, () -> then.accept(reply));
   }
 
@@ -249,7 +253,9 @@ final class ShopSite implements SimProxy.Tasks {
         boolean fails = rejectsNewerSchema && program.version < schema;
         schema = Math.max(schema, program.version);
         host.engine.end(program.containerId, fails ? 1 : 0);
-      } else if (!program.service.equals(DB) || !isDbCrashing) {
+      } else if (program.service.equals(DB) && isDbCrashing) {
+        crash(program);
+      } else {
         program.isServing = true;
         host.engine.listen(program.containerId);
         host.engine.setHealth(program.containerId, Health.HEALTHY);
