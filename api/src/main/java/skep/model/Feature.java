@@ -123,9 +123,6 @@ public record Feature(String name, int level) {
   public static final Feature SILENT_ENGINES = new Feature("an Engine that does not respond", 46);
   public static final Feature HOST_COPIES = new Feature("a copy of a node's host", 46);
   public static final Feature LOCAL_RESTARTS = new Feature("a restart without a leader", 46);
-  public static final Feature SHARED_ENGINES = new Feature("another tool's container", 46);
-  public static final Feature FREED_PORTS = new Feature("the ports of a stopped service", 46);
-  public static final Feature BOUND_PORTS = new Feature("a port on one address", 46);
   public static final Feature LOGIN_CHECKS = new Feature("a refused registry login", 46);
   public static final Feature REBOOTS = new Feature("a node that is being rebooted", 46);
 
