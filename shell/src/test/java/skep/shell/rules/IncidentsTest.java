@@ -145,7 +145,8 @@ final class IncidentsTest {
     var copied = "volume inspect -f '{{if .Standby.AsOf}}whole{{end}}' shop_data";
     swarm.await("a standby copy", () -> swarm.skep(copied).out().contains("whole"));
     skep("stop db").exits(0);
-    swarm.await("the database has stopped", () -> swarm.running("shop_db").isEmpty());
+    swarm.await("its container is gone", () -> swarm.skep("service ps -q shop_db").out().isBlank());
+    swarm.pass(Duration.ofSeconds(10));
     swarm.killDaemon(2);
     swarm.engine(2).volumes().remove("shop_data").join();
     swarm.startDaemon(2);
