@@ -191,15 +191,19 @@ public final class ReleaseJudge {
     if (CanaryJudge.fails(trouble.against(old.requests(), old.failed()))) {
       fail(url, worseThanOld(url, counts), false);
     }
-    // The old tasks may depend on another service that the release has changed.
+    // The old tasks excuse nothing if they are a failed release, or may depend on another service
+    // that the release has changed.
     double before = url.baseline().isFailing() ? 0 : url.before().share();
-    double usual = Math.max(before, url.isAlone() ? old.share() : 0);
-    if (trouble.share() <= usual + 0.1 || url.interference() == Interference.OLD_TASKS) {
+    boolean oldCounts = url.isAlone() && !url.baseline().failsProbes();
+    double usual = Math.max(before, oldCounts ? old.share() : 0);
+    // Once all services run the new version, no later evidence would correct a success.
+    boolean awaitsOldTasks = url.interference() == Interference.OLD_TASKS && !release.isRolledOut();
+    if (trouble.share() <= usual + 0.1 || awaitsOldTasks) {
       return;
     }
     var lasting = trouble.since(trouble.start().plus(GRACE)).last(PROBES_JUDGED);
     var target = url.target();
-    boolean isDue = url.interference() == Interference.NONE && !mayBeStarting(url);
+    boolean isDue = url.interference() != Interference.OUTAGE && !mayBeStarting(url);
     if (isDue && lasting.failed() >= FAILURES && lasting.share() >= usual + 0.2) {
       fail(url, "%s does not work: %s".formatted(target.name(), counts), false);
     } else if (!isDue || lasting.requests() < PROBES_JUDGED) {
