@@ -5,11 +5,13 @@ import static skep.shell.kit.Command.Option.flag;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.common.Wait;
 import skep.compose.ComposeConfig;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.model.VolumeBackup.BackupSource;
@@ -32,6 +34,9 @@ import skep.spec.ProjectBackup;
 
 /// `skep backup`: `volume backup` and `volume verify` for all volumes of a project.
 public final class ProjectBackupCommand {
+  private static final Duration PLAN_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration PLAN_POLL = Duration.ofMillis(250);
+
   /// The leader derives the plans from a project's settings within a second of `up`.
   private static final Duration PLAN_WAIT = Duration.ofSeconds(5);
 
@@ -161,6 +166,23 @@ public final class ProjectBackupCommand {
     if (known.isPresent()) {
       return known.get().volume();
     }
+    // The leader stores the plans of a deployment a moment after it.
+    try {
+      return new Wait(context.pacer(), PLAN_TIMEOUT, PLAN_POLL)
+          .found(
+              () -> storedOwner(context, volume),
+              () -> {
+                throw new UserError(
+                    Exit.FAILED,
+                    "volume %s has no backup repository".formatted(volume.name()),
+                    "`skep backup --setup --write` sets one up for the rest of the project");
+              });
+    } catch (InterruptedException _) {
+      throw UserError.interrupted("interrupted", "");
+    }
+  }
+
+  private static Optional<String> storedOwner(CommandContext context, VolumeInfo volume) {
     var source = new BackupClient(context, volume.name()).path("source");
     return context.get(BackupSource.class, source).volumes().stream()
         .filter(
@@ -170,12 +192,6 @@ public final class ProjectBackupCommand {
                     .plan()
                     .filter(plan -> plan.command().isEmpty())
                     .isPresent())
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new UserError(
-                    Exit.FAILED,
-                    "volume %s has no backup repository".formatted(volume.name()),
-                    "`skep backup --setup --write` sets one up for the rest of the project"));
+        .findFirst();
   }
 }
