@@ -205,8 +205,14 @@ final class ReleaseOracle {
         continue;
       }
       var name = SimProject.shortName(rollout.name());
+      // The failure of a one-shot in a rollback is a warning.
+      boolean mayFail =
+          deployment.cause() == Deployment.DeploymentCause.ROLLBACK
+              && name.equals(SimProject.MIGRATE);
       boolean hasRun =
-          containers.of(name).anyMatch(it -> it.code.equals(code) && it.hasSucceeded());
+          containers
+              .of(name)
+              .anyMatch(it -> it.code.equals(code) && (mayFail || it.hasSucceeded()));
       if (!now.equals(Optional.of(code)) || (rollout.wantsTasks() && !hasRun)) {
         invariants.fail(
             Check.VERDICT, "revision %d has succeeded without %s", deployment.revision(), code);
