@@ -563,6 +563,10 @@ final class UserInvariants implements SimContainers.Listener {
     if (!container.service.equals(MIGRATE)) {
       return command.awaitsHealth() ? container.wasHealthy : container.hasStarted;
     }
+    // The failure of a migration in a rollback is a warning.
+    if (command.kind == Kind.STACK_ROLLBACK) {
+      return container.hasStarted;
+    }
     return container.hasCompleted
         && (command.kind != Kind.UP
             || !isCalmSince(command.startedAt)
