@@ -140,9 +140,9 @@ public final class ReleaseJudge {
     var reply = url.lastBad().get();
     boolean oldWorks = url.old().requests() >= 3 && url.old().last(3).failed() == 0;
     // A version that responds with 500 is unlikely to be starting.
-    var patience = oldWorks && isError(reply) ? release.timeout().dividedBy(6) : release.timeout();
+    var timeout = oldWorks && isError(reply) ? release.timeout().dividedBy(6) : release.timeout();
     var from = release.isRolledOut() ? release.startedAt() : url.since();
-    if (await(url, from.plus(patience), waiting(url))) {
+    if (await(url, from.plus(timeout), waiting(url))) {
       return;
     }
     var reason =
@@ -150,7 +150,7 @@ public final class ReleaseJudge {
             ? worseThanOld(url, reply.text())
             : "%s runs, but %s does not work after %s: %s"
                 .formatted(
-                    target.service(), target.name(), GoDuration.format(patience), reply.text());
+                    target.service(), target.name(), GoDuration.format(timeout), reply.text());
     var listen =
         reply instanceof ProbeReply.NoConnection
             ? "it must listen on port %d of all addresses (0.0.0.0); ".formatted(target.port())

@@ -248,8 +248,8 @@ public record StateDirectory(Path path) {
         : InstantSource.system().instant();
   }
 
-  /// Whether the disk has room for a manager to open its log, which it may write anew, and to add
-  /// to it.
+  /// Whether the disk has room for a manager to open its log, which it may rewrite, and to add to
+  /// it.
   public boolean hasRoomForLog() {
     var inodes = Inodes.of(path);
     long needed = raft().resolve("raft.log").toFile().length() + LOG_GROWTH_BYTES;
