@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// A local stand-in for Adoptium: the static mirror that docs/reference/bootstrap.md describes,
+/// A local stand-in for Adoptium: the static mirror that docs/hosts/hosts.md describes,
 /// with one JRE.
 record TemurinServer(HttpServer server) implements AutoCloseable {
 
