@@ -19,6 +19,11 @@ import skep.model.ResourceUse;
 import skep.model.ResourceUse.ResourceKind;
 
 /// Finds the resources that this host is short of, in `/proc` and `/sys`.
+///
+/// Four resources are not checked. A host that uses nearly all its memory may be healthy. Only the
+/// copier needs inotify watches, and it works without them. The kernel evicts entries of the
+/// neighbour table by itself. The limit on ephemeral ports applies to each destination, so no
+/// single count shows it.
 final class HostResources {
   /// Options of a superblock. After an error, newer ext4 sets the last two in place of `ro`.
   private static final Pattern READ_ONLY = Pattern.compile("(^|,)(ro|emergency_ro|shutdown)(,|$)");
