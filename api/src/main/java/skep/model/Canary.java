@@ -9,6 +9,9 @@ import skep.model.ClusterObject.Version;
 /// Keeps a service's rollout at one new task until that has been compared with the old ones. It is
 /// not part of its [Deployment], because that can end earlier, and then never changes again.
 ///
+/// As a field of the service, each count would change the service's version, and updates would
+/// conflict.
+///
 /// @param id the service's
 /// @param specVersion of the service with the version on trial; it follows edits
 @Json

@@ -11,6 +11,9 @@ import skep.model.ServiceSpec.DependencyCondition;
 /// A service's place in the order of its stack. `SkepDependsOn` has the conditions; what only `skep
 /// up` adds is in labels, so that a project's specs stay as earlier versions made them.
 ///
+/// A label, not the restart policy, makes a one-shot run only once: changing the template of a
+/// deployed one-shot would run it again.
+///
 /// @param dependencies by the name of the other service
 public record ComposeOrder(SortedMap<String, Dependency> dependencies, OrderRole role) {
   /// Services that must have started, beyond those of `SkepDependsOn`. This label and the next two

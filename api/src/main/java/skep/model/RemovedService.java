@@ -15,6 +15,8 @@ import skep.model.ServiceSpec.EndpointSpec;
 /// What the tasks of a removed service need while its stack stops in order, and do not store
 /// themselves: its dependencies and its addresses.
 ///
+/// Keeping the service itself with a flag would make every list, name check and client skip it.
+///
 /// @param id of the service
 /// @param updatedAt time of the removal
 /// @param labels only those for its stack and for Compose's rules

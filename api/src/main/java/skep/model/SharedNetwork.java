@@ -7,6 +7,9 @@ import skep.model.TaskSpec.NetworkTarget;
 /// Compose's `network_mode: service:x`: the tasks run in the network namespace of another service's
 /// task, the owner. The template has a container label and the network `none`, so whatever ignores
 /// the label leaves the container without a network, and never in the ordinary one.
+///
+/// A task is assigned as soon as its owner is, because the owner's ports and health check may
+/// depend on it.
 public final class SharedNetwork {
   /// The container label with the name of the owner's service.
   public static final String LABEL = "skep.network-of";

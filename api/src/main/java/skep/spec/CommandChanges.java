@@ -19,6 +19,9 @@ import skep.text.Value;
 /// since. The leader records the names of the settings that commands change, so every other setting
 /// of a deployed spec is what the file last said.
 ///
+/// The client merges, because only it can tell `replicas: 1` from the default. Hashes of the last
+/// file are not stored, because they would let a guessed password be verified.
+///
 /// @param spec the file's document with what is kept
 /// @param kept the settings that commands have set and the file does not
 /// @param overruled changes by command that end with this deployment

@@ -18,6 +18,10 @@ import skep.model.TaskProbe;
 /// Decides when a task's health check is run before the Engine runs it, and adds the task's ports
 /// to the report of its first health, for its successors. Without input or output; owned by the
 /// loop. A restarted agent checks a starting task again.
+///
+/// The check runs as an exec, which cannot be killed, so none starts while another run is open. The
+/// Engine's `StartInterval` is no alternative: it needs version 25 and a start period, and cannot
+/// wait for a port. A shorter `Interval` would stay for the container's life.
 final class EarlyHealth {
   private static final Duration PAUSE_MIN = Duration.ofMillis(200);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(3);

@@ -12,6 +12,9 @@ import skep.model.VisitorCounts;
 /// a database fails. The evidence is the likelihood ratio against that hypothesis, averaged over
 /// several risk ratios (a mixture sequential probability ratio test). By Ville's inequality, it
 /// ever reaches N for at most one of N good versions, however often it is computed.
+///
+/// Fisher's test on requests would be misled by one client's repeated requests, and its error would
+/// grow each time it is computed.
 public final class CanaryJudge {
   private static final double[] RISK_RATIOS = {2, 8, 64};
 

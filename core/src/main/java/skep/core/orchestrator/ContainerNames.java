@@ -14,6 +14,9 @@ import skep.model.User.UserRole;
 
 /// The names that Docker Compose gives containers: `shop-db-1`, or the service's `container_name`.
 /// The leader adds the name to a task on the way to its node, so it makes no task outdated.
+///
+/// The agent creates the container under the task's name, which keeps a repeated create harmless,
+/// and renames it before the start.
 public final class ContainerNames {
   private static final Pattern VALID = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{1,254}");
 

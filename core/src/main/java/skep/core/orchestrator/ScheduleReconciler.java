@@ -24,6 +24,10 @@ import skep.model.Task.TaskState;
 /// leader nor a clock that is set back repeats a run. Times that were missed result in one run; a
 /// time at which the last run has not ended is skipped. A run that exceeds the job's time limit is
 /// stopped, and has failed.
+///
+/// The limit counts from the run's stored beginning, so it covers pulls and retries; without a
+/// leader, no run is stopped. Runs have no retries by default, because unlimited ones would block
+/// all later runs.
 public final class ScheduleReconciler implements Reconciler {
   /// A plan that was made further in the future than this was made with a wrong clock.
   private static final Duration WRONG_CLOCK = Duration.ofDays(1);

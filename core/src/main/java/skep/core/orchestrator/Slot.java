@@ -17,6 +17,8 @@ import skep.model.Task.TaskState;
 /// removed represents the slot: either it should run, or it has ended for good and keeps the slot
 /// occupied (restart policy). Without such a task the slot is free.
 ///
+/// After a rollback, the newer tasks are kept, because their errors and logs explain the failure.
+///
 /// @param number from 1; 0 for a global service
 /// @param nodeId the slot's node; only for a global service
 /// @param tasks newest first, including those being removed; see {@link #in} for the exception

@@ -14,6 +14,9 @@ import skep.model.Task;
 /// Owns [Task#stopTimeout]. A request gives its timeout to all live tasks of the services that it
 /// removes, scales down or replaces, because only later passes choose the tasks. This reconciler
 /// takes it from those that stay, so that it never applies to the stop of another command.
+///
+/// The timeout is on the tasks, because a field of the spec would make a revision and replace them.
+/// A task keeps it while its update waits for a dependency, so a drain in that time uses it too.
 public final class StopTimeouts implements Reconciler {
 
   /// Stores the timeout of a request. A request without one removes that of an earlier request.

@@ -35,6 +35,11 @@ import skep.model.TaskProbe;
 ///
 /// Nothing of this is stored: each pass derives it from the tasks.
 ///
+/// One successor starts alone, because most bad versions fail at their start. A successor that
+/// lacks memory waits with its first probe, because a new probe would count old tasks that are
+/// still stopping. Canaries and paused updates are not in a node's sum, because they may last for
+/// hours.
+///
 /// @param next the slot that gets a successor in this pass. It is only one, because the room for
 ///   the next is known when the scheduler has placed this one
 /// @param waiting ids of the successors that must not start yet

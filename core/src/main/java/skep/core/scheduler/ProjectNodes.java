@@ -20,6 +20,8 @@ import skep.spec.DataMounts.Scope;
 
 /// Chooses among equally suitable nodes so that a project of `skep up` depends on one host. Nothing
 /// about the choice is stored: the project's node is where its data and its other services are.
+///
+/// Constraints written by `up` would replace tasks and prevent failover.
 final class ProjectNodes {
   private final VolumeFacts facts;
   private final ClusterState state;

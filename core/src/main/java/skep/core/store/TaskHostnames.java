@@ -9,6 +9,9 @@ import skep.model.Task;
 /// The host name that a task of `skep up` gets from its slot. It is added to the task on the way to
 /// its node and is not part of the stored spec, so it makes no task outdated, and nodes of any
 /// version apply it.
+///
+/// The name is a hash of service name and slot, so it needs no task history and also fits a volume
+/// that is restored into another swarm.
 public final class TaskHostnames {
   /// Length of Docker's default host name, the start of the container's id.
   private static final int LENGTH = 12;

@@ -11,6 +11,9 @@ import skep.tree.Utf8Paths;
 
 /// Finds the nodes that have the data of a host directory by its path, because its volume has one
 /// name in place and another in a copied project. Pure.
+///
+/// A volume above the directory counts only if the directory has files on its node: a backup tool
+/// that mounts `/srv` must not keep all projects in `/srv` from the other nodes.
 record DirectoryHomes(SwarmFacts facts) {
 
   /// Data of a directory on one node.

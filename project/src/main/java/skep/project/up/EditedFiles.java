@@ -47,6 +47,9 @@ import skep.tree.Utf8Paths;
 /// The files of deployed services that were edited here since they were sent. Under Compose, a
 /// restart shows them to the container, and applies no change of the Compose file. So only those
 /// mounts count that the Compose file has as it had them in the deployment. Used for one run.
+///
+/// Only paths that the local files name are read, because a deployer may have written the stored
+/// files.
 public final class EditedFiles {
   private final ProjectContext context;
   private final StackBasis basis;

@@ -19,6 +19,10 @@ import skep.view.ProblemKind;
 
 /// Has the leader's Engine ask registries whether they still accept logins, and stores the result.
 ///
+/// The Engine has the proxies and CAs that pulls use, but no call for a `HEAD` of a manifest. So it
+/// is asked for a tag that does not exist, and 404 accepts the login. A registry that responds with
+/// 404 to a bad login is never found to refuse.
+///
 /// @param timeout for each login
 public record LoginChecks(ManagerAccess manager, Duration timeout) {
   /// An Engine downloads each manifest that it finds, which counts as a pull. For a tag that does

@@ -14,6 +14,8 @@ import skep.model.Fields;
 /// An Engine that shuts down logs the same events, but nobody can list them: it closes its API
 /// first, and keeps events only in memory. One that starts after a crash stops the containers that
 /// have survived, and does that before it creates its default network.
+///
+/// The Engine's own flag for `unless-stopped` is not in its API, and `kill -s HUP` sets it too.
 enum StopEvidence {
   NONE,
   /// It got a signal that may have asked for a reload, or may be its stop signal. The event of a
