@@ -25,6 +25,10 @@ import skep.spec.StartTimeout;
 /// A running task that no other node could take stays assigned while its node is Down, so that its
 /// container survives a loss of contact. This reconciler says so in the task's status. So does a
 /// starting task that [StartTimeout#protects].
+///
+/// A desired state never moves back, so such a task is not told to stop. If its container ended
+/// with the host, it counts as shut down: a reboot must not end a service that restarts only on
+/// failure.
 public final class LostContact implements Reconciler {
 
   /// Status message of a kept task, until its node has had the time to report on it.

@@ -19,6 +19,9 @@ import skep.model.VolumeBackup;
 /// Tells a volume that somebody has deleted with `docker volume rm`, as manuals ask after `compose
 /// down`, from one that was lost. Only the first may start empty. In place, [ReplacedVolumes]
 /// accepts more.
+///
+/// A volume that leaves its node's list under the same Engine id was deleted. That id includes a
+/// random file in the data root, because before Engine 23 the Engine's own id outlasts the root.
 public final class DeletedVolumes {
   /// How long after the deletion its report may reach the leader.
   private static final Duration REPORT_DELAY = Duration.ofSeconds(5);

@@ -24,6 +24,11 @@ import skep.model.VolumeBackup;
 /// Accepts a volume that the operator of a project in place has replaced or deleted, as restore
 /// scripts do. Stopping all of its services on purpose *releases* the home, until a task has
 /// started on it again. Only what changes during a release, in the same data root, is accepted.
+///
+/// The next generation is given only when a service is to start, because a script may still be
+/// filling the volume. A release begins only while the data is intact or absent, so `down` and `up`
+/// from a systemd unit accept nothing that a boot has left. Files that are replaced inside `_data`
+/// keep the marker, and go unnoticed.
 public final class ReplacedVolumes {
   private final VolumeFacts facts;
   private final String name;

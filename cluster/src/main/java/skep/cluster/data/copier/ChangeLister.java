@@ -22,6 +22,9 @@ import skep.cluster.data.copier.ChildProcess.Guard;
 ///
 /// A new or renamed directory had no watch, or one under another path. Memory maps and asynchronous
 /// writes cause no event, and of several hard links only one name gets it.
+///
+/// After the thaw the sender walks the tree, and freezes again if the lists missed a change. A
+/// change without an event goes unnoticed if that file changes again before the walk.
 final class ChangeLister implements AutoCloseable {
   private final Path root;
   private final TreeWatch watch;

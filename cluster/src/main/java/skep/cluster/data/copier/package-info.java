@@ -1,5 +1,5 @@
 /// Copies of volumes on a node: rounds, the copy store, and installing a copy as the data.
-/// docs/design/copier.md has the reasons.
+/// docs/design/volumes.md has the reasons.
 @NullMarked
 package skep.cluster.data.copier;
 
