@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// One loop's share of the memory for connections of all protocols. Each connection has an {@link
 /// Account} with the bytes that it holds. When the sum is over the limit, the loop closes the
 /// slowest connection of the {@link Kind} that holds the most, so a flood of one kind displaces
-/// only its own kind, and long pauses. The reasons are in docs/design/proxy-memory.md. Loop thread
-/// only.
+/// only its own kind, and long pauses. The reasons are in docs/design/ingress-process.md. Loop
+/// thread only.
 final class MemoryBudget {
   /// The objects of one connection, without buffers.
   static final int CONNECTION_BYTES = 1024;
