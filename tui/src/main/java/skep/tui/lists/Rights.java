@@ -12,6 +12,8 @@ import skep.watch.SwarmView;
 
 /// What the managers would refuse this user, so that the dashboard does not offer it. The methods
 /// return the reason, or an empty text if it is allowed. They only predict: the managers decide.
+///
+/// Trying a request instead would record each refusal in the history.
 public record Rights(User user, String nodeId, SwarmView swarm) {
   /// `ann: view`; empty for an operator with all rights.
   public String title() {
