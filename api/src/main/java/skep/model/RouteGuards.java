@@ -12,6 +12,9 @@ import java.util.stream.Stream;
 
 /// The checks that a request has to pass before it reaches a task, besides a password. Every one of
 /// them must agree, so their order does not matter.
+///
+/// Forward auth records what earlier middlewares did to the path and headers, because the auth
+/// server's rules depend on it.
 @Json
 public record RouteGuards(
     @Json.Property("AllowLists") List<AllowList> allowLists,

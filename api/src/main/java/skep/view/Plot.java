@@ -15,6 +15,8 @@ import java.util.stream.Collectors;
 /// highest value of its period, so a short spike stays visible. Where nothing is known the curve is
 /// missing and the axis is dotted.
 ///
+/// Filled columns would make a constant look like a full disk.
+///
 /// @param from start of the first value's period
 /// @param step length of each value's period
 /// @param values oldest first; `NaN` where nothing is known

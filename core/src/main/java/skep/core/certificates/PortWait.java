@@ -16,6 +16,8 @@ import skep.model.StatusTexts;
 /// The leader's wait for port 80, before it checks a name and places an order. The first route of a
 /// swarm starts the proxies and opens the firewalls, and until then no name can respond.
 ///
+/// It waits for the nodes' reports, because a fixed delay would be too short under load.
+///
 /// @param since when an order was first held back; empty if all nodes were done at the last look
 public record PortWait(Optional<Instant> since) {
   public static final PortWait NONE = new PortWait(Optional.empty());

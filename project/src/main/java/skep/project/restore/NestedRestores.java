@@ -15,6 +15,8 @@ import skep.spec.ProjectData.DataUse;
 /// and leaves the inner one empty for its own snapshot. So an interrupted run cannot pass off the
 /// outer snapshot's files as the inner directory's data. Pure.
 ///
+/// One volume for both directories would change deployed mounts.
+///
 /// @param directories all that the steps restore
 record NestedRestores(List<RestoreStep> steps, List<NodeDirectory> directories) {
   record NodeDirectory(String volume, Node node, String path) {

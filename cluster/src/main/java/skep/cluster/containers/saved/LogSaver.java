@@ -27,6 +27,8 @@ import skep.cluster.loop.BackgroundJob;
 ///
 /// The Engine sends the oldest line first, and the newest matter most. So the end of a log is saved
 /// first, and more of it then replaces that, if there is time.
+///
+/// If saving takes too long, the container is removed anyway, and the loss is recorded.
 public final class LogSaver implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(LogSaver.class.getName());
 

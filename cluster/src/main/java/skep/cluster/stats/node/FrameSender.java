@@ -24,6 +24,8 @@ import skep.model.ModelJson;
 
 /// Sends a node's frames to every manager, which needs no leader. A frame is kept until one of them
 /// has it; they copy it among themselves. Not thread-safe.
+///
+/// Each frame costs every manager a TLS handshake, so nodes take turns.
 public final class FrameSender {
   private static final int FRAMES_MAX = 60;
   private static final int BYTES_MAX = 1 << 20;
