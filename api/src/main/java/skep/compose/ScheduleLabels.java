@@ -6,6 +6,8 @@ import skep.model.JobSchedule;
 import skep.text.Value;
 
 /// The labels of a Compose service that say when it runs, under `labels` or `deploy.labels`.
+///
+/// The labels of swarm-cronjob start nothing, or jobs would run twice where it is also deployed.
 final class ScheduleLabels {
   private ScheduleLabels() {}
 

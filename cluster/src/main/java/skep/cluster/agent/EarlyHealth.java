@@ -22,6 +22,9 @@ import skep.model.TaskProbe;
 /// The check runs as an exec, which cannot be killed, so none starts while another run is open. The
 /// Engine's `StartInterval` is no alternative: it needs version 25 and a start period, and cannot
 /// wait for a port. A shorter `Interval` would stay for the container's life.
+///
+/// A pass counts only while the Engine says `starting`, because a task that ran while the Engine
+/// says `unhealthy` would fail its update.
 final class EarlyHealth {
   private static final Duration PAUSE_MIN = Duration.ofMillis(200);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(3);

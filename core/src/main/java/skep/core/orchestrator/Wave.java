@@ -40,6 +40,9 @@ import skep.model.TaskProbe;
 /// still stopping. Canaries and paused updates are not in a node's sum, because they may last for
 /// hours.
 ///
+/// Successors without room are not created, because they would hold reservations and make other
+/// tasks stop first.
+///
 /// @param next the slot that gets a successor in this pass. It is only one, because the room for
 ///   the next is known when the scheduler has placed this one
 /// @param waiting ids of the successors that must not start yet

@@ -24,6 +24,9 @@ import skep.text.ImageName;
 
 /// Stores a revision for each change of a service's spec, whether a request or an automatic
 /// rollback made it, and removes those beyond the limits.
+///
+/// Nothing is stored before a service's first change, so an unchanged service needs no second copy
+/// of its spec and does not raise the swarm's feature level.
 public final class RevisionKeeper {
   /// For each service, with the current one.
   public static final int COUNT_MAX = 10;

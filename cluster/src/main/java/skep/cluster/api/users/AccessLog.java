@@ -29,6 +29,8 @@ import skep.model.Task;
 
 /// Writes into the history what users were refused, and which tasks they entered. For the leader.
 /// Thread-safe.
+///
+/// Refusals and entries are separate series, so that neither displaces changes or the other.
 public final class AccessLog {
   /// A refusal or a forwarded connection that repeats within this time is one entry.
   private static final Duration REPEATED = Duration.ofMinutes(10);
