@@ -31,7 +31,8 @@ import skep.cluster.node.Demo;
 /// `launch.sh` has the daemon of a real swarm run what only reads. In Java's place is a program
 /// that says so and fails, so no response can come from a JVM.
 class LauncherTest {
-  private static final Path LAUNCHER = Path.of("../launch.sh").toAbsolutePath();
+  private static final Path LAUNCHER =
+      Path.of("../ssh-bootstrap/src/main/resources/skep/bootstrap/launch.sh").toAbsolutePath();
   private static final int JAVA = 77;
 
   @TempDir static Path directory;
@@ -102,6 +103,14 @@ class LauncherTest {
       assertThat(nosuch.exit()).as(shell).isEqualTo(3);
       assertThat(nosuch.err()).as(shell).contains("no such");
     }
+  }
+
+  @Test
+  void a_locale_that_the_host_lacks_causes_no_warning() throws Exception {
+    var result = run("env -u LC_ALL -u PERL_BADLANG LC_CTYPE=UTF-8 dash", "node", "ls");
+
+    assertThat(result.exit()).isZero();
+    assertThat(result.err()).isEmpty();
   }
 
   /// The daemon answers where the project's name is plain to see, and leaves the rest to a JVM.

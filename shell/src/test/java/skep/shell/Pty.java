@@ -39,7 +39,7 @@ final class Pty implements AutoCloseable {
 
   /// Skep from the class path of this test, started by the launcher.
   static String skep(String words) {
-    return "env JAVA_HOME='%s' SKEP_JAR='%s' sh ../launch.sh %s"
+    return "env JAVA_HOME='%s' SKEP_JAR='%s' sh ../ssh-bootstrap/src/main/resources/skep/bootstrap/launch.sh %s"
         .formatted(System.getProperty("java.home"), System.getProperty("java.class.path"), words);
   }
 

@@ -279,4 +279,21 @@ final class SetUpScriptsTest {
     assertThat(start("sh", "mvnw", "test").exits(0)).isEqualTo("pinned test\n");
     assertThat(requests).containsExactly("/mirror" + MAVEN);
   }
+
+  @Test
+  void a_clone_without_symbolic_links_starts() throws Exception {
+    var launcher = "ssh-bootstrap/src/main/resources/skep/bootstrap/launch.sh";
+    for (var file : List.of("skep", ".mvn/jdk25.sh", launcher)) {
+      script(file, Files.readString(ROOT.resolve(file)));
+    }
+    Files.writeString(home.resolve("launch.sh"), launcher);
+    script("jdk/bin/java", "echo \"$@\"");
+    script("jdk/bin/javac", "true");
+    Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
+    script("shell/target/skep.jar", "");
+    environment.putAll(Map.of("JAVA_HOME", home + "/jdk", "SKEP_AOT", "0"));
+
+    assertThat(start("sh", "skep", "--version").exits(0))
+        .endsWith("/shell/target/skep.jar skep.Main --version\n");
+  }
 }

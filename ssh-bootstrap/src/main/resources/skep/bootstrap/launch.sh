@@ -69,7 +69,8 @@ certificate | changes | completion | config | events | image | info | ingress | 
 esac
 if { [ -S "$socket" ] || [ -f "$context_file" ]; } && [ "${SKEP_WARM:-1}" != 0 ] && command -v perl >/dev/null; then
   code=0
-  PWD=$PWD perl -e "$daemon_client" "$socket" "$jar" "$context" "$context_file" "$@" || code=$?
+  # SSH forwards locales that a host may lack, and Perl would warn of them.
+  PERL_BADLANG=0 PWD=$PWD perl -e "$daemon_client" "$socket" "$jar" "$context" "$context_file" "$@" || code=$?
   case $code in
   98) export SKEP_COMPLETION_MS=0 ;; # A Tab has used up its time.
   99) ;;                             # The daemon has declined, or is not there.
