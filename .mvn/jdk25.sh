@@ -12,7 +12,7 @@ is_jdk25() {
   return 1
 }
 
-# Where `fetch-jdk` puts a JDK. launch.sh and `skep install` look there too.
+# Where `fetch-jdk` puts a JDK. launch.sh looks there too.
 jdk25_cached=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/skep/jdk/25
 
 # find_jdk25: exports JAVA_HOME, or returns 1. Looks at JAVA_HOME, at `java` on PATH, where packages

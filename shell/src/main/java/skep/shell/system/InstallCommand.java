@@ -17,7 +17,6 @@ import skep.base.Failures;
 import skep.base.ProcessDirectory;
 import skep.bootstrap.run.RuntimeImage;
 import skep.common.Exit;
-import skep.common.UserDirectories;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
 import skep.shell.bootstrap.ProgramJar;
@@ -41,9 +40,19 @@ final class InstallCommand {
           "completions/_skep", "share/zsh/site-functions/_skep",
           "completions/skep.fish", "share/fish/vendor_completions.d/skep.fish");
 
+  /// The places where `launch.sh` finds a JDK for every user, without `JAVA_HOME` or `PATH`.
+  private static final String SYSTEM_JAVA =
+      "(/usr/lib(64)?/jvm|/usr/java|/opt)/[^/]*25[^/]*"
+          + "|/Library/Java/JavaVirtualMachines/[^/]*25[^/]*/Contents/Home"
+          + "|(/opt/homebrew|/usr/local)/Cellar/openjdk@25/.*";
+
   private InstallCommand() {}
 
   static Command command(Supplier<CommandTable> table) {
+    return command(table, javaHome());
+  }
+
+  static Command command(Supplier<CommandTable> table, Path javaHome) {
     return Command.of("install", "Install this program, its completions and manual pages")
         .flags(
             Option.value("--prefix", "path", "Directory to install under (default /usr/local)"),
@@ -56,11 +65,11 @@ final class InstallCommand {
             "skep install --service",
             "skep install --prefix ~/.local",
             "skep install --dry-run")
-        .runs((context, arguments) -> run(context, arguments, table));
+        .runs((context, arguments) -> run(context, arguments, table, javaHome));
   }
 
   private static Exit run(
-      CommandContext context, Arguments arguments, Supplier<CommandTable> table) {
+      CommandContext context, Arguments arguments, Supplier<CommandTable> table, Path javaHome) {
     var given = arguments.text("--prefix");
     var prefix =
         ProcessDirectory.absolute(Path.of(given.isEmpty() ? DEFAULT_PREFIX : given)).normalize();
@@ -71,11 +80,11 @@ final class InstallCommand {
           "the service runs " + DEFAULT_PREFIX + "/bin/skep", "leave --prefix or --service out");
     }
     boolean withJava = arguments.isOn("--with-java");
-    if (withJava && !RuntimeImage.canReduce(javaHome())) {
+    if (withJava && !RuntimeImage.canReduce(javaHome)) {
       throw UserError.usage(
-          "--with-java needs jlink, and " + javaHome() + " has none", "set JAVA_HOME to a JDK 25");
+          "--with-java needs jlink, and " + javaHome + " has none", "set JAVA_HOME to a JDK 25");
     }
-    withJava |= needsRuntime(prefix, javaHome(), context.console().environment());
+    withJava |= RuntimeImage.canReduce(javaHome) && needsRuntime(prefix, javaHome);
     if (arguments.isOn("--dry-run")) {
       texts.keySet().forEach(file -> context.line(prefix.resolve(file).toString()));
       context.line(prefix.resolve(JAR).toString());
@@ -84,7 +93,8 @@ final class InstallCommand {
       }
       return Exit.OK;
     }
-    installProgram(prefix, arguments.text("--jar"), withJava);
+    installProgram(
+        prefix, arguments.text("--jar"), withJava ? Optional.of(javaHome) : Optional.empty());
     write(prefix, texts);
     context.line("skep is " + prefix.resolve("bin/skep"));
     var path = context.console().environment().getOrDefault("PATH", "");
@@ -102,18 +112,20 @@ final class InstallCommand {
   ///
   /// @param given path of the jar; empty: of this program
   static void installProgram(Path prefix, String given) {
-    installProgram(prefix, given, needsRuntime(prefix, javaHome(), System.getenv()));
+    var java = Optional.of(javaHome()).filter(RuntimeImage::canReduce);
+    installProgram(prefix, given, java.filter(home -> needsRuntime(prefix, home)));
   }
 
-  private static void installProgram(Path prefix, String given, boolean withJava) {
+  /// @param java the JDK to make a runtime from, if one is installed
+  private static void installProgram(Path prefix, String given, Optional<Path> java) {
     try (var jar = ProgramJar.of(given)) {
       replace(prefix.resolve(JAR), Files.readAllBytes(jar.path()), "rw-r--r--");
     } catch (IOException e) {
       throw unwritable(e);
     }
-    if (withJava) {
+    if (java.isPresent()) {
       try {
-        RuntimeImage.install(javaHome(), prefix.resolve(RUNTIME));
+        RuntimeImage.install(java.get(), prefix.resolve(RUNTIME));
       } catch (IOException e) {
         throw new UserError(
             Exit.FAILED,
@@ -124,21 +136,10 @@ final class InstallCommand {
     write(prefix, Map.of("bin/skep", launcher(prefix)));
   }
 
-  /// Other users and systemd would not find a Java that came with a package or was fetched into a
-  /// user's cache. The runtime of an earlier installation is renewed.
-  static boolean needsRuntime(Path prefix, Path javaHome, Map<String, String> environment) {
-    return RuntimeImage.canReduce(javaHome)
-        && (javaHome.endsWith(RuntimeImage.BUNDLED)
-            || isFetched(javaHome, environment)
-            || Files.exists(prefix.resolve(RUNTIME)));
-  }
-
-  private static boolean isFetched(Path javaHome, Map<String, String> environment) {
-    try {
-      return Files.isSameFile(javaHome, UserDirectories.of(environment).cache().resolve("jdk/25"));
-    } catch (IOException _) {
-      return false; // none was fetched
-    }
+  /// Whether the installed launcher might not find this Java, such as one from SDKMAN, a tarball or
+  /// a user's cache. The runtime of an earlier installation is renewed in any case.
+  static boolean needsRuntime(Path prefix, Path javaHome) {
+    return !javaHome.toString().matches(SYSTEM_JAVA) || Files.exists(prefix.resolve(RUNTIME));
   }
 
   private static Path javaHome() {

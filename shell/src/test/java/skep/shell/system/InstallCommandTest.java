@@ -22,6 +22,16 @@ import skep.shell.Run;
 class InstallCommandTest {
   @TempDir Path directory;
 
+  /// Installs from a Java without `jlink`, so that no runtime is made, wherever the tests' JDK is.
+  static Run install(String flags) {
+    return install(Path.of("/no/jdk"), flags);
+  }
+
+  private static Run install(Path javaHome, String flags) {
+    return Run.alone(
+        InstallCommand.command(Commands::table, javaHome), Map.of(), "install " + flags);
+  }
+
   /// A jar with one file.
   private Path jar(String name, String text) throws IOException {
     var jar = directory.resolve(name);
@@ -39,7 +49,7 @@ class InstallCommandTest {
     Files.writeString(program, "#!/bin/sh\nexec java -jar \"$0\"\n");
     Files.write(program, Files.readAllBytes(jar), StandardOpenOption.APPEND);
 
-    Run.of(new FakeApi(), "install --prefix " + directory + "/p --jar " + program).exits(0);
+    install("--prefix " + directory + "/p --jar " + program).exits(0);
     var check = Run.of(new FakeApi(), "bootstrap check root@127.0.0.1:1 --jar " + program).exits(4);
 
     assertThat(check.out())
@@ -53,7 +63,7 @@ class InstallCommandTest {
     var jar = jar("some.jar", "one");
     var prefix = directory.resolve("prefix");
 
-    Run.of(new FakeApi(), "install --prefix " + prefix + " --jar " + jar)
+    install("--prefix " + prefix + " --jar " + jar)
         .exits(0)
         .prints("skep is " + prefix + "/bin/skep\n")
         .complains("warning: " + prefix + "/bin is not in the PATH\n");
@@ -76,10 +86,10 @@ class InstallCommandTest {
   @Test
   void a_second_time_replaces_the_first() throws IOException {
     var jar = jar("a.jar", "one");
-    Run.of(new FakeApi(), "install --prefix " + directory + "/p --jar " + jar).exits(0);
+    install("--prefix " + directory + "/p --jar " + jar).exits(0);
     jar("a.jar", "two");
 
-    Run.of(new FakeApi(), "install --prefix " + directory + "/p --jar " + jar).exits(0);
+    install("--prefix " + directory + "/p --jar " + jar).exits(0);
 
     assertThat(directory.resolve("p/lib/skep.jar")).hasSameBinaryContentAs(jar);
     assertThat(directory.resolve("p/lib")).isDirectoryNotContaining("glob:**.skep*");
@@ -88,19 +98,21 @@ class InstallCommandTest {
   @Test
   void a_java_that_other_users_would_not_find_is_installed_too() throws IOException {
     var prefix = directory.resolve("p");
-    var system = javaWith("usr/lib/jvm/25", "jlink");
+    var system = Path.of("/usr/lib/jvm/temurin-25-jdk-amd64");
     var fetched = javaWith(".cache/skep/jdk/25.abcdef/jdk", "jlink");
-    Files.createSymbolicLink(directory.resolve(".cache/skep/jdk/25"), fetched);
+    var sdkman = javaWith(".sdkman/candidates/java/25.0.1-tem", "jlink");
     var bundled = javaWith("tarball/skep-java", "java");
-    var user = Map.of("HOME", directory.toString());
 
-    assertThat(InstallCommand.needsRuntime(prefix, system, user)).isFalse();
-    assertThat(InstallCommand.needsRuntime(prefix, fetched, user)).isTrue();
-    assertThat(InstallCommand.needsRuntime(prefix, bundled, user)).isTrue();
+    assertThat(InstallCommand.needsRuntime(prefix, system)).isFalse();
+    assertThat(InstallCommand.needsRuntime(prefix, Path.of("/opt/java/openjdk"))).isTrue();
+    for (var home : List.of(fetched, sdkman, bundled)) {
+      assertThat(install(home, "--dry-run --prefix " + prefix).exits(0).out())
+          .contains(prefix + "/lib/skep-java");
+    }
 
     RuntimeImage.install(bundled, prefix.resolve("lib/skep-java"));
     assertThat(prefix.resolve("lib/skep-java/bin/java")).isExecutable();
-    assertThat(InstallCommand.needsRuntime(prefix, system, user)).as("is renewed").isTrue();
+    assertThat(InstallCommand.needsRuntime(prefix, system)).as("is renewed").isTrue();
   }
 
   private Path javaWith(String home, String program) throws IOException {
@@ -130,7 +142,7 @@ class InstallCommandTest {
         .complains("error: %s is not a jar\nhint:  name it with --jar PATH\n".formatted(text));
     var file = Files.writeString(directory.resolve("file"), "");
     assertThat(
-            Run.of(new FakeApi(), "install --prefix " + file + " --jar " + jar("a.jar", "one"))
+            install("--prefix " + file + " --jar " + jar("a.jar", "one"))
                 .exits(1)
                 .err()
                 .lines()

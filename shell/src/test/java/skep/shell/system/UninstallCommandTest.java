@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import skep.shell.FakeApi;
 import skep.shell.Run;
 
 final class UninstallCommandTest {
@@ -25,7 +24,7 @@ final class UninstallCommandTest {
     try (var out = new ZipOutputStream(Files.newOutputStream(root.resolve("a.jar")))) {
       out.putNextEntry(new ZipEntry("text"));
     }
-    Run.of(new FakeApi(), "install --prefix %s/usr/local --jar %s/a.jar".formatted(root, root))
+    InstallCommandTest.install("--prefix %s/usr/local --jar %s/a.jar".formatted(root, root))
         .exits(0);
     Files.delete(root.resolve("a.jar"));
     create(
