@@ -16,6 +16,22 @@ final class HostPackages {
       " iptables ca-certificates $(apt-cache pkgnames docker-cli | grep -x docker-cli)"
           + " $(grep -qs Y /sys/module/apparmor/parameters/enabled && echo apparmor)";
 
+  /// Waits up to three minutes for the jobs of a first boot, because apt's own lock timeout does
+  /// not cover the package lists. After a failed update, the existing lists may still be good
+  /// enough.
+  private static final String APT_UPDATE =
+      """
+      export DEBIAN_FRONTEND=noninteractive
+      for try in $(seq 36); do
+        update=$(LC_ALL=C apt-get -qq update 2>&1) && break
+        case $update in *'Could not get lock'*) sleep 5 ;; *) break ;; esac
+      done
+      """;
+
+  /// A failed step shows only its last lines, so the update's error is printed at the end.
+  private static final String APT_FAILURE =
+      " || { echo \"$update\" | sed -n 's/^E:/apt-get update:/p' | head -n 1; exit 1; }";
+
   /// Only copies and backups of volumes need these.
   private static final List<String> OPTIONAL = List.of("rsync", "restic");
 
@@ -80,10 +96,11 @@ final class HostPackages {
     if (platform.packages().equals("apt")) {
       // A new server often still runs its first unattended upgrade.
       action =
-          "export DEBIAN_FRONTEND=noninteractive\napt-get -qq update || true\n"
+          APT_UPDATE
               + action
               + (programs.contains("dockerd") ? APT_EXTRAS : "")
-              + " --no-install-recommends --no-remove -o DPkg::Lock::Timeout=300";
+              + " --no-install-recommends --no-remove -o DPkg::Lock::Timeout=300"
+              + APT_FAILURE;
     }
     var check =
         "for p in %s; do command -v $p >/dev/null || { echo \"%s\"; exit 1; }; done"
