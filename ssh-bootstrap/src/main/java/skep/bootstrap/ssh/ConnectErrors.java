@@ -1,9 +1,10 @@
 package skep.bootstrap.ssh;
 
+import java.util.Locale;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 
-/// Errors of both clients for a server that may be up, and turns this address away.
+/// Errors of both clients for a server that may be up, but cannot be reached from here.
 final class ConnectErrors {
   private ConnectErrors() {}
 
@@ -25,6 +26,23 @@ final class ConnectErrors {
         "is it up, and does sshd listen there? After many logins, ufw's limit refuses an address"
             + " for 30 s, and fail2ban for longer. try: "
             + target.testCommand());
+  }
+
+  /// Since macOS 15, a program without the Local Network permission gets "no route to host". The
+  /// advice is in the text, as for [#closed].
+  ///
+  /// @param system the property `os.name`
+  static String withPermissionAdvice(String text, String system) {
+    return system.startsWith("Mac") && text.toLowerCase(Locale.ROOT).contains("no route to")
+        ? text
+            + ". For a host on your LAN, allow this terminal in System Settings > Privacy & Security"
+            + " > Local Network"
+        : text;
+  }
+
+  static HostException unreachable(String text, String hint) {
+    var system = System.getProperty("os.name", "");
+    return new HostException(Reason.UNREACHABLE, withPermissionAdvice(text, system), hint);
   }
 
   static String cannotConnect(SshTarget target) {

@@ -241,7 +241,7 @@ final class OpenSshLogin {
     var text = "cannot connect to " + target.word() + ": " + tail(log);
     return log.contains("Connection refused")
         ? ConnectErrors.refused(target, text)
-        : new HostException(Reason.UNREACHABLE, text, "try: " + target.testCommand());
+        : ConnectErrors.unreachable(text, "try: " + target.testCommand());
   }
 
   private static String tail(String log) {

@@ -288,10 +288,8 @@ public final class SshConnector implements AutoCloseable {
     if (why.equals(REFUSED)) {
       return ConnectErrors.refused(target, text);
     }
-    return new HostException(
-        Reason.UNREACHABLE,
-        text,
-        "is it up, and does sshd listen there? try: " + target.testCommand());
+    return ConnectErrors.unreachable(
+        text, "is it up, and does sshd listen there? try: " + target.testCommand());
   }
 
   /// After the key was checked and without a broken connection, only the login can have failed.
