@@ -189,7 +189,7 @@ public record BackupOptions(String prefix, SortedMap<String, String> values) {
       throw invalid(
           prefix
               + "repo must be /DIRECTORY (without spaces), s3:HOST/BUCKET[/PATH],"
-              + " sftp:USER@HOST:PATH or sftp://USER@HOST:PORT//PATH");
+              + " sftp:USER@HOST:PATH or sftp://USER@HOST:PORT/PATH (//PATH if it is absolute)");
     }
     if (repository.isDirectory() && DataMounts.isSystemPath(location)) {
       throw invalid(prefix + "repo must be a directory on a disk, such as /mnt/backups/db");

@@ -87,6 +87,7 @@ class BackupOptionsTest {
   @CsvSource({
     "sftp:me@host:/srv/repo, me, host, 22",
     "sftp:u1-sub2@u1.example.com:repo, u1-sub2, u1.example.com, 22",
+    "sftp://u1@u1.box.example:23/backups, u1, u1.box.example, 23",
     "sftp://me@10.0.0.1:23//srv/repo, me, 10.0.0.1, 23",
     "sftp://me@[fd00::1]:2222/repo, me, fd00::1, 2222"
   })
