@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import skep.base.Failures;
 import skep.cluster.manager.jobs.Notifier.Delivery;
 import skep.cluster.manager.jobs.Notifier.NoticeSender;
-import skep.model.ModelJson;
+import skep.core.notices.WebhookKind;
 import skep.model.Webhook.Notice;
 import skep.outgoing.OutgoingHttp;
 import skep.outgoing.RetryAfter;
@@ -68,7 +68,8 @@ public final class WebhookSender implements NoticeSender {
     var request =
         HttpRequest.newBuilder(url)
             .header("Content-Type", "application/json")
-            .POST(BodyPublishers.ofString(ModelJson.write(notice)));
+            .POST(
+                BodyPublishers.ofString(NoticePayload.of(WebhookKind.of(url.toString()), notice)));
     if (url.getUserInfo() != null) {
       var login = Base64.getEncoder().encodeToString(url.getUserInfo().getBytes(UTF_8));
       request.header("Authorization", "Basic " + login);

@@ -78,6 +78,32 @@ class WebhookSenderTest {
   }
 
   @Test
+  void discord_gets_content_without_mentions_unless_its_url_asks_for_slacks_format()
+      throws Exception {
+    var discord = url() + "/api/webhooks/123456789012345678/a-b_c";
+    send(discord + "?thread_id=1", Await.LIMIT);
+    send(discord + "/slack", Await.LIMIT);
+
+    assertThat(got.getFirst())
+        .endsWith(" {\"content\":\"service web fails\",\"allowed_mentions\":{\"parse\":[]}}");
+    assertThat(got.getLast()).contains("{\"text\":\"service web fails\"");
+  }
+
+  @Test
+  void teams_gets_an_adaptive_card_beside_the_fields() throws Exception {
+    send(url() + "/powerautomate/automations/direct/workflows/1/triggers/manual", Await.LIMIT);
+
+    assertThat(got.getFirst())
+        .endsWith(
+            """
+            "name":"web","type":"message","attachments":[{\
+            "contentType":"application/vnd.microsoft.card.adaptive",\
+            "content":{"type":"AdaptiveCard","version":"1.2",\
+            "body":[{"type":"TextBlock","text":"service web fails","wrap":true}]}}]}\
+            """);
+  }
+
+  @Test
   void a_receiver_that_serves_one_request_a_connection_gets_every_notice() throws Exception {
     var sender = new WebhookSender(Await.LIMIT);
     try (var receiver = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

@@ -11,11 +11,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import skep.core.deployments.Deployments;
 import skep.core.store.ClusterState;
 import skep.model.Certificate;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.Deployment;
+import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Service;
@@ -132,7 +134,7 @@ public final class NoticeReconciler {
       notifiedRevision = isNotified ? state.revision() : notifiedRevision;
     }
     for (var deployment : state.all(Deployment.KIND).values()) {
-      if (!deployment.isRunning() && deployment.version().index() > webhook.revision()) {
+      if (hasNewVerdict(deployment)) {
         var why = deployment.reason().isEmpty() ? "" : ": " + deployment.reason();
         add(
             About.of(deployment),
@@ -293,7 +295,7 @@ public final class NoticeReconciler {
     }
   }
 
-  /// Whether there is something to tell about the last update of a service.
+  /// Reports the last update of a service. Returns false while that update still runs.
   private boolean update(ServiceHealth health, UpdateStatus update) {
     var service = health.service();
     var image = health.image();
@@ -306,6 +308,9 @@ public final class NoticeReconciler {
     var rollout = service.rollout();
     if (rollout.isUpdating()) {
       return false;
+    } else if (WebhookKind.of(webhook.url()).isChat()
+        && Deployments.of(state, service.stack()).stream().anyMatch(it -> covers(it, service))) {
+      return true;
     } else if (rollout.isPaused()) {
       var what = rollout.isRollback() ? "rollback" : "update";
       tell(service, what + "-paused", "has a paused " + what + ": " + why);
@@ -315,6 +320,26 @@ public final class NoticeReconciler {
       tell(service, "updated", "is updated, its image is " + image);
     }
     return true;
+  }
+
+  /// Whether the notice of a release's verdict also tells how the service's update has ended. A
+  /// paused update does not wait for a verdict, and a recovery after a failed release is news.
+  private boolean covers(Deployment release, Service service) {
+    if (release.services().stream()
+        .noneMatch(
+            it -> it.id().equals(service.id()) && it.specVersion().equals(service.specVersion()))) {
+      return false;
+    }
+    if (service.rollout().isPaused()) {
+      return hasNewVerdict(release) && release.verdict() == DeploymentVerdict.FAILED;
+    }
+    return release.isRunning()
+        || hasNewVerdict(release)
+        || (release.verdict() == DeploymentVerdict.SUCCEEDED && !service.rollout().isRollback());
+  }
+
+  private boolean hasNewVerdict(Deployment deployment) {
+    return !deployment.isRunning() && deployment.version().index() > webhook.revision();
   }
 
   /// Reports a problem, or its end, if the receiver does not know of it and it has lasted.
