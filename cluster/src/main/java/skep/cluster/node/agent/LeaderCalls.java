@@ -82,9 +82,18 @@ record LeaderCalls(SwarmApi api) implements Transfers.Grants, ImageLeader {
     if (response.status() == 200) {
       return ModelJson.read(type, response.text());
     }
-    var refusal = ApiException.of(response.status(), response.text());
-    throw refusal.status() == 404 && refusal.kind().isEmpty()
-        ? new ApiException(501, "this needs a newer version of skep on the managers", "", "")
-        : refusal;
+    throw failure(ApiException.of(response.status(), response.text()));
+  }
+
+  /// People read this message as the error of a copy or a task, so it loses Docker's RPC prefix.
+  static ApiException failure(ApiException refusal) {
+    if (refusal.status() == 404 && refusal.kind().isEmpty()) {
+      return new ApiException(501, "this needs a newer version of skep on the managers", "", "");
+    }
+    return new ApiException(
+        refusal.status(),
+        ApiException.reason(refusal),
+        refusal.kind().orElse(""),
+        refusal.hint().orElse(""));
   }
 }

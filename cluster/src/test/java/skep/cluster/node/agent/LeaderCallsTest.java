@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.ApiException;
@@ -31,5 +32,15 @@ class LeaderCallsTest {
 
     assertThat(result).isEqualTo(expected);
     assertThat(calls).hasValue(expectedCalls);
+  }
+
+  @Test
+  void a_failure_keeps_its_kind_and_loses_the_rpc_prefix() {
+    var text = "rpc error: code = Unavailable desc = lost manager m1";
+
+    var failure = LeaderCalls.failure(new ApiException(503, text, "OUTCOME_UNKNOWN", ""));
+
+    assertThat(failure).hasMessage("lost manager m1");
+    assertThat(failure.kind()).contains("OUTCOME_UNKNOWN");
   }
 }
