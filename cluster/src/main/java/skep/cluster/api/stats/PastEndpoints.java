@@ -126,13 +126,22 @@ public final class PastEndpoints {
             ApiResponse.json(
                 200,
                 query.answer(
-                    new StatsQueries(store, due, problem -> shown(call.caller(), problem))));
+                    new StatsQueries(
+                        store, due, problem -> named(manager, shown(call.caller(), problem)))));
     try {
       return CompletableFuture.supplyAsync(() -> StatsEndpoints.answer(manager, handler), thread);
     } catch (RejectedExecutionException _) {
       return CompletableFuture.completedFuture(
           ApiResponse.error(503, "too many queries of recorded numbers are waiting, try again"));
     }
+  }
+
+  /// A node that is slow to join is recorded under its id, because it has not reported its name
+  /// yet.
+  private static PastProblem named(ManagerAccess manager, PastProblem problem) {
+    var name = manager.state().node(problem.name()).map(Node::name).orElse(problem.name());
+    var cause = problem.cause().replace(problem.name(), name);
+    return new PastProblem(problem.kind(), name, problem.isError(), cause, problem.services());
   }
 
   /// A cause may quote a container's output or a label, unless it is about a host.

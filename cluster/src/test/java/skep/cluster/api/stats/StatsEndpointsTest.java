@@ -182,6 +182,14 @@ class StatsEndpointsTest {
   }
 
   @Test
+  void a_node_that_was_recorded_before_it_had_a_name_is_shown_with_its_name() throws IOException {
+    var silent = new PastProblem("node", "n2", false, "n2 is silent", List.of());
+    store.append(List.of(SampleFrames.swarm(M, "n1", List.of(), silent)));
+
+    assertThat(get(Incident.PATH).text()).contains("\"Name\":\"beta\"").doesNotContain("n2");
+  }
+
+  @Test
   void nodes_of_an_older_version_are_named_and_get_no_frames() {
     assertThat(ModelJson.read(StatsHistory.class, get(StatsHistory.PATH).text()).notes())
         .singleElement()
