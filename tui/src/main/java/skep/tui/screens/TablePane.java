@@ -10,6 +10,7 @@ import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.ListState;
+import skep.tui.lists.Ref;
 import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
@@ -61,7 +62,9 @@ final class TablePane {
       frame.put(area.x() + MARGIN, area.y() + 1, area.right(), text, Style.DIM);
       return;
     }
-    int position = table.position(list);
+    // Without the focus, a list of releases shows the newest ones, wherever its cursor was left.
+    boolean showsNewest = !hasFocus && table.refAt(0).kind() == Ref.Kind.REVISION;
+    int position = showsNewest ? 0 : table.position(list);
     var note = hasFocus ? note(table, position, area.width()) : List.<String>of();
     // The row with the cursor stays in sight.
     note = note.subList(0, Math.clamp(area.height() - 2, 0, note.size()));

@@ -161,4 +161,12 @@ final class ProjectKeysTest {
     assertThat(screen(SampleShop.after(WIDE, "3 a o l")))
         .contains("Releases 3", "\"Show prices with tax\" rollback to 1");
   }
+
+  @Test
+  void the_page_shows_the_newest_release_after_a_visit_to_an_older_one() {
+    var page = ": s t a c k Enter Enter";
+
+    assertThat(screen(SampleShop.after(SMALL, page + " Tab G Tab")))
+        .isEqualTo(screen(SampleShop.after(SMALL, page)));
+  }
 }
