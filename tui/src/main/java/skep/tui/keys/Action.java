@@ -191,6 +191,7 @@ public sealed interface Action {
     REDRAW("redraw", "redraw the screen"),
     SUSPEND("suspend", "back to the shell for now (fg)"),
     QUIT("quit", "leave the view, then the dashboard (asks)"),
+    CLOSE("close", "close the dashboard"),
     INTERRUPT("interrupt", "twice: leave the dashboard");
 
     private final Label label;

@@ -127,6 +127,7 @@ public record KeyMap(SortedMap<Key, Action> actions) {
     bind(map, Action.Do.REDRAW, "Ctrl-L");
     bind(map, Action.Do.SUSPEND, "Ctrl-Z");
     bind(map, Action.Do.QUIT, "q");
+    bind(map, Action.Do.CLOSE, "F2");
     bind(map, Action.Do.INTERRUPT, "Ctrl-C");
     return new KeyMap(map);
   }

@@ -182,7 +182,7 @@ public final class Dashboard {
         handle(new DashEvent.Ticked(Instant.now()));
         boolean isUrgent = event.isEmpty();
         isDue = true;
-        for (int i = 0; event.isPresent() && i < AT_ONCE; i++) {
+        for (int i = 0; event.isPresent() && !isOver && i < AT_ONCE; i++) {
           isUrgent |= isUrgent(event.get());
           handle(event.get());
           event = Optional.ofNullable(events.poll());

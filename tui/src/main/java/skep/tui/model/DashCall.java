@@ -82,7 +82,7 @@ public sealed interface DashCall {
   /// Starts the demo's killed nodes again.
   record ReviveNodes() implements DashCall {}
 
-  /// Leaves the dashboard for the demo's prompt.
+  /// Leaves the dashboard for the prompt of the shell or the demo.
   record ToPrompt() implements DashCall {}
 
   record Quit() implements DashCall {}

@@ -320,6 +320,10 @@ public final class DashUpdate {
     if (isInterrupt) {
       return interrupted(model);
     }
+    // This works over a dialog too, which would otherwise get the line that is meant for the shell.
+    if (key.name().length() > 1 && model.keys().keys(Action.Do.CLOSE).contains(key)) {
+      return Keys.act(model, Action.Do.CLOSE);
+    }
     var calm =
         model.withSettings(model.settings().withIsLeaving(false)).withEcho(model.echo().ignored());
     return switch (calm.popup()) {

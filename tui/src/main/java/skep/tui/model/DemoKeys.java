@@ -23,7 +23,7 @@ public final class DemoKeys {
     if (model.settings().demo() == DemoMode.NONE) {
       return Optional.empty();
     }
-    if (key.equals(PROMPT) || key.name().equals("F2")) {
+    if (key.equals(PROMPT)) {
       return Optional.of(DashStep.of(model, new DashCall.ToPrompt()));
     }
     if (!key.equals(KILL) && !key.equals(REVIVE)) {

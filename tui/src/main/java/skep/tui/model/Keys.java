@@ -154,6 +154,10 @@ final class Keys {
           model.isAtStart()
               ? DashStep.of(model.withPopup(new Popup.Leave()))
               : DashStep.of(model.withTrail(model.trail().up()));
+      case CLOSE ->
+          model.transcript().isRunning() && settings.demo() == DemoMode.NONE
+              ? DashStep.of(model.withPopup(new Popup.Leave()))
+              : DashStep.of(model, new DashCall.ToPrompt());
       case INTERRUPT -> DashStep.of(model);
     };
   }

@@ -31,6 +31,7 @@ public final class TimeKeys {
           Action.Do.MOUSE,
           Action.Do.REDRAW,
           Action.Do.SUSPEND,
+          Action.Do.CLOSE,
           Action.Do.QUIT);
 
   private TimeKeys() {}

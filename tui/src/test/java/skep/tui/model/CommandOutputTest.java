@@ -3,6 +3,7 @@ package skep.tui.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static skep.tui.SampleSwarm.pressed;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
@@ -46,6 +47,23 @@ final class CommandOutputTest {
     assertThat(model.echo().text()).isEqualTo("warning: 2 tasks fit nowhere");
     assertThat(pressed(model, "x").here().text().lines())
         .containsExactly("web scaled to 9", "", "warning: 2 tasks fit nowhere");
+  }
+
+  @Test
+  void f2_closes_the_dashboard_also_over_a_dialog() {
+    for (var key : List.of("j", ":", "/", "?", "a", ",")) {
+      var step = DashUpdate.update(pressed(map, key), new DashEvent.Pressed(new Key("F2")));
+
+      assertThat(step.calls()).as(key).containsExactly(new DashCall.ToPrompt());
+    }
+  }
+
+  @Test
+  void f2_asks_before_it_stops_a_running_command() {
+    var step = DashUpdate.update(typed("up"), new DashEvent.Pressed(new Key("F2")));
+
+    assertThat(step.calls()).isEmpty();
+    assertThat(step.model().popup()).isEqualTo(new Popup.Leave());
   }
 
   private DashModel typed(String line) {
