@@ -939,8 +939,8 @@ _skep() {
     takes=' --prefix '
     ;;
   'up')
-    flags='--build --canary --canary-share --confirm --detach -d --dry-run --env-file --file -f --force-recreate --images-from --in-place --interrupt --keep-data --movable --no-backups --no-build --no-deps --no-in-place --no-wait --profile --progress --project-directory --project-name -p --pull --quiet -q --remove-orphans --reset --restore --restore-at --restore-from --restore-skip --send --share-data --start-empty --timeout --use-directory --wait --with-registry-auth --yes -y --help'
-    takes=' --canary --canary-share --confirm --env-file --file -f --images-from --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-skip --send --timeout --scale '
+    flags='--canary --confirm --dry-run --env-file --file -f --force-recreate --no-build --no-deps --no-wait --profile --project-name -p --pull --quiet -q --remove-orphans --timeout --yes -y --images-from --keep-data --no-backups --share-data --start-empty --in-place --movable --no-in-place --use-directory --restore --restore-at --restore-from --restore-skip --build --canary-share --detach -d --interrupt --progress --project-directory --reset --send --wait --with-registry-auth --help'
+    takes=' --canary --confirm --env-file --file -f --profile --project-name -p --pull --timeout --images-from --restore-at --restore-from --restore-skip --canary-share --progress --project-directory --send --scale '
     ;;
   'version')
     flags='--format -f --help'

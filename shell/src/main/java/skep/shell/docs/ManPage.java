@@ -40,7 +40,7 @@ final class ManPage {
     for (var command : table.commands()) {
       page.item(name(command) + "(1)", command.summary());
     }
-    page.options(globals);
+    page.options("Options", globals);
     page.section("SCRIPTS");
     page.text(
         "At the prompt and with -c or -f, commands can be joined with ; && and ||. A final & starts"
@@ -66,7 +66,7 @@ final class ManPage {
     page.title(name(command), command.summary());
     page.section("SYNOPSIS");
     page.line(".B " + escaped(command.fullName()), behindName(command));
-    page.options(command.options());
+    command.optionGroups().forEach(page::options);
     page.lacking(command);
     if (!command.examples().isEmpty()) {
       page.section("EXAMPLES");
@@ -116,11 +116,11 @@ final class ManPage {
     text(text);
   }
 
-  private void options(List<Option> options) {
+  private void options(String heading, List<Option> options) {
     if (options.isEmpty()) {
       return;
     }
-    section("OPTIONS");
+    section(heading.toUpperCase(Locale.ROOT));
     for (var option : options) {
       var names = new ArrayList<String>();
       if (!option.letter().isEmpty()) {

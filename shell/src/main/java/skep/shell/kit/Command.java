@@ -1,5 +1,8 @@
 package skep.shell.kit;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +75,14 @@ public record Command(
     public Builder flags(List<Option> flags) {
       options = flags;
       return this;
+    }
+
+    /// Adds rare flags, which help lists under their own heading. Call it after [#flags].
+    public Builder group(String heading, Option... flags) {
+      var grouped =
+          Stream.of(flags)
+              .map(it -> new Option(it.name, it.letter, it.type, it.help, it.isMany, heading));
+      return flags(Stream.concat(options.stream(), grouped).toList());
     }
 
     /// @param names Docker's flags that the command does not have, separated by spaces; a switch
@@ -249,6 +260,12 @@ public record Command(
         || lacking.values().contains(word);
   }
 
+  /// The options by their headings, which are sorted: "Options", "Options for ...", "Other
+  /// options".
+  public Map<String, List<Option>> optionGroups() {
+    return options.stream().collect(groupingBy(Option::group, TreeMap::new, toList()));
+  }
+
   public Optional<Option> option(String name) {
     return options.stream().filter(option -> option.name().equals(name)).findFirst();
   }
@@ -313,7 +330,12 @@ public record Command(
   /// @param letter with dash, `-q`; empty: none
   /// @param type what its value is, as help shows it; empty: a switch without a value
   /// @param isMany whether it may be given several times
-  public record Option(String name, String letter, String type, String help, boolean isMany) {
+  /// @param group the heading under which help lists it
+  public record Option(
+      String name, String letter, String type, String help, boolean isMany, String group) {
+    public Option(String name, String letter, String type, String help, boolean isMany) {
+      this(name, letter, type, help, isMany, "Options");
+    }
 
     /// Parses a line: `--user -u string`, then two spaces and the help text.
     public static Option of(String line) {

@@ -29,9 +29,9 @@ public final class HelpText {
     wrap(out, "Usage:  ", usage(command));
     out.append('\n');
     wrap(out, "", command.summary());
-    if (!command.options().isEmpty()) {
-      out.append("\nOptions:\n");
-      rows(out, command.options().stream().map(HelpText::row).toList());
+    for (var group : command.optionGroups().entrySet()) {
+      out.append('\n').append(group.getKey()).append(":\n");
+      rows(out, group.getValue().stream().map(HelpText::row).toList());
     }
     if (!command.examples().isEmpty()) {
       out.append("\nExamples:\n");

@@ -34,33 +34,15 @@ public final class UpCommand {
     return Command.of("up", "Build and deploy the Compose project in this directory")
         .takes(Positionals.any("[SERVICE...]"))
         .flags(
-            flag("--build", "", "Build images (the default)"),
             UpFlags.CANARY,
-            UpFlags.CANARY_SHARE,
-            flag("--detach", "-d", "Do not follow the logs (the default)"),
             flag("--dry-run", "", "Show the plan, and build and change nothing"),
             ComposeFlags.ENV_FILE,
             ProjectFlags.FILE,
             flag("--force-recreate", "", "Replace the tasks of unchanged services too"),
-            Option.value(
-                "--images-from",
-                "project",
-                "Release the images that this project runs; build nothing"),
-            UpFlags.IN_PLACE,
-            StackDeploy.INTERRUPT,
-            UpFlags.KEEP_DATA,
-            UpFlags.MOVABLE,
-            UpFlags.NO_BACKUPS,
             flag("--no-build", "", "Build nothing, and use the existing images"),
             flag("--no-deps", "", "Leave out the dependencies of the named services"),
-            UpFlags.NO_IN_PLACE,
             flag("--no-wait", "", "Exit without waiting for the services"),
             ComposeFlags.PROFILE,
-            Option.value(
-                "--progress",
-                "string",
-                "auto: a live table on a terminal; plain: a line for each change, and all output of builds"),
-            ProjectFlags.DIRECTORY,
             ProjectFlags.NAME,
             Option.value(
                 "--pull",
@@ -68,7 +50,32 @@ public final class UpCommand {
                 "Ask registries for newer images (always, missing, never; default missing)"),
             ConvergenceWait.QUIET,
             flag("--remove-orphans", "", "Remove services that are no longer in the files"),
-            flag("--reset", "", "Drop what was set by command and is not in the files"),
+            UpFlags.TIMEOUT,
+            flag(
+                "--yes",
+                "-y",
+                "Do not ask about over 100MiB of files, or a failed release's images"))
+        .group(
+            "Options for previews and renames",
+            Option.value(
+                "--images-from",
+                "project",
+                "Release the images that this project runs; build nothing"),
+            UpFlags.KEEP_DATA,
+            UpFlags.NO_BACKUPS,
+            flag(
+                "--share-data",
+                "",
+                "Let this copy of a project write another copy's volumes and paths"),
+            UpFlags.START_EMPTY)
+        .group(
+            "Options for projects that run in place",
+            UpFlags.IN_PLACE,
+            UpFlags.MOVABLE,
+            UpFlags.NO_IN_PLACE,
+            UpFlags.USE_DIRECTORY)
+        .group(
+            "Options for restoring from backups",
             flag(
                 "--restore",
                 "",
@@ -81,21 +88,22 @@ public final class UpCommand {
                 "--restore-from",
                 "string",
                 "With --restore: ID of the swarm that made the backups"),
-            Option.many("--restore-skip", "With --restore: start this volume as it is, or empty"),
+            Option.many("--restore-skip", "With --restore: start this volume as it is, or empty"))
+        .group(
+            "Other options",
+            flag("--build", "", "Build images (the default)"),
+            UpFlags.CANARY_SHARE,
+            flag("--detach", "-d", "Do not follow the logs (the default)"),
+            StackDeploy.INTERRUPT,
+            Option.value(
+                "--progress",
+                "string",
+                "auto: a live table on a terminal; plain: a line for each change, and all output of builds"),
+            ProjectFlags.DIRECTORY,
+            flag("--reset", "", "Drop what was set by command and is not in the files"),
             Option.many("--send", "Also send the files at this path that git does not track"),
-            flag(
-                "--share-data",
-                "",
-                "Let this copy of a project write another copy's volumes and paths"),
-            UpFlags.START_EMPTY,
-            UpFlags.TIMEOUT,
-            UpFlags.USE_DIRECTORY,
             flag("--wait", "", "Wait until the services run (the default)"),
-            StackDeploy.REGISTRY_AUTH,
-            flag(
-                "--yes",
-                "-y",
-                "Do not ask about over 100MiB of files, or a failed release's images"))
+            StackDeploy.REGISTRY_AUTH)
         .lacks("--abort-on-container-exit! --renew-anon-volumes! --scale --watch!")
         .examples(
             "skep up",
