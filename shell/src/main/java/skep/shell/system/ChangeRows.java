@@ -1,10 +1,13 @@
 package skep.shell.system;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import skep.client.Incident;
 import skep.model.ClusterObject.Version;
 import skep.model.HistoryEntry;
@@ -21,6 +24,8 @@ final class ChangeRows {
   /// How long before a deploy its images may have been pushed.
   private static final Duration PUSH_TIME = Duration.ofHours(1);
 
+  private static final Pattern BLAME = Pattern.compile("after (release \\d+)");
+
   private ChangeRows() {}
 
   /// @param name of the project, service or route that was asked about; empty: everything
@@ -34,7 +39,7 @@ final class ChangeRows {
     incidents.stream()
         .filter(it -> it.problem().isError() && it.problem().kind().equals(Subject.ROUTE.word()))
         .filter(it -> name.isEmpty() || isAbout(it, name))
-        .map(ChangeRows::route)
+        .map(it -> route(it, beginning(it, entries)))
         .forEach(rows::add);
     rows.sort(Comparator.comparing(HistoryEntry::time));
     return rows;
@@ -87,15 +92,30 @@ final class ChangeRows {
         .anyMatch(service -> service.equals(name) || service.startsWith(name + "_"));
   }
 
-  private static HistoryEntry route(Incident incident) {
+  /// Incidents are recorded by the minute. An outage gets the start of its first minute, but never
+  /// stands before the release that it is blamed on.
+  private static Instant beginning(Incident incident, List<HistoryEntry> entries) {
+    var blame = BLAME.matcher(incident.problem().cause());
+    if (!blame.find()) {
+      return incident.since();
+    }
+    var title = blame.group(1) + " ";
+    return entries.stream()
+        .filter(entry -> isAbout(incident, entry.stack()))
+        .filter(entry -> entry.details().stream().anyMatch(detail -> detail.startsWith(title)))
+        .flatMap(entry -> entry.startedAt().stream())
+        .filter(start -> start.truncatedTo(ChronoUnit.MINUTES).equals(incident.since()))
+        .findFirst()
+        .orElse(incident.since());
+  }
+
+  private static HistoryEntry route(Incident incident, Instant beginning) {
     var problem = incident.problem();
     var length = QuorumText.age(Duration.between(incident.since(), incident.until()));
-    // Incidents are recorded by the minute. The end of the first one comes after what caused it.
-    var seen = incident.since().plus(Duration.ofMinutes(1));
     return new HistoryEntry(
         "",
         Version.NONE,
-        seen,
+        beginning,
         incident.until(),
         1,
         EntryType.FAILURE,

@@ -69,10 +69,36 @@ class ChangesCommandTest {
             "2026-01-01 10:58:00 ann@m1 push image pushed image tool:1 ",
             "2026-01-01 11:00:00 ann@m1 succeeded release shop release 7 (1a2b3c4 by Ann) succeeded"
                 + " in 12s; shop_web: image web:1 -> web:2",
-            "2026-01-01 11:01:00 failing route shop.test 9 of 10 requests failed; for about 5m");
+            "2026-01-01 11:00:00 failing route shop.test 9 of 10 requests failed; for about 5m");
     assertThat(Run.of(api, "changes -n 2 blog").out()).hasLineCount(3).doesNotContain("failing");
     assertThat(Run.of(api, "changes --format {{.Kind}}").out())
         .isEqualTo("pushed image\npushed image\nservice\ndeployment\n");
+  }
+
+  @Test
+  void an_outage_stands_between_its_cause_and_its_cure_in_the_same_minute() {
+    var history =
+        """
+        {'ChangesSince':'2026-01-01T09:00:00Z','Entries':[
+         {'Time':'2026-01-01T11:00:12Z','StartedAt':'2026-01-01T11:00:05Z','Type':'info',
+          'Kind':'deployment','Name':'shop','Stack':'shop','Action':'succeeded',
+          'Details':['release 7 (1a2b3c4 by Ann) succeeded in 7s']},
+         {'Time':'2026-01-01T11:00:58Z','StartedAt':'2026-01-01T11:00:50Z','Type':'info',
+          'Kind':'deployment','Name':'shop','Stack':'shop','Action':'succeeded',
+          'Details':['release 8 (rollback) succeeded in 8s']}]}
+        """;
+    var incidents =
+        """
+        [{'Since':'2026-01-01T11:00:00Z','Until':'2026-01-01T11:02:00Z','Problem':
+          {'Kind':'route','Name':'shop.test','Error':true,'Services':['shop_web'],
+           'Cause':'9 of 10 requests failed; after release 7 (1a2b3c4)'}}]
+        """;
+    var api =
+        api(history.replace('\'', '"'))
+            .on("GET /skep/stats/incidents", incidents.replace('\'', '"'));
+
+    assertThat(Run.of(api, "changes").out())
+        .containsPattern("release 7 .*\n.* 11:00:05 +failing .*\n.* release 8 ");
   }
 
   @Test
