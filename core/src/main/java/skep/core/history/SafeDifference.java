@@ -68,7 +68,7 @@ final class SafeDifference {
       var names = new TreeSet<>(before.fields().keySet());
       names.addAll(after.fields().keySet());
       if (isAbsent(before) || isAbsent(after)) {
-        names.removeIf(each -> isUnset(before.get(each)) && isUnset(after.get(each)));
+        names.removeIf(each -> isUnset(before.get(each), name) && isUnset(after.get(each), name));
       }
       names.forEach(each -> compare(path + "." + each, before.get(each), after.get(each), lines));
     } else if (isListOfObjects(before) || isListOfObjects(after)) {
@@ -108,10 +108,12 @@ final class SafeDifference {
     return !value.isPresent() || (value instanceof Value.Items && !value.isTrue());
   }
 
-  /// Records write 0 and false for fields that nobody has set.
-  private static boolean isUnset(Value value) {
-    return isAbsent(value)
-        || ((value instanceof Value.Num || value instanceof Value.Bool) && !value.isTrue());
+  /// Records write 0 and false for fields that nobody has set, and skep's own settings also write
+  /// empty texts. Elsewhere an empty text is a value, for example of a label.
+  private static boolean isUnset(Value value, String parent) {
+    boolean hasDefault =
+        value instanceof Value.Num || value instanceof Value.Bool || parent.matches("Skep\\w+");
+    return isAbsent(value) || (hasDefault && !value.isTrue());
   }
 
   private static boolean isShown(Value value, String name) {

@@ -57,6 +57,14 @@ class FieldsInWordsTest {
     assertWords(SafeDifference.of(Value.noFields(), one));
   }
 
+  @Test
+  void a_setting_that_nobody_gave_is_not_added_but_an_empty_label_is() {
+    var after = "{'Labels':{'a':''},'SkepAcme':{'URL':'https://ca.test','CA':'','Email':''}}";
+
+    assertThat(SafeDifference.of(Value.noFields(), JsonText.read(after.replace('\'', '"'))))
+        .containsExactly("Labels.a added", "SkepAcme.URL added");
+  }
+
   private static void assertWords(List<String> lines) {
     assertThat(lines).isNotEmpty();
     for (var line : lines) {
