@@ -532,7 +532,18 @@ public final class ProjectFiles {
   }
 
   /// The line for a run that changes no service.
-  public String upToDate() {
+  ///
+  /// @param areImagesKnown false for a dry run that has left out a build or a pull
+  public String upToDate(boolean areImagesKnown) {
+    if (!areImagesKnown) {
+      var line =
+          "%s changes only if an image does, which a dry run cannot tell".formatted(given.stack());
+      return plan.unsent.isEmpty()
+          ? line
+          : line
+              + "; local changes were not sent; `%s` sends them"
+                  .formatted(FilePlan.sendCommand(plan.unsent));
+    }
     return plan.unsent.isEmpty()
         ? given.stack() + " is up to date"
         : "no service of %s changes, but local changes were not sent; `%s` sends them"

@@ -1,5 +1,6 @@
 package skep.shell.project;
 
+import java.util.ArrayList;
 import java.util.Optional;
 import java.util.stream.Stream;
 import skep.model.ComposeLabels;
@@ -30,19 +31,21 @@ final class PlanPrinter {
       plan.steps().forEach(step -> context.warn("debug: step " + step.getClass().getSimpleName()));
     }
     var leaving = Optional.<UpStep.TakeDown>empty();
+    var imageWork = new ArrayList<String>();
     for (var step : plan.steps()) {
       if (step instanceof UpStep.BuildImages(var build) && isDry) {
-        build.describe(context).forEach(context::line);
+        imageWork.addAll(build.describe(context));
       } else if (step instanceof UpStep.FetchImages(var work, _) && isDry) {
-        work.describe().forEach(context::line);
+        imageWork.addAll(work.describe());
       } else if (step instanceof UpStep.TakeDown down) {
         leaving = Optional.of(down);
       }
     }
+    imageWork.forEach(context::line);
     if (leaving.isPresent()) {
       print(leaving.get(), plan.stack().orElseThrow());
     } else {
-      plan.stack().ifPresent(this::print);
+      plan.stack().ifPresent(stack -> print(stack, imageWork.isEmpty()));
     }
     if (isDry) {
       plan.steps().stream().flatMap(PlanPrinter::after).forEach(context::line);
@@ -91,7 +94,7 @@ final class PlanPrinter {
     };
   }
 
-  private void print(PlannedStack plan) {
+  private void print(PlannedStack plan, boolean areImagesKnown) {
     plan.kept().show(context);
     printFiles(plan);
     var changes = plan.changes().changes();
@@ -103,7 +106,7 @@ final class PlanPrinter {
     } else if (!changes.changes().isEmpty()) {
       StackDeploy.show(context, changes, isDry ? "WOULD" : "PLAN", plan::hasOrder);
     } else if (plan.isWhole()) {
-      context.line(plan.files().upToDate());
+      context.line(plan.files().upToDate(areImagesKnown));
     }
     BackupWarnings.print(context, plan.specs(), plan.hasAllServices());
   }
