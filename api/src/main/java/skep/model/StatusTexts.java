@@ -19,6 +19,9 @@ public final class StatusTexts {
   /// How Docker's message begins for a rollback that follows a failed update.
   public static final String ROLLED_BACK = "update rolled back";
 
+  /// How the reason of a rollout begins that has ended with its rollback.
+  public static final String RESTORED = "the service is what it was before: ";
+
   /// How the text about a node begins whose proxy process is down.
   public static final String NO_PROXY = "the proxy does not run";
 
@@ -50,6 +53,15 @@ public final class StatusTexts {
           "^task: non-zero exit \\((-?\\d+)\\)(?:$|: probably out of memory |(: dockerexec: unhealthy)|(: out of memory \\())");
 
   private StatusTexts() {}
+
+  /// A leader's sentence about a release, for a screen that also shows the verdict. Programs get
+  /// the sentence as it is.
+  public static String forPerson(String sentence) {
+    return sentence
+        .replaceAll(RESTORED + "(" + ROLLED_BACK + "(: | due to ))?", "")
+        .replaceAll("failure or early termination of task \\w+", "a new task failed or ended early")
+        .replaceAll("(replaced by|created after|has run since|if that) revision ", "$1 release ");
+  }
 
   public static boolean hasNodeLeft(String nodeMessage) {
     return nodeMessage.equals(NODE_LEFT);

@@ -40,7 +40,17 @@ public final class DifferenceText {
               + "|Mounts\\.\\S*\\.VolumeOptions(\\.Labels\\.skep\\.standby"
               + "|: (none -> )?\\{\"Labels\":\\{\"skep\\.standby\":[^,]*$).*");
 
+  /// Leaders cut long values, so a digest may be incomplete.
+  private static final String DIGEST = "@sha256:\\p{XDigit}*(?:\\.\\.\\.)?";
+
   private DifferenceText() {}
+
+  /// A translated line for a screen. A digest stays only if nothing else tells the two sides apart.
+  public static String withoutDigests(String line) {
+    var text = line.replaceAll(" (\\S+)" + DIGEST + " -> \\1" + DIGEST, " $1 (another build)");
+    var bare = text.replaceAll(DIGEST, "");
+    return bare.matches("(?s).* (\\S+) -> \\1(,.*)?") ? text : bare;
+  }
 
   /// The lines about one object: `image web:1 -> web:2`, `environment TOKEN changed`.
   public static List<String> of(List<String> lines) {

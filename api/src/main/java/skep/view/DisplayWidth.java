@@ -37,6 +37,24 @@ public final class DisplayWidth {
     return width;
   }
 
+  /// The text if it fits into `width` columns, or else its start and `mark`. Empty if there is no
+  /// room for its first character.
+  public static String cut(String text, int width, String mark) {
+    if (of(text) <= width) {
+      return text;
+    }
+    var kept = new StringBuilder();
+    int left = width - of(mark);
+    for (int point : text.codePoints().toArray()) {
+      left -= ofCodePoint(point);
+      if (left < 0) {
+        break;
+      }
+      kept.appendCodePoint(point);
+    }
+    return kept.isEmpty() ? "" : kept + mark;
+  }
+
   /// 0, 1 or 2.
   public static int ofCodePoint(int point) {
     if (point >= ' ' && point <= '~') {

@@ -4,6 +4,7 @@ import java.util.List;
 import skep.model.Cluster;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.EntryType;
+import skep.model.StatusTexts;
 
 /// An entry of the history in words, the same in every interface.
 ///
@@ -28,6 +29,14 @@ public final class HistoryText {
       case "roll back" -> kind + " rolled back";
       case String other -> other.contains(kind) ? other : kind + ": " + other;
     };
+  }
+
+  /// The [#details] for a screen: without digests, and in the words of releases.
+  public static List<String> shortDetails(HistoryEntry entry) {
+    return details(entry).stream()
+        .map(DifferenceText::withoutDigests)
+        .map(StatusTexts::forPerson)
+        .toList();
   }
 
   /// Only those of a change are a difference. A failure's may be anything that a task printed.

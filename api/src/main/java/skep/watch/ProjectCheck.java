@@ -11,12 +11,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import skep.client.RevisionInfo;
 import skep.client.SwarmStatus;
 import skep.model.Deployment;
 import skep.model.Node;
 import skep.model.Service;
+import skep.model.StatusTexts;
 import skep.spec.DataMounts;
 import skep.spec.ProjectData;
 import skep.view.BackupText;
@@ -39,6 +41,9 @@ public final class ProjectCheck {
 
   private static final int MANAGERS_TO_LOSE_ONE = 3;
 
+  /// The columns of a screen that the topic, the state and a frame take.
+  private static final int MARGINS = 27;
+
   private final StackHealth project;
   private final SwarmView swarm;
   private final ProjectRecords records;
@@ -55,9 +60,20 @@ public final class ProjectCheck {
 
   public static ProjectStatus of(
       StackHealth project, SwarmView swarm, ProjectRecords records, Instant now) {
+    return of(project, swarm, records, now, OptionalInt.empty());
+  }
+
+  /// @param screen its width in columns, if a person reads the status; then the release is worded
+  ///   by [ReleaseText]
+  public static ProjectStatus of(
+      StackHealth project,
+      SwarmView swarm,
+      ProjectRecords records,
+      Instant now,
+      OptionalInt screen) {
     var check = new ProjectCheck(project, swarm, records, now);
     new RouteCheck(project, swarm, records, now, check.sheet).addLines();
-    check.release();
+    check.release(screen);
     check.health();
     check.data();
     check.alerts();
@@ -76,7 +92,7 @@ public final class ProjectCheck {
     return swarm.status().get().writable() ? Optional.empty() : Optional.of("no working leader");
   }
 
-  private void release() {
+  private void release(OptionalInt screen) {
     var releases = "skep releases -p " + project.name();
     if (records.revisions().isEmpty()) {
       var why = records.unread().getOrDefault(StatusTopic.RELEASE, "not read");
@@ -84,13 +100,17 @@ public final class ProjectCheck {
       return;
     }
     var revision = records.revisions().getLast();
-    var text = describe(revision);
+    var text =
+        screen.isPresent()
+            ? ReleaseText.of(revision, records.revisions(), now).line(screen.getAsInt() - MARGINS)
+            : describe(revision);
     if (revision.deployment().isEmpty()) {
       sheet.add(StatusTopic.RELEASE, NOTE, text + ": changed without a deployment" + serving());
       return;
     }
     var deployment = revision.deployment().get();
-    text += ": " + deployment.outcome() + details(deployment) + deadline(deployment) + serving();
+    var result = deployment.outcome() + details(deployment) + deadline(deployment) + serving();
+    text += screen.isPresent() ? "; " + StatusTexts.forPerson(result) : ": " + result;
     boolean isBlamed = sheet.isCuredByRollback();
     switch (deployment.verdict()) {
       case SUCCEEDED -> sheet.add(StatusTopic.RELEASE, OK, text);
@@ -101,7 +121,7 @@ public final class ProjectCheck {
     }
   }
 
-  /// `7 (1a2b3c4 by Ann), 3h ago`
+  /// The released wording, which programs get: `7 (1a2b3c4 by Ann), 3h ago`.
   private String describe(RevisionInfo revision) {
     var source = revision.source();
     // The source of a rollback is that of the earlier revision, whose author has not rolled back.

@@ -13,6 +13,17 @@ class DifferenceTextTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "image a:1@sha256:01 -> a:1@sha256:02, image a:1 (another build)",
+    "image a:1@sha256:01 -> a:12@sha256:02..., image a:1 -> a:12",
+    "image a:1@sha256:01, image a:1",
+    "image a:1 -> a:1@sha256:02, image a:1 -> a:1@sha256:02"
+  })
+  void a_screen_has_a_digest_only_if_nothing_else_differs(String line, String shown) {
+    assertThat(DifferenceText.withoutDigests(line)).isEqualTo(shown);
+  }
+
+  @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       quoteCharacter = '`',

@@ -47,6 +47,9 @@ public interface PlanContext {
   /// Says something on stderr.
   void warn(String text);
 
+  /// Whether a person reads the output. Programs get the released wording.
+  boolean isForPerson();
+
   boolean canAsk();
 
   /// A question for the user may come only if it [#canAsk].

@@ -78,6 +78,11 @@ public interface ProjectContext extends PlanContext {
   }
 
   @Override
+  default boolean isForPerson() {
+    return ui().isForPerson();
+  }
+
+  @Override
   default boolean canAsk() {
     return ui().canAsk();
   }

@@ -16,6 +16,9 @@ public interface UserInterface {
   /// Whether the user watches a terminal, which the builder may then use too.
   boolean isTerminal();
 
+  /// See [PlanContext#isForPerson].
+  boolean isForPerson();
+
   /// Whether the output of a build that succeeds is shown.
   boolean showsBuilds();
 

@@ -51,11 +51,12 @@ final class DashConsole implements Keyboard {
     int exit =
         command.applyAsInt(
             new Console(
-                new PrintStream(out, false, UTF_8),
-                new PrintStream(err, false, UTF_8),
-                false,
-                environment,
-                keyboard));
+                    new PrintStream(out, false, UTF_8),
+                    new PrintStream(err, false, UTF_8),
+                    false,
+                    environment,
+                    keyboard)
+                .forPerson());
     return new Dashboard.CommandRunner.Outcome(exit, out.toString(UTF_8), err.toString(UTF_8));
   }
 

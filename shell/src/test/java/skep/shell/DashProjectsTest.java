@@ -84,7 +84,8 @@ final class DashProjectsTest {
 
     assertThat(operator.refresh().screen())
         .contains("shop_web", "crash", "-> web", "$ skep rollback -p shop")
-        .doesNotContain("WOULD");
+        .containsPattern("Returning shop to release 1 \\(\\p{XDigit}{7}\\S* \"Add tax\"\\), ")
+        .doesNotContain("WOULD", "revision", "sha256");
     dash.type("n1");
     dash.type(":stack\n\n").handle(new DashEvent.Pressed(new Key("Tab")));
     assertThat(operator.refresh().screen())
@@ -93,7 +94,10 @@ final class DashProjectsTest {
     assertThat(swarm.skep("releases -p shop").out()).as("a pipe").doesNotContain("SUBJECT");
 
     dash.type("j\n");
-    assertThat(operator.refresh().screen()).contains("-> web", "$ skep rollback --to 1 -p shop");
+    assertThat(operator.refresh().screen())
+        .contains("-> web", "$ skep rollback --to 1 -p shop")
+        .as("the page behind the dialog")
+        .doesNotContain("Releases 0");
     operator.press("y");
 
     assertThat(dash.model().transcript().exit()).as(dash.screen()).contains(0);

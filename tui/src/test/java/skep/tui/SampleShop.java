@@ -94,7 +94,10 @@ public final class SampleShop {
       case Fetched.Request.FileUsers wanted -> Fetched.of(wanted, List.of());
       case Fetched.Request.Printout wanted ->
           Fetched.of(
-              wanted, List.of("Returning shop to revision 1:", "  shop_api  image api:2 -> api:1"));
+              wanted,
+              List.of(
+                  "Returning shop to release 1 (1a2b3c4 \"Add the basket\"), 2h ago:",
+                  "  shop_api  image api:2 -> api:1"));
       case Fetched.Request.Rehearse _ -> Fetched.NOTHING;
       case Fetched.Request.Changes changes -> Fetched.of(changes, history());
       case Fetched.Request.Images _ ->

@@ -47,7 +47,9 @@ public final class RolloutJudge {
   /// How reasons begin that only repeat the phase. Leaders of all versions write these texts.
   private static final Pattern PHASE_IN_REASON =
       Pattern.compile(
-          "^(?:the service is what it was before: )?(?:"
+          "^(?:"
+              + StatusTexts.RESTORED
+              + ")?(?:"
               + StatusTexts.ROLLED_BACK
               + "(?:: | due to |$))?"
               + "(?:the job failed: |service (?:update|rollback) paused: )?");
@@ -124,7 +126,7 @@ public final class RolloutJudge {
         ? ended(
             next,
             RolloutPhase.ROLLED_BACK,
-            "the service is what it was before: " + rollout.reason(),
+            StatusTexts.RESTORED + rollout.reason(),
             hasFailedVisitors(rollout)
                 ? "see `skep service logs %s`".formatted(service.name())
                 : "see why: skep service ps --no-trunc " + service.id())

@@ -188,9 +188,10 @@ public final class ImagePusher {
     }
     context.api().post(path, ModelJson.write(pushed));
     long layers = stored.stream().flatMap(each -> each.layers().stream()).distinct().count();
+    var shown = context.ui().hasTable() ? complete : "%s (%s)".formatted(complete, pushed.id());
     var summary =
-        "pushed %s (%s): %d of %d layers new, %s sent"
-            .formatted(complete, pushed.id(), sentLayers, layers, ByteSize.format(sentBytes));
+        "pushed %s: %d of %d layers new, %s sent"
+            .formatted(shown, sentLayers, layers, ByteSize.format(sentBytes));
     show("sent", "");
     lines.print(() -> context.line(summary));
     return pushed;

@@ -203,8 +203,9 @@ public final class OriginGuard {
     doubts.clear();
     if (match != OriginMatch.SAME) {
       doubts.add(
-          "stack %s was deployed from %s, and this is %s"
+          "%s %s was deployed from %s, and this is %s"
               .formatted(
+                  context.isForPerson() ? "project" : "stack",
                   stack,
                   OriginList.text(stored().orElseThrow().location()),
                   OriginList.text(here.location())));

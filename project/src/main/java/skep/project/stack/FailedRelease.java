@@ -6,6 +6,7 @@ import skep.common.PlanContext;
 import skep.common.Question;
 import skep.common.UserError;
 import skep.model.Deployment.DeploymentVerdict;
+import skep.model.StatusTexts;
 
 /// Stands before a command that would deploy a release which has not succeeded.
 public final class FailedRelease {
@@ -30,7 +31,11 @@ public final class FailedRelease {
         release.turnedOutBad()
             ? "turned out bad, and was rolled back"
             : "has not succeeded (%s)".formatted(why);
-    context.warn("warning: revision %s of %s %s".formatted(release.name(), stack, fault));
+    context.warn(
+        context.isForPerson()
+            ? "warning: release %d of %s %s"
+                .formatted(release.number(), stack, StatusTexts.forPerson(fault))
+            : "warning: revision %s of %s %s".formatted(release.name(), stack, fault));
     if (asks
         && context.canAsk()
         && !context.answer(new Question.DeployFailed(stack, release.number()))) {

@@ -176,7 +176,7 @@ final class FitToWidth {
           switch (header) {
             case IMAGE -> end(cell, limit);
             case ID -> LONG_ID.matcher(cell).replaceFirst("$1");
-            default -> start(cell, limit);
+            default -> DisplayWidth.cut(cell, limit, "…");
           });
       cut.add(cells);
     }
@@ -192,16 +192,5 @@ final class FitToWidth {
       start = text.offsetByCodePoints(start, 1);
     }
     return "…" + text.substring(start);
-  }
-
-  private static String start(String text, int limit) {
-    if (DisplayWidth.of(text) <= limit) {
-      return text;
-    }
-    int end = text.length();
-    while (DisplayWidth.of(text.substring(0, end)) > limit - 1) {
-      end = text.offsetByCodePoints(end, -1);
-    }
-    return text.substring(0, end) + "…";
   }
 }

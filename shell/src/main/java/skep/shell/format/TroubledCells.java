@@ -15,6 +15,7 @@ final class TroubledCells {
       case "MANAGER STATUS" -> cell.equals("Unreachable");
       case "CURRENT STATE" -> cell.matches("(Failed|Rejected|Orphaned|Lost) .*");
       case "STATE" -> cell.matches("WAITING|UNAVAILABLE|MISSING");
+      case "OUTCOME" -> cell.matches("(failed|rolled back).*|.*turned out bad");
       case "ERROR" -> !cell.isEmpty();
       case "REPLICAS" -> isShort(cell) || cell.endsWith("(failing)");
       default -> false;

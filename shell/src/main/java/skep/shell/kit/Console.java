@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.PrintStream;
 import java.util.Map;
 import java.util.Optional;
+import skep.view.DifferenceText;
 import skep.view.SafeText;
 
 /// Input and output of a command. What is *printed* to `out` and `err` cannot change the terminal
@@ -16,6 +17,8 @@ import skep.view.SafeText;
 /// @param pager for long output of commands that read
 /// @param table present while a rollout is shown as a table, see [LiveTable#around]
 /// @param showsBuilds whether the output of a build that succeeds is shown
+/// @param isForPerson whether a person reads the output, on a terminal or in the dashboard. Any
+///   other output keeps its released wording, because programs may read it
 public record Console(
     PrintStream out,
     PrintStream err,
@@ -24,7 +27,8 @@ public record Console(
     Keyboard keyboard,
     Pager pager,
     Optional<LiveTable> table,
-    boolean showsBuilds) {
+    boolean showsBuilds,
+    boolean isForPerson) {
 
   public Console {
     out = SafePrintStream.of(out);
@@ -39,7 +43,16 @@ public record Console(
       Map<String, String> environment,
       Keyboard keyboard,
       Pager pager) {
-    this(out, err, isTerminal, environment, keyboard, pager, Optional.empty(), isTerminal);
+    this(
+        out,
+        err,
+        isTerminal,
+        environment,
+        keyboard,
+        pager,
+        Optional.empty(),
+        isTerminal,
+        isTerminal);
   }
 
   /// Without a pager.
@@ -53,27 +66,62 @@ public record Console(
   }
 
   public Console with(Pager pager) {
-    return new Console(out, err, isTerminal, environment, keyboard, pager, table, showsBuilds);
+    return new Console(
+        out, err, isTerminal, environment, keyboard, pager, table, showsBuilds, isForPerson);
   }
 
   /// The same streams with another keyboard, and without a pager or a table.
   public Console with(Keyboard other) {
-    return new Console(out, err, isTerminal, environment, other);
+    return copy(err, environment, other, Pager.NONE);
   }
 
   /// The same streams with another environment, and without a table.
   public Console withEnvironment(Map<String, String> other) {
-    return new Console(out, err, isTerminal, other, keyboard, pager);
+    return copy(err, other, keyboard, pager);
+  }
+
+  /// The same console with another stream for errors, and without a table.
+  public Console withErr(PrintStream other) {
+    return copy(other, environment, keyboard, pager);
+  }
+
+  private Console copy(
+      PrintStream errors, Map<String, String> variables, Keyboard keys, Pager pages) {
+    return new Console(
+        out, errors, isTerminal, variables, keys, pages, Optional.empty(), isTerminal, isForPerson);
+  }
+
+  /// The same console for a person who reads it without a terminal.
+  public Console forPerson() {
+    return new Console(
+        out, err, isTerminal, environment, keyboard, pager, table, showsBuilds, true);
+  }
+
+  boolean hasColours() {
+    return isTerminal && Terminals.hasColours(environment);
+  }
+
+  /// A line of a [DifferenceText] for the reader of this console.
+  public String difference(String line) {
+    return isForPerson ? DifferenceText.withoutDigests(line) : line;
+  }
+
+  /// Sends the warnings of every console with this `out` to `target`, or with an empty one to their
+  /// own `err` again. The connection got its console before a table began, and the table's next
+  /// frame would draw over its notes.
+  void divertWarnings(Optional<PrintStream> target) {
+    ((SafePrintStream) out).warnings = target;
   }
 
   Console with(LiveTable live, PrintStream outAbove, PrintStream errAbove) {
     return new Console(
-        outAbove, errAbove, true, environment, keyboard, pager, Optional.of(live), true);
+        outAbove, errAbove, true, environment, keyboard, pager, Optional.of(live), true, true);
   }
 
   /// The same console with a line for each change and all output of builds. Nothing is redrawn.
   public Console plain() {
-    return new Console(out, err, false, environment, keyboard, pager, Optional.empty(), true);
+    return new Console(
+        out, err, false, environment, keyboard, pager, Optional.empty(), true, false);
   }
 
   /// Prints what a program may read, such as the output of a template: unchanged, unless a person
@@ -100,9 +148,9 @@ public record Console(
   /// Says something on stderr at once.
   public void warn(String text) {
     out.flush();
-    err.print(text);
-    err.print('\n');
-    err.flush();
+    var target = ((SafePrintStream) out).warnings.orElse(err);
+    target.print(text + '\n');
+    target.flush();
   }
 
   /// The user's input. By default there is none.
@@ -147,6 +195,8 @@ public record Console(
   /// A print stream for people: control characters in what is printed become visible escapes. Bytes
   /// are written as they are: output of containers, backups, skep's own control sequences.
   static final class SafePrintStream extends PrintStream {
+    private volatile Optional<PrintStream> warnings = Optional.empty();
+
     private SafePrintStream(PrintStream out) {
       super(out, false, UTF_8);
     }

@@ -27,6 +27,11 @@ public record ConsoleInterface(Console console) implements UserInterface {
   }
 
   @Override
+  public boolean isForPerson() {
+    return console.isForPerson();
+  }
+
+  @Override
   public boolean showsBuilds() {
     return console.showsBuilds();
   }

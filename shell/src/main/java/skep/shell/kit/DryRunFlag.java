@@ -97,7 +97,7 @@ public final class DryRunFlag {
           change.action(),
           change.kind(),
           change.name().isEmpty() ? change.id() : change.name(),
-          DifferenceText.ofJoined(change.detail()));
+          context.console().difference(DifferenceText.ofJoined(change.detail())));
     }
     context.console().out().print(lines.fitted(OutputFlags.width(context.console())));
   }

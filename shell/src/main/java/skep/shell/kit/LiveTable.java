@@ -13,6 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import skep.common.Exit;
 import skep.common.Pacer;
@@ -23,19 +25,38 @@ import skep.view.SafeText;
 /// command prints appears above the table, and stays. The cursor is never hidden and rests below
 /// the table, so an interrupted command has nothing to restore. Thread-safe.
 public final class LiveTable {
-  private static final TableRow HEADER = new TableRow("SERVICE", "STEP", "");
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss");
   private static final int STEP_WIDTH = 12;
+  private static final Duration FRAME = Duration.ofMillis(100);
 
   /// Reading the terminal's size starts a process.
   private static final Duration SIZE_PERIOD = Duration.ofSeconds(2);
 
+  /// The colour and the mark of a row. Several marks take turns, which makes a spinner.
+  public enum RowState {
+    ACTIVE(TextStyle.ACCENT, "⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏", "|/-\\"),
+    TROUBLED(TextStyle.WARNING, "⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏", "|/-\\"),
+    WAITING(TextStyle.PLAIN, "·", "."),
+    /// These rows are the first to go when the terminal is too low.
+    DONE(TextStyle.GOOD, "✔", "+"),
+    FAILED(TextStyle.BAD, "✖", "x");
+
+    private final TextStyle style;
+    private final String marks;
+    private final String asciiMarks;
+
+    RowState(TextStyle style, String marks, String asciiMarks) {
+      this.style = style;
+      this.marks = marks;
+      this.asciiMarks = asciiMarks;
+    }
+  }
+
   /// @param deadline when the step ends at the latest
-  /// @param isDone whether the row is among the first to go when the terminal is too low
   public record TableRow(
-      String name, String step, String detail, Optional<Instant> deadline, boolean isDone) {
+      String name, String step, String detail, Optional<Instant> deadline, RowState state) {
     public TableRow(String name, String step, String detail) {
-      this(name, step, detail, Optional.empty(), false);
+      this(name, step, detail, Optional.empty(), RowState.ACTIVE);
     }
   }
 
@@ -51,6 +72,7 @@ public final class LiveTable {
   private boolean isInLine;
 
   private boolean wasKept;
+  private boolean isOnScreen;
 
   private LiveTable(Console terminal, Pacer pacer) {
     this.terminal = terminal;
@@ -70,12 +92,31 @@ public final class LiveTable {
       return command.apply(context.with(console.plain()));
     }
     var table = new LiveTable(console, context.pacer());
+    var live = console.with(table, table.above(console.out()), table.above(console.err()));
+    var ended = new CountDownLatch(1);
+    console.divertWarnings(Optional.of(live.err()));
+    Thread.ofVirtual().name("skep-live-table").start(() -> table.animate(ended));
     try {
-      return command.apply(
-          context.with(
-              console.with(table, table.above(console.out()), table.above(console.err()))));
+      return command.apply(context.with(live));
     } finally {
+      ended.countDown();
       table.show(List.of());
+      console.divertWarnings(Optional.empty());
+    }
+  }
+
+  /// Moves the spinners and the clock while the command's own thread waits.
+  private void animate(CountDownLatch ended) {
+    try {
+      while (!ended.await(FRAME.toMillis(), TimeUnit.MILLISECONDS)) {
+        synchronized (this) {
+          if (isOnScreen) {
+            draw();
+          }
+        }
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     }
   }
 
@@ -111,12 +152,16 @@ public final class LiveTable {
     var last = List.copyOf(rows.values());
     wasKept |= !last.isEmpty();
     show(List.of());
-    lines(last, Integer.MAX_VALUE).forEach(terminal::line);
+    if (!last.isEmpty()) {
+      lines(last, Integer.MAX_VALUE, false)
+          .forEach(line -> Console.raw(terminal.out(), line + "\n"));
+    }
     terminal.out().flush();
   }
 
   /// Takes the table off the screen until its next change, so that a question can be asked.
   synchronized void erase() {
+    isOnScreen = false;
     screen.erase();
     terminal.out().flush();
   }
@@ -143,35 +188,57 @@ public final class LiveTable {
     int width = size.columns() - 1;
     var shown = List.copyOf(rows.values());
     if (shown.size() >= height) {
-      var open = shown.stream().sorted(Comparator.comparing(TableRow::isDone));
+      var open = shown.stream().sorted(Comparator.comparing(row -> row.state() == RowState.DONE));
       shown = open.limit(Math.max(1, height - 2)).toList();
     }
-    var lines = lines(shown, width);
+    var lines = lines(shown, width, true);
     if (shown.size() < rows.size()) {
-      lines.add(cut("and %d more".formatted(rows.size() - shown.size()), width));
+      lines.add(cut("  and %d more".formatted(rows.size() - shown.size()), width));
     }
-    screen.redraw(lines.stream().limit(height).toList());
+    isOnScreen = true;
+    screen.paint(lines.stream().limit(height).toList());
     terminal.out().flush();
   }
 
-  private List<String> lines(List<TableRow> shown, int width) {
-    var all = new ArrayList<>(shown);
-    if (!all.isEmpty()) {
-      all.addFirst(HEADER);
-    }
-    int names = all.stream().mapToInt(row -> DisplayWidth.of(row.name())).max().orElse(0);
-    int steps = all.stream().mapToInt(row -> row.step().length()).reduce(STEP_WIDTH, Math::max);
+  /// @param isLive false for the last print, which has no clock and no spinners
+  private List<String> lines(List<TableRow> shown, int width, boolean isLive) {
+    int names =
+        shown.stream()
+            .mapToInt(row -> DisplayWidth.of(row.name()))
+            .reduce("SERVICE".length(), Math::max);
+    int steps = shown.stream().mapToInt(row -> row.step().length()).reduce(STEP_WIDTH, Math::max);
+    var header =
+        "  " + padded("SERVICE", names) + padded("STEP", steps) + (isLive ? elapsed() : "");
     var lines = new ArrayList<String>();
-    for (var row : all) {
-      var head = padded(row.name(), names) + padded(row.step(), steps);
+    lines.add(TextStyle.BOLD.on(terminal, cut(header.stripTrailing(), width)));
+    for (var row : shown) {
+      var name = SafeText.line(mark(row.state(), isLive) + " " + padded(row.name(), names));
+      var head = name + padded(row.step(), steps);
       var until =
           row.deadline().map(at -> "(until %s)".formatted(TIME.format(at.atZone(pacer.zone()))));
       // The detail is cut before the deadline is.
       int room = width - DisplayWidth.of(head) - until.map(text -> text.length() + 1).orElse(0);
       var tail = cut(SafeText.quoted(row.detail()).strip(), room) + " " + until.orElse("");
-      lines.add(cut(SafeText.line(head + tail.strip()).stripTrailing(), width));
+      var line = cut(SafeText.line(head + tail.strip()).stripTrailing(), width);
+      // The colours come last, because they take no columns.
+      var stepColoured = coloured(line, name.length(), name.length() + row.step().length(), row);
+      lines.add(coloured(stepColoured, 0, 1, row));
     }
     return lines;
+  }
+
+  private char mark(RowState state, boolean isLive) {
+    var marks = Terminals.isUnicode(terminal.environment()) ? state.marks : state.asciiMarks;
+    long frame = Duration.between(start, pacer.now()).dividedBy(FRAME);
+    return isLive || marks.length() == 1 ? marks.charAt(Math.floorMod(frame, marks.length())) : ' ';
+  }
+
+  private String coloured(String line, int from, int to, TableRow row) {
+    return to > line.length()
+        ? line
+        : line.substring(0, from)
+            + row.state().style.on(terminal, line.substring(from, to))
+            + line.substring(to);
   }
 
   private static String padded(String text, int width) {
@@ -179,20 +246,7 @@ public final class LiveTable {
   }
 
   private String cut(String text, int width) {
-    if (DisplayWidth.of(text) <= width) {
-      return text;
-    }
-    var mark = Terminals.isUnicode(terminal.environment()) ? "…" : "...";
-    var kept = new StringBuilder();
-    int left = width - mark.length();
-    for (int point : text.codePoints().toArray()) {
-      left -= DisplayWidth.ofCodePoint(point);
-      if (left < 0) {
-        break;
-      }
-      kept.appendCodePoint(point);
-    }
-    return kept.isEmpty() ? "" : kept + mark;
+    return DisplayWidth.cut(text, width, Terminals.isUnicode(terminal.environment()) ? "…" : "...");
   }
 
   private PrintStream above(PrintStream target) {

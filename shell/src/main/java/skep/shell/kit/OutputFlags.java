@@ -42,6 +42,7 @@ public final class OutputFlags {
   public static final List<Option> LIST = List.of(FILTER, FORMAT, QUIET);
 
   private static final int SHORT_ID = 12;
+  private static final int DIALOG_WIDTH = 72;
 
   private OutputFlags() {}
 
@@ -51,11 +52,21 @@ public final class OutputFlags {
       context.console().data(listing.renderQuiet());
     } else if (Listing.isTable(format)) {
       var console = context.console();
-      boolean isColoured = console.isTerminal() && Terminals.hasColours(console.environment());
-      Console.raw(console.out(), listing.render(format, width(console), isColoured));
+      Console.raw(console.out(), listing.render(format, width(console), console.hasColours()));
     } else {
       context.console().data(listing.render(format));
     }
+  }
+
+  /// Whether a person reads the default format, which leaves out digests and ids.
+  public static boolean isScreen(Console console, Arguments arguments) {
+    return console.isForPerson() && List.of("", "table").contains(arguments.text("--format"));
+  }
+
+  /// The [#width], or else that of a dialog in the smallest dashboard.
+  public static int screenWidth(Console console) {
+    int width = width(console);
+    return width > 0 ? width : DIALOG_WIDTH;
   }
 
   /// Columns of the terminal; 0: there is none, or it does not say.

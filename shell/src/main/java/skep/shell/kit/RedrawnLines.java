@@ -6,6 +6,9 @@ import skep.view.SafeText;
 
 /// The last lines of a terminal, which are drawn over.
 public final class RedrawnLines {
+  private static final String SAVE_CURSOR = "\0337";
+  private static final String RESTORE_CURSOR = "\0338";
+
   private final Console console;
   private final int columns;
   private List<String> drawn = List.of();
@@ -43,6 +46,21 @@ public final class RedrawnLines {
       Console.raw(out, erase + SafeText.line(line) + "\n");
     }
     Console.raw(out, "\033[J");
+    drawn = lines;
+  }
+
+  /// Like [#redraw] for lines that fit the terminal, are safe already and may have colours. While
+  /// their number stays, the cursor's own line is left alone: `ssh` may ask for a password there. A
+  /// frame is one write, so that the process cannot end with the cursor inside the lines.
+  void paint(List<String> lines) {
+    if (lines.equals(drawn)) {
+      return;
+    }
+    var frame = new StringBuilder(drawn.isEmpty() ? "" : "\r\033[" + drawn.size() + "A");
+    lines.forEach(line -> frame.append("\033[2K").append(line).append('\n'));
+    Console.raw(
+        console.out(),
+        lines.size() == drawn.size() ? SAVE_CURSOR + frame + RESTORE_CURSOR : frame + "\033[J");
     drawn = lines;
   }
 

@@ -107,16 +107,7 @@ public final class LineShell {
     for (var line : AndOrList.parse(text, 1)) {
       var errors = new KeptErrors(console.err());
       long began = System.nanoTime();
-      exit =
-          run(
-              line,
-              new Console(
-                  console.out(),
-                  new PrintStream(errors, true, StandardCharsets.UTF_8),
-                  console.isTerminal(),
-                  console.environment(),
-                  console.keyboard(),
-                  console.pager()));
+      exit = run(line, console.withErr(new PrintStream(errors, true, StandardCharsets.UTF_8)));
       if (exit != 0 && !line.text().equals("why")) {
         lastFailure.set(line.text(), exit, errors.text());
       }

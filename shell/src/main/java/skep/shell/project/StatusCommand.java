@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Predicate;
 import skep.common.Exit;
 import skep.common.UserError;
@@ -16,24 +17,18 @@ import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Console;
 import skep.shell.kit.OutputFlags;
-import skep.shell.kit.Terminals;
+import skep.shell.kit.TextStyle;
 import skep.text.Value;
 import skep.view.ProjectStatus;
 import skep.view.ProjectStatus.StatusEntry;
 import skep.view.ProjectStatus.StatusState;
 import skep.view.ProjectStatus.StatusTopic;
 import skep.view.SafeText;
-import skep.view.Tone;
 
 /// `skep status`: whether a project is all right, and the next command where it is not.
 public final class StatusCommand {
   private static final Option ALL =
       Option.flag("--all", "-a", "Show all projects, also in a project's directory");
-
-  /// Styles of ECMA-48.
-  private static final String BOLD = "1";
-
-  private static final String CYAN = "36";
 
   private StatusCommand() {}
 
@@ -48,7 +43,11 @@ public final class StatusCommand {
 
   private static Exit run(CommandContext context, Arguments arguments) {
     var project = project(arguments);
-    var all = StatusReader.read(context, project);
+    var screen =
+        OutputFlags.isScreen(context.console(), arguments)
+            ? OptionalInt.of(OutputFlags.screenWidth(context.console()))
+            : OptionalInt.empty();
+    var all = StatusReader.read(context, project, screen);
     if (project.isPresent() && all.isEmpty()) {
       throw new UserError(
           Exit.NOT_FOUND,
@@ -117,35 +116,19 @@ public final class StatusCommand {
       CommandContext context, ProjectStatus status, Predicate<StatusEntry> isShown) {
     var console = context.console();
     var text = new StringBuilder();
-    text.append(styled(console, BOLD, SafeText.line(status.name()) + ": "))
-        .append(styled(console, style(status.state().tone()), status.summary()))
+    text.append(TextStyle.BOLD.on(console, SafeText.line(status.name()) + ": "))
+        .append(TextStyle.of(status.state().tone()).on(console, status.summary()))
         .append('\n');
     var indent = "  ";
     int width = Math.max(0, OutputFlags.width(console) - indent.length());
     for (var row : only(status, status.name(), isShown).rows(width, false)) {
       text.append(indent + row.topic())
-          .append(styled(console, style(row.line().state().tone()), row.state()))
+          .append(TextStyle.of(row.line().state().tone()).on(console, row.state()))
           .append(row.text())
-          .append(styled(console, CYAN, row.next()))
+          .append(TextStyle.ACCENT.on(console, row.next()))
           .append('\n');
     }
     return text.toString();
-  }
-
-  private static String style(Tone tone) {
-    return switch (tone) {
-      case PLAIN, FAINT -> "";
-      case GOOD -> "32";
-      case WARNING -> "1;33";
-      case BAD -> "1;31";
-    };
-  }
-
-  private static String styled(Console console, String style, String text) {
-    boolean isColoured = console.isTerminal() && Terminals.hasColours(console.environment());
-    return !isColoured || style.isEmpty() || text.isBlank()
-        ? text
-        : "\033[" + style + "m" + text + "\033[0m";
   }
 
   private static Listing<ProjectStatus> listing(List<ProjectStatus> all) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -66,12 +67,14 @@ final class StatusReader {
   }
 
   /// @param project empty: all
+  /// @param screen its width, if a person reads the status
   /// @return by name; none if there is no such project
-  static List<ProjectStatus> read(CommandContext context, Optional<String> project) {
-    return new StatusReader(context).read(project);
+  static List<ProjectStatus> read(
+      CommandContext context, Optional<String> project, OptionalInt screen) {
+    return new StatusReader(context).read(project, screen);
   }
 
-  private List<ProjectStatus> read(Optional<String> project) {
+  private List<ProjectStatus> read(Optional<String> project, OptionalInt screen) {
     var services = project.map(Stacks::servicesOf).orElse(ApiPath.of("services"));
     var tasks = project.map(Stacks::tasksOf).orElse(ApiPath.of("tasks"));
     // Without a range it is the last hour, by the manager's clock.
@@ -120,7 +123,7 @@ final class StatusReader {
         own.put(StatusTopic.RELEASE, "the project is not granted to " + user.orElseThrow().name());
       }
       var records = new ProjectRecords(revisions, numbers, own);
-      all.add(ProjectCheck.of(stack, swarm, records, swarm.asOf()));
+      all.add(ProjectCheck.of(stack, swarm, records, swarm.asOf(), screen));
     }
     return all;
   }

@@ -131,7 +131,7 @@ public final class ConvergenceWait {
     if (rollout.phase().isFailure()) {
       text.explainFailure(row);
       var message = table.isPresent() ? RolloutSteps.failure(row) : rollout.reason();
-      throw new UserError(Exit.FAILED, message, rollout.hint());
+      throw new UserError(Exit.FAILED, message, RolloutSteps.hint(context.console(), row));
     }
     RolloutText.line(row).ifPresentOrElse(this::sayOnce, () -> show(rollout, health));
     boolean isRolledBack = state.isRollback() && !state.isUpdating() && !state.isPaused();

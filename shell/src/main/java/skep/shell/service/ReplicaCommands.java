@@ -1,16 +1,19 @@
 package skep.shell.service;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.RunState;
+import skep.model.Service;
 import skep.project.rollout.AwaitedService;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
@@ -31,31 +34,50 @@ final class ReplicaCommands {
       wanted.putAll(scaleOf(specifier));
     }
     var names = List.copyOf(wanted.keySet());
-    return changeEach(
-        context,
-        arguments,
-        wanted.containsValue(0L) ? DependentsFirst.of(context, names) : names,
-        name -> name,
-        (name, write) -> {
-          long replicas = wanted.getOrDefault(name, 0L);
-          if (!write.service().spec().mode().isReplicated()) {
-            throw notReplicated(name);
-          }
-          write.update(RunSteps.scaled(write.spec(), replicas));
-          context.line(name + " scaled to " + replicas);
-          return AwaitedService.anyVersion(write.service().id(), write.service().name());
-        });
+    var ofProjects = new ArrayList<Service>();
+    var changed =
+        change(
+            context,
+            wanted.containsValue(0L) ? DependentsFirst.of(context, names) : names,
+            name -> name,
+            (name, write) -> {
+              long replicas = wanted.getOrDefault(name, 0L);
+              if (!write.service().spec().mode().isReplicated()) {
+                throw notReplicated(name);
+              }
+              write.update(RunSteps.scaled(write.spec(), replicas));
+              context.line(name + " scaled to " + replicas);
+              if (write.service().spec().rules().usesProjectFiles()) {
+                ofProjects.add(write.service());
+              }
+              return AwaitedService.anyVersion(write.service().id(), write.service().name());
+            });
+    if (ofProjects.isEmpty() || !context.isForPerson()) {
+      return changed.await(context, arguments);
+    }
+    ofProjects.forEach(service -> ScaleNote.print(context, service));
+    return inTable(context, arguments, names, "scaled", live -> changed.await(live, arguments));
   }
 
   static Exit runRestart(CommandContext context, Arguments arguments) {
-    var names = arguments.positionals();
-    var result = String.join(", ", names) + (names.size() == 1 ? " was" : " were") + " restarted";
+    return inTable(
+        context, arguments, arguments.positionals(), "restarted", live -> restart(live, arguments));
+  }
+
+  /// @param participle for the last line, which says what was done to the services
+  private static Exit inTable(
+      CommandContext context,
+      Arguments arguments,
+      List<String> names,
+      String participle,
+      Function<CommandContext, Exit> command) {
+    var result = String.join(", ", names) + (names.size() == 1 ? " was " : " were ") + participle;
     return LiveTable.around(
         context,
         arguments,
         live -> {
           try {
-            return LiveTable.conclude(live, restart(live, arguments), result);
+            return LiveTable.conclude(live, command.apply(live), result);
           } finally {
             live.console().table().ifPresent(LiveTable::keep);
           }
@@ -161,6 +183,14 @@ final class ReplicaCommands {
       List<String> names,
       UnaryOperator<String> serviceOf,
       BiFunction<String, ServiceWrite, AwaitedService> change) {
+    return change(context, names, serviceOf, change).await(context, arguments);
+  }
+
+  private static ChangedServices change(
+      CommandContext context,
+      List<String> names,
+      UnaryOperator<String> serviceOf,
+      BiFunction<String, ServiceWrite, AwaitedService> change) {
     var changed = new LinkedHashMap<String, AwaitedService>();
     var exit =
         ForEachName.run(
@@ -178,16 +208,23 @@ final class ReplicaCommands {
               }
               changed.put(name, change.apply(meant, write).withName(name));
             });
-    if (arguments.isOn("--detach")) {
+    return new ChangedServices(List.copyOf(changed.values()), exit);
+  }
+
+  /// @param exit tells whether other services could not be changed
+  private record ChangedServices(List<AwaitedService> services, Exit exit) {
+    Exit await(CommandContext context, Arguments arguments) {
+      if (arguments.isOn("--detach")) {
+        return exit;
+      }
+      for (var service : services) {
+        var waited = ConvergenceWait.run(context, arguments, service);
+        if (waited != Exit.OK) {
+          return waited;
+        }
+      }
       return exit;
     }
-    for (var service : changed.values()) {
-      var waited = ConvergenceWait.run(context, arguments, service);
-      if (waited != Exit.OK) {
-        return waited;
-      }
-    }
-    return exit;
   }
 
   private static UserError notReplicated(String name) {

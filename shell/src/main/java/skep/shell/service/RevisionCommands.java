@@ -18,6 +18,7 @@ import skep.model.DeployHold;
 import skep.model.Deployment;
 import skep.model.ReleaseState;
 import skep.model.Service;
+import skep.model.StatusTexts;
 import skep.project.stack.FailedRelease;
 import skep.project.stack.StackWrite;
 import skep.project.stack.Stacks;
@@ -33,6 +34,7 @@ import skep.shell.kit.OutputFlags;
 import skep.text.GoDuration;
 import skep.text.Value;
 import skep.view.DifferenceText;
+import skep.watch.ReleaseText;
 
 /// Lists the revisions of a service or a stack, and returns to one.
 ///
@@ -54,6 +56,12 @@ public record RevisionCommands(String noun) {
 
   private Exit runList(CommandContext context, Arguments arguments) {
     var revisions = list(context, arguments.positional(0));
+    if (noun.equals("stack") && OutputFlags.isScreen(context.console(), arguments)) {
+      int width = OutputFlags.screenWidth(context.console());
+      OutputFlags.list(
+          context, arguments, new ReleaseTable(revisions, context.now(), width).listing());
+      return Exit.OK;
+    }
     var now = Instant.now();
     boolean isForPeople = Listing.isTable(arguments.text("--format"));
     var listing =
@@ -74,7 +82,7 @@ public record RevisionCommands(String noun) {
     }
     // A pipe gets the columns of earlier versions.
     listing =
-        context.console().isTerminal() && revisions.stream().anyMatch(it -> !subject(it).isEmpty())
+        context.isForPerson() && revisions.stream().anyMatch(it -> !subject(it).isEmpty())
             ? listing.column("Subject", RevisionCommands::subject)
             : listing.field("Subject", each -> Value.of(subject(each)));
     OutputFlags.list(
@@ -155,18 +163,25 @@ public record RevisionCommands(String noun) {
       return new StackChanges(List.of(), 0, List.of()).settled();
     }
     long number = arguments.count(TO.name()).orElseGet(() -> lastGood(context, name, revisions));
+    boolean isRelease = noun.equals("stack") && context.isForPerson();
+    var heading =
+        isRelease
+            ? heading(context, name, number, revisions)
+            : "Returning %s to revision %d:".formatted(name, number);
     var path = path(name, "rollback").with("to", Long.toString(number));
     var preview = NewerManagers.require("revisions", () -> context.get(StackChanges.class, path));
-    preview.warnings().forEach(warning -> context.warn("warning: " + warning));
-    // A pipe gets the word of earlier versions.
-    var word = noun.equals("stack") && context.console().isTerminal() ? "release" : "revision";
+    for (var warning : preview.warnings()) {
+      context.warn("warning: " + (isRelease ? StatusTexts.forPerson(warning) : warning));
+    }
+    var word = isRelease ? "release" : "revision";
     if (preview.changes().isEmpty()) {
       context.line("nothing to change for %s %d of %s".formatted(word, number, name));
       return preview.settled();
     }
-    context.line("Returning %s to %s %d:".formatted(name, word, number));
+    context.line(heading);
     for (var change : preview.changes()) {
-      DifferenceText.of(change.details())
+      DifferenceText.of(change.details()).stream()
+          .map(context.console()::difference)
           .forEach(detail -> context.line("  " + change.name() + "  " + detail));
     }
     boolean asks = !arguments.isOn("--dry-run");
@@ -177,6 +192,28 @@ public record RevisionCommands(String noun) {
     var timeout = arguments.duration("--timeout").orElse(VisitorTerms.DEFAULT_URL_TIMEOUT);
     path.with("urlTimeout", GoDuration.format(timeout));
     return StepExecutor.deploy(context, new StackWrite(path, Value.nothing()));
+  }
+
+  /// `Returning shop to release 5 (7db39fe "New banner"), 7m ago:`
+  private static String heading(
+      CommandContext context, String stack, long number, List<RevisionInfo> all) {
+    var release = all.stream().filter(it -> it.number() == number).findFirst();
+    if (release.isEmpty()) {
+      throw new UserError(
+          Exit.NOT_FOUND,
+          "project %s has no release %d".formatted(stack, number),
+          "`skep releases -p %s` lists those that are kept".formatted(stack));
+    }
+    var target = release.get();
+    if (target.source().isRollback()) {
+      // Of a release that was taken back, the commit that failed does not return.
+      target =
+          new RevisionInfo(
+              number, target.createdAt(), target.changes(), target.source(), target.rollbackTo());
+    }
+    var start = "Returning %s to release ".formatted(stack);
+    int room = OutputFlags.screenWidth(context.console()) - start.length() - 1;
+    return start + ReleaseText.of(target, all, context.now()).line(room) + ":";
   }
 
   private static boolean restoresSuccess(RevisionInfo revision, List<RevisionInfo> all) {
@@ -228,6 +265,6 @@ public record RevisionCommands(String noun) {
     service.previousSpec().stream()
         .map(previous -> SpecDifference.of(service.spec(), previous, id -> id))
         .flatMap(lines -> DifferenceText.of(lines).stream())
-        .forEach(change -> context.warn("rolling back " + change));
+        .forEach(change -> context.warn("rolling back " + context.console().difference(change)));
   }
 }

@@ -6,6 +6,8 @@ import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
 import skep.model.RolloutState;
 import skep.project.rollout.RolloutWatch.RolloutRow;
+import skep.shell.kit.Console;
+import skep.shell.kit.LiveTable.RowState;
 import skep.shell.kit.LiveTable.TableRow;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
@@ -33,12 +35,15 @@ public final class RolloutSteps {
           case ROLLED_BACK -> "rolled back";
           case REPLACED -> "replaced";
         };
-    return new TableRow(
-        rollout.name(),
-        step,
-        detail(row),
-        rollout.waitsUntil(),
-        rollout.phase() == RolloutPhase.SUCCEEDED);
+    var state =
+        switch (rollout.phase()) {
+          case WAITING -> RowState.WAITING;
+          case STARTING, CANARY, VERIFYING -> RowState.ACTIVE;
+          case ROLLING_BACK -> RowState.TROUBLED;
+          case SUCCEEDED -> RowState.DONE;
+          case FAILED, BLOCKED, ROLLED_BACK, REPLACED -> RowState.FAILED;
+        };
+    return new TableRow(rollout.name(), step, detail(row), rollout.waitsUntil(), state);
   }
 
   private static String detail(RolloutRow row) {
@@ -97,6 +102,13 @@ public final class RolloutSteps {
         };
     var cause = cause(row);
     return cause.isEmpty() ? what : what + ": " + cause;
+  }
+
+  /// The leader's advice after a failure. A person gets the service's name in place of its id.
+  public static String hint(Console console, RolloutRow row) {
+    var rollout = row.rollout();
+    var name = row.health().map(ServiceHealth::name).orElse(rollout.name());
+    return console.isForPerson() ? rollout.hint().replace(rollout.id(), name) : rollout.hint();
   }
 
   /// Docker's reason for a rollback names only the id of a task, whose error says more.

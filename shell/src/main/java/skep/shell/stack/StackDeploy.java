@@ -207,6 +207,7 @@ public final class StackDeploy {
           change.kind().equals(Service.KIND.word())
               ? DifferenceText.ofPlan(change.name(), change.details(), hasOrder.test(change))
               : change.details().stream().map(DifferenceText::ofJoined).toList();
+      details = details.stream().map(context.console()::difference).toList();
       var first = details.isEmpty() ? "" : details.getFirst();
       lines.row(change.action().toLowerCase(Locale.ROOT), change.kind(), change.name(), first);
       details.stream().skip(1).forEach(more -> lines.row("", "", "", more));

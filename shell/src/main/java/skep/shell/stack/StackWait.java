@@ -24,6 +24,7 @@ import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
+import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.project.rollout.AwaitedService;
@@ -161,7 +162,7 @@ public final class StackWait {
       var hints =
           rows.values().stream()
               .filter(ShownRow::hasFailed)
-              .map(shown -> shown.row().rollout().hint())
+              .map(shown -> RolloutSteps.hint(context.console(), shown.row()))
               .filter(hint -> !hint.isEmpty())
               .distinct()
               .toList();
@@ -221,8 +222,14 @@ public final class StackWait {
             .deployment()
             .map(
                 ended ->
-                    "revision %d of %s was %s: %s"
-                        .formatted(ended.revision(), stack, ended.outcome(), ended.reason()))
+                    "%s %d of %s was %s: %s"
+                        .formatted(
+                            context.isForPerson() ? "release" : "revision",
+                            ended.revision(),
+                            stack,
+                            ended.outcome(),
+                            ended.reason()))
+            .map(text -> context.isForPerson() ? StatusTexts.forPerson(text) : text)
             .orElse("this change of %s was replaced before it had succeeded".formatted(stack)),
         "`skep changes %s` shows by whom".formatted(stack));
   }

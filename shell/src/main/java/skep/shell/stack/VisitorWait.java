@@ -14,6 +14,7 @@ import skep.model.Deployment.DeploymentCause;
 import skep.model.Deployment.ServiceRollout;
 import skep.model.UrlCheck;
 import skep.shell.kit.CommandContext;
+import skep.shell.kit.LiveTable.RowState;
 import skep.shell.kit.LiveTable.TableRow;
 import skep.shell.service.RolloutText;
 import skep.view.SafeText;
@@ -103,7 +104,11 @@ final class VisitorWait {
         .map(
             check ->
                 new TableRow(
-                    deployment.stack(), "checking", check.reason(), check.deadline(), false));
+                    deployment.stack(),
+                    "checking",
+                    check.reason(),
+                    check.deadline(),
+                    RowState.ACTIVE));
   }
 
   private String until(Instant deadline) {

@@ -160,7 +160,9 @@ public record ChangesCommand(CommandContext context, Arguments arguments) {
   }
 
   private List<String> lines(HistoryEntry entry) {
-    var lines = new ArrayList<>(isForPeople() ? HistoryText.details(entry) : entry.details());
+    var details = isForPeople() ? HistoryText.details(entry) : entry.details();
+    boolean isShort = OutputFlags.isScreen(context.console(), arguments);
+    var lines = new ArrayList<>(isShort ? HistoryText.shortDetails(entry) : details);
     var where = entry.nodes().isEmpty() ? "" : " on " + String.join(", ", entry.nodes());
     if (entry.count() > 1) {
       lines.add("%d times until %s%s".formatted(entry.count(), local(entry.lastTime()), where));

@@ -103,7 +103,7 @@ final class LiveTableTest {
         Stream.of(
                 up.frame("shop_web +building +#7"),
                 up.frame("shop_web +sending"),
-                up.frame("shop_db +starting .*\nshop_web +waiting +waits for shop_db"),
+                up.frame("shop_db +starting .*\n· shop_web +waiting +waits for shop_db"),
                 up.frame("shop_web +observing +2/2 running"),
                 up.text())
             .map(frame -> "$ skep up\n" + frame.replaceAll(" +\n", "\n"))
@@ -118,10 +118,10 @@ final class LiveTableTest {
     assertThat(stable(recorded)).isEqualTo(stable(Files.readString(FRAMES)));
   }
 
-  /// Without times and digests, and without the step of the database, which depends on the moment
-  /// of a poll.
+  /// Without spinners, times and digests, and without the step of the database, which depends on
+  /// the moment of a poll.
   private static String stable(String frames) {
-    return frames.replaceAll("(?<=\nshop_db|\npushed) .*|\\d+ s\\b", "");
+    return frames.replaceAll("\n. shop_db .*|(?<=\npushed) .*|[⠀-⣿]|\\d+ s\\b", "");
   }
 
   @Test
@@ -137,10 +137,45 @@ final class LiveTableTest {
     assertThat(restart.frame("shop_web +./2 updated")).contains("SERVICE");
     assertThat(restart.text())
         .containsPattern(
-            "shop_web +done .*\nshop_db +done .*\nshop_web, shop_db were restarted in ");
+            "shop_web +done .*\n✔ shop_db +done .*\nshop_web, shop_db were restarted in ");
     assertThat(skep("rollback", 0).text())
         .containsPattern(
             "shop_web +done .*\nshop: its URL answered.*\nshop was rolled back in \\d+ s\n$");
+  }
+
+  @Test
+  void colours_and_marks_follow_the_environment() throws IOException {
+    shop("http 80 200 hi");
+    assertThat(skep("up", 0).received()).contains("\033[36mbuilding\033[0m", "\033[32m✔\033[0m");
+
+    bench.environment.putAll(Map.of("NO_COLOR", "1", "LANG", "C"));
+    assertThat(skep("restart shop_db", 0).received())
+        .contains("+ shop_db  done")
+        .doesNotContainPattern("\033\\[[\\d;]*m|\\P{ASCII}");
+  }
+
+  @Test
+  void scale_shows_the_table_and_says_what_the_next_up_undoes() throws IOException {
+    shop("http 80 200 hi");
+    skep("up", 0);
+
+    var both = skep("scale web=3 db=2", 0);
+    assertThat(both.received()).doesNotContain("verify:", "overall progress");
+    assertThat(both.text())
+        .containsOnlyOnce("note:")
+        .contains("the next `skep up` scales shop_web back to 2")
+        .containsPattern(
+            "shop_web +done +3/3 running\n✔ shop_db +done +2/2 running\n.* were scaled in");
+    skep("up", 0);
+    assertThat(bench.swarm.skep("service ls --format {{.Replicas}}").out()).isEqualTo("2/2\n2/2\n");
+
+    assertThat(skep("scale web=2", 0).text()).doesNotContain("note:");
+    var down = skep("scale db=0", 0);
+    assertThat(down.text()).contains("scales shop_db back to 1");
+    assertThat(down.received()).doesNotContain("starting");
+    assertThat(bench.swarm.skep("scale shop_web=3").complains("").out()).contains("verify:");
+    skep("service create --name plain registry.test/app", 0);
+    assertThat(skep("scale plain=2", 0).text()).contains("verify:").doesNotContain("note:");
   }
 
   @Test

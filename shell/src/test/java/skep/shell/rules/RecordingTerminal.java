@@ -10,13 +10,16 @@ import java.util.regex.Pattern;
 /// A terminal that wraps long lines and scrolls, as a real one does, and records its text after
 /// each flush. It knows only the control sequences that skep may send, and shows any other.
 final class RecordingTerminal extends ByteArrayOutputStream {
-  private static final Pattern PIECE = Pattern.compile("\033\\[(\\d*)([AJK])|(?s:.)");
+  private static final Pattern PIECE =
+      Pattern.compile("\033\\[(\\d*)([AJK])|\033[78]|\033\\[(?:0|1|32|36|1;3[13])m|(?s:.)");
 
   private final int columns;
   private final int rows;
   private final List<StringBuilder> lines = new ArrayList<>(List.of(new StringBuilder()));
   private final List<String> frames = new ArrayList<>();
+  private final StringBuilder received = new StringBuilder();
   private int row;
+  private int savedRow;
 
   /// The first line that has not scrolled away. The cursor cannot go above it.
   private int top;
@@ -28,6 +31,7 @@ final class RecordingTerminal extends ByteArrayOutputStream {
 
   @Override
   public synchronized void flush() {
+    received.append(toString(UTF_8));
     var pieces = PIECE.matcher(toString(UTF_8));
     reset();
     while (pieces.find()) {
@@ -38,7 +42,10 @@ final class RecordingTerminal extends ByteArrayOutputStream {
           lines.get(row).setLength(0);
         }
         case "ESC K" -> lines.get(row).setLength(0);
+        case "\0337" -> savedRow = row;
+        case "\0338" -> row = savedRow;
         case "\r" -> {}
+        case String colour when colour.startsWith("\033[") -> {}
         case "\n" -> nextLine();
         default -> {
           if (lines.get(row).length() == columns) {
@@ -65,6 +72,11 @@ final class RecordingTerminal extends ByteArrayOutputStream {
   /// Each includes the lines that have scrolled away.
   synchronized List<String> frames() {
     return List.copyOf(frames);
+  }
+
+  /// Everything that was sent, with its control sequences.
+  synchronized String received() {
+    return received.toString();
   }
 
   String text() {

@@ -29,6 +29,7 @@ import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 import skep.view.Tone;
 import skep.view.VolumeText;
+import skep.watch.ReleaseText;
 
 /// The applications, now or in a past minute: each project with its services below it, then the
 /// services of no project.
@@ -251,21 +252,25 @@ public final class AppTable {
     }
     var time = sight.time().shown().map(minute -> minute.plusSeconds(60));
     var revisions = sight.time().data().revisions().getOrDefault(row.name(), List.of());
-    var serving = revisions.reversed().stream().filter(it -> !it.serving().isEmpty()).findFirst();
     return revisions.reversed().stream()
         .filter(revision -> time.filter(revision.createdAt()::isAfter).isEmpty())
         .findFirst()
-        .map(revision -> release(revision, serving))
+        .map(revision -> release(revision, revisions))
         .orElse(NONE);
   }
 
   /// A release that has not succeeded has its verdict in place of its age, and the name of the
   /// revision that serves instead.
-  private Cell release(RevisionInfo revision, Optional<RevisionInfo> serving) {
+  private Cell release(RevisionInfo revision, List<RevisionInfo> all) {
+    var serving = all.reversed().stream().filter(it -> !it.serving().isEmpty()).findFirst();
     var named =
         sight.time().isPast() || revision.hasSucceeded() ? revision : serving.orElse(revision);
-    var commit = named.source().shortCommit();
-    var name = commit.isEmpty() ? "rev " + named.number() : commit;
+    // The past shows no verdict, so it names the commit that ran after a release was taken back.
+    var commit =
+        sight.time().isPast() && named.source().isRollback()
+            ? named.source().shortCommit()
+            : ReleaseText.of(named, all, sight.now()).commit();
+    var name = commit.isEmpty() ? "no. " + named.number() : commit;
     if (sight.time().isPast()) {
       return Cell.of(name);
     }

@@ -11,6 +11,7 @@ import skep.model.HistoryEntry;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Service;
+import skep.model.StatusTexts;
 import skep.model.StoredFile;
 import skep.model.Task;
 import skep.text.JsonText;
@@ -22,6 +23,7 @@ import skep.view.SafeText;
 import skep.view.ServiceHealth;
 import skep.view.TaskHealth;
 import skep.view.VolumeText;
+import skep.watch.ReleaseText;
 
 /// Description of one object, in lines.
 public final class Describe {
@@ -250,12 +252,14 @@ public final class Describe {
   }
 
   private void revision(RevisionInfo revision) {
-    var source = revision.source();
+    var source = ReleaseText.source(revision);
     add("Commit", source.commit() + (source.isUncommitted() ? " and uncommitted changes" : ""));
     add("Subject", SafeText.line(source.subject().orElse("")));
     add("Author", source.author());
-    add("Outcome", revision.outcome());
-    revision.deployment().ifPresent(deployment -> add("Reason", deployment.reason()));
+    add("Outcome", StatusTexts.forPerson(revision.outcome()));
+    revision
+        .deployment()
+        .ifPresent(deployment -> add("Reason", StatusTexts.forPerson(deployment.reason())));
     add("Note", revision.summary(""));
     RevisionTable.changes(revision).forEach(change -> add("Change", change));
   }

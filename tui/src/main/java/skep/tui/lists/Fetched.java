@@ -103,6 +103,11 @@ public record Fetched(
 
   /// What to show after `next`. A failure keeps the rows of the same request, but no rehearsal.
   public Fetched then(Fetched next) {
+    if (next.request.orElse(null) instanceof Request.Printout(var project, _)
+        && next.error.isEmpty()) {
+      // The project's page stays in sight behind the dialog that shows the printout.
+      return next.withRevisions(to(new Request.Revisions(project)).revisions);
+    }
     return !next.error.isEmpty() && next.request.equals(request)
         ? withRehearsal(Optional.empty()).withError(next.error)
         : next;
@@ -110,6 +115,11 @@ public record Fetched(
 
   /// This, unless it is the response to another request.
   public Fetched to(Request wanted) {
+    if (request.orElse(null) instanceof Request.Printout(var project, _)
+        && wanted.equals(new Request.Revisions(project))
+        && !revisions.isEmpty()) {
+      return this;
+    }
     return request.equals(Optional.of(wanted)) ? this : NOTHING;
   }
 

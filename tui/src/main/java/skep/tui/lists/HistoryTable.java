@@ -59,7 +59,7 @@ public final class HistoryTable {
   }
 
   static List<String> details(DashRows rows, HistoryEntry entry) {
-    var lines = new ArrayList<>(HistoryText.details(entry));
+    var lines = new ArrayList<>(HistoryText.shortDetails(entry));
     var where = entry.nodes().isEmpty() ? "" : " on " + String.join(", ", entry.nodes());
     if (entry.count() > 1) {
       lines.add(

@@ -2,6 +2,7 @@ package skep.tui.lists;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import skep.client.StatsHistory;
 import skep.tui.cells.Line;
@@ -14,6 +15,9 @@ import skep.watch.ProjectRecords;
 
 /// What a project's page says above its lists: the lines of `skep status`.
 public final class ProjectFacts {
+  /// The page's table of releases has the room for a long subject.
+  private static final OptionalInt NARROWEST = OptionalInt.of(80);
+
   private ProjectFacts() {}
 
   /// Empty for a project that is gone.
@@ -38,7 +42,7 @@ public final class ProjectFacts {
     return rows.stacks().stream()
         .filter(stack -> stack.name().equals(name))
         .findFirst()
-        .map(stack -> ProjectCheck.of(stack, rows.swarm(), records, rows.now()));
+        .map(stack -> ProjectCheck.of(stack, rows.swarm(), records, rows.now(), NARROWEST));
   }
 
   /// The commonest error line of a failing route of the project, if one is known.

@@ -3,16 +3,18 @@ package skep.tui.lists;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import skep.client.RevisionInfo;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Deployment.RolloutPhase;
+import skep.model.StatusTexts;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.view.DifferenceText;
-import skep.view.SafeText;
 import skep.view.Tone;
+import skep.watch.ReleaseText;
 
 /// The releases of a project, newest first, as `skep releases` has them.
 public final class RevisionTable {
@@ -20,6 +22,8 @@ public final class RevisionTable {
 
   public static Table<RevisionInfo> of(DashRows rows, Ref stack) {
     var fetched = rows.fetched().to(new Fetched.Request.Revisions(stack.id()));
+    Function<RevisionInfo, ReleaseText> text =
+        row -> ReleaseText.of(row, fetched.revisions(), rows.now());
     List<Column<RevisionInfo>> columns =
         List.of(
             Column.number("NO", 2, 0, row -> Cell.of(id(row)), row -> (double) row.number()),
@@ -28,11 +32,11 @@ public final class RevisionTable {
                 4,
                 0,
                 row -> runs(row, fetched.revisions(), rows.servicesOfStack(stack.id()).size())),
-            Column.text("WHEN", 7, 2, row -> Cell.dim(rows.relative(row.createdAt()))),
-            Column.text("COMMIT", 6, 0, row -> Cell.of(row.source().shortCommit())),
-            Column.text("AUTHOR", 6, 1, row -> Cell.of(row.source().author())),
+            Column.text("WHEN", 7, 1, row -> Cell.dim(rows.relative(row.createdAt()))),
+            Column.text("COMMIT", 6, 0, row -> Cell.of(text.apply(row).commit())),
+            Column.text("AUTHOR", 6, 2, row -> Cell.of(text.apply(row).author())),
             Column.text("OUTCOME", 7, 0, RevisionTable::outcome),
-            Column.wide("SUMMARY", 20, 0, RevisionTable::summary));
+            Column.wide("SUMMARY", 20, 0, row -> summary(row, text.apply(row))));
     var refusal = rows.rights().toRead(stack);
     var table =
         Table.of(
@@ -41,12 +45,16 @@ public final class RevisionTable {
     return table.size() == 0 ? table : table.withFootnote(fetched.gap());
   }
 
-  /// The newest release runs, except in the services that an earlier one still serves.
+  /// The newest release runs, except in the services that an earlier one still serves. Nothing runs
+  /// of a release that was taken back as a whole.
   private static Cell runs(RevisionInfo row, List<RevisionInfo> all, int services) {
-    boolean isNewestUsed = all.stream().mapToInt(it -> it.serving().size()).sum() < services;
+    var newest = all.getLast();
+    boolean isTakenBack = newest.rollbackTo() != 0 && !ReleaseText.source(newest).isRollback();
+    int served = all.stream().mapToInt(it -> it.serving().size()).sum();
+    boolean isNewestUsed = !isTakenBack && served < services;
     var running =
         all.stream()
-            .filter(it -> (isNewestUsed && it.equals(all.getLast())) || !it.serving().isEmpty())
+            .filter(it -> (isNewestUsed && it.equals(newest)) || !it.serving().isEmpty())
             .toList();
     if (!running.contains(row)) {
       return Cell.of("");
@@ -54,9 +62,17 @@ public final class RevisionTable {
     return running.size() == 1 ? new Cell("yes", Style.STRONG) : new Cell("part", Style.WARN);
   }
 
-  private static Cell summary(RevisionInfo row) {
-    var subject = row.source().subject().map(text -> "\"" + SafeText.line(text) + "\" ").orElse("");
-    return Cell.of((subject + row.summary(String.join("; ", changes(row)))).strip());
+  /// The changes follow the subject. They replace a subject that only abbreviates them.
+  private static Cell summary(RevisionInfo row, ReleaseText text) {
+    var source = ReleaseText.source(row);
+    var subject = source.isRollback() || source.subject().isPresent() ? text.subject() : "";
+    var parts = new ArrayList<>(changes(row));
+    parts.replaceAll(DifferenceText::withoutDigests);
+    if (!row.serving().isEmpty()) {
+      parts.addFirst("still runs " + String.join(", ", row.serving()));
+    }
+    var gap = source.isRollback() && !parts.isEmpty() ? ": " : " ";
+    return Cell.of((subject + gap + String.join("; ", parts)).strip());
   }
 
   private static Cell outcome(RevisionInfo row) {
@@ -64,7 +80,8 @@ public final class RevisionTable {
         .map(
             deployment ->
                 new Cell(
-                    row.outcome(), row.turnedOutBad() ? Style.BAD : style(deployment.verdict())))
+                    StatusTexts.forPerson(row.outcome()),
+                    row.turnedOutBad() ? Style.BAD : style(deployment.verdict())))
         .orElse(Cell.of(""));
   }
 

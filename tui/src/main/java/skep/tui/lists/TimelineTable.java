@@ -185,7 +185,7 @@ public final class TimelineTable {
 
   private static String text(HistoryEntry entry) {
     var action = entry.type() == EntryType.CHANGE ? HistoryText.action(entry) : entry.action();
-    var details = HistoryText.details(entry);
+    var details = HistoryText.shortDetails(entry);
     return action + (details.isEmpty() ? "" : ": " + details.getFirst());
   }
 

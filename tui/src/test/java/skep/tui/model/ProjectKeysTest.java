@@ -159,7 +159,7 @@ final class ProjectKeysTest {
   @Test
   void a_service_s_menu_leads_to_the_releases_of_its_project() {
     assertThat(screen(SampleShop.after(WIDE, "3 a o l")))
-        .contains("Releases 3", "\"Show prices with tax\" rollback to 1");
+        .contains("Releases 3", "rollback to 1 \"Show prices with tax\"");
   }
 
   @Test

@@ -63,7 +63,7 @@ final class CanaryScreensTest {
     assertThat(
             ListScreensTest.screen(
                 SampleSwarm.after(applications, new DashEvent.RecordRead(recorded))))
-        .contains("rev 4, " + release);
+        .contains("no. 4, " + release);
 
     var stack = SampleShop.after(WIDE, ": s t a c k Enter Enter");
     var polled = new DashEvent.Polled(Fetched.of(new Fetched.Request.Revisions("shop"), revisions));
