@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import skep.client.ReportedProblem;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.FakeNode;
@@ -136,6 +137,11 @@ final class SimDaemons {
     @Override
     public CompletableFuture<SortedMap<String, SortedMap<String, String>>> networkProblems() {
       return manager.loop().inline(manager.dispatcher()::networkProblems);
+    }
+
+    @Override
+    public CompletableFuture<List<ReportedProblem>> reportedProblems() {
+      return api.problems(this);
     }
 
     /// Simulated nodes answer questions about mounts. They have no logs or files.
