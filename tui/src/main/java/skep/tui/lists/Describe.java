@@ -231,7 +231,7 @@ public final class Describe {
     add("Who", entry.who());
     add("Action", entry.action());
     add("Object", HistoryTable.object(entry));
-    add("Stack", entry.stack());
+    add("Project", entry.stack());
     lines.add("");
     lines.addAll(HistoryTable.details(sight, entry));
   }

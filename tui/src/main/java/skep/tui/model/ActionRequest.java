@@ -493,7 +493,7 @@ final class ActionRequest {
     for (var ref : targets) {
       effects.addAll(removeServices(sight.servicesOfStack(ref.id())));
     }
-    effects.add("networks, secrets and configs of the stack are removed too; volumes stay");
+    effects.add("networks, secrets and configs of the project go too; volumes stay");
     return effects;
   }
 

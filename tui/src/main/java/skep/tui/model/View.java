@@ -43,9 +43,9 @@ public enum View {
   MAP("node map", "map", Pane.MAP),
   NETWORKS("networks", "net network networks", Pane.of("Networks", NetworkTables::networks)),
   STACKS(
-      "stacks",
-      "stack stacks",
-      Pane.of("Stacks", StackTable::of)
+      "projects",
+      "projects stack stacks",
+      Pane.of("Projects", StackTable::of)
           .inThePast((rows, _) -> AppTable.of(rows, AppRow::isProject))),
   ROUTES("routes", "route routes", Pane.of("HTTP routes", RouteTables::routes)),
   VOLUMES("volumes", "vol volume volumes", Pane.of("Volumes", VolumeTable::of)),

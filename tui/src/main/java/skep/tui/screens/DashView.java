@@ -86,7 +86,7 @@ public final class DashView {
     Place here = model.here();
     Pane pane = here.view().panes().get(index);
     if (sight.time().isPast() && !pane.isRecorded()) {
-      Line.of("not recorded; the overview, stacks, services and nodes have a past", Style.DIM)
+      Line.of("not recorded; the overview, projects, services and nodes have a past", Style.DIM)
           .draw(frame, area.x() + 2, area.y(), area.right());
     } else if (pane == Pane.TROUBLES) {
       TroublePane.draw(frame, area, model, sight);
