@@ -27,6 +27,10 @@ public record BlockedPort(
   /// The node has not reported on the newest ports yet.
   public static final String BEHIND = "behind";
 
+  /// Another program has the port. Only the list with `inPlace=1` has this state; it is about the
+  /// hosts of projects in place, and leaves firewalls out.
+  public static final String TAKEN = "taken";
+
   public BlockedPort {
     problem = Fields.text(problem);
     fix = Fields.text(fix);

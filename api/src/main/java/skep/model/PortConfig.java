@@ -111,7 +111,7 @@ public record PortConfig(
     return new PortConfig("", protocol, targetPort, publishedPort, mode, Optional.empty());
   }
 
-  /// The published port as text, `80/tcp`. Two ports with the same text conflict.
+  /// The published port as text, `80/tcp`.
   public String published() {
     return publishedPort + "/" + protocol;
   }
@@ -119,6 +119,22 @@ public record PortConfig(
   /// The port in the container, `80/tcp`.
   public String target() {
     return targetPort + "/" + protocol;
+  }
+
+  /// Whether one node cannot open both ports. The ingress has one route for each number, whatever
+  /// its addresses are.
+  public boolean overlaps(PortConfig other) {
+    return publishedPort != 0
+        && publishedPort == other.publishedPort
+        && protocol.equals(other.protocol)
+        && (!(isHostMode() || other.isHostMode())
+            || sharesAddress(other)
+            || other.sharesAddress(this));
+  }
+
+  private boolean sharesAddress(PortConfig other) {
+    return hostIps.isEmpty()
+        || other.hostIps.stream().anyMatch(ip -> hostIps.contains(ip) || coversFamily(hostIps, ip));
   }
 
   public boolean isHostMode() {

@@ -266,6 +266,15 @@ public record Service(
     return endpoint.map(Endpoint::ports).orElse(spec.endpointSpec().ports());
   }
 
+  /// The numbered ports that it asks for and does not have: it was stopped on purpose, or another
+  /// service took them while it was.
+  public List<PortConfig> freedPorts() {
+    return endpoint.stream()
+        .flatMap(known -> known.spec().ports().stream())
+        .filter(port -> port.publishedPort() != 0 && !ports().contains(port))
+        .toList();
+  }
+
   /// The ports of new tasks: those of the spec, and those to which only HTTP routes lead. The
   /// latter have no published number.
   public EndpointSpec taskEndpoint() {
@@ -374,6 +383,7 @@ public record Service(
         .and(taskAddresses().isEmpty() ? Feature.NONE : Feature.OWN_ADDRESSES)
         .and(ComposeLabels.isCreated(labels()) ? Feature.CREATED_SERVICES : Feature.NONE)
         .and(PortConfig.feature(spec.endpointSpec().ports()))
+        .and(freedPorts().isEmpty() ? Feature.NONE : Feature.FREED_PORTS)
         .and(RouteLabels.feature(spec.labels()))
         .and(spec.taskTemplate().feature());
   }

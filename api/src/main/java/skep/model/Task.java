@@ -368,6 +368,11 @@ public record Task(
     return isStopped() && !isToStart();
   }
 
+  /// Whether it [#staysStopped] because somebody has stopped or removed its container.
+  public boolean isStoppedOnPurpose() {
+    return staysStopped() && RunState.of(status).exit().isEmpty();
+  }
+
   /// Whether its node has yet to carry out an order to start or restart its container.
   public boolean isToStart() {
     return order.filter(ContainerOrder::starts).isPresent();

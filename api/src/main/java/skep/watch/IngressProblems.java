@@ -15,6 +15,7 @@ import skep.client.RouteInfo;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.Node;
+import skep.model.PortConfig;
 import skep.model.StatusTexts;
 import skep.view.Problem;
 import skep.view.ProblemKind;
@@ -54,6 +55,11 @@ record IngressProblems(
     }
     faults.values().forEach(ofNode -> problems.add(proxy(ofNode)));
     reports.ports().forEach(port -> port(port).ifPresent(problems::add));
+    for (var row : services) {
+      if (row.running() > 0) {
+        row.service().freedPorts().forEach(port -> problems.add(lost(row, port)));
+      }
+    }
     var ofCertificates = certificates.stream().flatMap(each -> certificate(each).stream()).toList();
     reports.routes().forEach(route -> route(route, ofCertificates).ifPresent(problems::add));
     problems.addAll(ofCertificates);
@@ -135,6 +141,24 @@ record IngressProblems(
             ? "read that log on " + first.node() + "; its daemon keeps trying"
             : "skep route ls",
         faults.stream().map(Fault::service).distinct().toList(),
+        List.of());
+  }
+
+  /// `docker start` has started a service whose port another service has taken meanwhile.
+  private static Problem lost(ServiceHealth row, PortConfig port) {
+    var name = port.published();
+    var cause =
+        "%s runs without its port %s, which another service has".formatted(row.name(), name);
+    var hint = "`skep service ls` names that service; publish another port in one of the two";
+    return new Problem(
+        ProblemKind.PORT_FAILING,
+        name,
+        name,
+        Tone.BAD,
+        cause,
+        cause,
+        hint,
+        List.of(row.name()),
         List.of());
   }
 

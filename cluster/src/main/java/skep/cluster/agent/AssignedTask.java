@@ -184,15 +184,17 @@ final class AssignedTask {
     return task.stream()
         .flatMap(known -> known.endpoint().ports().stream())
         .filter(port -> port.isHostMode() && port.publishedPort() != 0)
-        .map(PortConfig::published)
         .filter(port -> all.stream().anyMatch(other -> other != this && other.hasHostPort(port)))
+        .map(PortConfig::published)
         .findFirst();
   }
 
-  private boolean hasHostPort(String published) {
+  /// The engine reports only the numbers of a container's ports; its task has their addresses.
+  private boolean hasHostPort(PortConfig wanted) {
     return isIn(Phase.RUNNING)
+        && task.stream().allMatch(it -> it.endpoint().ports().stream().anyMatch(wanted::overlaps))
         && seen.container().orElseThrow().ports().stream()
-            .anyMatch(port -> port.isHostMode() && port.published().equals(published));
+            .anyMatch(port -> port.isHostMode() && port.overlaps(wanted));
   }
 
   boolean allowsManyWriters() {

@@ -294,11 +294,11 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   /// The nodes' ingress reports; empty unless this manager leads. Callable from any thread.
   public CompletableFuture<IngressFacts> ingress() {
     var facts = new CompletableFuture<IngressFacts>();
-    loop.execute(() -> facts.complete(tables.ingress.facts()));
+    loop.execute(() -> facts.complete(ingressServed()));
     return facts;
   }
 
-  /// Like [#ingress], measured against a table that has all changes of the state. On the loop only.
+  /// Measured against a table that has all changes of the state. On the loop only.
   public IngressFacts ingressServed() {
     tables.flush();
     return tables.ingress.facts();

@@ -169,6 +169,14 @@ record ServiceNeeds(Holdings held, ServiceSpec spec) {
   /// A port without a number gets a free one. Each address is a need of its own, so that an
   /// inherited port may lose an address family but cannot gain one.
   private List<Need> port(PortConfig port) {
+    // No grant covers the port of a stopped service, which needs it for its next start.
+    for (var owner : held.before.services().values()) {
+      if (!owner.name().equals(spec.name())
+          && owner.freedPorts().stream().anyMatch(port::overlaps)) {
+        var what = "port %s, which belongs to service %s".formatted(port.published(), owner.name());
+        return List.of(Need.inherited(what).with(port.hostIps()));
+      }
+    }
     if (port.publishedPort() == 0
         || held.user.grants().hasPort(port.publishedPort(), port.protocol())) {
       return List.of();

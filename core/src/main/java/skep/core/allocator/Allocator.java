@@ -1,6 +1,8 @@
 package skep.core.allocator;
 
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -57,24 +59,29 @@ public final class Allocator implements Reconciler {
   /// The changed services. If one of them released ports, also the services that wait for a port.
   private static Set<String> servicesToCheck(Inputs inputs) {
     var ids = new TreeSet<>(inputs.dirty().services());
+    var waiting = new TreeSet<String>();
     boolean isFreed =
         ids.stream()
-            .anyMatch(id -> inputs.state().service(id).map(Allocator::isMoved).orElse(true));
+            .anyMatch(id -> inputs.state().service(id).map(Allocator::mayFree).orElse(true));
     if (isFreed) {
       inputs.state().services().values().stream()
           .filter(Allocator::isLacking)
-          .forEach(service -> ids.add(service.id()));
+          .forEach(service -> waiting.add(service.id()));
     }
     // An address may have become free.
     inputs.state().unattached().values().forEach(task -> ids.add(task.serviceId()));
-    return ids;
+    // The waiting services come last, so that they see what this pass frees.
+    var ordered = new LinkedHashSet<>(ids);
+    waiting.forEach(ordered::addLast);
+    return ordered;
   }
 
-  private static boolean isMoved(Service service) {
-    return service
-        .endpoint()
-        .filter(endpoint -> !endpoint.spec().equals(service.spec().endpointSpec()))
-        .isPresent();
+  private static boolean mayFree(Service service) {
+    return service.rules().keepsContainer()
+        || service
+            .endpoint()
+            .filter(endpoint -> !endpoint.spec().equals(service.spec().endpointSpec()))
+            .isPresent();
   }
 
   private static boolean isLacking(Service service) {
@@ -89,17 +96,29 @@ public final class Allocator implements Reconciler {
         && service.spec().taskTemplate().networkIds().isEmpty()) {
       return "";
     }
-    if (service.rollout().isHeld() && !service.reachedSpec().equals(service.spec())) {
+    // A held service keeps the endpoint of the version that serves, which may stop and start in
+    // place.
+    boolean keepsOld = service.rollout().isHeld() && !service.reachedSpec().equals(service.spec());
+    if (keepsOld && (!service.rules().keepsContainer() || service.endpoint().isEmpty())) {
       return "";
     }
-    var given = PublishedPorts.give(draft.state(), service);
+    var reached = keepsOld ? service.withSpec(service.reachedSpec()) : service;
+    var given = PublishedPorts.give(draft.state(), reached);
+    var lost = PublishedPorts.lost(draft.state(), reached);
+    var ports = new ArrayList<>(given.endpoint().ports());
+    lost.forEach(conflict -> ports.remove(conflict.port()));
+    if (!PublishedPorts.areHeld(draft.state(), service)) {
+      // A number that skep has chosen stays, because nobody else asks for it.
+      ports.removeIf(it -> it.publishedPort() != 0 && given.endpoint().spec().ports().contains(it));
+    }
     List<VirtualIp> virtualIps;
     try {
-      virtualIps = addresses.virtualIps(service);
+      virtualIps =
+          keepsOld ? service.endpoint().orElseThrow().virtualIps() : addresses.virtualIps(service);
     } catch (NoneFree e) {
       return String.valueOf(e.getMessage());
     }
-    var endpoint = new Endpoint(given.endpoint().spec(), given.endpoint().ports(), virtualIps);
+    var endpoint = new Endpoint(given.endpoint().spec(), ports, virtualIps);
     if (service.endpoint().filter(endpoint::equals).isEmpty()) {
       var published = endpoint.ports().stream().map(PortConfig::published).toList().toString();
       var changed = service.withEndpoint(Optional.of(endpoint)).withUpdatedAt(now);
@@ -111,7 +130,9 @@ public final class Allocator implements Reconciler {
           changed);
       draft.put(changed);
     }
-    return given.lacking().stream().findFirst().map(PublishedPorts::noneFree).orElse("");
+    return !lost.isEmpty()
+        ? lost.getFirst().text()
+        : given.lacking().stream().findFirst().map(PublishedPorts::noneFree).orElse("");
   }
 
   private static void tasks(

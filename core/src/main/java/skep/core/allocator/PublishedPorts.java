@@ -7,10 +7,14 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import skep.core.store.ClusterState;
+import skep.model.Feature;
 import skep.model.PortConfig;
+import skep.model.RunState;
 import skep.model.Service;
 import skep.model.Service.Endpoint;
+import skep.model.Task;
 
 /// Allocation of published ports. A port published through the ingress belongs to one service in
 /// the whole swarm; a host-mode port belongs to one task on its node. So two services may share a
@@ -26,7 +30,11 @@ public final class PublishedPorts {
   /// @param port as requested
   /// @param owner the service that has it
   /// @param isIngress whether the owner publishes it through the ingress
-  public record Conflict(PortConfig port, Service owner, boolean isIngress) {}
+  public record Conflict(PortConfig port, Service owner, boolean isIngress) {
+    public String text() {
+      return "port %s is already in use by service %s".formatted(port.published(), owner.name());
+    }
+  }
 
   /// @param endpoint with every port that could be allocated
   /// @param lacking requested ports for which no number is free
@@ -36,30 +44,70 @@ public final class PublishedPorts {
     }
   }
 
-  /// The first port that `service` requests and another service has.
+  /// Whether the service holds the port numbers that it asks for. One in place frees them while it
+  /// is stopped on purpose, as under Docker Compose; an update, a restart or a crash frees nothing.
+  /// The allocator stores the result in [Service#ports], which the ingress and the clients follow.
+  public static boolean areHeld(ClusterState state, Service service) {
+    if (!service.rules().keepsContainer() || !canFree(state)) {
+      return true;
+    }
+    var live = state.tasksOfService(service.id()).values().stream().filter(Task::isLive).toList();
+    return live.isEmpty()
+        ? !RunState.of(service).isScaledToZero()
+        : !live.stream().allMatch(Task::isStoppedOnPurpose);
+  }
+
+  /// An older leader would give a freed port to both of the services that ask for it.
+  private static boolean canFree(ClusterState state) {
+    return state.managersWithout(Feature.FREED_PORTS).isEmpty();
+  }
+
+  /// The first port that `service` requests, and that another service has or is about to get.
   public static Optional<Conflict> conflict(ClusterState state, Service service) {
+    return conflicts(state, service, it -> areHeld(state, it) ? portsOf(it) : it.ports()).stream()
+        .findFirst();
+  }
+
+  /// A service keeps the ports that it has, even if their earlier owner is started by hand.
+  private static List<Conflict> conflicts(
+      ClusterState state, Service service, Function<Service, List<PortConfig>> claims) {
+    var own = allocated(service);
     var wanted =
         service.spec().endpointSpec().ports().stream()
-            .filter(port -> port.publishedPort() != 0)
+            .filter(port -> port.publishedPort() != 0 && !own.contains(port))
             .toList();
-    if (wanted.isEmpty()) {
-      return Optional.empty();
-    }
-    for (var other : state.services().values()) {
+    var conflicts = new ArrayList<Conflict>();
+    for (var other : wanted.isEmpty() ? List.<Service>of() : state.services().values()) {
       if (!other.id().equals(service.id())) {
-        for (var taken : portsOf(other)) {
-          for (var port : wanted) {
-            boolean isClash =
-                port.published().equals(taken.published())
-                    && !(port.isHostMode() && taken.isHostMode());
-            if (isClash) {
-              return Optional.of(new Conflict(port, other, !taken.isHostMode()));
-            }
-          }
+        for (var taken : claims.apply(other)) {
+          wanted.stream()
+              .filter(taken::overlaps)
+              .filter(
+                  port -> !port.isHostMode() || !taken.isHostMode() || shareHost(service, other))
+              .forEach(port -> conflicts.add(new Conflict(port, other, !taken.isHostMode())));
         }
       }
     }
-    return Optional.empty();
+    return conflicts;
+  }
+
+  private static List<PortConfig> allocated(Service service) {
+    return service.endpoint().map(Endpoint::ports).orElse(List.of());
+  }
+
+  /// Whether both run in place on the same node, so that the scheduler cannot keep them apart.
+  private static boolean shareHost(Service one, Service other) {
+    return one.rules().keepsContainer()
+        && other.rules().keepsContainer()
+        && one.taskSpec().placement().constraints().stream()
+            .filter(constraint -> constraint.startsWith("node.id=="))
+            .anyMatch(other.taskSpec().placement().constraints()::contains);
+  }
+
+  /// The requested ports that the allocator has given to other services.
+  static List<Conflict> lost(ClusterState state, Service service) {
+    var found = conflicts(state, service, PublishedPorts::allocated);
+    return found.isEmpty() || canFree(state) ? found : List.of();
   }
 
   /// Allocates the ports of `service`. Requested numbers are kept. Other ports of ingress mode keep
@@ -100,7 +148,7 @@ public final class PublishedPorts {
 
   /// Ports that keep their previous number, by their position in the spec.
   private static SortedMap<Integer, Integer> kept(Service service, Set<String> taken) {
-    var before = new ArrayList<>(service.endpoint().map(Endpoint::ports).orElse(List.of()));
+    var before = new ArrayList<>(allocated(service));
     before.removeIf(old -> old.isHostMode() || !isDynamic(old));
     var kept = new TreeMap<Integer, Integer>();
     var ports = service.spec().endpointSpec().ports();

@@ -54,6 +54,11 @@ public final class RolloutJudge {
               + "(?:: | due to |$))?"
               + "(?:the job failed: |service (?:update|rollback) paused: )?");
 
+  /// How Docker Engines say that they cannot open a host port.
+  private static final Pattern BIND_FAILURE =
+      Pattern.compile(
+          "port is already allocated|failed to bind (host )?port|userland proxy: listen");
+
   /// What counts as a success.
   public enum RolloutGoal {
     /// The current version runs wherever a version ran before.
@@ -197,7 +202,21 @@ public final class RolloutJudge {
               : waysOn(health);
       return failed(rollout, pauseReason(status), hint);
     }
-    return overdue(rollout).orElseGet(() -> converging(rollout, goal));
+    return unbound(rollout).or(() -> overdue(rollout)).orElseGet(() -> converging(rollout, goal));
+  }
+
+  /// Fails the rollout if the Engine cannot open a port in place, where no other node can help.
+  private Optional<ServiceRollout> unbound(ServiceRollout rollout) {
+    if (!service.rules().keepsContainer() || health.running() == health.desired()) {
+      return Optional.empty();
+    }
+    var hint =
+        "stop the program that has the port (`ss -lnp` names it), or correct the port or its address";
+    return health.tasks().stream()
+        .filter(row -> row.isFailed() && row.task().version().index() > rollout.since().index())
+        .filter(row -> BIND_FAILURE.matcher(row.error()).find() && !willRollBack(row))
+        .findFirst()
+        .map(row -> failed(rollout, row.name() + ": " + row.error(), hint));
   }
 
   /// Whether the service's replicas get the old version: during a canary, or in a paused update.

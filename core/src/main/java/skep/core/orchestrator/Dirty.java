@@ -178,7 +178,7 @@ public record Dirty(
     }
     before.ifPresent(task -> services.add(task.serviceId()));
     after.ifPresent(task -> services.add(task.serviceId()));
-    boolean isOver = after.isEmpty() || !after.get().isLive();
+    boolean isOver = after.isEmpty() || !after.get().isLive() || after.get().isStoppedOnPurpose();
     before.filter(Task::isLive).filter(live -> isOver).flatMap(Task::nodeId).ifPresent(nodes::add);
   }
 

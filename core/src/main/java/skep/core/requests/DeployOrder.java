@@ -95,6 +95,9 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
     boolean waits =
         !ComposeLabels.isCreated(service.labels())
             && dependencies.stream().anyMatch(names::contains);
+    if (!stopped.isEmpty()) {
+      PortRules.checkStart(state, service);
+    }
     ContainerOrders.give(
         draft, stopped, ContainerAction.START, Optional.empty(), waits, handler.now());
     return !stopped.isEmpty();

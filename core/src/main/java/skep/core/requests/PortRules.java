@@ -2,14 +2,16 @@ package skep.core.requests;
 
 import static skep.core.requests.ControlException.invalid;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import skep.core.allocator.PublishedPorts;
 import skep.core.requests.ControlException.Kind;
 import skep.core.store.ClusterState;
+import skep.model.Feature;
 import skep.model.PortConfig;
 import skep.model.PortConfig.IngressOptions;
+import skep.model.RunState;
 import skep.model.Service;
 import skep.spec.PortSpec;
 
@@ -23,7 +25,7 @@ final class PortRules {
   /// @param service as it would be stored
   /// @throws ControlException naming the port and the reason
   static void check(ClusterState state, Service service) {
-    var published = new TreeSet<String>();
+    var published = new ArrayList<PortConfig>();
     var spec = service.spec().endpointSpec();
     for (var port : spec.ports()) {
       alone(port);
@@ -31,13 +33,32 @@ final class PortRules {
         throw invalid(
             "EndpointSpec: port published with ingress mode can't be used with dnsrr mode");
       }
-      if (port.publishedPort() != 0 && !published.add(port.published())) {
+      if (published.stream().anyMatch(port::overlaps)) {
         throw invalid("EndpointSpec: duplicate published ports provided");
       }
+      published.add(port);
     }
-    PublishedPorts.conflict(state, service).ifPresent(PortRules::refuse);
+    boolean isStopping = RunState.of(service).isScaledToZero();
+    if (!service.rules().keepsContainer()) {
+      PublishedPorts.conflict(state, service).ifPresent(PortRules::refuse);
+    } else if (!isStopping || !state.managersWithout(Feature.FREED_PORTS).isEmpty()) {
+      checkStart(state, service);
+    }
     for (var lacking : PublishedPorts.give(state, service).lacking()) {
       throw ControlException.rpc(Kind.PRECONDITION, PublishedPorts.noneFree(lacking));
+    }
+  }
+
+  /// Refuses to start a service in place while another service has one of its ports.
+  static void checkStart(ClusterState state, Service service) {
+    var conflict = PublishedPorts.conflict(state, service);
+    if (conflict.isPresent()) {
+      var owner = conflict.get().owner();
+      throw new ControlException(
+          Kind.INVALID,
+          "cannot start %s: %s".formatted(service.name(), conflict.get().text()),
+          "%s %s, or publish another port in one of the two"
+              .formatted(owner.rules().keepsContainer() ? "stop" : "remove", owner.name()));
     }
   }
 

@@ -37,7 +37,7 @@ public final class RouteRules {
     for (var other : state.services().values()) {
       if (!other.id().equals(service.id())) {
         if (isAsking) {
-          IngressRouter.httpPort(other.ports()).ifPresent(port -> refusePort(service, other, port));
+          IngressRouter.httpPort(other).ifPresent(port -> refusePort(service, other, port));
           refuseRouteOf(other, service);
         }
         if (published.isPresent() && RouteLabels.hasOwn(other.labels())) {
@@ -60,8 +60,7 @@ public final class RouteRules {
     if (state.services().values().stream()
         .anyMatch(
             other ->
-                !other.name().equals(spec.name())
-                    && IngressRouter.httpPort(other.ports()).isPresent())) {
+                !other.name().equals(spec.name()) && IngressRouter.httpPort(other).isPresent())) {
       return List.of();
     }
     var shared = IngressRouter.sharedLabelsWithout(state, spec.name());

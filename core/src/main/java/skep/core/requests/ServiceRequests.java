@@ -22,6 +22,7 @@ import skep.core.volumes.FirstHomeDelay;
 import skep.core.volumes.VolumeFacts;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
+import skep.model.ContainerOrder.ContainerAction;
 import skep.model.Feature;
 import skep.model.Network;
 import skep.model.Service;
@@ -283,6 +284,9 @@ final class ServiceRequests {
           "the containers of %s do not outlive a stop: it is a job, does not run in place, or its node has an older skep"
               .formatted(service.name()),
           "use `skep stop`, `start` or `restart`");
+    }
+    if (order.action() != ContainerAction.STOP) {
+      PortRules.checkStart(state, service);
     }
     var meant = tasks.stream().filter(ContainerOrders::takesOrders).toList();
     ContainerOrders.give(draft, meant, order.action(), order.timeout(), false, now);

@@ -115,7 +115,7 @@ public final class IngressRouter {
   /// The service that publishes a port on which the swarm would answer HTTP routes.
   public static Optional<Service> httpPortOwner(ClusterState state) {
     return state.services().values().stream()
-        .filter(service -> httpPort(service.ports()).isPresent())
+        .filter(service -> httpPort(service).isPresent())
         .findFirst();
   }
 
@@ -168,6 +168,12 @@ public final class IngressRouter {
         && younger.priority() > older.priority()
         && younger.wantsTls() == older.wantsTls()
         && (younger.protects() || !older.protects());
+  }
+
+  /// The service's port on which the swarm would answer HTTP routes. A freed port counts, or the
+  /// swarm would take it for the labels of a proxy that is only stopped.
+  public static Optional<PortConfig> httpPort(Service service) {
+    return httpPort(service.ports()).or(() -> httpPort(service.freedPorts()));
   }
 
   /// The one of these ports on which the swarm answers HTTP routes.

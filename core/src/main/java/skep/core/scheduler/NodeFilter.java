@@ -15,6 +15,7 @@ import skep.model.GenericResource;
 import skep.model.Network;
 import skep.model.NetworkMtu;
 import skep.model.NodeDescription.Platform;
+import skep.model.PortConfig;
 import skep.model.SoftMemoryLimit;
 import skep.model.Task;
 import skep.model.TaskSpec.ResourceLimits;
@@ -77,7 +78,7 @@ sealed interface NodeFilter {
     if (DataMounts.hasVolumes(task.spec())) {
       addVolumes(new VolumeFacts(state), task, filters);
     }
-    var ports = hostPorts(task);
+    var ports = NodeReservations.hostPortsOf(task.endpoint().ports());
     if (!ports.isEmpty()) {
       filters.add(new HostPorts(ports));
     }
@@ -112,13 +113,6 @@ sealed interface NodeFilter {
         filters.add(new SharedVolume(name, facts.copies(name).keySet()));
       }
     }
-  }
-
-  private static List<String> hostPorts(Task task) {
-    return task.endpoint().ports().stream()
-        .filter(port -> port.isHostMode() && port.publishedPort() != 0)
-        .map(NodeReservations::hostPort)
-        .toList();
   }
 
   private static String onNodes(String reason, int nodes) {
@@ -302,7 +296,7 @@ sealed interface NodeFilter {
   }
 
   /// No other task on the node uses one of these host-mode ports.
-  record HostPorts(List<String> ports) implements NodeFilter {
+  record HostPorts(List<PortConfig> ports) implements NodeFilter {
     @Override
     public boolean check(NodeLoad load) {
       return ports.stream().noneMatch(load::isPortUsed);

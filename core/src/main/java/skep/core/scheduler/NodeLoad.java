@@ -1,13 +1,15 @@
 package skep.core.scheduler;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 import skep.core.store.NodeReservations;
 import skep.core.store.TaskSize;
+import skep.model.Feature;
 import skep.model.GenericResource;
 import skep.model.Node;
 import skep.model.NodeAbility;
+import skep.model.PortConfig;
 import skep.model.Task;
 
 /// A node with its tasks and reservations, including placements of the current pass. Mutable; used
@@ -18,7 +20,7 @@ final class NodeLoad {
   private final boolean isOpen;
   private final long freeNanoCpusBefore;
   private final long freeMemoryBytesBefore;
-  private final Set<String> placedPorts = new TreeSet<>();
+  private final List<PortConfig> placedPorts = new ArrayList<>();
   private int placed;
   private long placedBytes;
   private long placedNanoCpus;
@@ -86,8 +88,13 @@ final class NodeLoad {
     return freeGeneric;
   }
 
-  boolean isPortUsed(String hostPort) {
-    return stored.hostPorts().containsKey(hostPort) || placedPorts.contains(hostPort);
+  /// An older node lets a task wait for any other with the same number, whatever its address is.
+  boolean isPortUsed(PortConfig port) {
+    boolean isOld = node.description().level() < Feature.BOUND_PORTS.level();
+    var wanted = isOld ? port.withHostIps(List.of()) : port;
+    return Stream.concat(
+            stored.hostPorts().values().stream().flatMap(List::stream), placedPorts.stream())
+        .anyMatch(wanted::overlaps);
   }
 
   /// Places `task` on this node.
@@ -100,11 +107,7 @@ final class NodeLoad {
     var reserved = task.spec().resources().reservations();
     placedNanoCpus += reserved.nanoCpus();
     placedMemoryBytes += reserved.memoryBytes();
-    for (var port : task.endpoint().ports()) {
-      if (port.isHostMode() && port.publishedPort() != 0) {
-        placedPorts.add(NodeReservations.hostPort(port));
-      }
-    }
+    placedPorts.addAll(NodeReservations.hostPortsOf(task.endpoint().ports()));
     if (reserved.generic().isEmpty()) {
       return task;
     }

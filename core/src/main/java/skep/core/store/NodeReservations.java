@@ -16,8 +16,8 @@ import skep.model.Task;
 /// @param reservedNanoCpus sum of reservations
 /// @param reservedMemoryBytes sum of reservations
 /// @param generic other resources, by the id of the task that has them
-/// @param hostPorts number of tasks with each host-mode port, as `port/protocol`; a successor that
-///   is being prepared has the port of the task that it replaces
+/// @param hostPorts numbered host-mode ports, by the id of the task that holds them; a successor
+///   that is being prepared has the port of the task that it replaces
 public record NodeReservations(
     int tasks,
     long taskBytes,
@@ -25,7 +25,7 @@ public record NodeReservations(
     long reservedNanoCpus,
     long reservedMemoryBytes,
     PSortedMap<String, List<GenericResource>> generic,
-    PSortedMap<String, Integer> hostPorts) {
+    PSortedMap<String, List<PortConfig>> hostPorts) {
 
   public static final NodeReservations NONE =
       new NodeReservations(0, 0, TreePMap.empty(), 0, 0, TreePMap.empty(), TreePMap.empty());
@@ -48,11 +48,9 @@ public record NodeReservations(
     var reserved = task.spec().resources().reservations();
     int ofService = tasksOf(task.serviceId()) + sign;
     var ports = hostPorts;
-    for (var port : task.endpoint().ports()) {
-      if (port.isHostMode() && port.publishedPort() != 0) {
-        int users = ports.getOrDefault(hostPort(port), 0) + sign;
-        ports = users == 0 ? ports.minus(hostPort(port)) : ports.plus(hostPort(port), users);
-      }
+    var own = hostPortsOf(task.endpoint().ports());
+    if (!own.isEmpty() && !task.isStoppedOnPurpose()) {
+      ports = sign > 0 ? ports.plus(task.id(), own) : ports.minus(task.id());
     }
     var resources = generic;
     if (!task.genericResources().isEmpty()) {
@@ -73,7 +71,7 @@ public record NodeReservations(
         ports);
   }
 
-  public static String hostPort(PortConfig port) {
-    return port.publishedPort() + "/" + port.protocol();
+  public static List<PortConfig> hostPortsOf(List<PortConfig> ports) {
+    return ports.stream().filter(port -> port.isHostMode() && port.publishedPort() != 0).toList();
   }
 }

@@ -2,7 +2,6 @@ package skep.core.volumes;
 
 import java.util.List;
 import java.util.function.ToLongFunction;
-import skep.core.store.NodeReservations;
 import skep.model.GenericResource;
 import skep.model.Node;
 import skep.model.PortConfig;
@@ -80,7 +79,7 @@ public final class UpdateRoom {
   private static List<String> hostPorts(List<PortConfig> ports) {
     return ports.stream()
         .filter(port -> port.isHostMode() && port.publishedPort() != 0)
-        .map(NodeReservations::hostPort)
+        .map(PortConfig::published)
         .toList();
   }
 }

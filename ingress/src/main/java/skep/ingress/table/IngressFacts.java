@@ -205,6 +205,9 @@ public record IngressFacts(
     /// Kind of a port that the host's firewall keeps clients from.
     public static final String BLOCKED = "BLOCKED";
 
+    /// Kind of a port that another program has.
+    public static final String IN_USE = "ADDRESS_IN_USE";
+
     /// Kind of a port for which the host's firewall is still being read or changed.
     public static final String PENDING = "PENDING";
 

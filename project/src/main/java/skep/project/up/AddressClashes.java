@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import skep.model.PortConfig;
 import skep.model.RouteLabels;
 import skep.model.RouteSpec;
@@ -36,9 +37,9 @@ final class AddressClashes {
     this.report = report;
     this.stack = copies.app().name();
     this.others = copies.swarm().stream().filter(each -> !each.stack().equals(stack)).toList();
-    copies
-        .swarm()
-        .forEach(each -> each.ports().forEach(port -> usedPorts.add(port.publishedPort())));
+    copies.swarm().stream()
+        .flatMap(each -> Stream.concat(each.ports().stream(), each.freedPorts().stream()))
+        .forEach(port -> usedPorts.add(port.publishedPort()));
     for (var spec : SpecJson.read(copies.app().specs()).values()) {
       spec.endpointSpec().ports().forEach(port -> usedPorts.add(port.publishedPort()));
     }
@@ -70,8 +71,7 @@ final class AddressClashes {
   private Optional<String> owner(PortConfig port) {
     for (var other : port.publishedPort() == 0 ? List.<Service>of() : others) {
       for (var taken : other.ports()) {
-        if (taken.published().equals(port.published())
-            && !(taken.isHostMode() && port.isHostMode())) {
+        if (taken.overlaps(port) && !(taken.isHostMode() && port.isHostMode())) {
           return Optional.of("is already in use by service " + other.name());
         }
       }

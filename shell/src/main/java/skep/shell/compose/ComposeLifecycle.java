@@ -19,6 +19,7 @@ import skep.core.deployments.RolloutJudge.RolloutGoal;
 import skep.core.orchestrator.ContainerOrders;
 import skep.model.ComposeOrder;
 import skep.model.Service;
+import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.DependencyCondition;
 import skep.model.Task;
 import skep.project.rollout.AwaitedService;
@@ -30,6 +31,7 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.project.DownCommand;
+import skep.shell.service.InPlacePorts;
 import skep.shell.service.KeptContainers;
 import skep.shell.service.RunSteps;
 import skep.shell.service.RunTable;
@@ -268,7 +270,12 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
         return exit;
       }
     }
+    new InPlacePorts(progress).awaitOpen(changedSpecs(services));
     return Exit.OK;
+  }
+
+  private List<ServiceSpec> changedSpecs(List<Service> services) {
+    return isDry() ? List.of() : services.stream().map(Service::spec).toList();
   }
 
   private void awaitOrders(List<Service> services) {
@@ -338,6 +345,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
       }
       stopping.forEach(this::awaitEnd);
     }
+    new InPlacePorts(progress).awaitClosed(changedSpecs(services));
     return exit;
   }
 

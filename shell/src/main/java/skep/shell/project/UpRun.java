@@ -8,6 +8,7 @@ import skep.client.RouteInfo;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.Service;
+import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
 import skep.project.up.ProjectUp;
 import skep.project.up.UpOptions;
@@ -18,6 +19,7 @@ import skep.shell.ingress.ClientAddressWarnings;
 import skep.shell.ingress.FirewallWarnings;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
+import skep.shell.service.InPlacePorts;
 import skep.shell.stack.StackDeploy;
 import skep.shell.stack.WaitGoal;
 import skep.text.GoDuration;
@@ -59,6 +61,10 @@ public record UpRun(CommandContext context, UpFlags flags) {
     var arguments =
         withTimeout(flags.arguments(), flags.timeout())
             .with("--quiet", flags.isQuiet() ? List.of("true") : List.of());
+    if (goal.needsVisitors()) {
+      // The verdict takes long, and must not be shown as a success first.
+      awaitPorts(result);
+    }
     var exit =
         StackDeploy.await(
             context,
@@ -69,12 +75,17 @@ public record UpRun(CommandContext context, UpFlags flags) {
             flags.timeout().isEmpty(),
             goal);
     if (exit == Exit.OK) {
+      awaitPorts(result);
       NameWarnings.print(context, result, arguments.command().path().contains("compose"));
     }
     if (exit == Exit.OK && result.plan().isWhole()) {
       result.plan().files().verify();
     }
     return exit;
+  }
+
+  private void awaitPorts(UpResult result) {
+    new InPlacePorts(context).awaitOpen(SpecJson.read(result.specs()).values());
   }
 
   /// For `compose up --wait`, which does not ask the application.

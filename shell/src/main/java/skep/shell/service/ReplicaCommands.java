@@ -14,6 +14,7 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.RunState;
 import skep.model.Service;
+import skep.model.ServiceSpec;
 import skep.project.rollout.AwaitedService;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
@@ -192,6 +193,7 @@ final class ReplicaCommands {
       UnaryOperator<String> serviceOf,
       BiFunction<String, ServiceWrite, AwaitedService> change) {
     var changed = new LinkedHashMap<String, AwaitedService>();
+    var specs = new ArrayList<ServiceSpec>();
     var exit =
         ForEachName.run(
             context.console(),
@@ -207,12 +209,14 @@ final class ReplicaCommands {
                 meant = container.isWholeService() ? name : container.name();
               }
               changed.put(name, change.apply(meant, write).withName(name));
+              specs.add(write.service().spec());
             });
-    return new ChangedServices(List.copyOf(changed.values()), exit);
+    return new ChangedServices(List.copyOf(changed.values()), specs, exit);
   }
 
   /// @param exit tells whether other services could not be changed
-  private record ChangedServices(List<AwaitedService> services, Exit exit) {
+  private record ChangedServices(
+      List<AwaitedService> services, List<ServiceSpec> specs, Exit exit) {
     Exit await(CommandContext context, Arguments arguments) {
       if (arguments.isOn("--detach")) {
         return exit;
@@ -223,6 +227,7 @@ final class ReplicaCommands {
           return waited;
         }
       }
+      new InPlacePorts(context).awaitOpen(specs);
       return exit;
     }
   }

@@ -21,14 +21,46 @@ import skep.model.Node;
 import skep.model.RouteLabels;
 import skep.model.RouteSpec;
 import skep.model.Service;
+import skep.model.StackOrigin;
 
 /// The ports and routes that firewalls of nodes block, from the nodes' reports.
 record BlockedPorts(ClusterState state, IngressFacts facts) {
 
-  static CompletableFuture<ApiResponse> get(ManagerAccess manager) {
+  static CompletableFuture<ApiResponse> get(ManagerAccess manager, boolean isInPlace) {
     return manager
         .ingress()
-        .thenApply(facts -> ApiResponse.json(200, new BlockedPorts(manager.state(), facts).all()));
+        .thenApply(facts -> new BlockedPorts(manager.state(), facts))
+        .thenApply(ports -> ApiResponse.json(200, isInPlace ? ports.inPlace() : ports.all()));
+  }
+
+  /// The ports of services in place that their own host has yet to open or close, or finds taken.
+  List<BlockedPort> inPlace() {
+    var all = new ArrayList<BlockedPort>();
+    for (var service : state.services().values()) {
+      var site = state.object(StackOrigin.KIND, service.stack()).flatMap(StackOrigin::inPlace);
+      var node = site.map(it -> facts.nodes().get(it.nodeId()));
+      if (node.isEmpty()) {
+        continue;
+      }
+      boolean isBehind = node.get().version() < facts.version();
+      for (var port : isBehind ? service.spec().endpointSpec().ports() : service.ports()) {
+        var published = new PublishedPort(port.publishedPort(), port.protocol());
+        var fault = fault(node.get(), published, PortFault.IN_USE).map(PortFault::text);
+        if (isBehind || fault.isPresent()) {
+          var kind = isBehind ? BlockedPort.BEHIND : BlockedPort.TAKEN;
+          all.add(
+              new BlockedPort(
+                  service.id(),
+                  service.name(),
+                  port.published(),
+                  site.get().node(),
+                  kind,
+                  fault.orElse(""),
+                  ""));
+        }
+      }
+    }
+    return all;
   }
 
   List<BlockedPort> all() {

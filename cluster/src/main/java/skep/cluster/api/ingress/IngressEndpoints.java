@@ -14,7 +14,9 @@ public record IngressEndpoints(InstantSource clock) {
     return List.of(
         Route.leader("/skep/ingress", (manager, _) -> ingress(manager)),
         Route.leader("/skep/routes", (manager, _) -> routes(manager)),
-        Route.leader("/skep/blocked-ports", (manager, _) -> BlockedPorts.get(manager)));
+        Route.leader(
+            "/skep/blocked-ports",
+            (manager, call) -> BlockedPorts.get(manager, call.flag("inPlace"))));
   }
 
   private CompletableFuture<ApiResponse> ingress(ManagerAccess manager) {
