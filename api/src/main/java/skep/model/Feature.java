@@ -123,6 +123,7 @@ public record Feature(String name, int level) {
   public static final Feature SILENT_ENGINES = new Feature("an Engine that does not respond", 46);
   public static final Feature FREED_PORTS = new Feature("freeing a stopped service's port", 46);
   public static final Feature BOUND_PORTS = new Feature("a port on one address of the host", 46);
+  public static final Feature NODE_SUBNETS = new Feature("the subnets that a node has", 46);
   public static final Feature HOST_COPIES = new Feature("a copy of a node's host", 46);
   public static final Feature LOCAL_RESTARTS = new Feature("a restart without a leader", 46);
   public static final Feature LOGIN_CHECKS = new Feature("a refused registry login", 46);

@@ -11,17 +11,28 @@ import java.util.TreeMap;
 /// @param sources the host's source addresses on its routes to other nodes
 /// @param bridgeMtus the MTU of the node's containers, by the id of each network that has no stored
 ///   MTU yet
+/// @param subnets of the swarm's networks on the node, also of removed ones that its Engine still
+///   has
 @Json
 public record HostRouting(
     @Json.Property("Routes") List<String> routes,
     @Json.Property("Sources") List<String> sources,
-    @Json.Property("BridgeMTUs") SortedMap<String, Integer> bridgeMtus) {
+    @Json.Property("BridgeMTUs") SortedMap<String, Integer> bridgeMtus,
+    @Json.Property("Subnets") List<String> subnets) {
   public static final HostRouting UNKNOWN = new HostRouting(List.of(), List.of(), new TreeMap<>());
 
+  @Json.Creator
   public HostRouting {
+    subnets = Fields.list(subnets);
     routes = Fields.list(routes);
     sources = Fields.list(sources);
     bridgeMtus = Fields.map(bridgeMtus);
+  }
+
+  /// Without subnets.
+  public HostRouting(
+      List<String> routes, List<String> sources, SortedMap<String, Integer> bridgeMtus) {
+    this(routes, sources, bridgeMtus, List.of());
   }
 
   public static HostRouting of(Node node) {

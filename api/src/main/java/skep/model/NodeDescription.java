@@ -301,6 +301,13 @@ public record NodeDescription(
       this(address, mtu, tunnelKey, List.of(), false, false);
     }
 
+    /// As versions below [Feature#NODE_SUBNETS] know it.
+    public DataPath withoutSubnets() {
+      var known = routing.map(it -> new HostRouting(it.routes(), it.sources(), it.bridgeMtus()));
+      return new DataPath(
+          address, mtu, tunnelKey, containers, isTunnelInKernel, hasPortTunnel, known);
+    }
+
     /// The same at an address that the operator chose; empty: the node's own.
     public DataPath at(String chosen) {
       return new DataPath(

@@ -244,6 +244,8 @@ final class Observations {
         .withShortages(isKnown(Feature.NODE_RESOURCES) ? reported.shortages() : List.of())
         .withEngineOutage(
             isKnown(Feature.SILENT_ENGINES) ? reported.engineOutage() : Optional.empty())
+        .withDataPath(
+            reported.dataPath().map(it -> isKnown(Feature.NODE_SUBNETS) ? it : it.withoutSubnets()))
         .withDevices(isKnown(Feature.NODE_DEVICES) ? reported.devices() : List.of())
         .withSkepVersion(
             isKnown(Feature.NODE_VERSIONS) ? reported.skepVersion() : Optional.empty());

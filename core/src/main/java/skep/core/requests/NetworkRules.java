@@ -218,6 +218,14 @@ record NetworkRules(ClusterState state) {
     int length = Math.min(usual, Math.max(PREFIX_MIN, demand.prefixLength(spec.isAttachable())));
     var used = new ArrayList<>(routes);
     used.addAll(used());
+    // A node may still have a removed network. A subnet that the user names is not refused for
+    // that,
+    // because `up` may follow `down` sooner than the node's report.
+    for (var node : state.nodes().values()) {
+      for (var subnet : HostRouting.of(node).subnets()) {
+        IpRange.parse(subnet).ifPresent(range -> used.add(new Used(range, node.name())));
+      }
+    }
     for (var text : cluster.addressPool()) {
       var pool = IpRange.parse(text).orElseThrow();
       int partLength = Math.max(length, pool.prefixLength());

@@ -100,6 +100,20 @@ class NetworkUnderlayTest {
   }
 
   @Test
+  void a_subnet_is_chosen_again_only_when_no_node_has_its_network() {
+    var first = create("").ipam().configs();
+    var subnet = first.getFirst().subnet();
+    world.put(node(1500, new HostRouting(List.of(), List.of(), new TreeMap<>(), List.of(subnet))));
+    world.remove(Network.KIND, "app");
+    assertThat(create("").ipam().configs()).isNotEqualTo(first);
+    world.remove(Network.KIND, "app");
+    assertThat(create(SUBNET.formatted(subnet)).ipam().configs()).isEqualTo(first);
+    world.remove(Network.KIND, "app");
+    world.put(node(1500, HostRouting.UNKNOWN));
+    assertThat(create("").ipam().configs()).isEqualTo(first);
+  }
+
+  @Test
   void an_mtu_too_small_for_ipv6_is_refused() {
     assertThatThrownBy(
             () -> create(SUBNET.formatted("fd00:1::/64") + OPTION.formatted(Network.MTU, 1200)))

@@ -8,11 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -85,6 +87,9 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
 
   /// See {@link HostRouting#bridgeMtus}.
   private volatile SortedMap<String, Integer> bridgeMtus = new TreeMap<>();
+
+  /// See {@link HostRouting#subnets}.
+  private volatile List<String> subnets = List.of();
 
   /// Tables that arrived while another was applied. Only the last is applied, for all of them.
   private final List<CompletableFuture<SortedMap<String, String>>> pendingResults =
@@ -181,7 +186,8 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
                 plain.attached(),
                 wireGuard.isInKernel(),
                 portTunnel.isUp(),
-                Optional.of(new HostRouting(underlay.routes(), underlay.sources(), bridgeMtus))))
+                Optional.of(
+                    new HostRouting(underlay.routes(), underlay.sources(), bridgeMtus, subnets))))
         : Optional.empty();
   }
 
@@ -209,6 +215,17 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     var now = UnderlayReader.read(addresses);
     if (!now.equals(underlay)) {
       underlay = now;
+      whenDataPathChanges.run();
+    }
+  }
+
+  /// Reports the subnets of the table's networks and of these.
+  private void reportSubnets(Collection<BridgeNetwork> inEngine) {
+    var now = new TreeSet<String>();
+    table.networks().forEach(it -> it.settings().subnets().forEach(own -> now.add(own.subnet())));
+    inEngine.forEach(it -> it.subnets().forEach(own -> now.add(own.subnet())));
+    if (!List.copyOf(now).equals(subnets)) {
+      subnets = List.copyOf(now);
       whenDataPathChanges.run();
     }
   }
@@ -526,6 +543,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     try {
       var has = scan();
       reportBridgeMtus(has);
+      reportSubnets(has.bridges().values());
       hasChecked = true;
       var tunnel =
           wireGuard.publicKey().isEmpty() ? Optional.<Tunnel>empty() : Tunnel.of(table, nodeId);
@@ -572,6 +590,9 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
       BridgedPackets.acceptNoMore();
     } else {
       BridgedPackets.accept();
+    }
+    if (!isRemoving) {
+      reportSubnets(List.of());
     }
     isClean = table.isEmpty() && found.isEmpty() && !isRemoving;
     repair();
