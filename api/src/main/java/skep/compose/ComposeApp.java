@@ -131,6 +131,8 @@ public record ComposeApp(
     var location = project.location();
     var name = location.name();
     checkName(location, project.faults());
+    var ports = new AddressedPorts(new ComposeFaults());
+    project.rewrite(file -> ComposeProject.eachService(file, ports::complete));
     var rules = new UpRules(project);
     project.rewrite(new OrderLabels(project)::added);
     project.rewrite(rules::complete);
@@ -147,7 +149,7 @@ public record ComposeApp(
     project.rewrite(UpRules::withoutBuilds);
     var files = new UpFiles(project);
     project.rewrite(files::withStorable);
-    var addresses = FixedAddresses.of(name, project);
+    var addresses = FixedAddresses.of(name, project, ports.refusals().faults());
     var mounts =
         new ComposeMounts(
             files.uses(),

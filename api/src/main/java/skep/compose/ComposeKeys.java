@@ -115,11 +115,7 @@ final class ComposeKeys {
               key("host_ip", TEXT),
               key("name", TEXT).needless(),
               key("app_protocol", TEXT).needless())
-          .or(TEXT)
-          .longForm(LongForms::port);
-
-  private static final Shape PORTS =
-      list(PORT).longForm(LongForms::flat).identity(LongForms::portIdentity);
+          .or(TEXT);
 
   private static final Shape VOLUME =
       struct(
@@ -235,7 +231,7 @@ final class ComposeKeys {
               key("configs", FILES),
               key("networks", NETWORKS),
               key("network_mode", TEXT),
-              key("ports", PORTS),
+              key("ports", ports(false)),
               key("restart", TEXT),
               key(
                   "depends_on",
@@ -428,6 +424,7 @@ final class ComposeKeys {
   private static final Shape COMPOSE_SERVICE =
       SERVICE.replacing(
           key("build", BUILD),
+          key("ports", ports(true)),
           key(
               "volumes",
               list(VOLUME.longForm(LongForms::lenientVolume))
@@ -440,6 +437,12 @@ final class ComposeKeys {
                   file -> file.has("path") ? file.text("path") : file.toValue().text())));
 
   private ComposeKeys() {}
+
+  private static Shape ports(boolean takesAnyAddress) {
+    return list(PORT.longForm(node -> LongForms.port(node, takesAnyAddress)))
+        .longForm(LongForms::flat)
+        .identity(LongForms::portIdentity);
+  }
 
   /// What a whole file may say.
   static Shape file(Dialect dialect) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeFaults.Fault;
 
@@ -14,12 +15,24 @@ import skep.compose.ComposeFaults.Fault;
 /// @param all also of the services that this run leaves out
 /// @param ipv6Networks the names of the networks that have `enable_ipv6` and no IPv6 subnet
 /// @param faults of a project that does not get the addresses; likewise `warnings`
+/// @param portFaults of ports on one address of the host, unless the project runs in place. The
+///   specs have these ports in host mode
 public record FixedAddresses(
-    List<FixedAddress> all, List<String> ipv6Networks, List<Fault> faults, List<Fault> warnings) {
+    List<FixedAddress> all,
+    List<String> ipv6Networks,
+    List<Fault> faults,
+    List<Fault> warnings,
+    List<Fault> portFaults) {
   static final FixedAddresses NONE = new FixedAddresses(List.of(), List.of(), List.of(), List.of());
 
   private static final List<String> KEYS =
       List.of("extra_hosts", "environment", "command", "entrypoint", "healthcheck");
+
+  /// Without ports on one address.
+  public FixedAddresses(
+      List<FixedAddress> all, List<String> ipv6Networks, List<Fault> faults, List<Fault> warnings) {
+    this(all, ipv6Networks, faults, warnings, List.of());
+  }
 
   /// @param service its name in the swarm; likewise `network`
   /// @param isIpv6 whether its key is `ipv6_address`
@@ -29,13 +42,13 @@ public record FixedAddresses(
   ///
   /// @throws ComposeException if it cannot work without them
   public List<Fault> ignored() throws ComposeException {
-    if (!faults.isEmpty()) {
-      throw new ComposeException(faults, "");
+    if (!faults.isEmpty() || !portFaults.isEmpty()) {
+      throw new ComposeException(Stream.concat(faults.stream(), portFaults.stream()).toList(), "");
     }
     return warnings;
   }
 
-  static FixedAddresses of(String stack, ComposeProject project) {
+  static FixedAddresses of(String stack, ComposeProject project, List<Fault> portFaults) {
     var all = new ArrayList<FixedAddress>();
     var owners = new TreeMap<String, String>();
     var without = new ComposeFaults();
@@ -74,7 +87,7 @@ public record FixedAddresses(
           }
         });
     var ipv6 = ipv6Networks(stack, project.tree(), without);
-    return new FixedAddresses(all, ipv6, without.faults(), without.warnings());
+    return new FixedAddresses(all, ipv6, without.faults(), without.warnings(), portFaults);
   }
 
   private static List<String> ipv6Networks(String stack, ComposeNode file, ComposeFaults faults) {

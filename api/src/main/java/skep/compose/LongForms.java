@@ -176,9 +176,11 @@ final class LongForms {
   }
 
   /// `8080-8081:80-81/udp` is two mappings.
-  static ComposeNode port(ComposeNode node) {
+  ///
+  /// @param takesAnyAddress whether [AddressedPorts] will judge the address
+  static ComposeNode port(ComposeNode node, boolean takesAnyAddress) {
     if (!(node instanceof Scalar(var value, var place))) {
-      var _ = PortSpec.hostIps(node.text("host_ip"), node.text("mode"));
+      var _ = PortSpec.hostIps(node.text("host_ip"), takesAnyAddress ? "host" : node.text("mode"));
       if (!node.has("target")) {
         throw new IllegalArgumentException("needs a target, the port in the container");
       }
@@ -187,7 +189,7 @@ final class LongForms {
       return node;
     }
     var ports = new ArrayList<ComposeNode>();
-    var parsed = PortSpec.parse(value.text());
+    var parsed = PortSpec.parse(value.text(), takesAnyAddress ? "host" : "ingress");
     if (parsed.size() > Limits.ENTRIES_MAX) {
       throw new IllegalArgumentException(
           "%s has %d ports; at most %d can be published, for more use network_mode: host"

@@ -50,7 +50,7 @@ public record StackSpecs(
     var project = ComposeProject.open(options, Dialect.STACK, _ -> false);
     UpDifferences.check(project.tree(), project.faults());
     project.rewrite(new PageFiles(project, stack)::complete);
-    var addresses = FixedAddresses.of(stack, project);
+    var addresses = FixedAddresses.of(stack, project, List.of());
     Stream.concat(addresses.faults().stream(), addresses.warnings().stream())
         .forEach(each -> project.faults().warn(each.place(), each.path(), each.message()));
     return of(stack, project);

@@ -53,7 +53,13 @@ public record PortSpec(
   /// long form also has skep's own `host-ip=127.0.0.1`, `proxy-protocol=v2`, `client-address=keep`
   /// and `accelerate=nft`.
   public static List<PortSpec> parse(String text) {
-    return text.contains("=") ? List.of(parseLong(text)) : parseShort(text);
+    return parse(text, "ingress");
+  }
+
+  /// @param addressMode the mode that the address of a short form must fit, see [#hostIps(String,
+  ///   String)]
+  public static List<PortSpec> parse(String text, String addressMode) {
+    return text.contains("=") ? List.of(parseLong(text)) : parseShort(text, addressMode);
   }
 
   /// Joins ports that differ only in their address, such as `127.0.0.1:80:80` and `[::1]:80:80`.
@@ -164,13 +170,13 @@ public record PortSpec(
     return allowed;
   }
 
-  private static List<PortSpec> parseShort(String text) {
+  private static List<PortSpec> parseShort(String text, String addressMode) {
     var match = SHORT.matcher(text);
     if (!match.matches()) {
       throw new IllegalArgumentException(
           "'%s' is not a port; write [PUBLISHED:]TARGET[/PROTOCOL]".formatted(text));
     }
-    var hostIps = hostIps(Optional.ofNullable(match.group("ip")).orElse(""), "ingress");
+    var hostIps = hostIps(Optional.ofNullable(match.group("ip")).orElse(""), addressMode);
     var protocol = protocol(Optional.ofNullable(match.group("protocol")).orElse("tcp"));
     var targets = range(match.group("target"), 1);
     var published =

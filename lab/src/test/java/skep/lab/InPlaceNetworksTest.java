@@ -45,6 +45,13 @@ final class InPlaceNetworksTest {
   @Test
   void addresses_names_and_the_engines_networks_work_as_under_compose() {
     skep.form();
+    // This stands for a removed network that a container joined before the node could remove it.
+    // The projects at the end would otherwise get its subnet.
+    check(
+        """
+        docker network create --label skep.network.id=gone --subnet 10.0.4.0/22 -o com.docker.network.bridge.name=sk-9 left
+        docker run -d --network left $IMAGE""",
+        "exit 0");
     check(SET_UP + "skep up --in-place", "docker network create proxy", "exit 1");
     check(
         """
@@ -94,6 +101,45 @@ final class InPlaceNetworksTest {
         "app_six");
     check("skep up", "up to date");
     check("skep down && docker network ls", "proxy", "exit 0");
+    stoppedServicesFreeTheirPorts();
+    portsListenOnOneAddress();
     softly.assertAll();
+  }
+
+  private void stoppedServicesFreeTheirPorts() {
+    check(
+        """
+        project() {
+          mkdir /srv/$1
+          echo "services: {web: {image: $IMAGE, hostname: $1, stop_grace_period: 0s, ports: ['$2:80']}}" >/srv/$1/compose.yaml
+        }
+        project all 8080; project one 198.51.100.1:8081; project two 198.51.100.2:8081
+        cd /srv/all && skep up --in-place && docker create --name page -h page -p 8080:80 $IMAGE &&
+          skep compose stop && docker start page && curl -sS --retry 9 --retry-all-errors localhost:8080""",
+        "this is page",
+        "exit 0");
+    check(
+        "cd /srv/all; skep compose start", "another program of this node has port 8080", "exit 1");
+    check("cd /srv/all; skep status", "8080/tcp", "exit 1");
+    check(
+        "cd /srv/all; docker kill page; skep compose start && curl -sS -m 20 localhost:8080",
+        "this is all");
+    check("docker stop all-web-1; sleep 2; docker start page && docker kill page", "exit 0");
+  }
+
+  private void portsListenOnOneAddress() {
+    check(
+        """
+        ip addr add 198.51.100.1/32 dev lo; ip addr add 198.51.100.2/32 dev lo
+        for name in one two; do cd /srv/$name; skep up --in-place; done
+        for to in 198.51.100.1 198.51.100.2 127.0.0.1; do echo $to: $(curl -s -m 9 $to:8081 || echo closed); done""",
+        "100.1: this is one",
+        "100.2: this is two",
+        "127.0.0.1: closed");
+    check(
+        "cd /srv/one; skep compose stop && docker run -d -p 198.51.100.1:8081:80 $IMAGE && skep compose start",
+        "port is already allocated",
+        "stop the program that has the port",
+        "exit 1");
   }
 }

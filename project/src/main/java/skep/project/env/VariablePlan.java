@@ -128,6 +128,12 @@ public final class VariablePlan {
     ComposeApp after;
     try {
       after = inputs.read(project.stack());
+      var ports = after.addresses().portFaults();
+      if (!ports.isEmpty()
+          && project.specs().values().stream()
+              .noneMatch(it -> SpecJson.read(it).rules().usesEngineNetworks())) {
+        var _ = after.addresses().ignored();
+      }
     } catch (ComposeException e) {
       throw new UserError(
           Exit.FAILED,

@@ -44,6 +44,9 @@ record InPlaceNetworks(
       PlanContext context, ComposeApp app, Optional<InPlaceSite> site, OlderNodes older)
       throws ComposeException {
     var asked = app.addresses();
+    if (site.isPresent() && !asked.portFaults().isEmpty()) {
+      older.require(Feature.BOUND_PORTS, site.get());
+    }
     if (site.isEmpty() || !older.without(Feature.FIXED_ADDRESSES, site.get()).isEmpty()) {
       FileFaults.warn(context, asked.ignored());
       return new InPlaceNetworks(List.of(), List.of(), new TreeSet<>(), List.of());

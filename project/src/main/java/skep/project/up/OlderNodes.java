@@ -87,9 +87,17 @@ public record OlderNodes(List<Node> nodes) {
   }
 
   private void require(Feature feature, StackSpecs specs, Predicate<ContainerSpec> needsIt) {
-    var older = managersWithout(feature);
-    if (!older.isEmpty()
-        && specs.services().values().stream().map(SpecJson::container).anyMatch(needsIt)) {
+    if (specs.services().values().stream().map(SpecJson::container).anyMatch(needsIt)) {
+      refuse(feature, managersWithout(feature));
+    }
+  }
+
+  void require(Feature feature, InPlaceSite site) {
+    refuse(feature, without(feature, site));
+  }
+
+  private static void refuse(Feature feature, List<String> older) {
+    if (!older.isEmpty()) {
       throw new UserError(
           Exit.CONFLICT,
           "%s needs a newer version of skep on %s"

@@ -19,6 +19,7 @@ import skep.cluster.sim.VirtualSwarm;
 import skep.ingress.table.IngressFacts.PortFault;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
+import skep.model.PortConfig;
 import skep.shell.Run;
 import skep.shell.user.SampleKeys;
 
@@ -165,6 +166,34 @@ final class InPlacePortsTest {
     }
     swarm.reportPortFaults();
     in("one", start).exits(0);
+  }
+
+  @Test
+  void projects_share_a_number_on_different_addresses() throws IOException {
+    up("one", "ports: ['192.0.2.11:25:25', '[2001:db8::1]:25:25', '127.0.0.1:25:25']").exits(0);
+    assertThat(swarm.container("one_mail").task().endpoint().ports())
+        .containsExactly(
+            PortConfig.of("tcp", 25, 25, "host")
+                .withHostIps(List.of("127.0.0.1", "192.0.2.11", "2001:db8::1")));
+    assertThat(served()).isEmpty();
+    up("two", "ports: [{target: 25, published: 25, host_ip: 192.0.2.12}, '192.0.2.13:25:587']")
+        .exits(0);
+    for (var address : List.of("", "0.0.0.0:", "192.0.2.12:", "[2001:DB8:0::1]:")) {
+      assertThat(up("three", "ports: ['%s25:25']".formatted(address)).exits(1).err())
+          .contains("port 25/tcp is already in use");
+    }
+  }
+
+  @Test
+  void a_movable_project_gets_no_port_on_one_address() throws IOException {
+    write("one", "ports: ['192.0.2.11:25:25']");
+    assertThat(in("one", "up").exits(1).err()).contains("not on 192.0.2.11 only", "--in-place");
+    write("one", "ports: ['${BIND:-127.0.0.1}:25:25']");
+    in("one", "up").exits(0);
+    assertThat(in("one", "env set BIND=192.0.2.11").exits(1).err())
+        .contains("not on 192.0.2.11 only");
+    up("two", "ports: ['${BIND:-192.0.2.12}:25:25']").exits(0);
+    in("two", "env set BIND=192.0.2.11").exits(0);
   }
 
   @Test
