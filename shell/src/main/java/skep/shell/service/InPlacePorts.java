@@ -11,13 +11,12 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.model.ServiceSpec;
-import skep.shell.ingress.FirewallWarnings;
 import skep.shell.kit.CommandContext;
 
 /// Waits until the host of services in place has closed or opened their published ports, because
 /// the next command of a script relies on that.
 public record InPlacePorts(CommandContext context) {
-  private static final ApiPath PATH = FirewallWarnings.PATH.with("inPlace", "1");
+  private static final ApiPath PATH = ApiPath.of("skep", "blocked-ports").with("inPlace", "1");
   private static final Duration POLL = Duration.ofMillis(50);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
