@@ -75,7 +75,6 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
     return !List.of("exited", "created").contains(state());
   }
 
-  /// A check that only the image has is not known here once it has passed.
   private String health() {
     if (!state().equals("running")) {
       return "";
@@ -97,7 +96,10 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
             .healthcheck()
             .filter(check -> !check.test().equals(List.of("NONE")))
             .isPresent();
-    return isChecked ? "healthy" : "";
+    // The probe of the first health also shows a check that only the image has.
+    boolean hasPassed =
+        task.flatMap(Task::probe).filter(it -> it.successorId().isEmpty()).isPresent();
+    return isChecked || hasPassed ? "healthy" : "";
   }
 
   ContainerSpec container() {
