@@ -3,17 +3,14 @@ package skep.project.origin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.DaemonInfo;
-import skep.common.Exit;
 import skep.common.PlanContext;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.model.Node;
-import skep.text.Value;
 import skep.tree.Utf8Paths;
 
 /// The node on which the command runs.
@@ -59,33 +56,15 @@ public record ThisNode(PlanContext context) {
         ApiPath.of("containers", "json")
             .with("all", "1")
             .filter("label", COMPOSE_PROJECT + "=" + project);
-    List<String> names;
+    ComposeContainers found;
     try {
-      names = ofCompose(context.get(path));
+      found = ComposeContainers.of(project, context.get(path));
     } catch (ApiException e) {
       if (e.status() != NOT_FOUND) {
         throw e;
       }
       return; // The node has no Docker Engine, as in the demo.
     }
-    if (!names.isEmpty()) {
-      throw new UserError(
-          Exit.CONFLICT,
-          "Docker Compose has made containers of project %s on this host: %s"
-              .formatted(project, String.join(", ", names)),
-          "to let skep take the project over with its volumes and directories, run `docker stop %1$s && docker rm %1$s`; nothing was changed"
-              .formatted(String.join(" ", names)));
-    }
-  }
-
-  /// Containers inherit the project's label from an image that Compose has built, but not the hash.
-  static List<String> ofCompose(Value containers) {
-    return containers.items().stream()
-        .filter(each -> each.get("Labels").get("com.docker.compose.config-hash").isPresent())
-        .filter(each -> !each.get("Labels").get("com.docker.swarm.task.id").isPresent())
-        .flatMap(each -> each.get("Names").texts().stream().limit(1))
-        .map(name -> name.replaceFirst("^/", ""))
-        .sorted()
-        .toList();
+    found.requireNone();
   }
 }

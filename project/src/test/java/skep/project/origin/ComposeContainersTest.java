@@ -1,0 +1,55 @@
+package skep.project.origin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import org.junit.jupiter.api.Test;
+import skep.common.UserError;
+import skep.text.JsonText;
+
+final class ComposeContainersTest {
+  @Test
+  void only_containers_that_compose_has_made_count() {
+    var containers =
+        """
+        [{"Names": ["/shop-web-1"], "Labels": {"com.docker.compose.config-hash": "1a"}},
+         {"Names": ["/shop-db-1", "/shop-web-1/db"], "Labels": {"com.docker.compose.config-hash": "2b"}},
+         {"Names": ["/of-an-image-that-compose-built"], "Labels": {}},
+         {"Names": ["/task"],
+          "Labels": {"com.docker.compose.config-hash": "3c", "com.docker.swarm.task.id": "t1"}}]
+        """;
+
+    assertThat(refusal(containers)).hasMessageEndingWith("host: shop-db-1, shop-web-1");
+  }
+
+  @Test
+  void anonymous_volumes_are_copied_between_the_stop_and_the_removal() {
+    var volume = "a".repeat(64);
+    var containers =
+        """
+        [{"Names": ["/web"],
+          "Labels": {"@config-hash": "1a", "@service": "my.web", "@container-number": "2"},
+          "Mounts": [{"Name": "VOLUME", "Destination": "/var/www"},
+                     {"Name": "shop_data", "Destination": "/data"},
+                     {"Source": "/srv", "Destination": "/srv"}]},
+         {"Names": ["/run"], "Labels": {"@config-hash": "1a", "@oneoff": "True"},
+          "Mounts": [{"Name": "VOLUME", "Destination": "/var/www"}]}]
+        """
+            .replace("@", "com.docker.compose.")
+            .replace("VOLUME", volume);
+
+    assertThat(refusal(containers).hint())
+        .containsOnlyOnce("volume create")
+        .containsSubsequence(
+            "`docker stop run web && ",
+            volume,
+            "create shop_my-web-www-",
+            ".2)) && docker rm run web`",
+            "at web:/var/www;");
+  }
+
+  private static UserError refusal(String containers) {
+    return catchThrowableOfType(
+        UserError.class, ComposeContainers.of("shop", JsonText.read(containers))::requireNone);
+  }
+}
