@@ -126,6 +126,7 @@ public record Feature(String name, int level) {
   public static final Feature NODE_SUBNETS = new Feature("the subnets that a node has", 46);
   public static final Feature HOST_COPIES = new Feature("a copy of a node's host", 46);
   public static final Feature LOCAL_RESTARTS = new Feature("a restart without a leader", 46);
+  public static final Feature REPLACED_IMAGES = new Feature("the image of an updater", 46);
   public static final Feature LOGIN_CHECKS = new Feature("a refused registry login", 46);
   public static final Feature REBOOTS = new Feature("a node that is being rebooted", 46);
 

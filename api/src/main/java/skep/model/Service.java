@@ -33,6 +33,8 @@ import skep.model.TaskSpec.RestartPolicy;
 ///   anyway, so it does not raise the log's level
 /// @param confinedAuthServers addresses of forward auth, as `host:port`, that a deployer has
 ///   written: they mean a service of this stack, or nothing (skep's field)
+/// @param replacedImages by a deployed image, the id of the image that another tool has put in its
+///   place on the host (skep's field)
 @Json
 @RecordBuilder
 public record Service(
@@ -51,7 +53,8 @@ public record Service(
     @Json.Property("SkepSchedule") Optional<ScheduleStatus> scheduleStatus,
     @Json.Property("SkepHold") Optional<DeployHold> hold,
     @Json.Property("SkepAddressesSince") Optional<Version> addressesSince,
-    @Json.Property("SkepConfinedAuthServers") List<String> confinedAuthServers)
+    @Json.Property("SkepConfinedAuthServers") List<String> confinedAuthServers,
+    @Json.Property("SkepReplacedImages") SortedMap<String, String> replacedImages)
     implements ClusterObject, ServiceBuilder.With {
   public static final ObjectKind<Service> KIND =
       new ObjectKind<>("Service", "SERVICE", Service.class, Access.FULL)
@@ -81,6 +84,45 @@ public record Service(
     hold = Fields.option(hold);
     addressesSince = Fields.option(addressesSince);
     confinedAuthServers = Fields.list(confinedAuthServers);
+    replacedImages = Fields.map(replacedImages);
+  }
+
+  /// A service that runs the images that were deployed.
+  public Service(
+      String id,
+      Version version,
+      Instant createdAt,
+      Instant updatedAt,
+      ServiceSpec spec,
+      Optional<ServiceSpec> previousSpec,
+      Version specVersion,
+      Optional<ServiceStatus> serviceStatus,
+      Optional<Endpoint> endpoint,
+      Optional<UpdateStatus> updateStatus,
+      boolean isReleased,
+      Optional<JobStatus> jobStatus,
+      Optional<ScheduleStatus> scheduleStatus,
+      Optional<DeployHold> hold,
+      Optional<Version> addressesSince,
+      List<String> confinedAuthServers) {
+    this(
+        id,
+        version,
+        createdAt,
+        updatedAt,
+        spec,
+        previousSpec,
+        specVersion,
+        serviceStatus,
+        endpoint,
+        updateStatus,
+        isReleased,
+        jobStatus,
+        scheduleStatus,
+        hold,
+        addressesSince,
+        confinedAuthServers,
+        Fields.map(null));
   }
 
   /// A service whose auth servers may be anywhere.
@@ -238,6 +280,11 @@ public record Service(
         : template;
   }
 
+  /// The id of the image that new containers of `template` get in place of the deployed one.
+  public Optional<String> replacedImage(TaskSpec template) {
+    return Optional.ofNullable(replacedImages.get(template.containerSpec().image()));
+  }
+
   /// Where its rollout stands, as far as the service alone tells.
   public RolloutState rollout() {
     return new RolloutState.Forms(this, Optional.empty()).state();
@@ -380,6 +427,7 @@ public record Service(
         .and(spec.dependsOn().isEmpty() ? Feature.NONE : Feature.DEPENDS_ON)
         .and(hold.isEmpty() ? Feature.NONE : Feature.ORDERED_DEPLOYS)
         .and(confinedAuthServers.isEmpty() ? Feature.NONE : Feature.CONFINED_AUTH)
+        .and(replacedImages.isEmpty() ? Feature.NONE : Feature.REPLACED_IMAGES)
         .and(taskAddresses().isEmpty() ? Feature.NONE : Feature.OWN_ADDRESSES)
         .and(ComposeLabels.isCreated(labels()) ? Feature.CREATED_SERVICES : Feature.NONE)
         .and(PortConfig.feature(spec.endpointSpec().ports()))

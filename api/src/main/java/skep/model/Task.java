@@ -313,8 +313,8 @@ public record Task(
     return status.state();
   }
 
-  /// What the tag in its spec meant on its node; empty if the spec has a digest, or until the node
-  /// has reported it.
+  /// The image of its container, once its node has reported it. Nodes do so for a task that runs in
+  /// place, or whose spec has no digest.
   public Optional<TaskImage> image() {
     return status.containerStatus().flatMap(ContainerStatus::image);
   }
@@ -592,9 +592,8 @@ public record Task(
   /// The container of a task.
   ///
   /// @param exitCode valid after the task has ended
-  /// @param image absent if the task's spec names a digest (skep's field). Earlier versions drop
-  ///   it, which only costs a restart when the service gets a digest, so it does not raise the
-  ///   log's level
+  /// @param image see [Task#image] (skep's field). Earlier versions drop it, which only costs a
+  ///   restart when the service gets a digest, so it does not raise the log's level
   /// @param probe see [Task#probe] (skep's field). Earlier versions drop it, and stop an old task
   ///   without it, so it does not raise the log's level
   /// @param oomKills see [Task#oomKills] (skep's field). It only informs, so it does not raise the
@@ -731,6 +730,21 @@ public record Task(
           Optional.empty(),
           Optional.empty(),
           Optional.empty());
+    }
+
+    public ContainerStatus withImage(Optional<TaskImage> given) {
+      return new ContainerStatus(
+          containerId,
+          pid,
+          exitCode,
+          given,
+          probe,
+          oomKills,
+          unhealthy,
+          name,
+          takenName,
+          manual,
+          restarts);
     }
 
     public ContainerStatus withPid(int given) {

@@ -80,6 +80,8 @@ public record TaskCause(
     HOOK_FAILED,
     /// Runs in place, and does not start beside the other tool's containers in the subjects.
     FOREIGN_CONTAINER,
+    /// Waits for the image that another tool has given its service, and that the host has lost.
+    REPLACED_IMAGE_MISSING,
     /// Any other error.
     OTHER;
 

@@ -4,12 +4,11 @@ import io.avaje.jsonb.Json;
 import java.util.List;
 import skep.text.ImageName;
 
-/// The image that a task's container was created from, when its spec has a tag without a digest
-/// (skep's own).
+/// The image that a task's container was created from, see [Task#image] (skep's own).
 ///
 /// @param id on the task's node, `sha256:...`
 /// @param digests under which its registry knows it; none for an image that was built or loaded on
-///   the node
+///   the node, or if the task's spec has a digest
 /// @param pullError why the node used its cached image without knowing that it is current; empty if
 ///   it did not
 @Json
@@ -27,6 +26,11 @@ public record TaskImage(
             .map(digest -> Limits.shortened(digest, Limits.TASK_TEXT_MAX))
             .toList();
     pullError = Limits.shortened(Fields.text(pullError), Limits.TASK_TEXT_MAX);
+  }
+
+  /// The first digits of an image's id, as `docker images` shows them.
+  public static String shortId(String id) {
+    return id.replaceFirst("^sha256:(.{12}).*", "$1");
   }
 
   /// Whether `image` is `tagged` with a digest of this image.

@@ -22,6 +22,9 @@ public record RunningImages(List<String> lines, boolean isDoubtful) {
 
   public static RunningImages of(ServiceHealth health) {
     var tag = health.service().spec().taskTemplate().containerSpec().image();
+    if (tag.contains("@")) {
+      return new RunningImages(List.of(), false);
+    }
     var nodes = new TreeMap<String, SortedSet<String>>();
     var versions = new TreeSet<String>();
     boolean hasError = false;

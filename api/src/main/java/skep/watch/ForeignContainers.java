@@ -7,6 +7,7 @@ import skep.view.Problem;
 import skep.view.ProblemKind;
 import skep.view.ProblemStep.StepKind;
 import skep.view.ServiceHealth;
+import skep.view.TaskHealth;
 import skep.view.Tone;
 
 /// The problem of a service in place that another tool has taken over. Only a person knows which of
@@ -15,10 +16,7 @@ final class ForeignContainers {
   private ForeignContainers() {}
 
   static Optional<Problem> problem(ServiceHealth health) {
-    return health.tasks().stream()
-        .filter(row -> row.task().isLive() && !row.isLost())
-        .filter(row -> row.task().status().cause().kind() == CauseKind.FOREIGN_CONTAINER)
-        .findFirst()
+    return waiting(health, CauseKind.FOREIGN_CONTAINER)
         .map(row -> problem(health, row.node(), row.task().status().cause().subjects()));
   }
 
@@ -41,5 +39,31 @@ final class ForeignContainers {
         "skep service why " + name,
         List.of(name),
         List.of(StepKind.EXPLAIN.of(name)));
+  }
+
+  /// The wait for an updater's image matters more than the crash that came before it.
+  static Optional<Problem> missingImage(ServiceHealth health) {
+    var name = health.name();
+    return waiting(health, CauseKind.REPLACED_IMAGE_MISSING)
+        .map(row -> row.task().status().err())
+        .map(
+            cause ->
+                new Problem(
+                    ProblemKind.SERVICE_PENDING,
+                    health.service().id(),
+                    name,
+                    Tone.BAD,
+                    cause,
+                    name + " " + cause,
+                    "skep service why " + name,
+                    List.of(name),
+                    List.of(StepKind.EXPLAIN.of(name))));
+  }
+
+  private static Optional<TaskHealth> waiting(ServiceHealth health, CauseKind cause) {
+    return health.tasks().stream()
+        .filter(row -> row.task().isLive() && !row.isLost())
+        .filter(row -> row.task().status().cause().kind() == cause)
+        .findFirst();
   }
 }

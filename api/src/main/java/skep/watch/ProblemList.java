@@ -327,7 +327,8 @@ public final class ProblemList {
   }
 
   private void service(ServiceHealth health) {
-    var foreign = ForeignContainers.problem(health);
+    var foreign =
+        ForeignContainers.problem(health).or(() -> ForeignContainers.missingImage(health));
     if (foreign.isPresent()) {
       problems.add(foreign.get());
       return;

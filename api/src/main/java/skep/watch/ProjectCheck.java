@@ -19,6 +19,7 @@ import skep.model.Deployment;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.StatusTexts;
+import skep.model.TaskImage;
 import skep.spec.DataMounts;
 import skep.spec.ProjectData;
 import skep.view.BackupText;
@@ -74,6 +75,7 @@ public final class ProjectCheck {
     var check = new ProjectCheck(project, swarm, records, now);
     new RouteCheck(project, swarm, records, now, check.sheet).addLines();
     check.release(screen);
+    project.services().forEach(check::replacedImage);
     check.health();
     check.data();
     check.alerts();
@@ -167,6 +169,16 @@ public final class ProjectCheck {
         .filter(rollout -> rollout.phase() == Deployment.RolloutPhase.CANARY)
         .flatMap(it -> it.canary().map(canary -> "; " + it.name() + ": " + canary.text()).stream())
         .collect(joining());
+  }
+
+  private void replacedImage(ServiceHealth row) {
+    row.service()
+        .replacedImage(row.service().spec().taskTemplate())
+        .map(
+            id ->
+                "another tool gave %s the image %s; restarts keep it until the next `up` or `rollback`"
+                    .formatted(row.name(), TaskImage.shortId(id)))
+        .ifPresent(line -> sheet.add(StatusTopic.RELEASE, row.name(), NOTE, line, ""));
   }
 
   private void health() {

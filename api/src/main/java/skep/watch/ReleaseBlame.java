@@ -111,6 +111,10 @@ record ReleaseBlame(
     }
     var project = services.stream().filter(it -> isBeside(it.service(), row.service())).toList();
     return nodes.stream().noneMatch(it -> isMissed(it) && hasRunOn(project, it, release.since()))
+        // A rollback would also take an updater's image back, and that may have migrated the data.
+        && project.stream()
+            .map(ServiceHealth::service)
+            .allMatch(it -> it.replacedImage(it.spec().taskTemplate()).isEmpty())
         && project.stream()
             .flatMap(member -> reports.data().volumesOf(member.name()).stream())
             .noneMatch(volume -> hasNewDataSince(volume, release.since()))

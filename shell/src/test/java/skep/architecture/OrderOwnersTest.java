@@ -20,6 +20,7 @@ final class OrderOwnersTest {
         "skep.health-order",
         "skep.outlives-stop",
         "skep.restart-order",
+        "skep.replaced-image",
         "skep.wanted-name",
         "skep.masked-ports",
         "skep.handover."

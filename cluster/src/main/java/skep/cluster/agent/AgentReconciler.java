@@ -152,6 +152,7 @@ public final class AgentReconciler {
       case EngineOperation.Stop _,
           EngineOperation.Rename _,
           EngineOperation.Remove _,
+          EngineOperation.Find _,
           EngineOperation.Inspect _ ->
           TaskStep.WAIT;
     };

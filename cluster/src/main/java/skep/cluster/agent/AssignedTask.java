@@ -361,6 +361,7 @@ final class AssignedTask {
   /// The engine no longer has its container.
   void vanished() {
     wasRemoved = !hasMissedEvents;
+    isStale |= mayHaveCopy();
     see(seen.withContainer(Optional.empty()));
   }
 
@@ -377,7 +378,7 @@ final class AssignedTask {
       return inspection.get();
     }
     if (task.isPresent()) {
-      var own = task.get();
+      var own = UpdaterImage.applied(this, all);
       var current =
           isStartDue
               ? seen.withContainer(seen.container().map(found -> found.withPhase(Phase.CREATED)))
@@ -422,11 +423,15 @@ final class AssignedTask {
       return Optional.empty();
     }
     return seen.container()
-        .map(
-            found ->
-                seen.isEngineReachable()
-                    ? TaskStep.run(new EngineOperation.Inspect(found.containerId()))
-                    : TaskStep.WAIT);
+        .<EngineOperation>map(found -> new EngineOperation.Inspect(found.containerId()))
+        .or(() -> mayHaveCopy() ? Optional.of(new EngineOperation.Find(id)) : Optional.empty())
+        .map(call -> seen.isEngineReachable() ? TaskStep.run(call) : TaskStep.WAIT);
+  }
+
+  /// Whether an updater may have replaced the task's container by one with the same labels.
+  private boolean mayHaveCopy() {
+    var state = seen.status().state();
+    return orders.outlivesStop() && (state == TaskState.STARTING || state == TaskState.RUNNING);
   }
 
   /// `status` with what only the agent knows about the container.

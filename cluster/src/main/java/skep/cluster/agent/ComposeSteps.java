@@ -67,8 +67,8 @@ final class ComposeSteps {
     return current.equals(status) ? Optional.empty() : Optional.of(TaskStep.report(current));
   }
 
-  /// `status` with the container's names. That of a created task also tells whether somebody has
-  /// started the container, because its address must be known then.
+  /// `status` with the container's names, and in place with its image. That of a created task also
+  /// tells whether somebody has started the container, because its address must be known then.
   static TaskStatus described(
       TaskStatus status,
       Task task,
@@ -85,6 +85,11 @@ final class ComposeSteps {
         status
             .containerStatus()
             .map(known -> isCreated ? known.withPid(container.pid()) : known)
+            .map(
+                known ->
+                    orders.outlivesStop()
+                        ? known.withImage(container.image().or(known::image))
+                        : known)
             .map(known -> known.withNames(container.name(), taken)));
   }
 }

@@ -26,4 +26,7 @@ public sealed interface EngineOperation {
 
   /// Inspects a container that may have changed.
   record Inspect(String containerId) implements EngineOperation {}
+
+  /// Searches for a container with the task's labels.
+  record Find(String taskId) implements EngineOperation {}
 }

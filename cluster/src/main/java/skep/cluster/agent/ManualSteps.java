@@ -57,6 +57,11 @@ record ManualSteps(Task task, TaskOrders orders, Observation seen, Instant now) 
     var container = seen.container().get();
     if (container.phase() == Phase.RUNNING) {
       return running(container);
+    } else if (container.phase() == Phase.CREATED && isCopy(container)) {
+      // The updater decides whether its copy starts.
+      return report(
+          current("stopped"),
+          new ManualState(ManualPhase.STOPPED, container.changedAt(), done(false), ""));
     }
     return wasStopped() && !container.changedAt().isAfter(known().since())
         ? foreign().or(() -> stopped(container))
@@ -97,6 +102,12 @@ record ManualSteps(Task task, TaskOrders orders, Observation seen, Instant now) 
     return seen.status().state() == TaskState.READY
         && seen.container().isEmpty()
         && (wasStopped() || ComposeLabels.isCreated(task.serviceLabels()));
+  }
+
+  /// Whether another tool has put this container in place of the one in the status.
+  private boolean isCopy(TaskContainer container) {
+    var reported = seen.status().containerStatus().map(ContainerStatus::containerId);
+    return reported.isPresent() && !reported.get().equals(container.containerId());
   }
 
   /// Whether the container is stopped and is to be started now.
@@ -140,6 +151,7 @@ record ManualSteps(Task task, TaskOrders orders, Observation seen, Instant now) 
     // `docker restart` may be over before the agent looks.
     boolean isNewRun =
         wasStopped()
+            || isCopy(container)
             || (isRunning
                 && status.containerStatus().filter(it -> it.pid() != container.pid()).isPresent());
     boolean awaitsHealth =
@@ -207,7 +219,9 @@ record ManualSteps(Task task, TaskOrders orders, Observation seen, Instant now) 
       return giveWay("it was removed");
     }
     var manual = new ManualState(ManualPhase.STOPPED, known().since(), done(true), "");
-    var gone = Optional.of(new ContainerStatus("", 0, 0).withManual(Optional.of(manual)));
+    // The leader compares the image with that of an updater's copy.
+    var image = seen.status().containerStatus().flatMap(ContainerStatus::image);
+    var gone = Optional.of(new ContainerStatus("", 0, 0, image).withManual(Optional.of(manual)));
     return gone.equals(seen.status().containerStatus())
         ? WAIT
         : Optional.of(TaskStep.report(current("removed").withContainerStatus(gone)));

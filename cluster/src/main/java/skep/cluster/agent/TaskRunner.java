@@ -517,6 +517,7 @@ final class TaskRunner {
       case EngineOperation.Create _,
           EngineOperation.Start _,
           EngineOperation.Rename _,
+          EngineOperation.Find _,
           EngineOperation.Inspect _ ->
           others;
     };
@@ -527,7 +528,7 @@ final class TaskRunner {
     if (task.isWaitingToRetry() || !lane.enter(task)) {
       return;
     }
-    if (operation instanceof EngineOperation.Inspect) {
+    if (operation instanceof EngineOperation.Inspect || operation instanceof EngineOperation.Find) {
       task.markFresh();
     } else if (operation instanceof EngineOperation.Start) {
       starts++;
@@ -654,7 +655,13 @@ final class TaskRunner {
     switch (error.kind()) {
       case UNREACHABLE -> retry(task, operation, error);
       case NOT_FOUND, REFUSED -> {
-        if (isOnce) {
+        var missing = UpdaterImage.missing(task, tasks.values());
+        if (missing.isPresent()
+            && operation instanceof EngineOperation.Pull
+            && error.kind() == EngineException.Kind.NOT_FOUND) {
+          task.see(task.seen().withVolumeProblem(missing.get()));
+          retry(task, operation, error);
+        } else if (isOnce) {
           var words = DroppedDigest.explained(operation, String.valueOf(error.getMessage()));
           task.see(task.seen().withFailure(Optional.of(new Observation.Failure(operation, words))));
         } else if (error.kind() == EngineException.Kind.NOT_FOUND) {
@@ -676,7 +683,7 @@ final class TaskRunner {
     LOG.log(
         Level.DEBUG,
         () -> "task %s: %s: %s".formatted(task.title(), operation, error.getMessage()));
-    if (task.seen().container().isPresent()) {
+    if (task.seen().container().isPresent() || operation instanceof EngineOperation.Find) {
       task.markStale();
     }
     task.retryLater(loop, () -> advance(task));
@@ -760,6 +767,8 @@ final class TaskRunner {
             engine
                 .remove(id)
                 .thenApply(_ -> known -> known.see(known.seen().withContainer(Optional.empty())));
+        case EngineOperation.Find(var id) ->
+            engine.containerOf(id).thenApply(found -> known -> found.ifPresent(known::inspected));
         case EngineOperation.Inspect(var id) ->
             engine.inspect(id).thenApply(found -> known -> known.inspected(found));
       };

@@ -451,6 +451,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
             old ->
                 service.rules().hasComposeLabels()
                     ? old.spec().equals(service.spec())
+                        && old.replacedImages().equals(service.replacedImages())
                     : old.labels().equals(service.labels()));
   }
 

@@ -19,7 +19,7 @@ import skep.model.TaskImage;
 /// @param written names of the volumes and host paths that it mounts writable; may be empty until
 ///   the container is inspected
 /// @param failedCheck exit code and output of the last health check in one line, if that failed
-/// @param image that it was created from, if its task names a tag without a digest
+/// @param image that it was created from, if its task runs in place or names no digest
 /// @param isInterrupted whether it was stopped from outside, for example by a restart of the engine
 ///   or the host; known only for the exit codes that such a stop causes
 /// @param isOomKilled whether the kernel has ever killed one of its processes for lack of memory

@@ -14,6 +14,7 @@ import skep.cluster.manager.LeaderLoop.LeaderInput.Reported;
 import skep.cluster.session.AgentMessage.Observed;
 import skep.core.dispatch.HostCopies;
 import skep.core.history.FailureCause;
+import skep.core.images.ReplacedImages;
 import skep.core.orchestrator.ContainerOrders;
 import skep.core.store.Draft;
 import skep.core.volumes.CopyJobs;
@@ -78,9 +79,11 @@ final class Observations {
         .filter(task -> task.nodeId().filter(nodeId::equals).isPresent())
         .filter(task -> isNews(task, status))
         .ifPresent(
-            task ->
-                draft.put(
-                    ContainerOrders.reported(draft.state(), task, status).withUpdatedAt(now)));
+            task -> {
+              var next = ContainerOrders.reported(draft.state(), task, status);
+              ReplacedImages.record(draft, task, next);
+              draft.put(next.withUpdatedAt(now));
+            });
   }
 
   private static final int ADDRESSES_MAX = 100;

@@ -130,7 +130,7 @@ public final class ShownFields {
       SERVICE.plus(
           """
           Spec{ %1$s } PreviousSpec{ %1$s } SpecVersion SkepReleased SkepSchedule SkepAddressesSince
-          SkepHold{ Serving{ %1$s } Released Since StackRevision Awaited }
+          SkepHold{ Serving{ %1$s } Released Since StackRevision Awaited } SkepReplacedImages
           """
               .formatted(OWN_SERVICE_SPEC));
 

@@ -67,7 +67,8 @@ public final class NodeTasks {
         probeFor(service, task),
         isStarting ? AwaitedPorts.of(state, service, task) : AwaitedPorts.NONE,
         EarlyChecks.of(state, service, task),
-        state.task(task.id()).flatMap(stored -> RestartOrder.of(state, service, stored)));
+        state.task(task.id()).flatMap(stored -> RestartOrder.of(state, service, stored)),
+        service.replacedImage(task.spec()));
   }
 
   private Optional<String> probeFor(Service service, Task task) {

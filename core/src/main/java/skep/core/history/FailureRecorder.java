@@ -26,6 +26,7 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
+import skep.model.TaskImage;
 import skep.model.Volume;
 import skep.model.VolumeMove;
 import skep.model.VolumeMove.MovePhase;
@@ -143,6 +144,12 @@ public final class FailureRecorder {
   }
 
   private void service(Service old, Service service) {
+    for (var image : service.replacedImages().entrySet()) {
+      if (!image.getValue().equals(old.replacedImages().get(image.getKey()))) {
+        var detail = "another tool gave it the image " + TaskImage.shortId(image.getValue());
+        event(HistoryEntry.of(now, EntryType.INFO, service, "image replaced", List.of(detail)));
+      }
+    }
     var was = old.rollout();
     var is = service.rollout();
     if (is.isPaused() && !(was.isPaused() && was.isRollback() == is.isRollback())) {

@@ -24,6 +24,9 @@ public final class ContainerLabels {
   public static final String SERVICE = PREFIX + "service";
   public static final String ONE_OFF = PREFIX + "oneoff";
 
+  /// Only containers that run in place have this label.
+  public static final String DIRECTORY = PROJECT + ".working_dir";
+
   /// Of a job of `compose run`: its stack, and the name of the service that it is like.
   public static final String RUN_STACK = ComposeLabels.MARK + ".run.stack";
 
@@ -85,7 +88,7 @@ public final class ContainerLabels {
         labels.put(PREFIX + "container-number", String.valueOf(Math.max(1, task.number())));
       }
       if (task.rules().bindsDirectory()) {
-        labels.put(PROJECT + ".working_dir", ServiceRules.directory(service).orElse(""));
+        labels.put(DIRECTORY, ServiceRules.directory(service).orElse(""));
         var files = OrdersCodec.read(task).files().orElse(new OriginFiles("", ""));
         labels.put(PROJECT + ".config_files", files.configFiles());
         labels.put(PROJECT + ".environment_file", files.envFiles());

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import skep.core.images.ReplacedImages;
 import skep.core.orchestrator.TaskOrders.OriginFiles;
 import skep.model.Task;
 
@@ -24,6 +25,7 @@ public final class OrdersCodec {
   private static final String AWAITED = "skep.handover.awaited-ports";
   private static final String EARLY = "skep.handover.early-check-ports";
   private static final String RESTART = "skep.restart-order";
+  private static final String IMAGE = "skep.replaced-image";
 
   private OrdersCodec() {}
 
@@ -44,7 +46,8 @@ public final class OrdersCodec {
         Optional.ofNullable(labels.get(PROBE_FOR)),
         list(labels.get(AWAITED)).map(AwaitedPorts::new).orElse(AwaitedPorts.NONE),
         list(labels.get(EARLY)).map(AwaitedPorts::new),
-        list(labels.get(RESTART)).flatMap(OrdersCodec::restartOrder));
+        list(labels.get(RESTART)).flatMap(OrdersCodec::restartOrder),
+        Optional.ofNullable(labels.get(IMAGE)).filter(ReplacedImages::isId));
   }
 
   /// The attempts are seconds since the epoch. Any other text is a service's own label.
@@ -68,6 +71,7 @@ public final class OrdersCodec {
     set(labels, HEALTH, orders.health().map(HealthOrder::name));
     set(labels, OUTLIVES_STOP, flag(orders.outlivesStop()));
     set(labels, NAME, orders.containerName());
+    set(labels, IMAGE, orders.imageId());
     set(labels, RESTART, orders.restart().map(OrdersCodec::text));
     orders.files().ifPresent(files -> labels.put(CONFIG_FILES, files.configFiles()));
     orders.files().ifPresent(files -> labels.put(ENV_FILES, files.envFiles()));

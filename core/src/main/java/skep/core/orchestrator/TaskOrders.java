@@ -20,6 +20,7 @@ import skep.model.Task;
 /// @param awaitedPorts what makes the starting task ready
 /// @param earlyCheckPorts present if the starting task gets [EarlyChecks], once it listens there
 /// @param restart present if the node may restart the task's container while it has no leader
+/// @param imageId of the image for a new container, if an updater has replaced that of the spec
 @RecordBuilder
 public record TaskOrders(
     boolean isLeaving,
@@ -31,7 +32,8 @@ public record TaskOrders(
     Optional<String> probeFor,
     AwaitedPorts awaitedPorts,
     Optional<AwaitedPorts> earlyCheckPorts,
-    Optional<RestartOrder> restart)
+    Optional<RestartOrder> restart,
+    Optional<String> imageId)
     implements TaskOrdersBuilder.With {
   public static final TaskOrders NONE =
       TaskOrdersBuilder.builder().awaitedPorts(AwaitedPorts.NONE).build();

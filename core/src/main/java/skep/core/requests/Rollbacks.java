@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
+import skep.core.images.ReplacedImages;
 import skep.core.requests.ControlException.Kind;
 import skep.core.revisions.BadReleases;
 import skep.core.revisions.Releases;
@@ -64,7 +65,9 @@ public final class Rollbacks {
         warnings.add(
             "%1$s was created after revision %2$d and stays; `skep service rm %1$s` removes it"
                 .formatted(service.name(), request.number()));
-      } else if (!Revisions.difference(before, service.spec(), target.get()).isEmpty()) {
+      } else if (!Revisions.difference(before, service.spec(), target.get()).isEmpty()
+          || service.replacedImage(target.get().taskTemplate()).isPresent()) {
+        ReplacedImages.warning(service, target.get()).ifPresent(warnings::add);
         if (!request.isStack()) {
           BadReleases.warning(before, service, target.get()).ifPresent(warnings::add);
         }

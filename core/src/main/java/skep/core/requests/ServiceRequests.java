@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import skep.core.canary.Trials;
 import skep.core.images.HostPins;
+import skep.core.images.ReplacedImages;
 import skep.core.orchestrator.Capacity;
 import skep.core.orchestrator.ContainerOrders;
 import skep.core.orchestrator.EarlierRuns;
@@ -104,10 +105,17 @@ final class ServiceRequests {
     fits(service.withSpec(given));
     checkData(service.withSpec(given));
     var before = draft.state();
+    var image = service.spec().taskTemplate().containerSpec().image();
+    boolean restoresImage =
+        service.replacedImage(given.taskTemplate()).isPresent()
+            && (update.isRollback() || !given.taskTemplate().containerSpec().image().equals(image));
     changeService(
         update.isRollback() ? service : ScheduleRules.requested(service, given),
-        given,
+        restoresImage ? ReplacedImages.restarted(service, given) : given,
         update.isRollback());
+    if (restoresImage) {
+      ReplacedImages.end(draft, service.id());
+    }
     if (update.isRollback() || update.blamedAt() > 0) {
       BadReleases.leave(draft, service, update.blamedAt());
     }

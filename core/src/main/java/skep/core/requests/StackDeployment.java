@@ -12,6 +12,7 @@ import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.SpecDifference;
 import skep.core.allocator.NetworkAddresses;
+import skep.core.images.ReplacedImages;
 import skep.core.requests.ControlException.Kind;
 import skep.core.requests.ControlRequest.DeployStack;
 import skep.core.revisions.Revisions;
@@ -326,13 +327,19 @@ final class StackDeployment {
         spec.withTaskTemplate(
             template.withForceUpdate(Math.max(restarts, old.spec().taskTemplate().forceUpdate())));
     List<String> details;
+    var returns = Optional.<String>empty();
     try {
+      if (!wanted.editsVersions() && !old.replacedImages().isEmpty()) {
+        returns = ReplacedImages.warning(old, handler.services().replacing(old, next));
+        next = returns.isPresent() ? ReplacedImages.restarted(old, next) : next;
+      }
       details =
           SpecDifference.of(old.spec(), handler.services().replacing(old, next), this::networkName);
     } catch (ControlException _) {
       // The update is refused for the same reason.
       details = List.of("");
     }
+    int refused = refusals.size();
     boolean isRetry =
         spec.rules().triesNewVersions() && UpdatePlan.isUnfinished(draft.state(), old);
     if (details.isEmpty() && !spec.setByCommand().containsAll(old.spec().setByCommand())) {
@@ -358,6 +365,10 @@ final class StackDeployment {
           details,
           new ControlRequest.UpdateService(
               old.id(), old.version().index(), next, false, wanted.terms().blamedAt()));
+    }
+    if (returns.isPresent() && refusals.size() == refused) {
+      warnings.add(returns.get());
+      ReplacedImages.end(draft, old.id());
     }
     if (isRetry) {
       handler.services().retryUpdate(old.id());

@@ -80,7 +80,13 @@ final class PlannedGaps {
   /// Whether the task will not run until somebody acts.
   private static boolean isStuck(Task task) {
     return switch (task.status().cause().kind()) {
-      case CONSTRAINTS, NO_NODE, VOLUME_BLOCKED, CONTACT_LOST, START_TIMEOUT, FOREIGN_CONTAINER ->
+      case CONSTRAINTS,
+          NO_NODE,
+          VOLUME_BLOCKED,
+          CONTACT_LOST,
+          START_TIMEOUT,
+          FOREIGN_CONTAINER,
+          REPLACED_IMAGE_MISSING ->
           true;
       default -> false;
     };

@@ -54,6 +54,9 @@ class OrdersCodecTest {
         arguments(NONE.withMaskedTargets(Optional.of(List.of())), "skep.masked-ports="),
         arguments(
             NONE.withRestart(Optional.of(new RestartOrder(List.of()))), "skep.restart-order="),
+        arguments(
+            NONE.withImageId(Optional.of("sha256:" + "b".repeat(64))),
+            "skep.replaced-image=sha256:" + "b".repeat(64)),
         arguments(NONE.withProbeFor(Optional.of("t2")), "skep.handover.probe-for=t2"),
         arguments(NONE.withAwaitedPorts(PORTS), "skep.handover.awaited-ports=80/tcp,53/udp"),
         arguments(
@@ -87,7 +90,8 @@ class OrdersCodecTest {
             PORTS,
             Optional.of(new AwaitedPorts(List.of("any"))),
             Optional.of(
-                new RestartOrder(List.of(Instant.ofEpochSecond(7), Instant.ofEpochSecond(9)))));
+                new RestartOrder(List.of(Instant.ofEpochSecond(7), Instant.ofEpochSecond(9)))),
+            Optional.of("sha256:" + "b".repeat(64)));
 
     assertThat(OrdersCodec.read(OrdersCodec.write(TASK, all))).isEqualTo(all);
   }
@@ -101,6 +105,7 @@ class OrdersCodecTest {
         arguments("skep.outlives-stop=true", NONE, ""),
         arguments("skep.outlives-stop=no", NONE.withOutlivesStop(true), "skep.outlives-stop=true"),
         arguments("skep.restart-order=", NONE, ""),
+        arguments("skep.replaced-image=sha256:" + "b".repeat(64), NONE, ""),
         arguments("skep.restart-order=soon", NONE, ""),
         arguments("skep.wanted-name=db", NONE, ""),
         arguments(FILES + "=/own.yml", NONE, FILES + "=/own.yml"),

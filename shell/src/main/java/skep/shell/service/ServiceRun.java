@@ -23,6 +23,7 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.UserError.PassedOnExit;
 import skep.common.Wait;
+import skep.core.images.HostPins;
 import skep.model.ComposeOrder;
 import skep.model.Feature;
 import skep.model.JobSchedule;
@@ -43,6 +44,7 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
+import skep.text.ImageName;
 import skep.text.JsonText;
 import skep.text.ShellWords;
 import skep.text.Value;
@@ -125,7 +127,7 @@ public final class ServiceRun {
     var service = withServingSpec(context, context.get("services", words.getFirst()));
     var command = ServiceExec.command(words);
     var spec = spec(RunVolumes.spec(context, service), command, arguments.texts("--env"));
-    spec = withFlags(spec, arguments);
+    spec = withFlags(withReplacedImage(spec, service), arguments);
     if (arguments.isOn("--with-registry-auth")) {
       var image = spec.at(CONTAINER + ".Image").text();
       spec =
@@ -165,6 +167,16 @@ public final class ServiceRun {
     return rollout.servingAfterFailure(tasks).isPresent()
         ? document.with("Spec", document.at(earlier))
         : document;
+  }
+
+  /// The job uses the service's data, so it gets the image that an updater has given the service.
+  private static Value withReplacedImage(Value job, Value document) {
+    var service = ModelJson.read(Service.class, JsonText.write(document));
+    var tag = ImageName.withoutDigest(job.at(CONTAINER + ".Image").text());
+    return service
+        .replacedImage(service.spec().taskTemplate())
+        .map(id -> job.with(CONTAINER + ".Image", HostPins.of(tag, id)))
+        .orElse(job);
   }
 
   /// The spec of a deployed service, with the volumes and the node that give a job its data.

@@ -33,6 +33,7 @@ import skep.cluster.engine.EngineImages.ImageSupply;
 import skep.cluster.engine.RegistryLimits;
 import skep.core.images.HostPins;
 import skep.core.images.RegistryLogins;
+import skep.core.orchestrator.ContainerLabels;
 import skep.model.ContainerOption;
 import skep.model.ContainerSpec;
 import skep.model.Fields;
@@ -123,8 +124,7 @@ final class DockerImages {
     var digest = ImageName.digest(image);
     var own = HostPins.idIn(image);
     if (digest.isEmpty()
-        || ImageName.tag(image).isEmpty()
-        || (own.isEmpty() && !task.rules().usesHostImages())) {
+        || (own.isEmpty() && (ImageName.tag(image).isEmpty() || !task.rules().usesHostImages()))) {
       return Optional.empty();
     }
     var tag = ImageName.withoutDigest(image);
@@ -132,7 +132,7 @@ final class DockerImages {
     var id =
         inspect(own.orElse(image)).or(() -> inspect(digest.get())).map(InspectImageResponse::getId);
     if (id.isEmpty() && own.isPresent()) {
-      throw EngineException.refused(
+      throw EngineException.notFound(
           "the image that was deployed as %s has been removed from this host; `skep up` builds it again, or takes the one that has this name now"
               .formatted(tag));
     }
@@ -161,9 +161,10 @@ final class DockerImages {
     command.withLabels(labels);
   }
 
-  /// Reads what {@link #label} has written.
+  /// Reads what {@link #label} has written. In place, an updater may change any image.
   static Optional<TaskImage> ofContainer(String imageId, Map<String, String> labels) {
     return Optional.ofNullable(labels.get(Labels.IMAGE_DIGESTS))
+        .or(() -> Optional.ofNullable(labels.get(ContainerLabels.DIRECTORY)).map(_ -> ""))
         .map(text -> Stream.of(text.split(",")).filter(digest -> !digest.isEmpty()).toList())
         .map(
             digests -> new TaskImage(imageId, digests, labels.getOrDefault(Labels.PULL_ERROR, "")));

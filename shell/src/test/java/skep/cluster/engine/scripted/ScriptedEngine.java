@@ -22,10 +22,12 @@ import skep.cluster.engine.TaskContainer.Phase;
 import skep.cluster.engine.TaskNetworks;
 import skep.cluster.engine.embedded.EmbeddedEngine;
 import skep.cluster.engine.embedded.EmbeddedEngine.Timing;
+import skep.core.images.HostPins;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.EngineOutage;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
+import skep.model.TaskImage;
 import skep.model.TaskProbe;
 
 /// The embedded engine with [ScriptedContainer]s and volumes that have files. It refuses any
@@ -47,6 +49,10 @@ public final class ScriptedEngine extends EmbeddedEngine {
   private volatile boolean refusesInspections;
 
   private volatile boolean isAbsent;
+  private volatile List<String> imageIds = List.of();
+
+  /// The id of each container's image, by task id.
+  private final Map<String, String> imagesOfTasks = new ConcurrentHashMap<>();
 
   public ScriptedEngine(String node, Path dataRoot, Timing timing) {
     super(node, "test", new ConcurrentHashMap<>(), timing);
@@ -101,6 +107,23 @@ public final class ScriptedEngine extends EmbeddedEngine {
     return foreign.getOrDefault(project + "/" + service, super.foreignContainers(project, service));
   }
 
+  /// Sets the host's images. A container has the first, unless its task pins another by its id.
+  public void hasImages(String... ids) {
+    imageIds = List.of(ids);
+  }
+
+  private Optional<String> imageOf(Task task) {
+    var start = HostPins.idIn(task.spec().containerSpec().image()).orElse("");
+    return imageIds.stream().filter(id -> id.startsWith("sha256:" + start)).findFirst();
+  }
+
+  @Override
+  public CompletableFuture<Void> pull(Task task, Consumer<String> progress) {
+    return imageIds.isEmpty() || imageOf(task).isPresent()
+        ? super.pull(task, progress)
+        : CompletableFuture.failedFuture(EngineException.notFound("no such image"));
+  }
+
   public void fillDisk(boolean isFull) {
     fullDisk = isFull ? Optional.of("/var/lib/docker") : Optional.empty();
     // The agent then describes its node again, without waiting for its timer.
@@ -151,6 +174,7 @@ public final class ScriptedEngine extends EmbeddedEngine {
       return CompletableFuture.failedFuture(
           EngineException.refused("unknown or invalid runtime name: " + runtime));
     }
+    imageOf(task).ifPresent(id -> imagesOfTasks.put(task.id(), id));
     Runnable changed = () -> listeners.forEach(listener -> listener.changed(task.id()));
     var container =
         scripted.computeIfAbsent(
@@ -168,7 +192,13 @@ public final class ScriptedEngine extends EmbeddedEngine {
   }
 
   private TaskContainer described(TaskContainer container) {
-    return scripted.get(container.taskId()).describe(container);
+    var image =
+        Optional.ofNullable(imagesOfTasks.get(container.taskId()))
+            .map(id -> new TaskImage(id, List.of(), ""));
+    return scripted
+        .get(container.taskId())
+        .describe(container)
+        .withImage(image.or(container::image));
   }
 
   private Optional<ScriptedContainer> find(String containerId) {
