@@ -16,6 +16,7 @@ services:
     <<: *base
     environment: {REVISION: web0}
     volumes: ["./site:/data"]
+    ports: ["$PORT:80"]
     depends_on: [db]
     post_start:
       - command: sh -c 'mkdir -p /notes; echo started >>/notes/hooks'

@@ -102,6 +102,24 @@ final class ComposeSequencesTest {
           .lines()
           .toList();
 
+  /// What another tool does on the host. Each sequence gets one of these, in turn. `update` and
+  /// `crash` are scripts beside `step`, and `real-compose` is Docker Compose on both hosts.
+  private static final List<String> PHRASES_OF_OTHERS =
+      """
+      update $P-@-1
+      UP | update $P-@-1 && crash $P-@-1 | crash $P-@-1 | UP --force-recreate
+      UP | docker rm -f $P-db-1 $P-web-1 | real-compose up -d db web | skep start -d ${P}_db && sleep 8 | real-compose rm -sf db web && UP
+      UP | docker compose stop web && TAKE_PORT
+      UP | update $P-@-1 | docker compose restart @ | UP --no-recreate
+      docker stop $P-web-1 | TAKE_PORT
+      UP | real-compose up -d --no-recreate
+      docker compose down | real-compose up -d | real-compose down | UP
+      """
+          .replace("TAKE_PORT", "docker run --rm -p $PORT:80 $IMAGE:1 sh -c :")
+          .replace("UP", UP)
+          .lines()
+          .toList();
+
   private record Intended(String command, String fact) {}
 
   /// @param name of its project
@@ -122,9 +140,11 @@ final class ComposeSequencesTest {
     }
     DockerCompose.installOn(skep.host(2));
     for (var host : List.of(skep.host(1), skep.host(2))) {
-      for (var file : List.of("compose.yaml", "hooks.yaml", "once.yaml", "step")) {
+      for (var file :
+          List.of("compose.yaml", "hooks.yaml", "once.yaml", "step", "update", "crash")) {
         host.install(FILES.resolve(file), "/srv/sequences/" + file);
       }
+      host.install(DockerCompose.program(), "/srv/sequences/real-compose");
       host.exec("sh", "-ec", "docker pull $0:1; docker pull $0:2", skep.image("nginx")).ok();
     }
     skep.form();
@@ -143,7 +163,7 @@ final class ComposeSequencesTest {
 
   @Test
   @Tag("long")
-  @Timeout(value = 40, unit = TimeUnit.MINUTES)
+  @Timeout(value = 60, unit = TimeUnit.MINUTES)
   void thirty_sequences_agree() {
     compare(generated(4, 30));
   }
@@ -205,6 +225,11 @@ final class ComposeSequencesTest {
     if (seed % 3 == 0) {
       addOnce(commands, random);
     }
+    var other =
+        PHRASES_OF_OTHERS
+            .get(Math.floorMod(seed, PHRASES_OF_OTHERS.size()))
+            .replace("@", random.nextBoolean() ? "db" : "web");
+    commands.addAll(1 + random.nextInt(commands.size()), List.of(other.split(" \\| ", -1)));
     if (!commands.getLast().equals(UP)) {
       commands.add(UP);
     }

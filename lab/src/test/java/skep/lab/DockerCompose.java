@@ -13,12 +13,17 @@ final class DockerCompose {
 
   /// Makes this machine's program the host's `docker compose`. Skips the test if there is none.
   static void installOn(Host host) throws IOException {
+    host.install(program(), "/usr/local/lib/docker/cli-plugins/docker-compose");
+  }
+
+  /// This machine's program. Skips the test if there is none.
+  static Path program() throws IOException {
     var program =
         Stream.of(System.getenv("PATH").split(":", -1))
             .map(directory -> Path.of(directory, "docker-compose"))
             .filter(Files::isExecutable)
             .findFirst()
             .orElseGet(() -> abort("docker-compose is not in the path"));
-    host.install(program.toRealPath(), "/usr/local/lib/docker/cli-plugins/docker-compose");
+    return program.toRealPath();
   }
 }

@@ -1,0 +1,81 @@
+package skep.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static skep.lab.Project.eventually;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// WordPress goes from Docker Compose to skep by the printed advice, and back by the manual. Its
+/// uploads are in the `VOLUME` of its image, and its database in an anonymous volume of the file.
+@Tag("slow")
+final class ComposeTakeoverTest {
+  /// As in "Returning to Docker Compose" of `docs/deploy/in-place.md`.
+  private static final String RETURN =
+      """
+      skep down
+      skep compose uninstall
+      cat >compose.override.yaml <<END
+      services:
+        wordpress: {volumes: ["html:/var/www/html"]}
+        db: {volumes: ["mysql:/var/lib/mysql"]}
+      volumes:
+        html: {external: true, name: $(docker volume ls -qf name=blog_wordpress-html-)}
+        mysql: {external: true, name: $(docker volume ls -qf name=blog_db-mysql-)}
+      END
+      docker compose up -d
+      """;
+
+  /// Gives the image a health check that the file does not know.
+  private static final String CHECKED =
+      """
+      . ./.env; image=$REGISTRY/apps/wordpress; old=$(docker create $image)
+      docker commit -c 'HEALTHCHECK --interval=3s CMD true' $old $image; docker rm -v $old
+      """;
+
+  private final ApplicationClient client = new ApplicationClient.WordPress();
+
+  @Test
+  void wordpress_comes_and_leaves_with_its_uploads() throws IOException {
+    assumeTrue(images("missing").isEmpty(), "needs `lab/application-images fetch`");
+    var skep = Skep.onNewHosts(1);
+    try {
+      DockerCompose.installOn(skep.host(1));
+      images("push " + skep.lab().registry());
+      skep.form();
+      comeAndLeave(Project.copy(skep.lab(), Path.of("src/test/resources/projects/blog")));
+    } finally {
+      Skep.scrap(skep.lab());
+    }
+  }
+
+  private void comeAndLeave(Project blog) {
+    var node = blog.lab().host(1).address();
+    blog.type(CHECKED + "sed -i '/data:/d; s|./db:||' compose.yaml; docker compose up -d").ok();
+    client.write(blog, node);
+
+    var refusal = blog.type("skep up --in-place").stderr();
+    assertThat(refusal).contains("blog-db-1:/var/lib/mysql", "blog-wordpress-1:/var/www/html");
+    blog.type(refusal.split("`")[1]).ok();
+    assertThat(blog.type("skep compose install; skep up --in-place").ok()).doesNotContain("empty");
+    eventually(() -> client.read(node));
+    assertThat(blog.type("skep compose ps --format '{{.Service}}={{.Health}}'").ok().lines())
+        .containsExactly("db=", "wordpress=healthy");
+    blog.in("wordpress", "www-data", "echo under skep >wp-content/uploads/later");
+
+    blog.type(RETURN).ok();
+    assertThat(blog.containers("wordpress")).isEmpty();
+    eventually(() -> client.read(node));
+    assertThat(blog.type("docker exec blog-wordpress-1 cat wp-content/uploads/later").ok())
+        .isEqualTo("under skep");
+  }
+
+  private static String images(String words) {
+    var line = "./application-images " + words + " wordpress mariadb";
+    return Result.of(Operator.LIMIT, List.of(line.split(" "))).ok();
+  }
+}
