@@ -36,6 +36,9 @@ final class ImageStore {
   /// Below this size, uploading a layer again is faster than exporting an image that has it.
   private static final long EXPORT_BYTES_MIN = 4 << 20;
 
+  /// An export reads a whole image, so it pays only if it spares the upload of this share of it.
+  private static final double EXPORT_SHARE_MIN = 0.05;
+
   private final EngineImages engine;
   private final LayerCache cache;
   private final LayerSizes sizes;
@@ -120,12 +123,14 @@ final class ImageStore {
     var present = isContainerd ? storedBlobs(local) : sharedBase(local, config.layers());
     var files = new LinkedHashMap<String, Path>();
     var wanted = new ArrayList<String>();
-    for (int i = 0; i < config.layers().size(); i++) {
-      var layer = config.layers().get(i);
+    var elsewhere = new HashSet<String>();
+    local.values().forEach(elsewhere::addAll);
+    elsewhere.removeAll(present);
+    var exportable = worthExporting(config.layers(), offer.sizes(), elsewhere);
+    for (var layer : config.layers()) {
       if (!present.contains(layer) && !files.containsKey(layer) && !wanted.contains(layer)) {
-        boolean isLarge = i < offer.sizes().size() && offer.sizes().get(i) >= EXPORT_BYTES_MIN;
         var file = cache.findLayer(layer);
-        (file.isEmpty() && isLarge ? exportLayer(local, layer) : file)
+        (file.isEmpty() && exportable.contains(layer) ? exportLayer(local, layer) : file)
             .ifPresentOrElse(found -> files.put(layer, found), () -> wanted.add(layer));
       }
     }
@@ -145,6 +150,41 @@ final class ImageStore {
     } else if (repair.discardIfDamaged(engine.localTags().of(reference))) {
       throw new IOException("the image was loaded onto damaged layers; try again");
     }
+  }
+
+  /// The layers to take from the engine's other images, and not from the sender.
+  ///
+  /// @param elsewhere the layers that other images have, but that the load needs a file for
+  static Set<String> worthExporting(List<String> layers, List<Long> sizes, Set<String> elsewhere) {
+    var large = new HashSet<String>();
+    long spared = 0;
+    long total = 0;
+    for (int i = 0; i < Math.min(layers.size(), sizes.size()); i++) {
+      long size = sizes.get(i);
+      total += size;
+      if (size >= EXPORT_BYTES_MIN && elsewhere.contains(layers.get(i))) {
+        large.add(layers.get(i));
+        spared += size;
+      }
+    }
+    return spared >= total * EXPORT_SHARE_MIN ? large : Set.of();
+  }
+
+  /// The names that the configs and layers of these pushed images have in the cache.
+  Set<String> filesOf(Set<String> ids) {
+    var names = new HashSet<String>();
+    for (var id : ids) {
+      try {
+        var config = cache.read(id + ".json");
+        if (config.isPresent()) {
+          ImageConfig.parse(config.get()).layers().forEach(it -> names.add(Sha256.digits(it)));
+          names.add(id + ".json");
+        }
+      } catch (IOException _) {
+        // A damaged config expires with its layers.
+      }
+    }
+    return names;
   }
 
   /// Checks the pushed images whose layers a load would reuse.

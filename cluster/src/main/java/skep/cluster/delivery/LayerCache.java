@@ -10,8 +10,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import skep.base.AtomicFile;
 import skep.base.Directories;
 import skep.base.DiskBudget;
@@ -25,6 +27,11 @@ import skep.text.Sha256;
 /// `docker save`. A file appears only when it is complete. Thread-safe.
 final class LayerCache {
   private static final Duration LIFETIME = Duration.ofMinutes(10);
+
+  /// Edits change small layers, and another node may ask for them days later.
+  private static final long KEPT_FILE_BYTES_MAX = 64 << 20;
+
+  private static final long KEPT_BYTES_MAX = 256 << 20;
 
   private static final int CHECK_EVERY_BYTES = 4 << 20;
 
@@ -81,12 +88,26 @@ final class LayerCache {
         });
   }
 
-  /// Call these two only while no file is in use.
-  void expire() throws IOException {
+  /// Reads a small file, and leaves its lifetime as it is.
+  Optional<byte[]> read(String name) throws IOException {
+    var file = directory.resolve(name);
+    return Files.exists(file) ? Optional.of(Files.readAllBytes(file)) : Optional.empty();
+  }
+
+  /// Call this and [#clear] only while no file is in use.
+  ///
+  /// @param useful names of files, of which the latest small ones stay while the disk has room
+  void expire(Set<String> useful) throws IOException {
     var oldest = clock.instant().minus(LIFETIME);
-    for (var file : files()) {
+    var latestFirst = Comparator.comparingLong((Path file) -> -file.toFile().lastModified());
+    long room = KEPT_BYTES_MAX;
+    for (var file : files().stream().sorted(latestFirst).toList()) {
+      long size = Files.size(file);
+      boolean isKept =
+          useful.contains(file.toFile().getName()) && size <= Math.min(room, KEPT_FILE_BYTES_MAX);
+      room -= isKept ? size : 0;
       if (DiskBudget.of(directory).spareBytes(DiskUse.CACHE) < 0
-          || Files.getLastModifiedTime(file).toInstant().isBefore(oldest)) {
+          || (!isKept && Files.getLastModifiedTime(file).toInstant().isBefore(oldest))) {
         Files.delete(file);
       }
     }

@@ -384,7 +384,7 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
       if (isPrune) {
         cache.clear();
       } else {
-        cache.expire();
+        cache.expire(store.filesOf(images.pushed().keySet()));
       }
       var result = sweeper.remove(names);
       if (!result.removed().isEmpty()) {
