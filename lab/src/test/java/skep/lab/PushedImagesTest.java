@@ -33,6 +33,8 @@ final class PushedImagesTest {
   private static final String DOCKER = "docker -H unix:///run/skep/skep.sock ";
   private static final List<Integer> NODES = List.of(1, 2);
 
+  private static final int BASE_BYTES = 48 << 20;
+
   /// Logs its calls. With a variable it reports a builder outside the Engine, which the lab lacks.
   private static final String SPY =
       """
@@ -231,6 +233,88 @@ final class PushedImagesTest {
     for (int host : NODES) {
       eventually(() -> assertThat(in(host, "app", "cat /canary")).isEqualTo("whole"));
     }
+  }
+
+  @Test
+  @Order(7)
+  void the_cost_of_an_edit_does_not_grow_with_the_base() throws IOException {
+    BuildKit.installFor(home);
+    var base = new byte[BASE_BYTES];
+    new Random(2).nextBytes(base);
+    Files.write(Files.createDirectory(home.resolve("large")).resolve("base"), base);
+    operator.write("large/Dockerfile", "FROM scratch\nCOPY base /\nENV A=1\nCOPY version /\n");
+    var apart = List.<String>of();
+    var beside = List.of("nsenter", "--net=" + skep.host(4).root().resolveSibling("ns/net"));
+
+    assertThat(costOfEdit(3, apart, "first")).allMatch(bytes -> bytes > BASE_BYTES);
+    assertThat(costOfEdit(3, apart, "containerd")).allMatch(bytes -> bytes < BASE_BYTES / 8);
+
+    var _ = costOfEdit(4, apart, "other-builder");
+    assertThat(costOfEdit(4, apart, "saved").getFirst()).isGreaterThan(BASE_BYTES);
+    // The classic store sends a layer that it has neither pulled nor pushed, but only once.
+    var _ = costOfEdit(4, beside, "once");
+    assertThat(costOfEdit(4, beside, "classic")).allMatch(bytes -> bytes < BASE_BYTES / 8);
+    // About a layer that it has pushed elsewhere, the Engine asks first.
+    var elsewhere = skep.image("edited");
+    buildLarge(4, "asked");
+    skep.shell(4, "docker tag large:asked %1$s && docker push -q %1$s".formatted(elsewhere)).ok();
+    assertThat(costOfEdit(4, beside, "asked")).allMatch(bytes -> bytes < BASE_BYTES / 8);
+
+    // Until their next reports, the leader believes that the nodes have the base.
+    var removal =
+        "docker rmi -f $(docker images -q skep.local/large); find /var/lib/skep -path '*/cache/*' -type f -delete";
+    NODES.forEach(host -> skep.shell(host, removal).ok());
+    assertThat(costOfEdit(3, apart, "lost")).allMatch(bytes -> bytes > BASE_BYTES);
+
+    for (int builder : List.of(3, 4)) {
+      assertThat(skep.shell(builder, "docker images -a --digests").ok()).doesNotContain("export");
+    }
+  }
+
+  private void buildLarge(int builder, String version) {
+    var context = operator.write("large/version", version).resolveSibling(".").toString();
+    var kind = "DOCKER_BUILDKIT=" + (builder == 3 ? 1 : 0);
+    var tag = "--tag=large:" + version;
+    Result.of(
+            Operator.LIMIT,
+            List.of("env", "HOME=" + home, engine(builder), kind, "docker", "build", tag, context))
+        .ok();
+  }
+
+  /// Builds and pushes a version. Returns the bytes that the push and the copy between the nodes
+  /// have moved on the builder, and on each node.
+  ///
+  /// @param prefix of the client's command line
+  private List<Long> costOfEdit(int builder, List<String> prefix, String version) {
+    buildLarge(builder, version);
+    var hosts = List.of(builder, 1, 2);
+    var before = hosts.stream().map(this::movedBytes).toList();
+    var command = new ArrayList<>(prefix);
+    var variables = List.of("SKEP_HOST=ssh://root@" + skep.host(1).address(), engine(builder));
+    command.addAll(operator.command(variables, "image", "push", "large:" + version));
+    Result.of(Operator.LIMIT, command).ok();
+    eventually(
+        () ->
+            assertThat(skep.ok(1, "image", "ls", "--format", "{{.Name}} {{.Nodes}}"))
+                .containsPattern("large:" + version + " \\S+, "));
+    var cost =
+        hosts.stream().map(host -> movedBytes(host) - before.get(hosts.indexOf(host))).toList();
+    System.out.printf("bytes of the edit %s on the hosts %s: %s%n", version, hosts, cost);
+    return cost;
+  }
+
+  /// What a host's Engine has read and written, and what skep has written there.
+  private long movedBytes(int host) {
+    var script =
+        """
+        for pid in $(pgrep -x 'dockerd|containerd'); do grep char /proc/$pid/io; done
+        for pid in $(pgrep -x java); do grep wchar /proc/$pid/io || true; done
+        """;
+    return skep.shell(host, script)
+        .ok()
+        .lines()
+        .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+        .sum();
   }
 
   /// Builds on a host and deploys, and returns what `up` has printed.

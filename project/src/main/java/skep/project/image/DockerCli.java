@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
@@ -26,11 +27,16 @@ import skep.common.ReadingProgram;
 import skep.common.UserError;
 
 /// The user's own `docker` program, with its context, builder and logins, and a private directory
-/// for its files.
+/// for its files. The files and the temporary names of images are removed at the end, also after a
+/// signal.
 public final class DockerCli implements AutoCloseable {
+  private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(20);
+
+  private final List<String> temporaryNames = new ArrayList<>();
   private final ProjectContext context;
   private final Path directory;
-  private final Thread cleanUp = Thread.ofPlatform().unstarted(this::deleteFiles);
+  private final Thread cleanUp = Thread.ofPlatform().unstarted(this::removeTemporaries);
 
   /// @param output both streams
   record DockerResult(boolean isOk, String output) {}
@@ -108,9 +114,40 @@ public final class DockerCli implements AutoCloseable {
     return result.stdout().strip();
   }
 
-  /// Returns the file that `docker save` wrote.
-  Path save(String image) throws IOException {
-    var archive = newFile();
+  /// Returns the standard output of a short call that must succeed.
+  String output(String... arguments) throws IOException {
+    var result = runWithin(CALL_TIMEOUT, arguments);
+    if (!result.isOk()) {
+      throw new IOException("docker %s: %s".formatted(arguments[0], result.why()));
+    }
+    return result.stdout().strip();
+  }
+
+  /// Runs without content trust, which would ask a notary about temporary names.
+  ProcessResult runWithin(Duration timeout, String... arguments) throws IOException {
+    return await(
+        docker(List.of(arguments))
+            .environment(Map.of("DOCKER_CONTENT_TRUST", "0"))
+            .timeout(timeout));
+  }
+
+  /// Loads a small archive.
+  void load(Path archive) throws IOException {
+    var load = docker(List.of("load")).stdin(Redirect.from(archive.toFile()));
+    var result = await(load.timeout(CALL_TIMEOUT));
+    if (!result.isOk()) {
+      throw new IOException("docker load: " + result.why());
+    }
+  }
+
+  /// An unused name for an image.
+  synchronized String temporaryName(String repository) {
+    temporaryNames.add(repository + ":" + UUID.randomUUID());
+    return temporaryNames.getLast();
+  }
+
+  /// Lets `docker save` write to a file, and returns the file.
+  Path save(String image, Path archive) throws IOException {
     var result = await(docker(List.of("save", image)).stdout(Redirect.to(archive.toFile())));
     if (!result.isOk()) {
       throw new IOException("docker save: " + result.stderr().strip());
@@ -187,17 +224,24 @@ public final class DockerCli implements AutoCloseable {
   /// Deletes a file of [#newFile], and leaves any other.
   void discard(Path file) throws IOException {
     if (directory.equals(file.getParent())) {
-      Files.delete(file);
+      Files.deleteIfExists(file);
     }
   }
 
-  private void deleteFiles() {
+  private synchronized void removeTemporaries() {
     Directories.deleteTreeQuietly(directory);
+    if (!temporaryNames.isEmpty()) {
+      // The parents of an image are the legacy builder's cache.
+      var arguments = new ArrayList<>(List.of("rmi", "--no-prune"));
+      arguments.addAll(temporaryNames);
+      temporaryNames.clear();
+      var _ = docker(arguments).timeout(REMOVAL_TIMEOUT).uninterruptible().run();
+    }
   }
 
   @Override
   public void close() {
-    deleteFiles();
+    removeTemporaries();
     try {
       Runtime.getRuntime().removeShutdownHook(cleanUp);
     } catch (IllegalStateException exiting) {

@@ -1,17 +1,16 @@
 package skep.project.image;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import skep.base.Failures;
 import skep.client.PushedImages;
 import skep.client.TransferRequest;
-import skep.client.TransferStream;
 import skep.common.Exit;
 import skep.common.ProjectContext;
 import skep.common.UserError;
@@ -22,15 +21,12 @@ import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
 import skep.oci.ImageArchive;
 import skep.oci.ImageArchive.ArchivedImage;
-import skep.oci.ImageConfig;
 import skep.oci.LayerExchange;
 import skep.text.ByteSize;
 import skep.text.ImageName;
 
 /// Sends images to the swarm: each platform to one node, without the layers that it has.
 public final class ImagePusher {
-  private static final long PROGRESS_PERIOD_NANOS = 2_000_000_000L;
-
   private final ProjectContext context;
   private final DockerCli docker;
   private final HeldLines lines = new HeldLines();
@@ -39,16 +35,16 @@ public final class ImagePusher {
   private volatile SwarmImages swarm;
 
   private Optional<String> entrance = Optional.empty();
-  private Optional<ImageSteps> steps = Optional.empty();
-  private String sending = "";
+  private PushDisplay display;
   private int sentLayers;
   private long sentBytes;
-  private long progressNanos;
 
   /// An image for one platform on this machine.
   ///
   /// @param content empty if the swarm has it already
-  public record LocalVariant(ImageVariant variant, Optional<Content> content) {}
+  /// @param source a temporary name that keeps the image in the Engine, if `content` is partial
+  public record LocalVariant(
+      ImageVariant variant, Optional<LocalLayers> content, Optional<String> source) {}
 
   /// What a push does with the image's name.
   public enum Naming {
@@ -60,23 +56,18 @@ public final class ImagePusher {
     LATER
   }
 
-  record Content(Path archive, ImageConfig config) {}
-
   public ImagePusher(ProjectContext context, DockerCli docker) {
     this.context = context;
     this.docker = docker;
+    this.display = new PushDisplay(context, lines, Optional.empty());
     this.swarm = SwarmImages.read(context);
     swarm.requireManagersUpgraded();
   }
 
   /// Pushes are shown in the table rows of this project's services from now on.
   ImagePusher reportingFor(ComposeApp app) {
-    steps = Optional.of(new ImageSteps(context.ui(), app));
+    display = new PushDisplay(context, lines, Optional.of(new ImageSteps(context.ui(), app)));
     return this;
-  }
-
-  private void show(String step, String detail) {
-    steps.ifPresent(table -> table.show(sending, step, detail));
   }
 
   SwarmImages swarm() {
@@ -100,7 +91,9 @@ public final class ImagePusher {
           "build or pull it first");
     }
     var known = isWhole ? known(id.output()) : Optional.<LocalVariant>empty();
-    return known.isPresent() ? List.of(known.get()) : fromArchive(docker.save(name), name);
+    return known.isPresent()
+        ? List.of(known.get())
+        : new ImageExporter(docker, display).export(name, name, swarm::aboveSharedBase);
   }
 
   /// The image of the swarm that consists of this config, if a node has it.
@@ -108,7 +101,7 @@ public final class ImagePusher {
     return swarm
         .withConfig(config)
         .filter(found -> !swarm.holders(found).isEmpty())
-        .map(found -> new LocalVariant(found, Optional.empty()));
+        .map(found -> new LocalVariant(found, Optional.empty(), Optional.empty()));
   }
 
   /// Reads the image of an archive; of several, the one with this name.
@@ -117,11 +110,9 @@ public final class ImagePusher {
       var named = archive.images().stream().filter(image -> isNamed(image, name)).toList();
       var variants = new LinkedHashMap<String, LocalVariant>();
       for (var image : named.isEmpty() ? archive.images() : named) {
-        var config = image.config();
-        long size = sizes(archive, config).stream().mapToLong(Long::longValue).sum();
-        var variant =
-            new ImageVariant(config.platform(), config.digest(), config.layers(), size, List.of());
-        var local = new LocalVariant(variant, Optional.of(new Content(file, config)));
+        var layers = LocalLayers.ofArchive(file, archive, image.config());
+        var variant = layers.variant();
+        var local = new LocalVariant(variant, Optional.of(layers), Optional.empty());
         // Under one name these are versions of ARM, and the Engine's own choice comes first.
         if (variants.putIfAbsent(variant.platformName(), local) != null && named.isEmpty()) {
           throw new IOException("the archive has several images, and none is named " + name);
@@ -135,14 +126,6 @@ public final class ImagePusher {
     return image.tags().stream()
         .map(ImageName::complete)
         .anyMatch(ImageName.complete(name)::equals);
-  }
-
-  private static List<Long> sizes(ImageArchive archive, ImageConfig config) throws IOException {
-    var sizes = new ArrayList<Long>();
-    for (var layer : config.layers()) {
-      sizes.add(archive.size(layer));
-    }
-    return sizes;
   }
 
   /// The variants that some node can take.
@@ -167,11 +150,9 @@ public final class ImagePusher {
       throws IOException {
     boolean isBuilt = naming != Naming.LASTING;
     swarm = SwarmImages.read(context);
-    sending = name;
-    show("sending", "");
+    display.show(name, "sending", "");
     sentLayers = 0;
     sentBytes = 0;
-    progressNanos = System.nanoTime();
     var complete = ImageName.complete(name);
     var image = PushedImage.of(complete, variants.stream().map(LocalVariant::variant).toList());
     var intact = new HolderChecks(context, swarm, lines).intactHolders(image, isBuilt);
@@ -192,7 +173,7 @@ public final class ImagePusher {
     var summary =
         "pushed %s: %d of %d layers new, %s sent"
             .formatted(shown, sentLayers, layers, ByteSize.format(sentBytes));
-    show("sent", "");
+    display.show(name, "sent", "");
     lines.print(() -> context.line(summary));
     return pushed;
   }
@@ -200,7 +181,7 @@ public final class ImagePusher {
   private ImageVariant delivered(PushedImage image, LocalVariant local) throws IOException {
     var variant = local.variant();
     var choice =
-        new ReceiverChoice(context.pacer(), isFresh -> receivers(variant, isFresh), this::warn);
+        new ReceiverChoice(context.pacer(), isFresh -> receivers(variant, isFresh), display::warn);
     return variant.withNodes(List.of(choice.deliver(node -> sendTo(node, image, local)).id()));
   }
 
@@ -209,10 +190,6 @@ public final class ImagePusher {
       swarm = SwarmImages.read(context);
     }
     return swarm.receivers(variant, this::entrance);
-  }
-
-  private void warn(String text) {
-    lines.print(() -> context.warn(text));
   }
 
   private void sendTo(Node node, PushedImage image, LocalVariant local) throws IOException {
@@ -228,24 +205,43 @@ public final class ImagePusher {
                 variant.config(),
                 PushedImages.CONFIGS,
                 String.join(",", image.variants().stream().map(ImageVariant::config).toList())));
-    var content = content(image, local);
-    try (var stream = context.api().transfer(request)) {
-      send(stream, node, content, image.variants().size() == 1);
+    var content =
+        local.content().isPresent()
+            ? local.content().get()
+            : export(image, local, variant.layers());
+    var needed = new LinkedHashSet<String>();
+    while (true) {
+      try (var stream = context.api().transfer(request)) {
+        var exchange = new LayerExchange(stream);
+        var wanted = exchange.offer(content.config(), content.sizes());
+        if (wanted.stream().allMatch(content::has)) {
+          send(exchange, node, image, content, wanted);
+          return;
+        } else if (!needed.addAll(wanted)) {
+          throw new IOException("a layer that it needs is no longer on this machine; try again");
+        }
+      } catch (IOException e) {
+        var reason = Failures.message(e).replace(node.id(), node.name());
+        throw new IOException("node %s: %s".formatted(node.name(), reason), e);
+      }
+      // The transfer starts again after the export, for which the node would not wait.
+      boolean isMost = content.bytes(List.copyOf(needed)) > variant.size() / 2;
+      content = export(image, local, isMost ? variant.layers() : List.copyOf(needed));
     }
   }
 
-  /// Exports the image if that has not been necessary so far, or an earlier attempt has deleted the
-  /// export.
-  private Content content(PushedImage image, LocalVariant local) throws IOException {
-    var content = local.content().filter(known -> Files.exists(known.archive()));
-    if (content.isPresent()) {
-      return content.get();
-    }
-    return fromEngine(image.name(), false).stream()
-        .filter(each -> each.variant().config().equals(local.variant().config()))
-        .findFirst()
-        .flatMap(LocalVariant::content)
-        .orElseThrow(() -> new IOException("it has changed on this machine meanwhile; try again"));
+  /// Exports layers that the swarm seemed to have, or whose export an earlier attempt has deleted.
+  private LocalLayers export(PushedImage image, LocalVariant local, List<String> layers)
+      throws IOException {
+    var source = local.source().orElse(image.name());
+    return new ImageExporter(docker, display)
+            .export(image.name(), source, all -> all.stream().filter(layers::contains).toList())
+            .stream()
+            .filter(each -> each.variant().config().equals(local.variant().config()))
+            .findFirst()
+            .flatMap(LocalVariant::content)
+            .orElseThrow(
+                () -> new IOException("it has changed on this machine meanwhile; try again"));
   }
 
   private String entrance() {
@@ -255,43 +251,33 @@ public final class ImagePusher {
     return entrance.get();
   }
 
-  /// @param isOnlyVariant whether no other variant needs the archive
-  private void send(TransferStream stream, Node node, Content content, boolean isOnlyVariant)
+  private void send(
+      LayerExchange exchange,
+      Node node,
+      PushedImage image,
+      LocalLayers content,
+      List<String> wanted)
       throws IOException {
-    try {
-      var exchange = new LayerExchange(stream);
-      sendLayers(exchange, content);
-      if (isOnlyVariant) {
-        // On the node's own host, the sync after the load would write the whole export to disk.
-        docker.discard(content.archive());
-      }
-      exchange.awaitLoaded();
-    } catch (IOException e) {
-      var reason = Failures.message(e).replace(node.id(), node.name());
-      throw new IOException("node %s: %s".formatted(node.name(), reason), e);
-    }
-  }
-
-  private void sendLayers(LayerExchange exchange, Content content) throws IOException {
-    try (var archive = ImageArchive.open(content.archive())) {
-      for (var layer : exchange.offer(content.config(), sizes(archive, content.config()))) {
-        try (var in = ZstdLayers.decompressed(archive.layer(layer))) {
-          exchange.sendLayer(in, !context.api().isLocal(), this::sent);
+    var size = ByteSize.format(content.bytes(wanted));
+    try (var progress = display.begin(image.name(), "sending", "to " + node.name())) {
+      for (var layer : wanted) {
+        try (var stored = content.open(layer);
+            var in = ZstdLayers.decompressed(stored)) {
+          exchange.sendLayer(in, !context.api().isLocal(), progress::add);
         }
         sentLayers++;
       }
+      sentBytes += progress.bytes();
     }
-  }
-
-  private void sent(long bytes) {
-    sentBytes += bytes;
-    if (context.ui().hasTable()) {
-      show("sending", ByteSize.format(sentBytes));
-    } else if (!lines.isHeld()
-        && context.ui().isTerminal()
-        && System.nanoTime() - progressNanos > PROGRESS_PERIOD_NANOS) {
-      progressNanos = System.nanoTime();
-      context.line("  %s sent".formatted(ByteSize.format(sentBytes)));
+    // On the node's own host, the sync after the load would write the export to disk. The variants
+    // of an image may share an archive, though.
+    if (image.variants().size() == 1) {
+      for (var file : content.files().values()) {
+        docker.discard(file.path());
+      }
+    }
+    try (var _ = display.begin(image.name(), "loading", size + " on " + node.name())) {
+      exchange.awaitLoaded();
     }
   }
 

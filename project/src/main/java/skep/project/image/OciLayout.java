@@ -11,7 +11,7 @@ final class OciLayout {
 
   /// Unpacks `docker save`, and returns the value for `--build-context`.
   static String of(DockerCli docker, String image) throws IOException {
-    var archive = docker.save(image);
+    var archive = docker.save(image, docker.newFile());
     var directory = Files.createDirectory(archive.resolveSibling(archive.getFileName() + ".oci"));
     Files.createDirectories(directory.resolve("blobs/sha256"));
     try (var tar = new TarArchiveInputStream(Files.newInputStream(archive))) {

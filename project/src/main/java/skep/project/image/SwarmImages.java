@@ -1,5 +1,6 @@
 package skep.project.image;
 
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -102,6 +103,20 @@ public record SwarmImages(List<ImageUse> images, List<Node> nodes) {
                 .thenComparing(node -> !node.id().equals(entrance.get()))
                 .thenComparing(node -> node.managerStatus().isEmpty()))
         .toList();
+  }
+
+  /// The layers that a node will probably ask for: those above the longest base that the image
+  /// shares with one that a node has.
+  List<String> aboveSharedBase(List<String> layers) {
+    int shared =
+        images.stream()
+            .flatMap(use -> use.image().variants().stream())
+            .filter(other -> !holders(other).isEmpty())
+            .mapToInt(other -> Arrays.mismatch(layers.toArray(), other.layers().toArray()))
+            .map(index -> index < 0 ? layers.size() : index)
+            .max()
+            .orElse(0);
+    return layers.subList(shared, layers.size());
   }
 
   private long sharedLayers(Node node, ImageVariant variant) {
