@@ -20,6 +20,8 @@ import skep.project.image.BuildGraph.BuildInputs;
 /// Runs the builds of a project, each on the bases that this run has built. Used for one run.
 final class ImageBuilder {
   private static final Pattern BUILDER = Pattern.compile("(?m)^Name: +(\\S+)\\RDriver: +(\\S+)");
+  private static final String INSTALL_BUILDX =
+      "install the package docker-buildx-plugin or docker-buildx; on macOS, run `brew install docker-buildx && mkdir -p ~/.docker/cli-plugins && ln -sf $(brew --prefix)/bin/docker-buildx ~/.docker/cli-plugins/`";
 
   private final ProjectContext context;
   private final DockerCli docker;
@@ -82,6 +84,7 @@ final class ImageBuilder {
       throw new UserError(
           Exit.FAILED, "the additional_contexts of %s form a cycle".formatted(build.image()), "");
     }
+    requireBuilderFor(build, platform);
     var chain = new ArrayList<>(waiting);
     chain.add(build);
     var inputs = graph.inputs(build, platform, names.ownPlatform());
@@ -97,6 +100,25 @@ final class ImageBuilder {
     run(build, platform, inputs);
     built.put(build, platform);
     steps.show(build.image(), "built", "");
+  }
+
+  /// In the containerd store, the legacy builder takes a base's layers for the Engine's own
+  /// platform, whatever the target is.
+  private void requireBuilderFor(ComposeBuild build, String platform) throws IOException {
+    if (hasLoadFlag
+        || names.isOwn(platform)
+        || !docker.output("info", "--format", "{{.DriverStatus}}").contains("io.containerd.")) {
+      return;
+    }
+    boolean isOff =
+        context.environment().getOrDefault("DOCKER_BUILDKIT", "").matches("(?i)0|f|false");
+    throw new UserError(
+        Exit.FAILED,
+        "cannot build %s for %s without buildx: with the containerd image store, Docker's legacy builder builds correctly only for %s"
+            .formatted(build.image(), platform, names.ownPlatform()),
+        isOff
+            ? "unset DOCKER_BUILDKIT; if `docker buildx version` fails, " + INSTALL_BUILDX
+            : INSTALL_BUILDX);
   }
 
   private void run(ComposeBuild build, String platform, BuildInputs inputs) throws IOException {

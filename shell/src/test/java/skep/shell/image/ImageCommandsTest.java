@@ -32,6 +32,7 @@ final class ImageCommandsTest {
         "build --help") [ ! -e "$here/builder" ] || echo --load ;;
         "buildx inspect") cat "$here/builder" ;;
         "version --format") cat "$here/engine" ;;
+        "info --format") [ ! -e "$here/store" ] || cat "$here/store" ;;
         tag*|rmi*|pull*) echo "$*" >>"$here/log" ;;
         build*) echo "$*" >>"$here/log"; printf %s "$BUILDX_BUILDER" >"$here/used"; echo "$* TOKEN=$TOKEN" >"$here/call"; echo "step 1 says hello"; [ ! -e "$here/broken" ] ;;
         "image inspect") echo sha256:unknown ;;
@@ -251,6 +252,30 @@ final class ImageCommandsTest {
           .containsExactly("build --tag=foreign-web", "tag foreign-web ALIAS", "rmi foreign-web");
     } finally {
       Files.delete(directory.resolve("engine"));
+    }
+  }
+
+  @Test
+  void the_containerd_store_builds_for_another_platform_only_with_buildx() throws IOException {
+    var compose = "{name: colima, services: {web: {build: .}}}";
+    Files.writeString(directory.resolve("store"), "[[driver-type io.containerd.snapshotter.v1]]");
+    try {
+      Files.writeString(directory.resolve("engine"), "linux/" + SampleImages.ARCHITECTURE);
+      assertThat(dockerCalls(compose)).containsExactly("build --tag=colima-web");
+
+      Files.writeString(directory.resolve("engine"), "linux/s390x");
+      Files.writeString(directory.resolve("log"), "");
+      assertThat(skep("up -f DIR/order.yaml").exits(1).err())
+          .contains(
+              "cannot build colima-web", "only for linux/s390x", "brew install docker-buildx");
+      assertThat(directory.resolve("log")).isEmptyFile();
+
+      Files.writeString(directory.resolve("builder"), "Name: default\nDriver: docker\n");
+      assertThat(dockerCalls(compose)).contains("build --load --tag=colima-web");
+    } finally {
+      for (var file : List.of("store", "engine", "builder")) {
+        Files.deleteIfExists(directory.resolve(file));
+      }
     }
   }
 
