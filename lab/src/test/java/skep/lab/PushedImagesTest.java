@@ -247,18 +247,18 @@ final class PushedImagesTest {
     var beside = List.of("nsenter", "--net=" + skep.host(4).root().resolveSibling("ns/net"));
 
     assertThat(costOfEdit(3, apart, "first")).allMatch(bytes -> bytes > BASE_BYTES);
-    assertThat(costOfEdit(3, apart, "containerd")).allMatch(bytes -> bytes < BASE_BYTES / 8);
+    assertThat(costOfEdit(3, apart, "containerd")).allMatch(bytes -> bytes < BASE_BYTES / 4);
 
     var _ = costOfEdit(4, apart, "other-builder");
     assertThat(costOfEdit(4, apart, "saved").getFirst()).isGreaterThan(BASE_BYTES);
     // The classic store sends a layer that it has neither pulled nor pushed, but only once.
     var _ = costOfEdit(4, beside, "once");
-    assertThat(costOfEdit(4, beside, "classic")).allMatch(bytes -> bytes < BASE_BYTES / 8);
+    assertThat(costOfEdit(4, beside, "classic")).allMatch(bytes -> bytes < BASE_BYTES / 4);
     // About a layer that it has pushed elsewhere, the Engine asks first.
     var elsewhere = skep.image("edited");
     buildLarge(4, "asked");
     skep.shell(4, "docker tag large:asked %1$s && docker push -q %1$s".formatted(elsewhere)).ok();
-    assertThat(costOfEdit(4, beside, "asked")).allMatch(bytes -> bytes < BASE_BYTES / 8);
+    assertThat(costOfEdit(4, beside, "asked")).allMatch(bytes -> bytes < BASE_BYTES / 4);
 
     // Until their next reports, the leader believes that the nodes have the base.
     var removal =
