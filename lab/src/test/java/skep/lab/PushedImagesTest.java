@@ -111,7 +111,8 @@ final class PushedImagesTest {
     skep.shell(
             1, DOCKER + "service create -d --name theirs --constraint node.role==manager shop-web")
         .ok();
-    awaitVersion(1, "theirs", "four");
+    // The name of a build has followed its service through the rollback.
+    awaitVersion(1, "theirs", "three");
   }
 
   @Test
