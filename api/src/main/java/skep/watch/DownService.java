@@ -9,7 +9,9 @@ import skep.view.ServiceHealth;
 record DownService(String service, String text, String command) {
   static Optional<DownService> of(ServiceHealth row) {
     boolean isByHand = !row.stoppedByHand().isEmpty();
-    if ((!isByHand && !isDown(row)) || ForeignContainers.problem(row).isPresent()) {
+    if ((!isByHand && !isDown(row))
+        || ForeignContainers.problem(row).isPresent()
+        || ForeignContainers.missingImage(row).isPresent()) {
       return Optional.empty();
     }
     var text =

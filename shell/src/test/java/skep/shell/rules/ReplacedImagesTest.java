@@ -132,6 +132,17 @@ final class ReplacedImagesTest {
   }
 
   @Test
+  void a_start_that_waits_for_it_is_one_failure() {
+    update(NEW, 1);
+    skep("stop db").exits(0);
+    swarm.engine(3).hasImages(OLD);
+    skep("start -d db").exits(0);
+    swarm.pass(Duration.ofSeconds(5));
+
+    assertThat(skep("status").out()).contains("waits for the image").containsOnlyOnce("FAILING");
+  }
+
+  @Test
   void the_updater_can_go_back() {
     update(NEW, 1);
     update(OLD, 1);
