@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import skep.model.Deployment;
+import skep.model.Deployment.DeploymentCause;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Fields;
 import skep.model.ReleaseState;
@@ -99,12 +100,22 @@ public record RevisionInfo(
     if (!serving().isEmpty()) {
       text = "still runs " + String.join(", ", serving()) + (text.isEmpty() ? "" : "; " + text);
     }
-    var tried = deployment.map(it -> it.source().shortCommit()).orElse("");
+    var tried = takenBack().map(RevisionSource::shortCommit).orElse("");
     var rollback = rollbackText();
     if (!rollback.isEmpty() && !List.of("", source.shortCommit()).contains(tried)) {
       rollback = "%s failed; %s".formatted(tried, rollback);
     }
     return rollback.isEmpty() || text.isEmpty() ? rollback + text : rollback + ": " + text;
+  }
+
+  /// What the swarm has taken back by itself. Empty once a later deployment has judged the restored
+  /// version again, because that deployment's commit has not failed.
+  public Optional<RevisionSource> takenBack() {
+    return deployment
+        .filter(it -> source.isRollback() && it.cause() != DeploymentCause.ROLLBACK)
+        .filter(it -> it.changesServices() && it.plannedOn() != number)
+        .filter(it -> it.verdict() != DeploymentVerdict.SUCCEEDED)
+        .map(Deployment::source);
   }
 
   /// `rollback to 3`; empty if it is no rollback.

@@ -6,7 +6,6 @@ import java.util.Optional;
 import skep.client.RevisionInfo;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentCause;
-import skep.model.Deployment.DeploymentVerdict;
 import skep.model.RevisionSource;
 import skep.view.BackupText;
 import skep.view.DifferenceText;
@@ -41,12 +40,7 @@ public record ReleaseText(long number, String commit, String subject, String aut
   /// What was deployed. A release that the swarm has taken back is stored with the source to which
   /// it returned, so only its deployment knows the commit that failed.
   public static RevisionSource source(RevisionInfo release) {
-    return release
-        .deployment()
-        .filter(it -> release.source().isRollback() && it.cause() != DeploymentCause.ROLLBACK)
-        .filter(it -> it.changesServices() && it.verdict() != DeploymentVerdict.SUCCEEDED)
-        .map(Deployment::source)
-        .orElse(release.source());
+    return release.takenBack().orElse(release.source());
   }
 
   /// A change of variables keeps the code of the release before it. After a failure, services may

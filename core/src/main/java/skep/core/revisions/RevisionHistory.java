@@ -9,6 +9,7 @@ import java.util.function.BiFunction;
 import skep.core.store.ClusterState;
 import skep.model.ClusterObject;
 import skep.model.Deployment;
+import skep.model.Deployment.DeploymentCause;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.RevisionSource;
 import skep.model.Service;
@@ -109,7 +110,14 @@ public record RevisionHistory(
                 last ->
                     number(last) == number
                         && last.source().filter(RevisionSource::isRollback).isEmpty());
-    return (isPartial ? made.or(() -> named) : named.or(() -> made))
+    // Files that match what was left of a release replace the commit that failed.
+    var accepted =
+        deployments(number).stream()
+            .filter(it -> it.cause() == DeploymentCause.FILES && it.plannedOn() == number)
+            .filter(it -> it.verdict() == DeploymentVerdict.SUCCEEDED)
+            .map(Deployment::source)
+            .reduce((_, later) -> later);
+    return (isPartial ? accepted.or(() -> made).or(() -> named) : named.or(() -> made))
         .orElse(RevisionSource.NONE.withRollback(true));
   }
 
