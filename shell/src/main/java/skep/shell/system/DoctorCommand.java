@@ -458,7 +458,7 @@ final class DoctorCommand {
             context.api().isLocal()
                 ? List.<String>of()
                 : DirectHosts.of(context.api().place(), context.console().environment());
-        found.addAll(OutsideProbe.run(hosts, probes.workingPorts()));
+        found.addAll(OutsideProbe.run(hosts, probes.workingPorts(), probes::engineFix));
       } catch (IOException e) {
         found.add(Finding.unknown(DoctorCheck.OUTSIDE, "not tested: " + Failures.message(e)));
       }

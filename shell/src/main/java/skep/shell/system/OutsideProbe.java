@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Gatherers;
 import skep.client.TcpProbe;
 
@@ -16,17 +17,21 @@ final class OutsideProbe {
   private OutsideProbe() {}
 
   /// @param hosts that this machine reaches directly
-  static List<Finding> run(List<String> hosts, List<Integer> ports) {
+  /// @param knownFix of a host whose ports are closed for a known cause
+  static List<Finding> run(
+      List<String> hosts, List<Integer> ports, Function<String, Optional<String>> knownFix) {
     return hosts.isEmpty()
         ? List.of(
             Finding.unknown(
                 CHECK, "not tested: that needs a machine that reaches the swarm directly by SSH"))
         : hosts.stream()
-            .gather(Gatherers.mapConcurrent(hosts.size(), host -> test(host, ports)))
+            .gather(
+                Gatherers.mapConcurrent(
+                    hosts.size(), host -> test(host, ports, knownFix.apply(host))))
             .toList();
   }
 
-  private static Finding test(String host, List<Integer> ports) {
+  private static Finding test(String host, List<Integer> ports, Optional<String> knownFix) {
     var closed =
         ports.stream()
             .gather(
@@ -40,7 +45,8 @@ final class OutsideProbe {
         : Finding.note(
             CHECK,
             "this machine cannot reach %s of %s".formatted(closed, host),
-            "if the host is up and should serve them, allow %s in your provider's firewall and in the host's own rules"
-                .formatted(closed));
+            knownFix.orElse(
+                "if the host is up and should serve them, allow %s in your provider's firewall and in the host's own rules"
+                    .formatted(closed)));
   }
 }

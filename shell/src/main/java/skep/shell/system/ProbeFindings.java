@@ -20,6 +20,8 @@ import skep.client.ProbeReport;
 import skep.client.ProbeReport.ActiveFirewall;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.NodeAbility;
+import skep.view.NodeHealth;
 
 /// What the probes of all nodes have found. Pure.
 final class ProbeFindings {
@@ -229,9 +231,27 @@ final class ProbeFindings {
                 : "sudo iptables -P FORWARD ACCEPT, also in its saved rules");
   }
 
-  /// Replaces the guessed fix for packets that are lost where a FORWARD policy drops them.
+  /// The command that starts Docker on a host, if it was stopped there.
+  ///
+  /// @param host a name or address; one that no node has may belong to any of them
+  Optional<String> engineFix(String host) {
+    var nodes = testers.stream().map(Tester::node).toList();
+    var named =
+        nodes.stream().filter(it -> List.of(it.name(), it.address()).contains(host)).toList();
+    return (named.isEmpty() ? nodes : named)
+        .stream()
+            .filter(node -> NodeAbility.of(node) == NodeAbility.ENGINE_STOPPED)
+            .findFirst()
+            .flatMap(NodeHealth::engineFix);
+  }
+
+  /// Replaces the guessed fix where Docker is stopped, or a FORWARD policy drops the packets.
   private Finding withKnownCause(Run run, Finding failure) {
     var peer = run.probe().peer();
+    var start = engineFix(peer);
+    if (start.isPresent() && List.of(Probe.PORT, Probe.TASK).contains(run.probe().kind())) {
+      return Finding.fail(failure.check(), failure.found(), start.get());
+    }
     List<String> forwarders =
         switch (run.probe().kind()) {
           case Probe.PATH ->

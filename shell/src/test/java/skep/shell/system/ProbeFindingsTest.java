@@ -15,6 +15,7 @@ import skep.client.Probe.Result;
 import skep.client.ProbeReport;
 import skep.client.ProbeReport.ActiveFirewall;
 import skep.model.Node;
+import skep.model.NodeDescription.EngineOutage;
 import skep.shell.Views;
 import skep.shell.system.Finding.Grade;
 
@@ -89,6 +90,23 @@ class ProbeFindingsTest {
         .anyMatch(finding -> finding.found().matches("on m2, the FORWARD policy.*nftables.*"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"task", "port"})
+  void a_stopped_docker_is_blamed_in_place_of_a_firewall(String kind) {
+    var stopped =
+        M2.withDescription(M2.description().withEngineOutage(Optional.of(EngineOutage.STOPPED)));
+    var result = new Probe(kind, "m2", "app", "10.0.1.3", 80, 0).result(Result.FAILED, "timed out");
+    var report = new ProbeReport(M1.id(), "", Optional.empty(), List.of(result));
+    var probes = new ProbeFindings(List.of(M1, stopped), List.of(report));
+
+    assertThat(probes.all(List.of()))
+        .filteredOn(finding -> finding.grade() == Grade.FAIL)
+        .extracting(Finding::fix)
+        .containsExactly("on m2: sudo systemctl start docker");
+    assertThat(probes.engineFix("m1")).isEmpty();
+    assertThat(probes.engineFix("public.test")).isPresent();
+  }
+
   @Test
   void nodes_without_a_report_are_named() {
     assertThat(
@@ -104,14 +122,17 @@ class ProbeFindingsTest {
     List<Integer> ports;
     try (var server = new ServerSocket(0, 1, InetAddress.ofLiteral(hosts.getFirst()))) {
       ports = List.of(server.getLocalPort());
-      assertThat(OutsideProbe.run(hosts, ports))
+      assertThat(OutsideProbe.run(hosts, ports, _ -> Optional.empty()))
           .extracting(Finding::grade)
           .containsExactly(Grade.OK);
     }
-    assertThat(OutsideProbe.run(hosts, ports))
+    assertThat(OutsideProbe.run(hosts, ports, _ -> Optional.empty()))
         .extracting(Finding::grade)
         .containsExactly(Grade.NOTE);
-    assertThat(OutsideProbe.run(List.of(), ports))
+    assertThat(OutsideProbe.run(hosts, ports, _ -> Optional.of("start Docker")))
+        .extracting(Finding::fix)
+        .containsExactly("start Docker");
+    assertThat(OutsideProbe.run(List.of(), ports, _ -> Optional.empty()))
         .extracting(Finding::grade)
         .containsExactly(Grade.UNKNOWN);
   }
