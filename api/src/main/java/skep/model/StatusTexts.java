@@ -34,6 +34,11 @@ public final class StatusTexts {
   /// Follows the exit code in the error of a task that was killed for lack of memory.
   public static final String OUT_OF_MEMORY = "out of memory";
 
+  /// The next step if another program has a port of the host.
+  public static final String FREE_PORT =
+      "stop the program that has the port (`ss -lnp` names it), or correct the port or its address";
+
+  private static final String WITHOUT_PORT = " is started without its port on ";
   private static final String CANARY = "a canary gets ";
   private static final String AFTER_RELEASE = "after release ";
   private static final String STOPS_FIRST = " stops before its successor starts: ";
@@ -43,6 +48,9 @@ public final class StatusTexts {
       Pattern.compile(
           "(?i)no space left on device|disk quota exceeded|free disk space on that node");
 
+  private static final Pattern BIND_FAILURE =
+      Pattern.compile(
+          "port is already allocated|failed to bind (host )?port|userland proxy: listen");
   private static final Pattern VOLUMES =
       Pattern.compile("^volume (\\S+)(?: is on [^,;]+ and volume (\\S+) on )?");
   private static final Pattern DEPENDENCY = Pattern.compile("^waits for ([^\\s,]+),? ");
@@ -109,6 +117,20 @@ public final class StatusTexts {
 
   public static boolean hasNoSession(String text) {
     return text.equals(NO_SESSION);
+  }
+
+  /// Says that another program has a published port of a service in place.
+  public static String withoutPort(String service, String node, String fault) {
+    return service + WITHOUT_PORT + node + ": " + fault;
+  }
+
+  public static boolean isWithoutPort(String reason) {
+    return reason.contains(WITHOUT_PORT);
+  }
+
+  /// Whether the Engine says that it cannot open a host port.
+  public static boolean isBindFailure(String engineError) {
+    return BIND_FAILURE.matcher(engineError).find();
   }
 
   public static boolean isInvalidImageName(String engineError) {

@@ -25,6 +25,7 @@ import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.NodeAbility;
 import skep.model.ScheduleStatus;
+import skep.model.StatusTexts;
 import skep.model.TaskCause;
 import skep.model.VolumeBackup;
 import skep.model.VolumeInfo;
@@ -363,6 +364,12 @@ public final class ProblemList {
     services.stream()
         .filter(other -> awaitedServices(other).contains(name))
         .forEach(other -> affected.add(other.name()));
+    // A container that could not start has no log.
+    boolean lacksPort = ServiceSteps.lacksPort(health);
+    var advice = lacksPort ? "; " + StatusTexts.FREE_PORT : "";
+    if (ServiceSteps.isPausedByPort(health)) {
+      advice += "; `skep restart %s` resumes the update".formatted(name);
+    }
     var problem =
         new Problem(
             health.state() == ServiceState.PAUSED
@@ -372,13 +379,14 @@ public final class ProblemList {
             name,
             isBroken(health) ? Tone.BAD : Tone.WARNING,
             cause,
-            "%s %s: %s (%s)".formatted(name, verb, cause, count),
+            "%s %s: %s (%s)".formatted(name, verb, cause, count) + advice,
             health
                 .trouble()
                 .map(TaskHealth::task)
                 .filter(OomText::isFatal)
                 .map(OomText::fix)
-                .orElse((isFailing ? "skep service logs " : "skep service why ") + name),
+                .orElse(
+                    (isFailing && !lacksPort ? "skep service logs " : "skep service why ") + name),
             affected,
             ServiceSteps.of(health, reports.data()));
     add(problem, nodesBehind(problem));

@@ -113,6 +113,11 @@ public final class ProjectCheck {
     var deployment = revision.deployment().get();
     var result = deployment.outcome() + details(deployment) + deadline(deployment) + serving();
     text += screen.isPresent() ? "; " + StatusTexts.forPerson(result) : ": " + result;
+    if (screen.isPresent()
+        && (deployment.verdict() == Deployment.DeploymentVerdict.ROLLED_BACK
+            || StatusTexts.isWithoutPort(deployment.reason()))) {
+      text += ". Correct the cause and run `skep up`";
+    }
     boolean isBlamed = sheet.isCuredByRollback();
     switch (deployment.verdict()) {
       case SUCCEEDED -> sheet.add(StatusTopic.RELEASE, OK, text);

@@ -154,7 +154,11 @@ record ReleaseBlame(
     boolean isOfNewTask = release.stack().isEmpty() && failedAt.isBefore(release.since());
     var time = isOfNewTask ? release.since() : failedAt;
     boolean isBlocked = row.state() == ServiceState.PAUSED && row.service().rollout().isHeld();
+    var ports = row.service().spec().endpointSpec();
+    boolean needsSamePorts =
+        row.service().previousSpec().filter(it -> it.endpointSpec().equals(ports)).isPresent();
     return release.services().contains(row.name())
+        && !(needsSamePorts && (ServiceSteps.lacksPort(row) || ServiceSteps.isPausedByPort(row)))
         && (isBlocked || UpdateBlame.fitsUpdate(row))
         && (release.unproven().contains(row.name()) || isOnProbation(release, time))
         && row.tasks().stream()

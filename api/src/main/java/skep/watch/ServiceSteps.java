@@ -2,6 +2,7 @@ package skep.watch;
 
 import java.util.ArrayList;
 import java.util.List;
+import skep.model.StatusTexts;
 import skep.model.Task.TaskState;
 import skep.view.OomText;
 import skep.view.ProblemStep;
@@ -38,10 +39,20 @@ final class ServiceSteps {
         steps.add(StepKind.START_AGAIN.of(name));
       }
     }
-    if (!isKilled && health.state() != ServiceState.FAILING) {
+    if (lacksPort(health) || (!isKilled && health.state() != ServiceState.FAILING)) {
       steps.add(StepKind.EXPLAIN.of(name));
     }
     return steps;
+  }
+
+  static boolean lacksPort(ServiceHealth health) {
+    return health.trouble().filter(row -> StatusTexts.isBindFailure(row.error())).isPresent();
+  }
+
+  /// The pause lasts even if a later task has got the port.
+  static boolean isPausedByPort(ServiceHealth health) {
+    return health.service().rollout().isPaused()
+        && StatusTexts.isBindFailure(health.updateMessage());
   }
 
   private static boolean hasGivenUp(ServiceHealth health) {

@@ -20,6 +20,7 @@ import skep.core.urls.ReleaseEvidence.ServiceEvidence;
 import skep.model.ClusterObject;
 import skep.model.Comparison;
 import skep.model.ComposeOrder;
+import skep.model.StatusTexts;
 import skep.model.UrlCheck;
 import skep.model.UrlCheck.UrlBaseline;
 import skep.model.UrlCheck.UrlOutcome;
@@ -110,6 +111,11 @@ record ReleaseResult(
           check
               .withOutcome(reason.isEmpty() ? UrlOutcome.NO_URL : UrlOutcome.PASSED)
               .withReason(reason);
+      case ReleaseDecision.PortTaken(var reason) ->
+          check
+              .withOutcome(UrlOutcome.FAILED)
+              .withReason(reason)
+              .withHint(StatusTexts.FREE_PORT + "; then run `skep up` again");
       case WaitUntil wait
           when check.isRunning()
               && !wait.reason().isEmpty()

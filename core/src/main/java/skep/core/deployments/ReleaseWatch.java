@@ -26,6 +26,7 @@ import skep.core.urls.UrlTargets.UrlTarget;
 import skep.core.urls.UrlWatch;
 import skep.core.urls.UrlWatch.Surroundings;
 import skep.core.urls.UrlWatch.UrlProbe;
+import skep.ingress.table.IngressFacts.NodeFacts;
 import skep.ingress.table.RouteOutcomes;
 import skep.model.Canary;
 import skep.model.CanaryCounts;
@@ -84,6 +85,7 @@ public final class ReleaseWatch {
       OpenRelease release,
       List<SideCounts> counts,
       Map<Match, RouteOutcomes> counters,
+      Map<String, NodeFacts> nodes,
       Instant now) {
     var timeout = release.timeout(state);
     var members = Revisions.servicesOf(state, release.stack());
@@ -155,6 +157,7 @@ public final class ReleaseWatch {
                       it ->
                           it.name().equals(target.service())
                               && RolloutLabels.compares(it.labels())),
+              UrlTargets.takenPort(state, release.stack(), target, nodes),
               now);
       urls.add(url);
       if (hasOldTasks) {

@@ -54,11 +54,6 @@ public final class RolloutJudge {
               + "(?:: | due to |$))?"
               + "(?:the job failed: |service (?:update|rollback) paused: )?");
 
-  /// How Docker Engines say that they cannot open a host port.
-  private static final Pattern BIND_FAILURE =
-      Pattern.compile(
-          "port is already allocated|failed to bind (host )?port|userland proxy: listen");
-
   /// What counts as a success.
   public enum RolloutGoal {
     /// The current version runs wherever a version ran before.
@@ -210,13 +205,11 @@ public final class RolloutJudge {
     if (!service.rules().keepsContainer() || health.running() == health.desired()) {
       return Optional.empty();
     }
-    var hint =
-        "stop the program that has the port (`ss -lnp` names it), or correct the port or its address";
     return health.tasks().stream()
         .filter(row -> row.isFailed() && row.task().version().index() > rollout.since().index())
-        .filter(row -> BIND_FAILURE.matcher(row.error()).find() && !willRollBack(row))
+        .filter(row -> StatusTexts.isBindFailure(row.error()) && !willRollBack(row))
         .findFirst()
-        .map(row -> failed(rollout, row.name() + ": " + row.error(), hint));
+        .map(row -> failed(rollout, row.name() + ": " + row.error(), StatusTexts.FREE_PORT));
   }
 
   /// Whether the service's replicas get the old version: during a canary, or in a paused update.

@@ -35,6 +35,10 @@ public sealed interface ReleaseDecision {
       String service, String reason, String hint, Optional<UrlBaseline> baseline, boolean takesBack)
       implements ReleaseDecision {}
 
+  /// All services run, but another program has the port of a URL. The release fails, and its
+  /// versions stay, because they are not at fault.
+  record PortTaken(String reason) implements ReleaseDecision {}
+
   /// All services run, and the release is no worse.
   ///
   /// @param reason what skep saw; empty if the project has no URL

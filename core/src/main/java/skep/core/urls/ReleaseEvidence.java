@@ -76,6 +76,7 @@ public record ReleaseEvidence(
   /// @param silentSince when a task got ready that is kept from visitors for its replies
   /// @param visits the route's counters; empty if `skep.compose.compare` turns them off
   /// @param hasVisitors whether any request was counted since the new version began
+  /// @param takenPort see [UrlTargets#takenPort]
   public record UrlEvidence(
       UrlTarget target,
       boolean isRequired,
@@ -90,7 +91,8 @@ public record ReleaseEvidence(
       boolean isPending,
       Optional<Instant> silentSince,
       Optional<UrlSample> visits,
-      boolean hasVisitors) {
+      boolean hasVisitors,
+      Optional<String> takenPort) {
 
     /// Whether the URL does not count, because it has never worked and need not.
     boolean isExcused() {

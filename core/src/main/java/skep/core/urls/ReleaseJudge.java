@@ -85,9 +85,20 @@ public final class ReleaseJudge {
       return Collections.min(
           waits, Comparator.comparing(WaitUntil::cause).thenComparing(it -> it.reason().isEmpty()));
     }
-    return release.isRolledOut()
-        ? new ReleaseDecision.Succeeded(summary())
-        : new ReleaseDecision.Proceed();
+    return release.isRolledOut() ? conclude() : new ReleaseDecision.Proceed();
+  }
+
+  /// A node's report of a taken port may be out of date, so the next one decides.
+  private ReleaseDecision conclude() {
+    var reportedAt = release.startedAt().plus(REPORT_TIME);
+    for (var url : release.urls()) {
+      if (url.takenPort().isPresent() && url.isRequired() && !url.isExcused()) {
+        return now.isBefore(reportedAt)
+            ? new WaitUntil(WaitCause.URL, url.target().service(), reportedAt, "")
+            : new ReleaseDecision.PortTaken(url.takenPort().get());
+      }
+    }
+    return new ReleaseDecision.Succeeded(summary());
   }
 
   private void compareSides(ServiceEvidence service) {
@@ -281,7 +292,10 @@ public final class ReleaseJudge {
   }
 
   private String summary() {
-    var urls = release.urls().stream().filter(url -> !url.probes().isEmpty()).toList();
+    var urls =
+        release.urls().stream()
+            .filter(url -> !url.probes().isEmpty() && url.takenPort().isEmpty())
+            .toList();
     if (urls.isEmpty()) {
       return "";
     }

@@ -4,10 +4,13 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import skep.core.routing.IngressRouter;
 import skep.core.store.ClusterState;
 import skep.core.urls.WebPorts.Expectation;
+import skep.ingress.table.IngressFacts.NodeFacts;
+import skep.ingress.table.IngressFacts.PortFault;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.model.ComposeLabels;
@@ -18,6 +21,8 @@ import skep.model.RolloutLabels;
 import skep.model.RouteLabels;
 import skep.model.RouteSpec.Match;
 import skep.model.Service;
+import skep.model.StackOrigin;
+import skep.model.StatusTexts;
 
 /// Chooses the URLs by which the leader checks services: each route, or without routes the
 /// published port that looks most like a web server's.
@@ -128,6 +133,25 @@ public final class UrlTargets {
         backends);
   }
 
+  /// Says why visitors cannot reach the tasks, if the URL is a published port that another program
+  /// has on the host of a project in place. The leader's requests do not pass that port.
+  ///
+  /// @param nodes by their ids
+  public static Optional<String> takenPort(
+      ClusterState state, String stack, UrlTarget target, Map<String, NodeFacts> nodes) {
+    var site = state.object(StackOrigin.KIND, stack).flatMap(StackOrigin::inPlace);
+    return site.map(it -> nodes.get(it.nodeId())).stream()
+        .flatMap(node -> node.faults().stream())
+        .filter(it -> it.kind().equals(PortFault.IN_USE) && it.port().protocol().equals("tcp"))
+        .filter(it -> portName(it.port().port()).equals(target.name()))
+        .map(it -> StatusTexts.withoutPort(target.service(), site.orElseThrow().node(), it.text()))
+        .findFirst();
+  }
+
+  private static String portName(int published) {
+    return "port " + published;
+  }
+
   /// Where the ports' numbers say nothing, a service that others depend on is not the application.
   private static Optional<Published> bestPort(List<Service> services) {
     var dependencies =
@@ -158,7 +182,7 @@ public final class UrlTargets {
                 .anyMatch(variable -> variable.startsWith("VIRTUAL_HOST="));
     return new UrlTarget(
         service.name(),
-        "port " + port.publishedPort(),
+        portName(port.publishedPort()),
         Optional.empty(),
         port.targetPort(),
         ProbeRequest.of(port, host + ":" + port.publishedPort()),

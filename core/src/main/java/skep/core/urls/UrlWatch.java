@@ -285,6 +285,7 @@ public final class UrlWatch {
       boolean isAlone,
       boolean hasOldTasks,
       boolean comparesVisits,
+      Optional<String> takenPort,
       Instant now) {
     var usual = slowest.multipliedBy(2).plusSeconds(1);
     boolean isPending =
@@ -309,6 +310,7 @@ public final class UrlWatch {
         isPending,
         silentSince,
         comparesVisits ? Optional.of(visits) : Optional.empty(),
-        hasVisitors);
+        hasVisitors,
+        takenPort);
   }
 }

@@ -159,6 +159,7 @@ final class CanariesTest {
               release,
               List.of(new SideCounts(sum, completeAt)),
               Map.of(),
+              Map.of(),
               world.now())
           .changes()
           .forEach(draft::put);
@@ -640,7 +641,7 @@ final class CanariesTest {
     for (int i = 0; i < 80; i++) {
       var draft = new Draft(world.state());
       for (var release : OpenRelease.all(world.state())) {
-        var step = watch.step(world.state(), release, List.of(), Map.of(), world.now());
+        var step = watch.step(world.state(), release, List.of(), Map.of(), Map.of(), world.now());
         assertThat(step.probes()).isEmpty();
         assertThat(step.changes()).allMatch(it -> it.feature().level() <= level);
         step.changes().forEach(draft::put);

@@ -89,7 +89,8 @@ class ReleaseJudgeTest {
             false,
             Optional.empty(),
             Optional.of(sample(visits, seconds)),
-            !visits.equals("-"));
+            !visits.equals("-"),
+            Optional.empty());
     var evidence =
         new ReleaseEvidence(
             kind,

@@ -11,6 +11,7 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.model.ServiceSpec;
+import skep.model.StatusTexts;
 import skep.shell.kit.CommandContext;
 
 /// Waits until the host of services in place has closed or opened their published ports, because
@@ -47,8 +48,7 @@ public record InPlacePorts(CommandContext context) {
     for (var port : lasting(BlockedPort.TAKEN, RETRY_TIMEOUT, services)) {
       throw new UserError(
           Exit.FAILED,
-          "%s is started without its port on %s: %s"
-              .formatted(port.service(), port.node(), port.problem()),
+          StatusTexts.withoutPort(port.service(), port.node(), port.problem()),
           "stop that program or container, and skep opens the port by itself; or publish another port");
     }
   }

@@ -12,6 +12,7 @@ import skep.model.Comparison;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentCause;
 import skep.model.Deployment.ServiceRollout;
+import skep.model.StatusTexts;
 import skep.model.UrlCheck;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.LiveTable.RowState;
@@ -143,7 +144,9 @@ final class VisitorWait {
             .map(UrlCheck::hint)
             .filter(hint -> !hint.isEmpty())
             .orElse("see `skep logs`");
-    if (deployment.plannedOn() == 0 || deployment.cause() == DeploymentCause.ROLLBACK) {
+    if (deployment.plannedOn() == 0
+        || deployment.cause() == DeploymentCause.ROLLBACK
+        || StatusTexts.isWithoutPort(deployment.reason())) {
       return logs;
     }
     return "`skep rollback -p %s` returns to the last good release; %s"

@@ -168,6 +168,64 @@ final class InPlacePortsTest {
     in("one", start).exits(0);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_release_fails_and_stays_while_a_program_has_the_port_of_its_url(boolean isStopped)
+      throws IOException {
+    var web = "ports: ['8080:80'], command: http 80 200 ";
+    assertThat(up("one", web + "old").exits(0).out()).contains("its URL answered");
+    if (isStopped) {
+      stop("compose stop");
+    }
+    swarm.reportPortFaults(new PortFault(PublishedPort.tcp(8080), PortFault.IN_USE, "it is taken"));
+
+    var up = up("one", web + "new").exits(1);
+    assertThat(up.out() + up.err()).contains("it is taken").doesNotContain("answered", "rollback");
+    assertThat(in("one", "stack wait one").exits(1).err())
+        .contains("it is taken")
+        .doesNotContain("rollback");
+    assertThat(in("one", "status").exits(1).out())
+        .containsPattern("release +FAILING")
+        .doesNotContain("answered", "rollback");
+    swarm.pass(Duration.ofMinutes(1));
+    var task = swarm.container("one_mail").task();
+    assertThat(task.spec().containerSpec().args()).contains("new");
+
+    swarm.reportPortFaults();
+    assertThat(in("one", "up").exits(0).out()).contains("its URL answered");
+    assertThat(in("one", "status").out()).containsPattern("release +ok").doesNotContain("FAILING");
+    assertThat(swarm.container("one_mail").task().id()).isEqualTo(task.id());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"compose start, 'no'", "compose start, always", "up, 'no'", "up, always"})
+  void status_says_how_to_free_a_port_that_the_engine_cannot_open(String start, String restart)
+      throws IOException {
+    var keys = "ports: ['192.0.2.11:25:25'], restart: '%s'".formatted(restart);
+    up("one", keys).exits(0);
+    stop("compose stop");
+    swarm.engine(1).refuseStarts("Bind for 192.0.2.11:25 failed: port is already allocated");
+    write("one", keys + ", environment: [A=1]");
+    in("one", start).exits(1);
+    swarm.pass(Duration.ofSeconds(30));
+
+    for (var command : List.of("status", "why mail")) {
+      assertThat(in("one", command).out())
+          .contains("stop the program that has the port")
+          .doesNotContain("service logs", "skep rollback");
+    }
+    swarm.engine(1).refuseStarts("");
+    if (start.equals("up")) {
+      swarm.pass(Duration.ofMinutes(1));
+      assertThat(in("one", "status").out())
+          .contains("`skep restart one_mail`")
+          .doesNotContain("skep rollback");
+      in("one", "restart one_mail").exits(0);
+    }
+    in("one", "up").exits(0);
+    assertThat(in("one", "status").out()).containsPattern("release +ok").doesNotContain("FAILING");
+  }
+
   @Test
   void projects_share_a_number_on_different_addresses() throws IOException {
     up("one", "ports: ['192.0.2.11:25:25', '[2001:db8::1]:25:25', '127.0.0.1:25:25']").exits(0);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,10 @@ final class ReleaseScreensTest {
   /// @return the abbreviated commit
   private String commit(String subject, String command) throws IOException {
     bench.image(subject);
+    return commit(subject, command, "");
+  }
+
+  private String commit(String subject, String command, String otherService) throws IOException {
     bench
         .here()
         .compose(
@@ -35,8 +40,9 @@ final class ReleaseScreensTest {
                 command: %s
                 environment: {LEVEL: "${LEVEL:-0}"}
                 deploy: {update_config: {failure_action: rollback}}
+              %s
             """
-                .formatted(command));
+                .formatted(command, otherService));
     var script =
         """
         git init -q; git add .
@@ -82,6 +88,28 @@ final class ReleaseScreensTest {
         .as("the commit that would run")
         .contains("release 2 (" + good + " rollback to 1");
     assertThat(screen("rollback --to 9")).contains("project shop has no release 9");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "worker: {<<: *base}"})
+  void a_revert_is_not_called_failed_and_ends_the_failure(String added) throws IOException {
+    commit("New banner", "idle");
+    screen("up");
+    var bad = commit("Cart discount", "exit 3", added);
+    screen("up");
+    assertThat(screen("status").replaceAll("\\s+", " "))
+        .contains("FAILING", "Correct the cause and run `skep up`");
+    assertThat(bench.swarm.skep("status shop").exits(1).out()).doesNotContain("Correct the");
+    assertThat(bench.swarm.skep("releases -p shop").out()).contains(bad, "rolled back");
+
+    commit("Revert", "idle", added);
+    bench.skep("up --no-wait").exits(0);
+    assertThat(bench.swarm.skep("releases -p shop").out()).doesNotContain("failed");
+    bench.skep("up").exits(0);
+    for (var line : List.of("releases -p shop", "releases -p shop --format wide", "status shop")) {
+      assertThat(bench.swarm.skep(line).out()).doesNotContain("failed", "FAILING", bad);
+    }
+    assertThat(screen("releases") + screen("status")).doesNotContain("failed", "FAILING", bad);
   }
 
   @ParameterizedTest

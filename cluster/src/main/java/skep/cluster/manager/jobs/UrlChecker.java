@@ -120,12 +120,13 @@ public final class UrlChecker implements Store.Listener {
     if (releases.isEmpty()) {
       return;
     }
-    var counters = served.get().outcomes();
+    var facts = served.get();
+    var counters = facts.outcomes();
     var counts = sides.get();
     for (var release : releases) {
       var key = release.key();
       var watch = watches.computeIfAbsent(key, _ -> new ReleaseWatch(counters, now));
-      var step = watch.step(store.state(), release, counts, counters, now);
+      var step = watch.step(store.state(), release, counts, counters, facts.nodes(), now);
       step.probes().forEach(this::send);
       // A write fails if one of its objects has changed. The next step then decides again.
       if (!step.changes().isEmpty() && writing.add(key)) {

@@ -49,6 +49,7 @@ public final class ScriptedEngine extends EmbeddedEngine {
   private volatile boolean refusesInspections;
 
   private volatile boolean isAbsent;
+  private volatile String startError = "";
   private volatile List<String> imageIds = List.of();
 
   /// The id of each container's image, by task id.
@@ -136,6 +137,11 @@ public final class ScriptedEngine extends EmbeddedEngine {
     listeners.forEach(listener -> listener.outage(outage));
   }
 
+  /// Containers fail to start with this error from now on; an empty one ends that.
+  public void refuseStarts(String error) {
+    startError = error;
+  }
+
   /// A daemon that starts from now on finds no Engine.
   public void failToStart() {
     isAbsent = true;
@@ -210,6 +216,9 @@ public final class ScriptedEngine extends EmbeddedEngine {
 
   @Override
   public CompletableFuture<Void> start(String containerId) {
+    if (!startError.isEmpty()) {
+      return CompletableFuture.failedFuture(EngineException.refused(startError));
+    }
     var idle = find(containerId).filter(container -> !running().contains(container));
     return super.start(containerId).thenRun(() -> idle.ifPresent(ScriptedContainer::start));
   }
