@@ -37,6 +37,16 @@ final class ComposeTakeoverTest {
       docker commit -c 'HEALTHCHECK --interval=3s CMD true' $old $image; docker rm -v $old
       """;
 
+  /// Without the port and the network, which skep has.
+  private static final String TAKE_OVER =
+      """
+      skep compose uninstall
+      echo 'services: {wordpress: {image: "${REGISTRY}/apps/wordpress", network_mode: none}}' >other.yaml
+      docker compose -f other.yaml up -d
+      docker exec blog-wordpress-1 touch by-compose
+      skep compose install
+      """;
+
   private final ApplicationClient client = new ApplicationClient.WordPress();
 
   @Test
@@ -67,11 +77,51 @@ final class ComposeTakeoverTest {
         .containsExactly("db=", "wordpress=healthy");
     blog.in("wordpress", "www-data", "echo under skep >wp-content/uploads/later");
 
+    chooseBetweenTwoVersions(blog);
+
     blog.type(RETURN).ok();
     assertThat(blog.containers("wordpress")).isEmpty();
     eventually(() -> client.read(node));
     assertThat(blog.type("docker exec blog-wordpress-1 cat wp-content/uploads/later").ok())
         .isEqualTo("under skep");
+  }
+
+  /// Docker Compose takes WordPress over twice, each time with a new anonymous volume.
+  private static void chooseBetweenTwoVersions(Project blog) {
+    var later = "wp-content/uploads/later";
+    blog.type(choicesAfterTakeover(blog)[1] + "; skep up").ok();
+    assertThat(blog.in("wordpress", "test ! -e by-compose && cat " + later))
+        .isEqualTo("under skep");
+
+    var choice = choicesAfterTakeover(blog)[3];
+    // A copy that fails, as on a full disk, leaves skep's data where it is.
+    assertThat(blog.type(choice.replace("&& rmdir", "&& false && rmdir")).exit()).isNotZero();
+    blog.type(choices(blog)[3] + "; skep up").ok();
+    blog.in("wordpress", "test -e by-compose && test ! -e _data && test ! -e " + later);
+
+    // The rest of the test finds the uploads that were set aside.
+    blog.type(
+            """
+            aside=$(docker volume inspect -f '{{.Mountpoint}}' $(docker volume ls -qf name=aside-2))
+            cp -a $aside/. ${aside%-aside-2/_data}/_data
+            docker volume rm $(docker volume ls -qf name=aside)
+            """)
+        .ok();
+  }
+
+  private static String[] choicesAfterTakeover(Project blog) {
+    blog.type("docker rm -f " + blog.containers("wordpress").getFirst()).ok();
+    blog.type(TAKE_OVER).ok();
+    assertThat(blog.type("skep start wordpress").stderr())
+        .contains("anonymous volumes", "`skep up`");
+    return choices(blog);
+  }
+
+  /// The refusal of `skep up`, split at the quotes around its commands.
+  private static String[] choices(Project blog) {
+    var refusal = blog.type("skep up").stderr();
+    assertThat(refusal).contains("two versions", "skep's volume blog_wordpress-html-");
+    return refusal.substring(refusal.indexOf("two versions")).split("`", -1);
   }
 
   private static String images(String words) {

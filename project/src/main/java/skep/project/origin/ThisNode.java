@@ -3,6 +3,7 @@ package skep.project.origin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -65,6 +66,11 @@ public record ThisNode(PlanContext context) {
       }
       return; // The node has no Docker Engine, as in the demo.
     }
-    found.requireNone();
+    found.requireNone(this::engineVolumes);
+  }
+
+  private List<String> engineVolumes() {
+    var volumes = context.get(ApiPath.of("volumes")).get("Volumes").items();
+    return volumes.stream().map(it -> it.get("Name").text()).toList();
   }
 }

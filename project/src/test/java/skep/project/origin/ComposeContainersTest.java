@@ -3,8 +3,10 @@ package skep.project.origin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import skep.common.UserError;
+import skep.compose.ComposeApp;
 import skep.text.JsonText;
 
 final class ComposeContainersTest {
@@ -48,8 +50,32 @@ final class ComposeContainersTest {
             "at web:/var/www;");
   }
 
-  private static UserError refusal(String containers) {
-    return catchThrowableOfType(
-        UserError.class, ComposeContainers.of("shop", JsonText.read(containers))::requireNone);
+  @Test
+  void two_versions_give_two_choices_and_no_data_moves_under_a_running_task() {
+    var own = ComposeApp.anonymousVolume("shop_web", "/www").replace("{{.Task.Slot}}", "1");
+    var containers =
+        """
+        [{"Names": ["/web"],
+          "Labels": {"@config-hash": "1a", "@service": "web", "@container-number": "1"},
+          "Mounts": [{"Name": "%s", "Destination": "/www"}, {"Name": "%s", "Destination": "/new"}]},
+         {"Names": ["/task"], "State": "running", "Labels": {"com.docker.swarm.task.id": "t1"},
+          "Mounts": [{"Name": "%s"}]}]
+        """
+            .formatted("a".repeat(64), "b".repeat(64), own)
+            .replace("@", "com.docker.compose.");
+
+    var parts = refusal(containers, own, own + "-aside-1").hint().split("`", -1);
+
+    assertThat(parts[0]).contains("two versions", "web:/www", "a".repeat(64), own);
+    assertThat(parts[1]).contains("stop web && ", "create shop_web-new-").doesNotContain(own);
+    assertThat(parts[3])
+        .contains("stop web task && ", "create shop_web-new-")
+        .endsWith("create " + own + "-aside-2)) && docker rm web");
+    assertThat(parts[4]).contains("aside in the volume " + own + "-aside-2");
+  }
+
+  private static UserError refusal(String containers, String... volumes) {
+    var found = ComposeContainers.of("shop", JsonText.read(containers));
+    return catchThrowableOfType(UserError.class, () -> found.requireNone(() -> List.of(volumes)));
   }
 }
