@@ -285,6 +285,12 @@ public record Service(
     return Optional.ofNullable(replacedImages.get(template.containerSpec().image()));
   }
 
+  /// The short id of the image of one of its tasks, if that is not the deployed image.
+  public Optional<String> replacedImageOf(Task task) {
+    var id = task.image().filter(_ -> task.serviceId().equals(id())).map(TaskImage::id);
+    return id.filter(replacedImages::containsValue).map(TaskImage::shortId);
+  }
+
   /// Where its rollout stands, as far as the service alone tells.
   public RolloutState rollout() {
     return new RolloutState.Forms(this, Optional.empty()).state();

@@ -106,7 +106,8 @@ final class ComposeLists {
       rows.stream().map(ContainerRow::key).distinct().forEach(context::line);
     } else {
       var now = context.pacer().now();
-      var listing = ContainerRow.listing(rows, stack.name(), now, !arguments.isOn("--no-trunc"));
+      boolean isScreen = OutputFlags.isScreen(context.console(), arguments);
+      var listing = ContainerRow.listing(rows, stack.name(), now, !arguments.isOn("--no-trunc"), isScreen);
       // The default table has no use for these requests.
       if (arguments.has("--format")) {
         var origin = OriginList.of(context, stack.name());

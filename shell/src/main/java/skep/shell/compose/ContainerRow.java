@@ -244,18 +244,21 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
     return id.substring(0, Math.min(id.length(), SHORT_ID_LENGTH));
   }
 
+  private String image(boolean cuts, boolean isScreen) {
+    return task.filter(_ -> isScreen)
+        .flatMap(service::replacedImageOf)
+        .orElse(cuts ? ImageName.withoutDigest(container().image()) : container().image());
+  }
+
   private Instant createdAt() {
     return task.map(Task::createdAt).orElse(service.createdAt());
   }
 
   static Listing<ContainerRow> listing(
-      List<ContainerRow> rows, String project, Instant now, boolean cuts) {
+      List<ContainerRow> rows, String project, Instant now, boolean cuts, boolean isScreen) {
     return Listing.of(rows)
         .column("Name", ContainerRow::name)
-        .column(
-            "Image",
-            row ->
-                cuts ? ImageName.withoutDigest(row.container().image()) : row.container().image())
+        .column("Image", row -> row.image(cuts, isScreen))
         .column("Command", row -> row.command(cuts))
         .column("Service", ContainerRow::key)
         .column(

@@ -108,7 +108,9 @@ public final class TaskRows {
     var clock = OutputFlags.isIso(arguments) ? Instant.MIN : context.pacer().now();
     var ofUp = servicesOfUp(context, tasks);
     var upIds = ofUp.stream().map(Service::id).collect(Collectors.toSet());
-    OutputFlags.list(context, arguments, listing(tasks, upIds, names, clock, cuts));
+    var shown = OutputFlags.isScreen(context.console(), arguments) ? ofUp : List.<Service>of();
+    Function<Task, String> image = task -> image(task, shown, cuts);
+    OutputFlags.list(context, arguments, listing(tasks, upIds, names, image, clock, cuts));
     if (resolves) {
       ofUp.forEach(service -> warnOfHold(context, service));
     }
@@ -157,6 +159,7 @@ public final class TaskRows {
       List<Task> tasks,
       Set<String> upIds,
       Map<String, String> nodeNames,
+      Function<Task, String> image,
       Instant now,
       boolean cuts) {
     var sorted = new ArrayList<>(tasks);
@@ -173,7 +176,7 @@ public final class TaskRows {
         .column(
             "Name",
             task -> (task.id().equals(newest.get(task.name())) ? "" : " \\_ ") + task.name())
-        .column("Image", task -> image(task, cuts))
+        .column("Image", image)
         .column("Node", task -> task.nodeId().map(id -> nodeNames.getOrDefault(id, id)).orElse(""))
         .column("DesiredState", task -> OutputFlags.capital(task.desiredState().wire()))
         .column("CurrentState", task -> currentState(task, now))
@@ -181,9 +184,11 @@ public final class TaskRows {
         .column("Ports", TaskRows::ports);
   }
 
-  private static String image(Task task, boolean cuts) {
+  /// @param services those for which an updater's image is shown
+  private static String image(Task task, List<Service> services, boolean cuts) {
     var image = task.spec().containerSpec().image();
-    return cuts ? ImageName.withoutDigest(image) : image;
+    var replaced = services.stream().flatMap(it -> it.replacedImageOf(task).stream());
+    return replaced.findFirst().orElse(cuts ? ImageName.withoutDigest(image) : image);
   }
 
   private static String currentState(Task task, Instant now) {

@@ -2,7 +2,9 @@ package skep.shell.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -99,6 +101,17 @@ final class ReplacedImagesTest {
     update(NEW, 1);
 
     assertThat(skep("status").out()).contains(NOTE).doesNotContain("stopped by hand");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ps", "compose ps"})
+  void tables_for_people_show_the_image_that_runs(String line) {
+    update(NEW, 1);
+
+    var screen = new ByteArrayOutputStream();
+    swarm.onTerminal(environment, line, screen).exits(0);
+    assertThat(screen.toString(StandardCharsets.UTF_8)).containsOnlyOnce(" bbbbbbbbbbbb ");
+    assertThat(skep(line).out()).doesNotContain("bbbbbbbbbbbb");
   }
 
   @Test
