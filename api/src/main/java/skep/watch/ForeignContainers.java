@@ -2,6 +2,7 @@ package skep.watch;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import skep.model.TaskCause.CauseKind;
 import skep.view.Problem;
 import skep.view.ProblemKind;
@@ -12,23 +13,43 @@ import skep.view.Tone;
 
 /// The problem of a service in place that another tool has taken over. Only a person knows which of
 /// the two should run it, so the text names both ways out, and the fix only reads.
-final class ForeignContainers {
+public final class ForeignContainers {
+  private static final Pattern ANONYMOUS = Pattern.compile(".*-[0-9a-f]{8}\\.(\\d+|\\{\\{.*)");
+
   private ForeignContainers() {}
 
-  static Optional<Problem> problem(ServiceHealth health) {
-    return waiting(health, CauseKind.FOREIGN_CONTAINER)
-        .map(row -> problem(health, row.node(), row.task().status().cause().subjects()));
+  /// A task that cannot start, according to its node's last report.
+  public static Optional<TaskHealth> blockedTask(ServiceHealth health) {
+    return waiting(health, CauseKind.FOREIGN_CONTAINER);
   }
 
-  private static Problem problem(ServiceHealth health, String node, List<String> containers) {
+  /// Only `skep up` on the node sees the other container's anonymous volumes.
+  public static String waysOut(ServiceHealth health, TaskHealth blocked) {
+    var mounts = blocked.task().spec().containerSpec().mounts();
+    var back =
+        mounts.stream().anyMatch(it -> ANONYMOUS.matcher(it.source()).matches())
+            ? "run `skep up` in the project's directory there before you remove that container: its anonymous volumes may have newer data, and `up` shows the choices"
+            : "run `docker stop %1$s && docker rm %1$s` there, then `skep start %2$s`"
+                .formatted(containers(blocked), health.name());
+    return "To return it to skep, %s. To leave the project to that tool, run `skep down -p %s`, which keeps the data"
+        .formatted(back, health.service().stack());
+  }
+
+  public static String cause(TaskHealth blocked) {
+    return "another tool, such as Docker Compose, has taken it over with %s on %s"
+        .formatted(containers(blocked), blocked.node());
+  }
+
+  private static String containers(TaskHealth blocked) {
+    return String.join(" ", blocked.task().status().cause().subjects());
+  }
+
+  static Optional<Problem> problem(ServiceHealth health) {
+    return blockedTask(health).map(row -> problem(health, cause(row), waysOut(health, row)));
+  }
+
+  private static Problem problem(ServiceHealth health, String cause, String waysOut) {
     var name = health.name();
-    var names = String.join(" ", containers);
-    var cause =
-        "another tool, such as Docker Compose, has taken it over with %s on %s"
-            .formatted(names, node);
-    var waysOut =
-        "To return it to skep, run `docker stop %1$s && docker rm %1$s` there, then `skep start %2$s`. To leave the project to that tool, run `skep down -p %3$s`, which keeps the data"
-            .formatted(names, name, health.service().stack());
     return new Problem(
         ProblemKind.FOREIGN_CONTAINER,
         health.service().id(),

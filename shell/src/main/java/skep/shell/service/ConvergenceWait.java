@@ -1,7 +1,9 @@
 package skep.shell.service;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.Wait;
@@ -19,6 +21,7 @@ import skep.shell.kit.CommandContext;
 import skep.text.GoDuration;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
+import skep.watch.ForeignContainers;
 
 /// Waits until one service is what its spec asks for. Unlike Docker's, this wait ends.
 public final class ConvergenceWait {
@@ -35,11 +38,16 @@ public final class ConvergenceWait {
   private static final Duration POLL = Duration.ofMillis(200);
   private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(2);
 
+  /// A node tries to start a blocked task again within this time.
+  private static final Duration NODE_RETRY = Duration.ofSeconds(12);
+
   private final CommandContext context;
   private final String name;
   private final RolloutWatch watch;
   private final ProgressScreen screen;
   private final RolloutText text;
+  private final Instant began;
+  private Optional<String> firstBlockedId = Optional.empty();
   private String lastSaid = "";
   private boolean isRollbackShown;
   private boolean wasStable;
@@ -49,6 +57,7 @@ public final class ConvergenceWait {
     this.context = context;
     this.name = name;
     this.watch = watch;
+    this.began = context.pacer().now();
     this.screen =
         new ProgressScreen(
             context.console(), arguments.isOn("--quiet") || context.console().table().isPresent());
@@ -133,12 +142,31 @@ public final class ConvergenceWait {
       var message = table.isPresent() ? RolloutSteps.failure(row) : rollout.reason();
       throw new UserError(Exit.FAILED, message, RolloutSteps.hint(context.console(), row));
     }
+    if (!rollout.phase().isOver()) {
+      requireNotTakenOver(health);
+    }
     RolloutText.line(row).ifPresentOrElse(this::sayOnce, () -> show(rollout, health));
     boolean isRolledBack = state.isRollback() && !state.isUpdating() && !state.isPaused();
     if (rollout.phase().isOver() && isRolledBack) {
       screen.say("rollback: " + update.get().message());
     }
     return rollout.phase().isOver();
+  }
+
+  /// A report from before this wait may name a container that the user has just removed, so it
+  /// counts only when the node has looked again.
+  private void requireNotTakenOver(ServiceHealth health) {
+    var blocked = ForeignContainers.blockedTask(health);
+    var id = Optional.of(blocked.map(row -> row.task().id()).orElse(""));
+    firstBlockedId = firstBlockedId.or(() -> id);
+    if (blocked.isPresent()
+        && (!id.equals(firstBlockedId) || context.pacer().now().isAfter(began.plus(NODE_RETRY)))) {
+      throw new UserError(
+          Exit.FAILED,
+          name + " does not start: " + ForeignContainers.cause(blocked.get()),
+          "it starts when that container is gone. "
+              + ForeignContainers.waysOut(health, blocked.get()));
+    }
   }
 
   private void sayOnce(String line) {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.base.testing.Obeys;
 import skep.cluster.engine.Engine.EngineException;
@@ -28,7 +29,7 @@ final class ForeignContainersTest {
       """
       services:
         db: {<<: *base, environment: {LEVEL: '${LEVEL:-info}'}}
-        web: {<<: *base, depends_on: [db]}
+        web: {<<: *base, depends_on: [db], volumes: [/uploads]}
       """;
 
   @AutoClose private VirtualSwarm swarm;
@@ -98,6 +99,39 @@ final class ForeignContainersTest {
     assertThat(Operator.of(swarm, environment).attend("status").obeyed())
         .containsExactly("start shop_db");
     assertThat(swarm.running("shop_db")).hasSize(1);
+  }
+
+  @Test
+  void the_advice_for_anonymous_volumes_leads_to_the_choices_of_up() {
+    skep("start db").exits(0);
+    skep("compose stop web").exits(0);
+    var found = List.of(new ForeignContainer("shop-web-1", true));
+    swarm.engine(1).foreign("shop", "web", CompletableFuture.completedFuture(found));
+    swarm.pass(Duration.ofSeconds(25));
+
+    assertThat(List.of(skep("status").out(), skep("why web").out(), skep("start web").err()))
+        .allSatisfy(
+            text ->
+                assertThat(text)
+                    .contains("anonymous volumes", "`skep up` in the project's directory")
+                    .doesNotContain("docker rm"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 3s", "false, 15s"})
+  void start_ends_with_both_ways_out_and_works_right_after_the_removal(
+      boolean isRemoved, String limit) {
+    if (isRemoved) {
+      swarm.engine(1).remove(skep("compose ps -aq db").out().strip()).join();
+    }
+    composeRuns(true);
+
+    assertThat(skep("start db --timeout " + limit).exits(1).err())
+        .contains("docker stop shop-db-1 && docker rm shop-db-1", "skep down -p shop");
+
+    swarm.pass(Duration.ofMinutes(1));
+    swarm.engine(1).foreign("shop", "db", CompletableFuture.completedFuture(List.of()));
+    skep("start db").exits(0);
   }
 
   @Test

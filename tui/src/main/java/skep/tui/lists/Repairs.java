@@ -74,7 +74,7 @@ public final class Repairs {
           rows.health().service(problem.id()).filter(ServiceHealth::isHeld).isPresent()
               ? "`skep service why` lists the copies of its data"
               : "provide what it waits for, or let it ask for less";
-      case FOREIGN_CONTAINER -> "remove that container, or leave the project to the other tool";
+      case FOREIGN_CONTAINER -> "`skep service why` shows both ways out";
       case NODE_DOWN ->
           hasDivergedData(problem.id())
               ? "its volumes continue elsewhere; if the host returns, its data is kept to compare"
