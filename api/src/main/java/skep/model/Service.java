@@ -288,7 +288,7 @@ public record Service(
   /// The short id of the image of one of its tasks, if that is not the deployed image.
   public Optional<String> replacedImageOf(Task task) {
     var id = task.image().filter(_ -> task.serviceId().equals(id())).map(TaskImage::id);
-    return id.filter(replacedImages::containsValue).map(TaskImage::shortId);
+    return id.filter(it -> replacedImages.containsValue(it)).map(TaskImage::shortId);
   }
 
   /// Where its rollout stands, as far as the service alone tells.

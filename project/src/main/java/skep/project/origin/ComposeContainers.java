@@ -27,7 +27,9 @@ record ComposeContainers(String project, List<Value> containers, List<Value> tas
             .filter(each -> !isTask(each))
             .sorted(Comparator.comparing(ComposeContainers::name))
             .toList(),
-        listed.items().stream().filter(it -> isTask(it) && !it.get("State").text().equals("exited")).toList());
+        listed.items().stream()
+            .filter(it -> isTask(it) && !it.get("State").text().equals("exited"))
+            .toList());
   }
 
   /// @param volumes the names of the Engine's volumes, which are read only if they matter

@@ -107,7 +107,8 @@ final class ComposeLists {
     } else {
       var now = context.pacer().now();
       boolean isScreen = OutputFlags.isScreen(context.console(), arguments);
-      var listing = ContainerRow.listing(rows, stack.name(), now, !arguments.isOn("--no-trunc"), isScreen);
+      var listing =
+          ContainerRow.listing(rows, stack.name(), now, !arguments.isOn("--no-trunc"), isScreen);
       // The default table has no use for these requests.
       if (arguments.has("--format")) {
         var origin = OriginList.of(context, stack.name());
