@@ -8,8 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// A local stand-in for Adoptium: the static mirror that docs/hosts/hosts.md describes,
-/// with one JRE.
+/// A local stand-in for Adoptium: the static mirror that docs/hosts/hosts.md describes, with one
+/// JRE.
 record TemurinServer(HttpServer server) implements AutoCloseable {
 
   /// @param architecture `x64` or `aarch64`
