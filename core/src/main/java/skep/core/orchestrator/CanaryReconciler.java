@@ -3,7 +3,6 @@ package skep.core.orchestrator;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
-import skep.core.canary.Canaries;
 import skep.core.canary.Trials;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.store.ClusterState;
