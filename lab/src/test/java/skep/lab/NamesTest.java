@@ -131,11 +131,14 @@ final class NamesTest {
   @Order(Integer.MAX_VALUE) // it leaves the host dead
   void tasks_of_a_dead_host_leave_the_names() {
     create("each", "--mode global --network front");
-    var dead = new ServiceContainers(skep).address(3, "each");
+    // An earlier test has caused an election. The death of the leader would add another one to the
+    // 5 s after which a host is down.
+    int follower = skep.leader() == 3 ? 2 : 3;
+    var dead = new ServiceContainers(skep).address(follower, "each");
     BooleanSupplier isListed = () -> inside(1, "web", "lookup tasks.each").contains(dead);
     Await.within(Skep.SOON, "the task is listed", isListed);
 
-    skep.host(3).kill();
+    skep.host(follower).kill();
     long killed = System.nanoTime();
 
     Await.within(Duration.ofSeconds(6), "the task is not listed", () -> !isListed.getAsBoolean());
