@@ -45,6 +45,10 @@ public final class PushedImages {
   /// Parameter of {@link #RECEIVE}: those of all the image's variants, separated by commas.
   public static final String CONFIGS = "configs";
 
+  /// Parameter of {@link #RECEIVE}: not empty to get the progress of the load. Nodes before 0.7.0
+  /// ignore it.
+  public static final String PROGRESS = "progress";
+
   /// Parameter of {@link #PRUNE}: not empty to remove nothing.
   public static final String DRY_RUN = "dryRun";
 

@@ -26,6 +26,7 @@ import skep.text.Sha256;
 ///     sender:   the config
 ///     receiver: the layers that it lacks
 ///     sender:   these layers, each in chunks, plain or gzip
+///     receiver: if asked, how many more bytes its Engine has read, and at last 0
 ///     receiver: the end of its output, once the image is loaded
 ///
 /// @deprecated This type is internal to skep.
@@ -80,6 +81,25 @@ public final class LayerExchange {
     var out = compress && !startsWith(in, GZIP) ? new AdaptiveGzip(chunks) : chunks;
     IOUtils.copy(in, out, CHUNK_BYTES);
     out.close();
+  }
+
+  /// Waits until the receiver's Engine has read the layers, or the receiver has ended its output.
+  ///
+  /// @param read receives the bytes of each report
+  public void awaitRead(LongConsumer read) throws IOException {
+    while (true) {
+      var report = stream.in().readNBytes(Integer.BYTES);
+      int bytes = report.length < Integer.BYTES ? 0 : ByteBuffer.wrap(report).getInt();
+      if (bytes == 0) {
+        return;
+      }
+      read.accept(bytes);
+    }
+  }
+
+  /// @param bytes that the Engine has read since the last report; 0 once it has read all
+  public void reportRead(int bytes) throws IOException {
+    stream.out().write(ByteBuffer.allocate(Integer.BYTES).putInt(bytes).array());
   }
 
   /// Waits until the receiver has loaded the image.

@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import skep.base.Failures;
 import skep.client.PushedImages;
 import skep.client.PushedImages.ImageSources;
@@ -30,7 +29,7 @@ record ImageFetcher(ImageLeader leader, Transfers transfers, ImageStore store) {
   private static final int BUSY_ROUNDS_MAX = 3_600;
 
   /// @throws skep.client.ApiException when the leader does not name the holders
-  void fetch(String reference, Consumer<String> progress) throws IOException {
+  void fetch(String reference, FetchProgress progress) throws IOException {
     var failures = new LinkedHashMap<String, String>();
     for (int round = 0; round < BUSY_ROUNDS_MAX; round++) {
       var sources = leader.sources(ImageStore.id(reference));
@@ -53,14 +52,14 @@ record ImageFetcher(ImageLeader leader, Transfers transfers, ImageStore store) {
           }
         }
       }
-      progress.accept("waiting for a node that has the image");
+      progress.waiting();
       pause();
     }
     throw new IOException("all nodes that have it are busy, or their Engines do not answer");
   }
 
   private void fetchFrom(
-      String holder, String reference, ImageSources sources, Consumer<String> progress)
+      String holder, String reference, ImageSources sources, FetchProgress progress)
       throws IOException {
     var request =
         new TransferRequest(holder, PushedImages.SEND, Map.of(PushedImages.IMAGE, reference));

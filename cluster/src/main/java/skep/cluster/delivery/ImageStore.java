@@ -17,10 +17,10 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 import skep.base.Failures;
 import skep.client.PushedImages.CopyState;
 import skep.cluster.delivery.ImageRepair.StillDamaged;
+import skep.cluster.delivery.ReceiveListener.ReceiveStep;
 import skep.cluster.engine.EngineImages;
 import skep.cluster.engine.EngineImages.EngineImage;
 import skep.model.PushedImage;
@@ -107,7 +107,7 @@ final class ImageStore {
       String reference,
       Optional<String> expectedConfig,
       LayerExchange exchange,
-      Consumer<String> progress)
+      ReceiveListener listener)
       throws IOException {
     var offer = exchange.readOffer();
     var config = offer.parsed();
@@ -135,16 +135,10 @@ final class ImageStore {
       }
     }
     exchange.want(wanted);
-    for (int i = 0; i < wanted.size(); i++) {
-      var text = "copying layer %d of %d from another node".formatted(i + 1, wanted.size());
-      progress.accept(text);
-      var layer =
-          new MegabyteCounter(
-              exchange.nextLayer(), count -> progress.accept("%s: %d MB".formatted(text, count)));
-      files.put(wanted.get(i), cache.putLayer(wanted.get(i), layer));
+    for (var layer : wanted) {
+      files.put(layer, cache.putLayer(layer, exchange.nextLayer(), listener));
     }
-    progress.accept("loading the image");
-    load(reference, config, files, isContainerd);
+    load(reference, config, files, isContainerd, listener);
     if (isBaseSound) {
       repair.trust(files.keySet());
     } else if (repair.discardIfDamaged(engine.localTags().of(reference))) {
@@ -231,7 +225,11 @@ final class ImageStore {
   }
 
   private void load(
-      String reference, ImageConfig config, Map<String, Path> files, boolean isContainerd)
+      String reference,
+      ImageConfig config,
+      Map<String, Path> files,
+      boolean isContainerd,
+      ReceiveListener listener)
       throws IOException {
     var tag = engine.localTags().of(reference);
     var known = new HashMap<String, Long>();
@@ -243,7 +241,13 @@ final class ImageStore {
         sizes.of(layer).ifPresent(size -> known.put(layer, size));
       }
     }
-    loader.load(tag, config, out -> ArchiveWriter.write(out, tag, config, files, known));
+    loader.load(
+        tag,
+        config,
+        out -> {
+          ArchiveWriter.write(listener.counting(ReceiveStep.LOAD, out), tag, config, files, known);
+          listener.advanced(ReceiveStep.UNPACK, 0);
+        });
     cache.put(id(reference) + ".json", out -> out.write(config.bytes()));
   }
 
@@ -296,7 +300,7 @@ final class ImageStore {
       return Optional.empty();
     }
     try (var archive = exported(owner.get().getKey().id())) {
-      return Optional.of(cache.putLayer(layer, archive.layer(layer)));
+      return Optional.of(cache.putLayer(layer, archive.layer(layer), (_, _) -> {}));
     } catch (IOException e) {
       return Optional.empty();
     }

@@ -18,6 +18,7 @@ import skep.base.AtomicFile;
 import skep.base.Directories;
 import skep.base.DiskBudget;
 import skep.base.DiskBudget.DiskUse;
+import skep.cluster.delivery.ReceiveListener.ReceiveStep;
 import skep.cluster.engine.EngineImages.ArchiveSource;
 import skep.oci.LayerExchange;
 import skep.text.ByteSize;
@@ -71,8 +72,10 @@ final class LayerCache {
   }
 
   /// Stores a layer uncompressed, if its content matches its diff id.
-  Path putLayer(String diffId, InputStream layer) throws IOException {
-    return put(Sha256.digits(diffId), out -> LayerExchange.unpack(layer, diffId, out));
+  Path putLayer(String diffId, InputStream layer, ReceiveListener listener) throws IOException {
+    return put(
+        Sha256.digits(diffId),
+        out -> LayerExchange.unpack(layer, diffId, listener.counting(ReceiveStep.COPY, out)));
   }
 
   Path put(String name, ArchiveSource content) throws IOException {

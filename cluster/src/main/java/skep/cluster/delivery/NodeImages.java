@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -34,6 +35,7 @@ import skep.client.TransferGrant;
 import skep.client.TransferStream;
 import skep.cluster.delivery.ImageRepair.StillDamaged;
 import skep.cluster.delivery.ImageSweeper.NodeImageList;
+import skep.cluster.delivery.ReceiveListener.ReceiveStep;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.EngineImages;
 import skep.cluster.engine.EngineImages.EngineImage;
@@ -89,7 +91,11 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
     ImageSources sources(String imageId);
   }
 
-  private record Fetch(CompletableFuture<Void> done, List<Consumer<String>> listeners) {}
+  private record Fetch(CompletableFuture<Void> done, List<Consumer<String>> listeners) {
+    void tell(String text) {
+      listeners.forEach(listener -> listener.accept(text));
+    }
+  }
 
   @FunctionalInterface
   private interface Work {
@@ -174,7 +180,9 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
             exchange.want(List.of());
           } else {
             var config = Optional.of(grant.param(PushedImages.CONFIG)).filter(it -> !it.isEmpty());
-            store.receive(reference, config, exchange, _ -> {});
+            boolean isFollowed = !grant.param(PushedImages.PROGRESS).isEmpty();
+            store.receive(
+                reference, config, exchange, isFollowed ? reporter(exchange) : (_, _) -> {});
           }
           sweeper.received(id);
         });
@@ -182,6 +190,15 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
     // client names this node as a holder, or it would undo that.
     ImageStore.lock(reporting);
     reporting.unlock();
+  }
+
+  /// A client that has left does not end the load.
+  private static ReceiveListener reporter(LayerExchange exchange) {
+    return (step, bytes) -> {
+      if (step != ReceiveStep.COPY) {
+        logged("reporting a load", () -> exchange.reportRead(bytes));
+      }
+    };
   }
 
   private void check(TransferGrant grant, TransferStream stream) throws IOException {
@@ -244,12 +261,17 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
   }
 
   private void run(String reference, Fetch fetch) {
+    var progress = new FetchProgress(System::nanoTime);
+    // Repeated, because a task takes only some of the texts, and may join the fetch at any time.
+    var reports =
+        ForkJoinPool.commonPool()
+            .scheduleWithFixedDelay(
+                () -> progress.text().ifPresent(fetch::tell), 1, 1, TimeUnit.SECONDS);
     try {
       using(
           () -> {
             if (!store.has(reference)) {
-              fetcher.fetch(
-                  reference, text -> fetch.listeners().forEach(each -> each.accept(text)));
+              fetcher.fetch(reference, progress);
               requestReport();
             }
           });
@@ -261,6 +283,8 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
           "cannot get the pushed image %s: %s"
               .formatted(ImageName.withoutDigest(reference), Failures.message(e));
       fetch.done().completeExceptionally(new EngineException(kindOf(e), message));
+    } finally {
+      reports.cancel(false);
     }
   }
 

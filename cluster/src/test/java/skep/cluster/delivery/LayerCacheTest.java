@@ -55,7 +55,7 @@ class LayerCacheTest {
   void a_damaged_layer_is_removed_and_asked_for_again(@TempDir Path directory) throws IOException {
     var cache = new LayerCache(directory, InstantSource.system());
     var layer = "layer".getBytes(UTF_8);
-    var file = cache.putLayer(Sha256.digest(layer), new ByteArrayInputStream(layer));
+    var file = cache.putLayer(Sha256.digest(layer), new ByteArrayInputStream(layer), (_, _) -> {});
     assertThat(cache.findLayer(Sha256.digest(layer))).contains(file);
 
     Files.writeString(file, "");

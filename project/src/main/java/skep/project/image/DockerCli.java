@@ -30,7 +30,7 @@ import skep.common.UserError;
 /// for its files. The files and the temporary names of images are removed at the end, also after a
 /// signal.
 public final class DockerCli implements AutoCloseable {
-  private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
+  static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(20);
 
   private final List<String> temporaryNames = new ArrayList<>();

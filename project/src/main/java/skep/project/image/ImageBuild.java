@@ -72,7 +72,7 @@ public record ImageBuild(
       var pusher = new ImagePusher(context, docker).reportingFor(app);
       var references = new TreeMap<String, String>();
       for (var name : names) {
-        var variants = pusher.usable(name, pusher.fromEngine(name, true));
+        var variants = pusher.usable(name, pusher.fromEngine(name));
         references.put(name, pusher.push(name, variants, naming).reference());
       }
       return references;
@@ -159,7 +159,7 @@ public record ImageBuild(
     if (!local.containsKey(name) || !docker.hasImage(name)) {
       return List.of();
     }
-    var variants = pusher.usable(name, pusher.fromEngine(name, true));
+    var variants = pusher.usable(name, pusher.fromEngine(name));
     var reference =
         PushedImage.of(name, variants.stream().map(LocalVariant::variant).toList()).reference();
     return List.of("", reference).contains(local.get(name)) ? variants : List.of();
@@ -176,11 +176,12 @@ public record ImageBuild(
       String platform,
       boolean isLast)
       throws IOException {
-    var configs = new KnownConfigs(docker, UserDirectories.of(context.environment()).cache());
-    var fingerprint = isLast ? configs.fingerprint(name) : Optional.<String>empty();
+    var configs = new KnownConfigs(UserDirectories.of(context.environment()).cache());
+    var image = InspectedImage.read(docker, name);
+    var fingerprint = isLast ? image.fingerprint() : Optional.<String>empty();
     var known = fingerprint.flatMap(configs::config).flatMap(pusher::known);
     var variant =
-        (known.isPresent() ? List.of(known.get()) : pusher.fromEngine(name, isLast))
+        (known.isPresent() ? List.of(known.get()) : pusher.fromEngine(name, image, isLast))
             .stream()
                 .filter(each -> BuildPlatforms.isSame(each.variant().platformName(), platform))
                 .findFirst()

@@ -6,10 +6,12 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import skep.base.Failures;
 import skep.project.image.ImagePusher.LocalVariant;
+import skep.text.Sha256;
 import skep.view.SafeText;
 
 /// Reads an image from the builder's Engine: only the layers that are needed, or else all of it by
-/// `docker save`.
+/// `docker save`. Ending that early would not help, because the classic store first writes all
+/// layers, and both stores send them in the order of their digests.
 record ImageExporter(DockerCli docker, PushDisplay display) {
   /// For temporary images. No registry can have this host name.
   static final String REPOSITORY = "skep.invalid/export";
@@ -22,11 +24,10 @@ record ImageExporter(DockerCli docker, PushDisplay display) {
   /// @param name the image's name for the user
   /// @param source its name in the Engine
   /// @param needed chooses from the image's diff ids
-  List<LocalVariant> export(String name, String source, UnaryOperator<List<String>> needed)
+  List<LocalVariant> export(
+      String name, String source, InspectedImage image, UnaryOperator<List<String>> needed)
       throws IOException {
-    var partial =
-        InspectedImage.read(docker, source)
-            .flatMap(image -> partial(name, image, needed.apply(image.layers())));
+    var partial = partial(name, image, needed.apply(image.layers()));
     var variants = partial.isPresent() ? List.of(partial.get()) : whole(name, source);
     display.show(name, "exported", "");
     return variants;
@@ -39,7 +40,9 @@ record ImageExporter(DockerCli docker, PushDisplay display) {
   }
 
   private Optional<LocalVariant> partial(String name, InspectedImage image, List<String> wanted) {
-    if (image.bytes() < PARTIAL_BYTES_MIN || wanted.containsAll(image.layers())) {
+    if (!Sha256.isDigest(image.id())
+        || image.bytes() < PARTIAL_BYTES_MIN
+        || wanted.containsAll(image.layers())) {
       return Optional.empty();
     }
     var subject = image.root().isPresent() ? "new layers" : "layers that Docker has not pushed yet";

@@ -79,21 +79,18 @@ public final class ImagePusher {
   }
 
   /// Reads an image of the local Engine.
-  ///
+  public List<LocalVariant> fromEngine(String name) throws IOException {
+    return fromEngine(name, InspectedImage.read(docker, name), true);
+  }
+
   /// @param isWhole whether no other platform is added to it. Then an image that the swarm has is
   ///   recognized without an export, if the Engine's id is the config's digest
-  public List<LocalVariant> fromEngine(String name, boolean isWhole) throws IOException {
-    var id = docker.run("image", "inspect", "--format", "{{.Id}}", name);
-    if (!id.isOk()) {
-      throw new UserError(
-          Exit.FAILED,
-          "docker cannot read %s on this machine: %s".formatted(name, id.output()),
-          "build or pull it first");
-    }
-    var known = isWhole ? known(id.output()) : Optional.<LocalVariant>empty();
+  List<LocalVariant> fromEngine(String name, InspectedImage image, boolean isWhole)
+      throws IOException {
+    var known = isWhole ? known(image.id()) : Optional.<LocalVariant>empty();
     return known.isPresent()
         ? List.of(known.get())
-        : new ImageExporter(docker, display).export(name, name, swarm::aboveSharedBase);
+        : new ImageExporter(docker, display).export(name, name, image, swarm::aboveSharedBase);
   }
 
   /// The image of the swarm that consists of this config, if a node has it.
@@ -203,6 +200,8 @@ public final class ImagePusher {
                 image.reference(),
                 PushedImages.CONFIG,
                 variant.config(),
+                PushedImages.PROGRESS,
+                "1",
                 PushedImages.CONFIGS,
                 String.join(",", image.variants().stream().map(ImageVariant::config).toList())));
     var content =
@@ -234,8 +233,13 @@ public final class ImagePusher {
   private LocalLayers export(PushedImage image, LocalVariant local, List<String> layers)
       throws IOException {
     var source = local.source().orElse(image.name());
+    var inspected = InspectedImage.read(docker, source);
     return new ImageExporter(docker, display)
-            .export(image.name(), source, all -> all.stream().filter(layers::contains).toList())
+            .export(
+                image.name(),
+                source,
+                inspected,
+                all -> all.stream().filter(layers::contains).toList())
             .stream()
             .filter(each -> each.variant().config().equals(local.variant().config()))
             .findFirst()
@@ -258,7 +262,6 @@ public final class ImagePusher {
       LocalLayers content,
       List<String> wanted)
       throws IOException {
-    var size = ByteSize.format(content.bytes(wanted));
     try (var progress = display.begin(image.name(), "sending", "to " + node.name())) {
       for (var layer : wanted) {
         try (var stored = content.open(layer);
@@ -276,7 +279,10 @@ public final class ImagePusher {
         docker.discard(file.path());
       }
     }
-    try (var _ = display.begin(image.name(), "loading", size + " on " + node.name())) {
+    try (var progress = display.begin(image.name(), "loading", "on " + node.name())) {
+      exchange.awaitRead(progress::add);
+    }
+    try (var _ = display.begin(image.name(), "unpacking", "on " + node.name())) {
       exchange.awaitLoaded();
     }
   }

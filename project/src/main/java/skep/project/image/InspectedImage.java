@@ -1,8 +1,12 @@
 package skep.project.image;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import skep.common.Exit;
+import skep.common.UserError;
 import skep.text.JsonText;
 import skep.text.Sha256;
 import skep.text.Value;
@@ -13,8 +17,14 @@ import skep.text.Value;
 /// @param layers diff ids, base first
 /// @param root the image's index or manifest, which the containerd store tells since Docker 28
 /// @param driver the name of the storage driver, if the Engine tells it
+/// @param fingerprint identifies all of the config that containers can tell
 record InspectedImage(
-    String id, List<String> layers, long bytes, Optional<StoredBlob> root, String driver) {
+    String id,
+    List<String> layers,
+    long bytes,
+    Optional<StoredBlob> root,
+    String driver,
+    Optional<String> fingerprint) {
 
   /// A file in the containerd store.
   record StoredBlob(String digest, long size) {
@@ -23,24 +33,37 @@ record InspectedImage(
     }
   }
 
-  /// Empty if `docker` is another program that only resembles Docker's client.
-  static Optional<InspectedImage> read(DockerCli docker, String name) {
+  /// All fields are empty if `docker` is another program that only resembles Docker's client.
+  ///
+  /// @throws UserError if the Engine has no such image
+  static InspectedImage read(DockerCli docker, String name) throws IOException {
+    var result = docker.runWithin(DockerCli.CALL_TIMEOUT, "image", "inspect", name);
+    if (!result.isOk()) {
+      throw new UserError(
+          Exit.FAILED,
+          "docker cannot read %s on this machine: %s".formatted(name, result.why()),
+          "build or pull it first");
+    }
     try {
-      return JsonText.read(docker.output("image", "inspect", name)).items().stream()
-          .map(InspectedImage::parsed)
-          .filter(image -> Sha256.isDigest(image.id()))
-          .findFirst();
-    } catch (IOException | IllegalArgumentException _) {
-      return Optional.empty();
+      var images = JsonText.read(result.stdout()).items();
+      return parsed(images.isEmpty() ? Value.nothing() : images.getFirst());
+    } catch (IllegalArgumentException _) {
+      return parsed(Value.nothing());
     }
   }
 
   private static InspectedImage parsed(Value image) {
+    var layers = image.at("RootFS.Layers").texts();
+    var content =
+        Value.list(List.of("RootFS", "Config", "Created", "Os", "Architecture"), image::get);
     return new InspectedImage(
         image.get("Id").text(),
-        image.at("RootFS.Layers").texts(),
+        layers,
         image.get("Size").number(),
         Optional.of(image.get("Descriptor")).filter(Value::isPresent).map(StoredBlob::of),
-        image.at("GraphDriver.Name").text());
+        image.at("GraphDriver.Name").text(),
+        layers.isEmpty()
+            ? Optional.empty()
+            : Optional.of(Sha256.hex(JsonText.write(content).getBytes(UTF_8))));
   }
 }

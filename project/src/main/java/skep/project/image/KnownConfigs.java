@@ -1,7 +1,5 @@
 package skep.project.image;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,24 +7,11 @@ import java.util.List;
 import java.util.Optional;
 import skep.base.AtomicFile;
 import skep.base.Directories;
-import skep.text.Sha256;
 
 /// The config digests of the latest builds. The containerd store tells them only in `docker save`,
 /// and its image ids change with each build's attestation. A lost entry only costs an export.
-record KnownConfigs(DockerCli docker, Path directory) {
+record KnownConfigs(Path directory) {
   private static final int ENTRIES_MAX = 200;
-
-  /// All of the config that containers can tell.
-  private static final String CONTENT =
-      "{{json .RootFS}} {{json .Config}} {{.Created}} {{.Os}}/{{.Architecture}}";
-
-  /// Identifies what the local image contains; empty if the Engine does not tell its layers.
-  Optional<String> fingerprint(String image) throws IOException {
-    var content = docker.run("image", "inspect", "--format", CONTENT, image);
-    return content.isOk() && content.output().contains("\"Layers\"")
-        ? Optional.of(Sha256.hex(content.output().getBytes(UTF_8)))
-        : Optional.empty();
-  }
 
   Optional<String> config(String fingerprint) {
     return lines().stream()

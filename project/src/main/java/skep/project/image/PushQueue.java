@@ -15,10 +15,6 @@ import skep.project.image.ImagePusher.Naming;
 
 /// Exports and pushes images while the caller builds the next. One export and one push run at a
 /// time, in order, so a layer that two images share is sent once.
-///
-/// The export is the slow part: with 1 MB of 250 MB changed, `docker save` takes about 70 % of the
-/// time after the build. Ending it early does not help, because the classic store first writes all
-/// layers, and both stores send them in the order of their digests.
 final class PushQueue implements AutoCloseable {
   private final ImagePusher pusher;
   private final Naming naming;

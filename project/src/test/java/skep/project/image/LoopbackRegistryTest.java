@@ -32,7 +32,12 @@ final class LoopbackRegistryTest {
   void open() throws IOException {
     var image =
         new InspectedImage(
-            Sha256.digest(CONFIG), List.of(Sha256.digest(LAYER)), 1000, Optional.empty(), "");
+            Sha256.digest(CONFIG),
+            List.of(Sha256.digest(LAYER)),
+            1000,
+            Optional.empty(),
+            "",
+            Optional.empty());
     uploads = new UploadedBlobs(image, () -> Files.createTempFile(directory, "", ""));
     registry = LoopbackRegistry.open(uploads);
   }

@@ -96,7 +96,7 @@ public final class ImageCommands {
               name,
               arguments.has("--input")
                   ? fromFile(docker, Path.of(arguments.text("--input")), name)
-                  : pusher.fromEngine(ImageName.complete(name), true));
+                  : pusher.fromEngine(ImageName.complete(name)));
       if (arguments.isOn(DRY_RUN)) {
         var all = variants.stream().map(LocalVariant::variant).toList();
         context.line(

@@ -31,7 +31,6 @@ final class PartialExportTest {
       cd "${0%/*}" || exit
       echo "$1" >>calls
       case "$1 $2 $3" in
-        "image inspect --format") echo sha256:unknown ;;
         "image inspect"*) cat inspected ;;
         context*) cat host ;;
         tag*) echo "$3" >>names ;;
@@ -112,6 +111,7 @@ final class PartialExportTest {
 
     assertThat(run.out()).contains("1 of 2 layers new");
     assertThat(run.err()).isEmpty();
+    assertThat(Files.readAllLines(directory.resolve("calls"))).containsOnlyOnce("image");
     assertThat(Files.size(directory.resolve("exported"))).isLessThan(BASE.length() / 10);
   }
 
