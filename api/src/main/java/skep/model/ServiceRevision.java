@@ -18,8 +18,8 @@ import skep.model.ClusterObject.Version;
 /// @param source absent for other changes than those of `skep up` and rollbacks
 /// @param untrusted present until the version has succeeded. The newest revision without it is the
 ///   service's last good version
-/// @param bad present if a rollback has left the version while it was blamed or had failed. Such a
-///   version is also untrusted
+/// @param bad present if the release that brought this version was left while it was blamed or had
+///   failed. A version that was left with it is also untrusted
 @Json
 public record ServiceRevision(
     @Json.Property("ID") String id,
@@ -82,7 +82,17 @@ public record ServiceRevision(
   public ServiceRevision asBad() {
     var mark = Optional.of(true);
     return new ServiceRevision(
-        id, version, createdAt, serviceId, number, stackNumber, spec, bytes, source, mark, mark);
+        id,
+        version,
+        createdAt,
+        serviceId,
+        number,
+        stackNumber,
+        spec,
+        bytes,
+        source,
+        untrusted,
+        mark);
   }
 
   /// A revision that has succeeded.
@@ -134,7 +144,7 @@ public record ServiceRevision(
 
   public ServiceRevision withSpec(ServiceSpec other) {
     var next = of(serviceId, number, stackNumber, createdAt, other).withSource(source);
-    return isBad() ? next.asBad() : next.withTrust(isTrusted());
+    return (isBad() ? next.asBad() : next).withTrust(isTrusted());
   }
 
   public ServiceRevision withSource(Optional<RevisionSource> other) {

@@ -2,6 +2,7 @@ package skep.core.revisions;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import skep.core.store.ClusterState;
@@ -44,7 +45,7 @@ public final class BadReleases {
     long current = numbers.getLast();
     var source = history.source(current);
     var target = new Releases(history).rollbackTarget().filter(number -> number < current);
-    if (source.isRollback() || target.isEmpty()) {
+    if (source.isRollback() || target.isEmpty() || undoesUpdater(history, target.get())) {
       return Optional.empty();
     }
     long good = target.get();
@@ -85,6 +86,20 @@ public final class BadReleases {
     return changed.isEmpty() ? Optional.empty() : Optional.of(release);
   }
 
+  /// Whether a rollback returns to an image that an updater has replaced. The updater's image may
+  /// have migrated the data.
+  private static boolean undoesUpdater(RevisionHistory history, long target) {
+    return history.members().stream()
+        .flatMap(member -> history.at(member, target).stream())
+        .anyMatch(
+            old ->
+                history
+                    .state()
+                    .service(old.serviceId())
+                    .flatMap(service -> service.replacedImage(old.spec().taskTemplate()))
+                    .isPresent());
+  }
+
   private static Optional<Deployment> lastDeployment(
       ClusterState state, String stack, long number) {
     return RevisionTrust.deployments(state, stack).reversed().stream()
@@ -92,35 +107,39 @@ public final class BadReleases {
         .findFirst();
   }
 
-  /// Marks the version that a rollback or a deployment leaves, if it is part of a current release
-  /// that is blamed or has failed.
+  /// Marks the current release if it is blamed or has failed, and a rollback or a deployment has
+  /// changed a service. If that service was no part of the release, the release's own versions stay
+  /// trusted, because the change may be their cure.
   ///
   /// @param service as it was before
   /// @param blamedAt the revision of the state in which the release was blamed; 0 if it is not
   public static void leave(Draft draft, Service service, long blamedAt) {
     var state = draft.state();
-    var stored = Revisions.lastStored(state, service);
-    if (stored.isEmpty() || !state.managersWithout(Feature.BAD_RELEASES).isEmpty()) {
+    var left =
+        Revisions.lastStored(state, service)
+            .filter(
+                last ->
+                    state.service(service.id()).stream()
+                        .anyMatch(next -> !Revisions.isSame(last.spec(), next.spec())));
+    if (left.isEmpty() || !state.managersWithout(Feature.BAD_RELEASES).isEmpty()) {
       return;
     }
-    var last = stored.get();
-    boolean isCurrent =
+    var own = left.get();
+    var newest =
         Revisions.group(state, service).stream()
             .flatMap(member -> Revisions.lastStored(state, member).stream())
-            .allMatch(other -> other.stackNumber() <= last.stackNumber());
+            .max(Comparator.comparingLong(ServiceRevision::stackNumber))
+            .filter(other -> other.stackNumber() > own.stackNumber());
+    var marked = newest.orElse(own);
     boolean hasFailed =
-        !last.isTrusted()
-            && lastDeployment(state, service.stack(), last.stackNumber())
+        newest.isEmpty()
+            && !own.isTrusted()
+            && lastDeployment(state, service.stack(), own.stackNumber())
                 .filter(deployment -> deployment.verdict() == DeploymentVerdict.FAILED)
                 .isPresent();
-    boolean isLeft =
-        state.service(service.id()).stream()
-            .anyMatch(next -> !Revisions.isSame(last.spec(), next.spec()));
-    if (isCurrent
-        && isLeft
-        && last.source().filter(RevisionSource::isRollback).isEmpty()
-        && (hasFailed || (blamedAt > 0 && last.version().index() <= blamedAt))) {
-      draft.put(last.asBad());
+    boolean isBlamed = blamedAt > 0 && (marked.isBad() || marked.version().index() <= blamedAt);
+    if ((hasFailed || isBlamed) && marked.source().filter(RevisionSource::isRollback).isEmpty()) {
+      draft.put(newest.isPresent() ? marked.asBad() : marked.asBad().withTrust(false));
     }
   }
 
@@ -129,7 +148,7 @@ public final class BadReleases {
     return Revisions.stored(state, service.id()).reversed().stream()
         .filter(revision -> Revisions.isSame(revision.spec(), target))
         .findFirst()
-        .filter(ServiceRevision::isBad)
+        .filter(revision -> revision.isBad() && !revision.isTrusted())
         .map(bad -> "revision %d of %s turned out bad".formatted(bad.number(), service.name()));
   }
 }

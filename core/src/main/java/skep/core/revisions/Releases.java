@@ -20,7 +20,7 @@ public final class Releases {
   private final RevisionHistory history;
   private final List<Long> numbers;
 
-  /// Those with a version that was marked as bad, and earlier ones that are alike.
+  /// Those that were marked as bad, and earlier ones that are alike and have the marked service.
   private final List<Long> bad;
 
   /// Newest first.
@@ -33,11 +33,7 @@ public final class Releases {
     this.numbers = history.numbers();
     long onTrial =
         history.members().stream().flatMap(this::onTrial).min(Long::compare).orElse(Long.MAX_VALUE);
-    var marked = numbers.stream().filter(this::hasBadVersion).toList();
-    this.bad =
-        numbers.stream()
-            .filter(it -> marked.stream().anyMatch(mark -> it <= mark && history.isAlike(it, mark)))
-            .toList();
+    this.bad = numbers.stream().filter(this::isBad).toList();
     this.succeeded =
         numbers.reversed().stream()
             .filter(number -> number < onTrial && history.hasSucceeded(number))
@@ -45,10 +41,13 @@ public final class Releases {
             .toList();
   }
 
-  private boolean hasBadVersion(long number) {
+  private boolean isBad(long number) {
     return history.members().stream()
-        .flatMap(member -> history.at(member, number).stream())
-        .anyMatch(ServiceRevision::isBad);
+        .filter(member -> history.at(member, number).isPresent())
+        .flatMap(List::stream)
+        .filter(ServiceRevision::isBad)
+        .map(history::number)
+        .anyMatch(mark -> number <= mark && history.isAlike(number, mark));
   }
 
   /// The stack's revisions with versions of this service that have not replaced the one that

@@ -32,7 +32,7 @@ public record RevisionHistory(
     return new RevisionHistory(state, members.toList(), true);
   }
 
-  private long number(ServiceRevision revision) {
+  long number(ServiceRevision revision) {
     return isStack ? revision.stackNumber() : revision.number();
   }
 

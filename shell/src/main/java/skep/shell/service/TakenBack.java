@@ -3,12 +3,17 @@ package skep.shell.service;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import skep.client.ApiPath;
 import skep.client.RevisionInfo;
 import skep.client.RouteInfo;
+import skep.common.Exit;
+import skep.common.UserError;
+import skep.common.Wait;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentCause;
 import skep.model.Deployment.DeploymentVerdict;
+import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
 import skep.project.stack.Stacks;
@@ -21,9 +26,13 @@ final class TakenBack {
   /// For so long after the swarm has taken a release back, errors may still be that release's.
   private static final Duration AFTERMATH = Duration.ofMinutes(1);
 
+  private static final Duration POLL = Duration.ofMillis(500);
+
   private TakenBack() {}
 
   /// The last good release, if the swarm has returned to it by itself and it works.
+  ///
+  /// @throws UserError if that release does not come up, since an older one is no likely cure
   static Optional<RevisionInfo> runningGood(
       CommandContext context, String stack, List<RevisionInfo> revisions) {
     var last = revisions.getLast();
@@ -41,23 +50,65 @@ final class TakenBack {
     }
     var now = context.pacer().now();
     var end = last.deployment().flatMap(Deployment::endedAt).orElse(now);
-    return end.plus(AFTERMATH).isAfter(now) || works(context, stack) ? good : Optional.empty();
+    if (!end.plus(AFTERMATH).isAfter(now) && fails(context, stack)) {
+      return Optional.empty();
+    }
+    requireRunning(context, stack, good.get());
+    return good;
   }
 
-  private static boolean works(CommandContext context, String stack) {
-    var services = context.list(Service.class, Stacks.servicesOf(stack));
-    var tasks = context.list(Task.class, Stacks.tasksOf(stack));
+  private static boolean fails(CommandContext context, String stack) {
     var routes = context.list(RouteInfo.class, ApiPath.of("skep", "routes"));
-    for (var service : services) {
-      var own = tasks.stream().filter(task -> task.serviceId().equals(service.id())).toList();
-      var health = ServiceHealth.of(service, own, List.of(), context.pacer().now());
-      if (health.state() == ServiceState.FAILING
-          || routes.stream()
-              .filter(route -> route.serviceId().equals(service.id()))
-              .anyMatch(route -> route.state().equals(RouteInfo.FAILING))) {
-        return false;
-      }
+    return health(context, stack).stream()
+        .anyMatch(
+            health ->
+                health.state() == ServiceState.FAILING
+                    || routes.stream()
+                        .filter(route -> route.serviceId().equals(health.service().id()))
+                        .anyMatch(route -> route.state().equals(RouteInfo.FAILING)));
+  }
+
+  /// Waits, because the tasks of the good release may still be starting.
+  private static void requireRunning(CommandContext context, String stack, RevisionInfo good) {
+    Supplier<List<String>> read =
+        () ->
+            health(context, stack).stream()
+                .filter(TakenBack::isDown)
+                .map(ServiceHealth::name)
+                .toList();
+    List<String> down;
+    try {
+      down =
+          new Wait(context.pacer(), AFTERMATH, POLL)
+              .found(() -> Optional.of(read.get()).filter(List::isEmpty), read);
+    } catch (InterruptedException _) {
+      throw UserError.interrupted("interrupted", "nothing was changed");
     }
-    return true;
+    if (!down.isEmpty()) {
+      throw new UserError(
+          Exit.FAILED,
+          "skep has already returned %s to its last good release, %s, but %s does not run; nothing was changed"
+              .formatted(stack, good.name(), down.getFirst()),
+          "`skep status -p %s` shows the cause; to go further back, name a release with --to"
+              .formatted(stack));
+    }
+  }
+
+  private static boolean isDown(ServiceHealth health) {
+    return !health.service().spec().runsToEnd()
+        && (health.state() == ServiceState.FAILING
+            || (health.running() == 0 && !health.state().isSettled()));
+  }
+
+  private static List<ServiceHealth> health(CommandContext context, String stack) {
+    var nodes = context.list(Node.class, ApiPath.of("nodes"));
+    var tasks = context.list(Task.class, Stacks.tasksOf(stack));
+    return context.list(Service.class, Stacks.servicesOf(stack)).stream()
+        .map(
+            service -> {
+              var own = tasks.stream().filter(it -> it.serviceId().equals(service.id())).toList();
+              return ServiceHealth.of(service, own, nodes, context.pacer().now());
+            })
+        .toList();
   }
 }

@@ -80,10 +80,14 @@ final class BadReleasesTest {
   }
 
   private void crash() {
+    crash("shop_web");
+  }
+
+  private void crash(String service) {
     for (int i = 0; i < 2; i++) {
-      var container = swarm.container("shop_web");
+      var container = swarm.container(service);
       container.run("exit 1");
-      swarm.awaitContainer("shop_web", List.of(container));
+      swarm.awaitContainer(service, List.of(container));
     }
   }
 
@@ -117,6 +121,42 @@ final class BadReleasesTest {
     deploy(3);
 
     assertThat(skep("rollback --dry-run").out()).contains("to revision 1:");
+  }
+
+  @Test
+  void a_blamed_release_is_passed_over_after_a_change_of_another_service() throws IOException {
+    deploy(1, 2);
+    crash();
+    project.compose(
+        SHOP.formatted("http 80 200 v2", "")
+            .replace("*base, vol", "*base, environment: [A=1], vol"));
+    skep("up").exits(0);
+
+    assertThat(skep("releases").out())
+        .containsPattern("\n2 .*turned out bad")
+        .containsOnlyOnce("turned out bad");
+    assertThat(skep("rollback --dry-run").out()).contains("to revision 1:");
+
+    // The other service was the cure, so release 3 is a good one.
+    swarm.pass(Duration.ofMinutes(2));
+    deploy(4);
+    assertThat(skep("rollback --dry-run").out()).contains("to revision 3:");
+  }
+
+  @Test
+  void a_release_is_not_bad_because_of_a_service_that_it_never_had() throws IOException {
+    deploy(1, 2);
+    for (int version = 1; version <= 2; version++) {
+      var worker = "  worker: {<<: *base, environment: [V=%d]}\nvolumes: {data".formatted(version);
+      project.compose(SHOP.formatted("http 80 200 v2", "").replace("volumes: {data", worker));
+      skep("up").exits(0);
+    }
+    crash("shop_worker");
+    skep("rollback").exits(0);
+
+    assertThat(skep("releases").out())
+        .containsPattern("\n4 .*turned out bad")
+        .containsOnlyOnce("turned out bad");
   }
 
   @Test
@@ -204,13 +244,35 @@ final class BadReleasesTest {
     skep("up").exits(1);
 
     for (int i = 0; i < 2; i++) {
+      var start = swarm.now();
       assertThat(skep("rollback").exits(0).out())
           .contains("The last good release of shop, 2, already runs", "--to");
+      assertThat(swarm.now()).isBefore(start.plusSeconds(5));
       assertThat(version()).isEqualTo("v2");
       swarm.pass(Duration.ofMinutes(2));
     }
     skep("rollback --to 1").exits(0);
     assertThat(version()).isEqualTo("v1");
+  }
+
+  @Test
+  void a_rollback_fails_if_the_release_to_which_skep_has_returned_does_not_run()
+      throws IOException {
+    deploy(1, 2);
+    var takenBack = "update_config: {failure_action: rollback, monitor: 5s}";
+    project.compose(SHOP.formatted("exit 1", takenBack));
+    skep("up").exits(1);
+    swarm.engine(1).refuseStarts("the schema is newer");
+    swarm.container("shop_web").run("exit 1");
+    swarm.pass(Duration.ofSeconds(1));
+
+    var rollback = skep("rollback").exits(1);
+
+    assertThat(rollback.out()).doesNotContain("already runs");
+    assertThat(rollback.err()).contains("shop_web does not run", "skep status -p shop", "--to");
+    swarm.engine(1).refuseStarts("");
+    swarm.pass(Duration.ofMinutes(5));
+    assertThat(version()).isEqualTo("v2");
   }
 
   @ParameterizedTest

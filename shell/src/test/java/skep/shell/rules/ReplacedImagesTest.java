@@ -37,6 +37,7 @@ final class ReplacedImagesTest {
 
   @AutoClose private VirtualSwarm swarm;
   @TempDir private Path directory;
+  private ComposeDirectory project;
   private Map<String, String> environment = Map.of();
 
   @BeforeEach
@@ -44,7 +45,7 @@ final class ReplacedImagesTest {
     swarm = new VirtualSwarm("manager", "manager");
     swarm.shareFiles(3);
     swarm.engine(3).hasImages(OLD, NEW);
-    var project = ComposeDirectory.create(directory.toRealPath(), "shop").compose(SERVICES);
+    project = ComposeDirectory.create(directory.toRealPath(), "shop").compose(SERVICES);
     environment = Map.of("HOME", "/nowhere", "PWD", project.path().toString());
     skep("up --in-place").exits(0);
   }
@@ -138,6 +139,20 @@ final class ReplacedImagesTest {
     update(NEW, 1);
     for (int count = 0; count < 3; count++) {
       swarm.awaitContainer("shop_db", List.of()).run("exit 1");
+      swarm.pass(Duration.ofSeconds(2));
+    }
+
+    assertThat(skep("status").exits(1).out()).doesNotContain("skep rollback");
+  }
+
+  @Test
+  void no_rollback_is_advised_that_would_undo_it_after_up_has_taken_it() throws IOException {
+    update(NEW, 1);
+    project.compose(
+        SERVICES.replace("restart: always", "image: 'registry.test/app:2'").replace("red", "blue"));
+    skep("up").exits(0);
+    for (int count = 0; count < 3; count++) {
+      swarm.awaitContainer("shop_web", List.of()).run("exit 1");
       swarm.pass(Duration.ofSeconds(2));
     }
 
