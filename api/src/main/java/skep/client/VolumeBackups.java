@@ -136,6 +136,7 @@ public final class VolumeBackups {
   /// @param sizeBytes of its files; absent if restic has not stored it, see {@link #SIZE_OF}
   /// @param lastGood present if retention was stopped when it was made: the short ID of the last
   ///   snapshot before the change
+  /// @param isIncomplete whether it lacks data of a file that is mounted by itself
   @Json
   public record BackupSnapshot(
       @Json.Property("ID") String id,
@@ -145,7 +146,8 @@ public final class VolumeBackups {
       @Json.Property("Planned") boolean isPlanned,
       @Json.Property("Swarm") String swarm,
       @Json.Property("SizeBytes") Optional<Long> sizeBytes,
-      @Json.Property("LastGood") Optional<String> lastGood) {
+      @Json.Property("LastGood") Optional<String> lastGood,
+      @Json.Property("Incomplete") boolean isIncomplete) {
     /// The beginning of the restic tag that holds [#lastGood].
     public static final String LAST_GOOD_TAG = "last-good=";
 
@@ -156,6 +158,18 @@ public final class VolumeBackups {
       volumes = Fields.list(volumes);
       sizeBytes = Fields.option(sizeBytes);
       lastGood = Fields.option(lastGood);
+    }
+
+    public BackupSnapshot(
+        String id,
+        Instant takenAt,
+        List<String> volumes,
+        boolean isDump,
+        boolean isPlanned,
+        String swarm,
+        Optional<Long> sizeBytes,
+        Optional<String> lastGood) {
+      this(id, takenAt, volumes, isDump, isPlanned, swarm, sizeBytes, lastGood, false);
     }
 
     public BackupSnapshot(
@@ -181,7 +195,15 @@ public final class VolumeBackups {
 
     public BackupSnapshot withSizeBytes(long bytes) {
       return new BackupSnapshot(
-          id, takenAt, volumes, isDump, isPlanned, swarm, Optional.of(bytes), lastGood);
+          id,
+          takenAt,
+          volumes,
+          isDump,
+          isPlanned,
+          swarm,
+          Optional.of(bytes),
+          lastGood,
+          isIncomplete);
     }
 
     /// Reads [#lastGood] from restic's tags.

@@ -90,14 +90,21 @@ public record ProjectBackup(BackupOptions options, List<String> excluded) {
   ///
   /// @param labels of the mount's service
   public static boolean isStoredIn(String directory, Mount bind, Map<String, String> labels) {
+    return pathIn(directory, bind, labels).isPresent();
+  }
+
+  /// The path of a bind mount's data below a directory, without links, if it [#isStoredIn] that.
+  public static Optional<String> pathIn(String directory, Mount bind, Map<String, String> labels) {
     Value real;
     try {
       real = JsonText.read(labels.getOrDefault(REAL_PATHS_LABEL, "{}")).get(bind.source());
     } catch (IllegalArgumentException _) {
-      return false;
+      return Optional.empty();
     }
-    return DataMounts.isWithin(bind.source(), directory)
-        && (!real.isPresent() || DataMounts.isWithin(real.text(), directory));
+    var path = real.isPresent() ? real.text() : bind.source();
+    return DataMounts.isWithin(bind.source(), directory) && DataMounts.isWithin(path, directory)
+        ? Optional.of(path.substring(directory.length()).replaceFirst("^/", ""))
+        : Optional.empty();
   }
 
   /// The names under which a mount can be excluded.

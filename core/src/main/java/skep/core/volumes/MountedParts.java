@@ -59,8 +59,7 @@ public record MountedParts(Service service, List<String> volumes) {
       return mount.source().equals(volume) ? Optional.of(subpath(mount)) : Optional.empty();
     }
     return InPlaceVolumes.hostDirectory(volume)
-        .filter(directory -> ProjectBackup.isStoredIn(directory, mount, service.labels()))
-        .map(directory -> mount.source().substring(directory.length()).replaceFirst("^/", ""));
+        .flatMap(directory -> ProjectBackup.pathIn(directory, mount, service.labels()));
   }
 
   /// The part of its volume that a mount shows; empty for all of it.

@@ -10,8 +10,8 @@ import skep.common.UserInterface;
 import skep.model.BackupRetention;
 import skep.view.SafeText;
 
-/// A snapshot that retention distrusts, because the data shrank or was replaced before it was made.
-/// Every way to restore decides with this.
+/// A snapshot that is incomplete, or that retention distrusts because the data shrank or was
+/// replaced before it was made. Every way to restore decides with this.
 ///
 /// @param lastGood absent if the repository has no earlier snapshot of the volume
 /// @param goodUntil the latest point in time that selects `lastGood`
@@ -33,7 +33,7 @@ public record SnapshotDoubt(
         hold.flatMap(BackupRetention::lastGood)
             .flatMap(id -> positionOf(id, all))
             .filter(good -> good < position);
-    if (held.isEmpty() && snapshot.lastGood().isEmpty()) {
+    if (held.isEmpty() && snapshot.lastGood().isEmpty() && !snapshot.isIncomplete()) {
       return Optional.empty();
     }
     var good = held.or(() -> snapshot.lastGood().flatMap(id -> positionOf(id, all)));
@@ -42,7 +42,8 @@ public record SnapshotDoubt(
     for (int i = position - 1; i >= 0 && lastGood.isEmpty(); i--) {
       var earlier = all.get(i);
       if (earlier.swarm().equals(snapshot.swarm()) && earlier.volumes().contains(volume)) {
-        if (good.isPresent() ? i <= good.get() : earlier.lastGood().isEmpty()) {
+        if (!earlier.isIncomplete()
+            && (good.isPresent() ? i <= good.get() : earlier.lastGood().isEmpty())) {
           lastGood = Optional.of(earlier);
         } else {
           firstDoubted = earlier;
@@ -52,9 +53,10 @@ public record SnapshotDoubt(
     var reason =
         held.isPresent()
             ? hold.orElseThrow().hold()
-            : "the data had shrunk or was replaced"
-                + BackupRetention.SINCE
-                + snapshot.lastGood().orElseThrow();
+            : snapshot
+                .lastGood()
+                .map(id -> "the data had shrunk or was replaced" + BackupRetention.SINCE + id)
+                .orElse("it has a mounted file without its SQLite WAL, or only a link to the file");
     return Optional.of(
         new SnapshotDoubt(snapshot, reason, lastGood, firstDoubted.takenAt().minusSeconds(1)));
   }

@@ -245,6 +245,33 @@ final class FileBackupsTest {
   }
 
   @Test
+  void a_snapshot_without_a_wal_is_restored_only_by_choice() throws IOException {
+    backedUp("wal");
+    swarm.pass(Duration.ofMinutes(1));
+    project.write("app.db", WAL_MODE);
+    skep("backup").exits(1);
+    skep("down").exits(0);
+    Files.delete(file);
+
+    var refused = skep("up --restore").exits(9).err();
+    assertThat(refused).contains("may lack data", "WAL");
+    assertThat(file).doesNotExist();
+
+    skep("up --restore " + refused.replaceFirst("(?s).*?(--restore-at \\S+),.*", "$1")).exits(0);
+    assertThat(file).hasContent("rows");
+  }
+
+  @Test
+  void an_absolute_link_that_stays_in_its_directory_is_backed_up_with_it() throws IOException {
+    write("inside", "'./site:/site', './site/app.db:/app.db'").write("site/v2/app.db", "rows");
+    var site = project.path().resolve("site");
+    Files.createSymbolicLink(site.resolve("app.db"), site.resolve("v2/app.db"));
+    skep("up --in-place").exits(0);
+
+    skep("backup --verify").exits(0);
+  }
+
+  @Test
   void a_sqlite_file_passes_if_the_backup_has_the_directory_of_its_wal() throws IOException {
     write("whole", "'./site:/site', './app.db:/site/app.db'")
         .write("site/closed.db", WAL_MODE)

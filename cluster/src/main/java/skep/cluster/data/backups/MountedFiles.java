@@ -16,8 +16,7 @@ import skep.spec.ProjectVolume;
 /// Decides whether a backup has the data of the files that are mounted by themselves. It reads the
 /// backup's content, so it judges a new copy and a restored snapshot of any age alike.
 ///
-/// Locks would not tell, because a killed program leaves a WAL and no lock. The check follows the
-/// upload, so that the other volumes keep their snapshots.
+/// Locks would not tell, because a killed program leaves a WAL and no lock.
 final class MountedFiles {
   private static final int LEAVES_VOLUME = 3;
 

@@ -3,6 +3,7 @@ package skep.cluster.data.backups;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -186,9 +187,19 @@ record RepositoryBackup(
     var expected = new BackupRetention("", Long.MAX_VALUE, volumes, "", List.of());
     var lastGood =
         order.previous().flatMap(previous -> RetentionGuard.lastGood(run, previous, expected));
-    var summary = restic.backUp(directory, order, takenAt, lastGood);
-    // After the upload, so that one incomplete file does not cost the other data its backup.
-    MountedFiles.requireWhole(directory, order);
+    var gap = Optional.<IOException>empty();
+    try {
+      MountedFiles.requireWhole(directory, order);
+    } catch (InterruptedIOException e) {
+      throw e;
+    } catch (IOException e) {
+      gap = Optional.of(e);
+    }
+    // One incomplete file does not cost the other data its backup.
+    var summary = restic.backUp(directory, order, takenAt, lastGood, gap.isPresent());
+    if (gap.isPresent()) {
+      throw gap.get();
+    }
     var result =
         run.failed("")
             .withTakenAt(Optional.of(takenAt))

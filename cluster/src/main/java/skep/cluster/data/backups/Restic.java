@@ -37,6 +37,7 @@ final class Restic {
 
   private static final String OWN_TAG = "skep";
   private static final String DUMP_TAG = "dump";
+  private static final String INCOMPLETE_TAG = "incomplete";
   private static final String VOLUME_TAG = "volume=";
   private static final String PLAN_TAG = "plan=";
 
@@ -181,7 +182,11 @@ final class Restic {
   ///
   /// @param lastGood present if this snapshot may lack data
   ResticSummary backUp(
-      CopyDirectory directory, BackupOrder order, Instant takenAt, Optional<String> lastGood)
+      CopyDirectory directory,
+      BackupOrder order,
+      Instant takenAt,
+      Optional<String> lastGood,
+      boolean isIncomplete)
       throws IOException {
     var run = order.run();
     var words = new ArrayList<>(List.of("backup", "--json", "--quiet", "--tag=" + OWN_TAG));
@@ -196,6 +201,9 @@ final class Restic {
       words.add("--tag=" + PLAN_TAG + order.volume());
     }
     lastGood.ifPresent(id -> words.add("--tag=" + BackupSnapshot.LAST_GOOD_TAG + id));
+    if (isIncomplete) {
+      words.add("--tag=" + INCOMPLETE_TAG);
+    }
     words.add(".");
     var output = new Programs.BoundedOutput();
     var exit = whenUnlocked(directory::run, output, words);
@@ -276,7 +284,8 @@ final class Restic {
         found.tags().stream().anyMatch(tag -> tag.startsWith(PLAN_TAG)),
         found.hostname(),
         found.summary().map(ResticSummary::bytes),
-        BackupSnapshot.lastGoodOf(found.tags()));
+        BackupSnapshot.lastGoodOf(found.tags()),
+        found.tags().contains(INCOMPLETE_TAG));
   }
 
   /// The snapshot with its size. For one without a summary, restic reads all its directories.
