@@ -314,12 +314,15 @@ public final class Agent {
     }
   }
 
+  /// An outage lasts until the Engine has described itself once. Until then the node has no
+  /// platform and no Engine labels, and would seem to violate the constraints of its tasks.
   private NodeDescription withOwnParts(NodeDescription given) {
+    boolean isDescribed = !given.engine().engineVersion().isEmpty();
     return given
         .withHostname(given.hostname().isEmpty() ? config.hostname() : given.hostname())
         .withDataPath(overlay.dataPath().map(path -> path.at(config.dataPath())))
         .withTlsInfo(tlsInfo)
-        .withEngineOutage(runner.outage())
+        .withEngineOutage(isDescribed ? runner.outage() : runner.outage().or(given::engineOutage))
         .withHeapBytes(config.heapBytes())
         .withSkepVersion(config.skepVersion())
         .withLevel(Feature.LEVEL);

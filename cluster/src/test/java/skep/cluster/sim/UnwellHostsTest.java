@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.core.requests.ControlRequest;
 import skep.core.routing.IngressRouter;
 import skep.model.ComposeLabels;
@@ -164,6 +166,27 @@ class UnwellHostsTest {
     engine(node).setHung(false);
     run(90);
     assertThat(web().updateStatus().orElseThrow().state()).isEqualTo("completed");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'Replicated':{'Replicas':3}", "'Global':{}"})
+  void a_daemon_that_starts_beside_a_hung_engine_keeps_its_constrained_tasks(String replicas) {
+    mode = replicas;
+    placement = "'Constraints':['node.platform.os==linux']";
+    var node = start();
+    var before = live().stream().map(Task::id).toList();
+    var host = requireNonNull(cluster.hosts().get(node.hostname()));
+    engine(node).setHung(true);
+    run(30);
+    host.die(false);
+    host.start();
+    run(60);
+
+    engine(node).setHung(false);
+    run(30);
+
+    assertThat(ability(node)).isEqualTo(NodeAbility.ANY_WORK);
+    assertThat(live()).extracting(Task::id).isEqualTo(before);
   }
 
   @Test

@@ -18,9 +18,12 @@ final class ConstraintEnforcer {
 
   /// Paused nodes keep their tasks, as in Swarm. So does a node whose Engine does not answer: after
   /// a restart of its daemon, its description lacks the Engine's labels.
-  static boolean evicts(Node node, Task task) {
+  static boolean appliesTo(Node node) {
     return node.spec().availability() == Availability.ACTIVE
-        && node.description().engineOutage().isEmpty()
-        && !Constraint.allMet(task.spec().placement().constraints(), node);
+        && node.description().engineOutage().isEmpty();
+  }
+
+  static boolean evicts(Node node, Task task) {
+    return appliesTo(node) && !Constraint.allMet(task.spec().placement().constraints(), node);
   }
 }

@@ -74,9 +74,8 @@ public final class GlobalReconciler implements Reconciler {
   }
 
   private static boolean mayStay(Service service, Node node) {
-    return switch (node.spec().availability()) {
-      case ACTIVE -> service.rollout().isHeld() || NodeFitness.meetsConstraints(service, node);
-      case PAUSE, DRAIN -> true;
-    };
+    return !ConstraintEnforcer.appliesTo(node)
+        || service.rollout().isHeld()
+        || NodeFitness.meetsConstraints(service, node);
   }
 }
