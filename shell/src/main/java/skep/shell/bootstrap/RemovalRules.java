@@ -88,6 +88,25 @@ final class RemovalRules {
         "name its node with --node ID, or use --node none if it has none");
   }
 
+  /// Whether the removal of a host is that of `node`, whose identity the host has or had. A copy of
+  /// the host may have taken that identity over.
+  ///
+  /// @param hasLeft whether the host is known to be in no swarm
+  /// @throws UserError while two hosts have the identity
+  static boolean removesNode(String shownName, boolean hasLeft, NodeRow node) {
+    if (hasLeft) {
+      return !node.isReady();
+    }
+    if (!node.copies().isEmpty()) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "%s shares the identity of its node with another host: %s serves, and %s is refused; nothing was changed"
+              .formatted(shownName, node.address(), String.join(", ", node.copies())),
+          "run `skep swarm leave --force` on the refused host first");
+    }
+    return true;
+  }
+
   /// Why a run looks for the former nodes of a host.
   enum Claim {
     /// The host is in no swarm, and is about to join.

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import skep.bootstrap.host.HostException;
+import skep.bootstrap.host.HostFacts;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.inventory.Inventory;
@@ -63,12 +64,22 @@ final class RemoveCommand {
 
   private Exit run() throws HostException, IOException {
     var manager = manager();
-    var node =
+    boolean hasLeft = host.facts().filter(HostFacts::isComplete).isPresent() && !host.isInSwarm();
+    var found =
         RemovalRules.nodeOf(
             HostNames.identity(bootstrap, host),
             HostNames.others(bootstrap, host),
             swarm.nodes(manager),
             arguments.text("--node"));
+    var node =
+        found.filter(
+            it ->
+                arguments.has("--node") || RemovalRules.removesNode(host.shownName(), hasLeft, it));
+    if (found.isPresent() && node.isEmpty()) {
+      say(
+          "note: the node %s runs on another host, %s, and stays"
+              .formatted(found.get().hostname(), found.get().address()));
+    }
     var obstacle = obstacle(manager, node.isPresent());
     requireForceIfUnreachable(node, obstacle);
     showPlan(manager, node, obstacle);
@@ -133,7 +144,7 @@ final class RemoveCommand {
     if (host.trouble().isPresent()) {
       return host.trouble().map(HostReport.Trouble::text);
     }
-    if (host.facts().filter(facts -> facts.isComplete()).isEmpty()) {
+    if (host.facts().filter(HostFacts::isComplete).isEmpty()) {
       return Optional.of("the login cannot become root");
     }
     var membership = host.member().filter(_ -> !hasNode);

@@ -215,13 +215,15 @@ final class SwarmOverSsh implements SwarmAdmin {
   ///
   /// @param address that other nodes dial
   /// @param inventoryName from its label; bootstrap sets none where that is the host name
+  /// @param copies addresses of the hosts that are refused because they have its identity too
   record NodeRow(
       String id,
       String inventoryName,
       String hostname,
       String address,
       boolean isManager,
-      NodeState state) {
+      NodeState state,
+      List<String> copies) {
     boolean isReady() {
       return state == NodeState.READY;
     }
@@ -239,7 +241,8 @@ final class SwarmOverSsh implements SwarmAdmin {
                     node.hostname(),
                     node.status().addr(),
                     node.spec().role() == NodeRole.MANAGER || hasManagerAddress(node),
-                    node.status().state()))
+                    node.status().state(),
+                    node.status().copies()))
         .toList();
   }
 

@@ -20,9 +20,9 @@ import skep.view.Quorum;
 class RemovalRulesTest {
   private static final List<NodeRow> NODES =
       List.of(
-          new NodeRow("a", "m1", "alpha", "192.0.2.1", true, NodeState.READY),
-          new NodeRow("b", "db", "beta", "192.0.2.2", false, NodeState.DOWN),
-          new NodeRow("c", "gamma", "gamma", "192.0.2.3", false, NodeState.DOWN));
+          new NodeRow("a", "m1", "alpha", "192.0.2.1", true, NodeState.READY, List.of()),
+          new NodeRow("b", "db", "beta", "192.0.2.2", false, NodeState.DOWN, List.of()),
+          new NodeRow("c", "gamma", "gamma", "192.0.2.3", false, NodeState.DOWN, List.of()));
   private static final List<Identity> OTHERS =
       List.of(
           new Identity("m1", "m1", "a", Set.of()), new Identity("n3", "n3", "", Set.of("gamma")));
@@ -43,6 +43,22 @@ class RemovalRulesTest {
   })
   void finds_the_node_of_a_host(String id, String alias, String given, String expected) {
     assertThat(nodeOf(id, alias, given).map(NodeRow::id).orElse("")).isEqualTo(expected);
+  }
+
+  @Test
+  void a_host_that_has_left_does_not_take_a_ready_node_with_it() {
+    assertThat(RemovalRules.removesNode("m1", true, NODES.getFirst())).isFalse();
+    assertThat(RemovalRules.removesNode("m1", false, NODES.getFirst())).isTrue();
+    assertThat(RemovalRules.removesNode("db", true, NODES.get(1))).isTrue();
+  }
+
+  @Test
+  void a_host_is_not_removed_while_another_has_its_identity() {
+    var node =
+        new NodeRow("b", "db", "beta", "192.0.2.9", false, NodeState.READY, List.of("192.0.2.2"));
+
+    assertThatThrownBy(() -> RemovalRules.removesNode("db", false, node))
+        .hasMessageContaining("192.0.2.9 serves, and 192.0.2.2 is refused");
   }
 
   @ParameterizedTest
@@ -95,10 +111,10 @@ class RemovalRulesTest {
       Claim claim, String name, String id, String alias, String state, String expected) {
     var old = NodeState.valueOf(state.toUpperCase(Locale.ROOT));
     var nodes = new ArrayList<>(List.of(NODES.getFirst()));
-    nodes.add(new NodeRow("b", "db", "beta", "192.0.2.2", true, old));
-    nodes.add(new NodeRow("unfinished", "", "", "192.0.2.2", false, NodeState.UNKNOWN));
+    nodes.add(new NodeRow("b", "db", "beta", "192.0.2.2", true, old, List.of()));
+    nodes.add(new NodeRow("unfinished", "", "", "192.0.2.2", false, NodeState.UNKNOWN, List.of()));
     if (id.equals("new")) {
-      nodes.add(new NodeRow("new", "db", "beta", "192.0.2.2", true, NodeState.READY));
+      nodes.add(new NodeRow("new", "db", "beta", "192.0.2.2", true, NodeState.READY, List.of()));
     }
     var host = new Identity(name, name, id, Set.of(alias));
 
@@ -122,7 +138,7 @@ class RemovalRulesTest {
 
   @Test
   void the_note_on_an_even_number_counts_the_managers_of_the_swarm() {
-    var second = new NodeRow("d", "m2", "delta", "192.0.2.4", true, NodeState.READY);
+    var second = new NodeRow("d", "m2", "delta", "192.0.2.4", true, NodeState.READY, List.of());
 
     assertThat(RemovalRules.evenManagers(NODES)).isEmpty();
     assertThat(RemovalRules.evenManagers(List.of(NODES.getFirst(), second)).orElseThrow())
