@@ -242,6 +242,13 @@ public final class DataMounts {
         .toList();
   }
 
+  /// Whether the container reads a host path that other nodes may lack.
+  public static boolean readsHostFiles(ContainerSpec container) {
+    return container.mounts().stream()
+        .filter(mount -> mount.type().equalsIgnoreCase("bind") && mount.readOnly())
+        .anyMatch(mount -> !belongsToSystem(mount.source()));
+  }
+
   /// Whether a host path is a socket, or something else that every node has for itself.
   public static boolean isSystemPath(String path) {
     return path.endsWith(".sock")

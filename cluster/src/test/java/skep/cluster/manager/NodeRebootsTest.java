@@ -28,9 +28,15 @@ class NodeRebootsTest {
         spec("app", 1, "data"),
         spec("app", 1, "/srv/data"),
         spec("app", 3, "/srv/data"),
+        spec("app", 1, readOnly("/srv/media")),
         spec("app", 3, "own"),
         on("n1", spec("app", 1)),
         spec("app", 1).withMode(World.global()));
+  }
+
+  private static String readOnly(String path) {
+    return "{\"Type\":\"bind\",\"Source\":\"%s\",\"Target\":\"/d\",\"ReadOnly\":true}"
+        .formatted(path);
   }
 
   @ParameterizedTest
@@ -56,7 +62,7 @@ class NodeRebootsTest {
 
   @Test
   void other_tasks_leave_and_none_arrives() {
-    swarm.deploy(spec("app", 3));
+    swarm.deploy(spec("app", 3, readOnly("/etc/ssl/certs")));
 
     beginReboot();
     world.scale(swarm.service("app").id(), 6);

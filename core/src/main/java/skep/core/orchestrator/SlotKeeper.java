@@ -295,6 +295,8 @@ final class SlotKeeper {
     boolean isAllowed =
         Restarts.allows(service, task, slot.tasks(), inputs.now())
             || NodeFitness.followedReason(inputs.state(), task).isPresent()
+            || task.nodeId().flatMap(inputs.state()::node).stream()
+                .anyMatch(node -> NodeReboots.replaces(task, node))
             || (!service.spec().mode().isJob()
                 && new CopyFacts(inputs.state()).hold(task).isPresent());
     if (slot.nodeId().isPresent() || !isAllowed) {

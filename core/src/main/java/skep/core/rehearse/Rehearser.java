@@ -10,9 +10,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import skep.core.orchestrator.Handover;
 import skep.core.rehearse.StateCopy.CopyHeader;
 import skep.core.scheduler.SharedHosts;
 import skep.core.store.ClusterState;
+import skep.core.store.Draft;
 import skep.core.volumes.CopyFacts;
 import skep.model.Constraint;
 import skep.model.Node;
@@ -161,13 +163,35 @@ public final class Rehearser {
   /// move have left before, so the quorum and the node's images are there for them.
   public List<ShortService> reboot(String nodeId) {
     var node = present.state().node(nodeId).orElseThrow();
-    var labels = new TreeMap<>(node.spec().labels());
-    labels.put(Node.REBOOT_LABEL, "");
-    var paused = node.withSpec(node.spec().withLabels(labels).withAvailability(Availability.PAUSE));
+    var paused = rebooting(node);
     var after = new Aftermath(present.state(), header.time(), failingSlots, images, List.of());
     after.settle(after.change(List.of(paused)));
     after.change(List.of(paused.withStatus(node.status().withState(NodeState.DOWN))));
     return shortages(affected(Outage.of(node)), List.of(after), true);
+  }
+
+  /// Names of the services whose tasks all run on the node, and would not serve until their
+  /// successors do if they have to leave for its reboot.
+  public List<String> withoutHandover(String nodeId) {
+    var node = present.state().node(nodeId).orElseThrow();
+    var draft = new Draft(present.state());
+    draft.put(rebooting(node));
+    return affected(Outage.of(node)).stream()
+        .filter(
+            service ->
+                present.served(service).values().stream()
+                    .allMatch(
+                        task ->
+                            task.nodeId().equals(Optional.of(nodeId))
+                                && !Handover.mayMove(draft.state(), service, task)))
+        .map(Service::name)
+        .toList();
+  }
+
+  private static Node rebooting(Node node) {
+    var labels = new TreeMap<>(node.spec().labels());
+    labels.put(Node.REBOOT_LABEL, "");
+    return node.withSpec(node.spec().withLabels(labels).withAvailability(Availability.PAUSE));
   }
 
   private FailureVerdict verdict(Outage outage, boolean hasMoves) {

@@ -19,13 +19,16 @@ import skep.spec.DataMounts;
 public final class LastNodes {
   private LastNodes() {}
 
-  /// Whether the slots of this service prefer their last node.
+  /// Whether the slots of this service prefer their last node. During a reboot, that includes those
+  /// that only read files of their host, because the host returns.
   public static boolean matter(VolumeFacts facts, Service service) {
     var container = service.spec().taskTemplate().containerSpec();
     return !container.mounts().isEmpty()
         && service.spec().mode().isReplicated()
         && (!DataMounts.writableBinds(container).isEmpty()
-            || facts.mounts(service, 1).stream().anyMatch(facts::isPerNode));
+            || facts.mounts(service, 1).stream().anyMatch(facts::isPerNode)
+            || (DataMounts.readsHostFiles(container)
+                && facts.state().nodes().values().stream().anyMatch(Node::isRebooting)));
   }
 
   /// By slot: the stored nodes, updated by the newest task that ran in each slot.

@@ -24,16 +24,23 @@ final class RebootCosts {
   /// One phrase for each service that lacks tasks meanwhile.
   List<String> of(Node node) {
     var costs = new ArrayList<String>();
+    var moving = new ArrayList<>(rehearser.withoutHandover(node.id()));
     for (var service : rehearser.reboot(node.id())) {
-      var own =
-          tasks.stream()
-              .filter(task -> task.isLive() && !task.staysStopped())
-              .filter(task -> task.serviceName().equals(service.name()))
-              .filter(task -> task.nodeId().equals(Optional.of(node.id())))
-              .findFirst();
-      own.ifPresent(task -> costs.add(text(service, task)));
+      moving.remove(service.name());
+      taskOn(node, service.name()).ifPresent(task -> costs.add(text(service, task)));
     }
+    moving.stream()
+        .filter(name -> taskOn(node, name).isPresent())
+        .forEach(name -> costs.add(name + " is down while it moves"));
     return costs;
+  }
+
+  private Optional<Task> taskOn(Node node, String service) {
+    return tasks.stream()
+        .filter(task -> task.isLive() && !task.staysStopped())
+        .filter(task -> task.serviceName().equals(service))
+        .filter(task -> task.nodeId().equals(Optional.of(node.id())))
+        .findFirst();
   }
 
   private static String text(ShortService service, Task task) {

@@ -105,7 +105,14 @@ record RebootPlan(List<Turn> turns, List<String> notes) {
                 () ->
                     hasBegun || node.orElseThrow().status().state() == NodeState.READY
                         ? Optional.empty()
-                        : Optional.of("its node is not ready"));
+                        : Optional.of("its node is not ready"))
+            .or(
+                () ->
+                    node.orElseThrow().status().copies().stream()
+                        .findFirst()
+                        .map(
+                            "a second host, %s, has the identity of its node (see skep doctor)"
+                                ::formatted));
     if (obstacle.isPresent()) {
       throw refusal(
           "cannot reboot %s: %s".formatted(name, obstacle.get()),

@@ -58,17 +58,20 @@ record RebootProgress(NodeSpec spec) {
   }
 
   /// Ends the node's turn. An availability that somebody has set meanwhile stays.
-  ///
-  /// @param hasRebooted if not, the node stays in the run
-  NodeSpec ended(boolean hasRebooted) {
+  NodeSpec ended() {
     var labels = new TreeMap<>(spec.labels());
     labels.remove(Node.REBOOT_LABEL);
-    if (hasRebooted) {
-      labels.remove(DUE);
-    }
     boolean wasActive = words().getFirst().equals(Availability.ACTIVE.wire());
     boolean isActive = wasActive && spec.availability() == Availability.PAUSE;
     return spec.withLabels(labels)
         .withAvailability(isActive ? Availability.ACTIVE : spec.availability());
+  }
+
+  /// Takes the node out of the run. This comes last, because a command that finds no node of a run
+  /// begins a new one.
+  NodeSpec done() {
+    var labels = new TreeMap<>(spec.labels());
+    labels.remove(DUE);
+    return spec.withLabels(labels);
   }
 }

@@ -91,7 +91,7 @@ record RebootRunner(Hosts hosts, Pacer pacer, Duration timeout, Consumer<String>
         say(host, "rebooting");
         hosts.reboot(host);
       } catch (UserError | HostException e) {
-        update(hosts.manager(host), host, node -> node.ended(false));
+        update(hosts.manager(host), host, RebootProgress::ended);
         throw e;
       }
       await(
@@ -109,13 +109,14 @@ record RebootRunner(Hosts hosts, Pacer pacer, Duration timeout, Consumer<String>
       awaitServices(host, unwell, false);
     } catch (UserError e) {
       if (missingEngine(host).isEmpty()) {
-        update(hosts.manager(host), host, node -> node.ended(true));
+        update(hosts.manager(host), host, RebootProgress::ended);
       }
       throw e;
     }
     awaitEngine(host);
-    update(hosts.manager(host), host, node -> node.ended(true));
+    update(hosts.manager(host), host, RebootProgress::ended);
     awaitServices(host, unwell, true);
+    update(hosts.manager(host), host, RebootProgress::done);
     say(host, "ok: rebooted, " + RunLines.seconds(Duration.between(start, pacer.now())));
   }
 

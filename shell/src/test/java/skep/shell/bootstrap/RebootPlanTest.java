@@ -44,6 +44,7 @@ class RebootPlanTest {
       m1 m2 m3 w1:down                | cannot reboot w1: its node is not ready
       m1 m2 m3 w1:down+unnamed        | m2, m3, m1
       m1 m2 m3 w1:silent              | cannot reboot w1: no route
+      m1 m2 m3 w1:copied              | cannot reboot w1: a second host, 192.0.2.9, has the identity of its node
       m1 m2 m3 w1:outside             | cannot reboot w1: it is not a node
       m1:autolock w1                  | autolock would keep the manager m1 locked
       m1:autolock+unnamed w1          | w1
@@ -113,7 +114,9 @@ class RebootPlanTest {
                     traits.contains("down") ? "down" : "ready",
                     name.startsWith("m") ? manager : ""));
     var spec = traits.contains("due") ? RebootProgress.of(node).queued("first") : node.spec();
-    return node.withDescription(
+    var copies = traits.contains("copied") ? List.of("192.0.2.9") : List.<String>of();
+    return node.withStatus(node.status().withCopies(copies))
+        .withDescription(
             node.description()
                 .withLevel(Feature.REBOOTS.level() - (traits.contains("old") ? 1 : 0)))
         .withSpec(traits.contains("begun") ? new RebootProgress(spec).begun(Set.of()) : spec);

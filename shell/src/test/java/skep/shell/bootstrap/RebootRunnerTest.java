@@ -46,6 +46,7 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
   private final Set<Integer> broken = new TreeSet<>();
 
   private Runnable afterPause = () -> {};
+  private Runnable onReboot = () -> {};
 
   RebootRunnerTest() throws IOException {}
 
@@ -117,6 +118,56 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
 
     assertThat(reboots).isEmpty();
     assertThat(nodes()).allMatch(node -> node.contains("active {skep.reboot-due=0}"));
+  }
+
+  @Test
+  void a_run_that_ends_in_its_last_wait_is_continued_without_a_reboot() throws Exception {
+    swarm.skep("service create -d --name db --constraint node.hostname==node1 busybox").exits(0);
+    swarm.container("db");
+    afterPause = () -> swarm.engine(1).refuseStarts(off.contains(1) || boots[1] > 0 ? "no" : "");
+    onReboot = afterPause;
+
+    assertThatThrownBy(() -> run(plan())).hasMessageStartingWith("stopped at node1");
+    run(plan());
+
+    assertThat(reboots).containsExactly("node2: ", "node3: ", "node1: db");
+    assertThat(nodes()).containsExactly("node1 active {}", "node2 active {}", "node3 active {}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "--mount src=data,dst=/data"})
+  void a_task_that_has_used_up_its_restarts_outlives_the_reboots(String mount) throws Exception {
+    var policy = "--restart-condition on-failure --restart-max-attempts 1";
+    swarm
+        .skep("service create -d --name app %s busybox".formatted((policy + " " + mount).strip()))
+        .exits(0);
+    var first = swarm.container("app");
+    first.run("exit 1");
+    swarm.awaitContainer("app", List.of(first));
+    swarm.pass(Duration.ofSeconds(5));
+
+    run(plan());
+
+    assertThat(swarm.running("app")).hasSize(1);
+  }
+
+  @Test
+  void the_plan_names_a_service_that_stops_before_it_moves(@TempDir Path directory)
+      throws Exception {
+    var here = Files.createDirectory(directory.resolve("here"));
+    Files.writeString(here.resolve("app.conf"), "a file of the project moves with its task");
+    Files.writeString(
+        here.resolve("compose.yaml"),
+        """
+            services:
+              cache: {image: registry.test/app, restart: always, volumes: ['./app.conf:/app.conf:ro']}
+              spread: {image: registry.test/app, restart: always, deploy: {replicas: 3}}
+              web: {image: registry.test/app, restart: always, deploy: {update_config: {order: start-first}}}
+            """);
+    compose(directory, "up");
+
+    assertThat(plan().turns().stream().flatMap(turn -> turn.costs().stream()))
+        .containsExactly("here_cache is down while it moves");
   }
 
   @Test
@@ -254,6 +305,7 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
     assertThat(off).isEmpty();
     reboots.add(host.name() + ": " + containers(number));
     shutDown(number);
+    onReboot.run();
   }
 
   private void shutDown(int number) {
