@@ -17,12 +17,16 @@ public final class NodeReboots {
   /// Whether `task` has to leave `node` before the reboot. A task that would get no successor runs
   /// as long as it can.
   static boolean evicts(ClusterState state, Task task, Node node) {
-    return replaces(task, node) && !needs(state, task, node);
+    return restarts(task, node) && !needs(state, task, node);
   }
 
   /// Whether `task` gets a successor when the reboot of `node` ends it, even if its failures have
   /// used up the attempts of its restart policy.
   static boolean replaces(Task task, Node node) {
+    return restarts(task, node) && !Restarts.endedByItself(task);
+  }
+
+  private static boolean restarts(Task task, Node node) {
     return node.isRebooting() && task.spec().restartPolicy().condition() != RestartCondition.NONE;
   }
 

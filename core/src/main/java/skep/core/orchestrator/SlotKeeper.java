@@ -71,7 +71,7 @@ final class SlotKeeper {
     if (reason.isEmpty()) {
       return promote(slot, task);
     }
-    if (mayOutlast(slot, task) && Restarts.allows(service, task, slot.tasks(), inputs.now())) {
+    if (mayOutlast(slot, task) && getsSuccessor(slot, task)) {
       return createElsewhere(slot, task, reason.get());
     }
     return stopOrder.holds(task, plan) ? task : move(slot, task, reason.get());
@@ -246,8 +246,16 @@ final class SlotKeeper {
     boolean isOpen =
         slot.nodeId().isEmpty()
             || slot.nodeId().flatMap(inputs.state()::node).filter(NodeFitness::isOpen).isPresent();
-    return (isOpen && !isCounted && Restarts.allows(service, task, slot.tasks(), inputs.now()))
+    return (isOpen && !isCounted && getsSuccessor(slot, task))
         || (!Relocation.isRunOnce(service) && isTurnedAway(slot, task));
+  }
+
+  private boolean getsSuccessor(Slot slot, Task task) {
+    return Restarts.allows(service, task, slot.tasks(), inputs.now())
+        || task.nodeId()
+            .flatMap(inputs.state()::node)
+            .filter(node -> NodeReboots.replaces(task, node))
+            .isPresent();
   }
 
   private boolean isTurnedAway(Slot slot, Task task) {
@@ -293,10 +301,8 @@ final class SlotKeeper {
     stop(task, cause);
     // A move of its volumes gives a service back as it found it, whatever the restart policy.
     boolean isAllowed =
-        Restarts.allows(service, task, slot.tasks(), inputs.now())
+        getsSuccessor(slot, task)
             || NodeFitness.followedReason(inputs.state(), task).isPresent()
-            || task.nodeId().flatMap(inputs.state()::node).stream()
-                .anyMatch(node -> NodeReboots.replaces(task, node))
             || (!service.spec().mode().isJob()
                 && new CopyFacts(inputs.state()).hold(task).isPresent());
     if (slot.nodeId().isPresent() || !isAllowed) {

@@ -10,6 +10,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.core.devices.DeviceNeeds;
+import skep.core.orchestrator.Handover;
+import skep.core.orchestrator.UpdateOrder;
 import skep.core.store.ClusterState;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
@@ -26,6 +28,8 @@ import skep.model.NodeVolumes;
 import skep.model.ProjectMount;
 import skep.model.PushedImage;
 import skep.model.Service;
+import skep.model.ServiceSpec;
+import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.SharedNetwork;
 import skep.model.SlotNodes;
 import skep.model.SoftMemoryLimit;
@@ -68,7 +72,7 @@ final class PlacementFacts {
             state.all(NodeVolumes.KIND).values().stream(),
             state.all(SlotNodes.KIND).values().stream(),
             state.all(PushedImage.KIND).values().stream(),
-            state.services().values().stream().map(PlacementFacts::service))
+            state.services().values().stream().map(service -> service(state, service)))
         .<Stream<ClusterObject>>map(objects -> objects.map(Function.<ClusterObject>identity()))
         .reduce(tasks(state), (rest, objects) -> Stream.concat(objects, rest));
   }
@@ -95,8 +99,27 @@ final class PlacementFacts {
     return new VolumeSpec(spec.driver(), options, only(spec.labels(), VOLUME_LABELS::contains));
   }
 
-  private static Service service(Service service) {
-    var spec = service.spec();
+  /// The order of updates depends on labels that are left out, so it is decided here.
+  private static ServiceSpec withOrder(ClusterState state, Service service) {
+    if (!Handover.appliesTo(service)) {
+      return service.spec();
+    }
+    var order = UpdateOrder.planned(state, service).isStartFirst() ? "start-first" : "stop-first";
+    var known = service.updateRules();
+    var rules =
+        Optional.of(
+            new UpdateConfig(
+                known.parallelism(),
+                known.delay(),
+                known.failureAction(),
+                known.monitor(),
+                known.maxFailureRatio(),
+                order));
+    return service.spec().withUpdateConfig(rules).withRollbackConfig(rules);
+  }
+
+  private static Service service(ClusterState state, Service service) {
+    var spec = withOrder(state, service);
     var templates =
         spec.taskTemplate().containerSpec().mounts().stream()
             .map(Mount::source)

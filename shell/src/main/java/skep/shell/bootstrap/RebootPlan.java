@@ -105,18 +105,16 @@ record RebootPlan(List<Turn> turns, List<String> notes) {
                 () ->
                     hasBegun || node.orElseThrow().status().state() == NodeState.READY
                         ? Optional.empty()
-                        : Optional.of("its node is not ready"))
-            .or(
-                () ->
-                    node.orElseThrow().status().copies().stream()
-                        .findFirst()
-                        .map(
-                            "a second host, %s, has the identity of its node (see skep doctor)"
-                                ::formatted));
+                        : Optional.of("its node is not ready"));
     if (obstacle.isPresent()) {
       throw refusal(
           "cannot reboot %s: %s".formatted(name, obstacle.get()),
           "fix that, or name only the other hosts: skep bootstrap reboot HOST...");
+    }
+    for (var copy : node.orElseThrow().status().copies()) {
+      throw refusal(
+          "cannot reboot %s: a second host, %s, has the identity of its node".formatted(name, copy),
+          "run `skep swarm leave --force` on %s first".formatted(copy));
     }
     if (isAutolocked && node.orElseThrow().isManagerOrToBe()) {
       throw refusal(

@@ -81,6 +81,11 @@ record RebootRunner(Hosts hosts, Pacer pacer, Duration timeout, Consumer<String>
     awaitSwarm(host);
     var api = hosts.manager(host);
     var unwellNow = unsettled(api, host, true);
+    if (turn.hasRebooted() && !RebootProgress.of(api.swarm().node(host.nodeId())).hasBegun()) {
+      // The node is back in service, and another pause would move its new tasks away.
+      finish(host, unwellNow, start);
+      return;
+    }
     var unwell = update(api, host, node -> node.begun(unwellNow)).unwell();
     if (!turn.hasRebooted()) {
       try {
@@ -115,6 +120,11 @@ record RebootRunner(Hosts hosts, Pacer pacer, Duration timeout, Consumer<String>
     }
     awaitEngine(host);
     update(hosts.manager(host), host, RebootProgress::ended);
+    finish(host, unwell, start);
+  }
+
+  private void finish(RebootHost host, Set<String> unwell, Instant start)
+      throws HostException, InterruptedException {
     awaitServices(host, unwell, true);
     update(hosts.manager(host), host, RebootProgress::done);
     say(host, "ok: rebooted, " + RunLines.seconds(Duration.between(start, pacer.now())));

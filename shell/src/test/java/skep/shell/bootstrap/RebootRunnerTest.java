@@ -128,8 +128,15 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
     onReboot = afterPause;
 
     assertThatThrownBy(() -> run(plan())).hasMessageStartingWith("stopped at node1");
+    afterPause = () -> {};
+    swarm.engine(1).refuseStarts("");
+    swarm.skep("service create -d --name web --replicas 6 busybox").exits(0);
+    swarm.await("web runs", () -> swarm.running("web").size() == 6);
+    var containers = swarm.running("web");
+    assertThat(containers(1)).contains("web");
     run(plan());
 
+    assertThat(swarm.running("web")).containsExactlyInAnyOrderElementsOf(containers);
     assertThat(reboots).containsExactly("node2: ", "node3: ", "node1: db");
     assertThat(nodes()).containsExactly("node1 active {}", "node2 active {}", "node3 active {}");
   }
@@ -163,6 +170,8 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
               cache: {image: registry.test/app, restart: always, volumes: ['./app.conf:/app.conf:ro']}
               spread: {image: registry.test/app, restart: always, deploy: {replicas: 3}}
               web: {image: registry.test/app, restart: always, deploy: {update_config: {order: start-first}}}
+              routed: {image: registry.test/app, restart: always, command: http 80 200 ok, deploy: {labels: {skep.route.a.test: 80/http}}}
+              port: {image: registry.test/app, restart: always, ports: ['2525:25'], deploy: {update_config: {failure_action: rollback}}}
             """);
     compose(directory, "up");
 
