@@ -95,7 +95,7 @@ final class RemovalRules {
   /// @throws UserError while two hosts have the identity
   static boolean removesNode(String shownName, boolean hasLeft, NodeRow node) {
     if (hasLeft) {
-      return !node.isReady();
+      return node.state() == NodeState.DOWN;
     }
     if (!node.copies().isEmpty()) {
       throw new UserError(

@@ -77,7 +77,7 @@ final class RemoveCommand {
                 arguments.has("--node") || RemovalRules.removesNode(host.shownName(), hasLeft, it));
     if (found.isPresent() && node.isEmpty()) {
       say(
-          "note: the node %s runs on another host, %s, and stays"
+          "note: the node %s stays, because it is not down, and seems to run on another host at %s"
               .formatted(found.get().hostname(), found.get().address()));
     }
     var obstacle = obstacle(manager, node.isPresent());
@@ -166,7 +166,8 @@ final class RemoveCommand {
           Exit.CONFLICT,
           "%s is a ready node, but skep cannot be uninstalled there: %s; nothing was changed"
               .formatted(host.shownName(), obstacle.get()),
-          "fix that, or use --force to remove the node and leave skep installed");
+          "fix that, or use --force to remove the node at %s and leave skep installed"
+              .formatted(node.get().address()));
     }
   }
 
