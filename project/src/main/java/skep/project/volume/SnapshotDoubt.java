@@ -56,7 +56,8 @@ public record SnapshotDoubt(
             : snapshot
                 .lastGood()
                 .map(id -> "the data had shrunk or was replaced" + BackupRetention.SINCE + id)
-                .orElse("it has a mounted file without its SQLite WAL, or only a link to the file");
+                .orElse(
+                    "it has a mounted file without its SQLite WAL, or only a link to the file; snapshots from before skep 0.7 were not checked for that");
     return Optional.of(
         new SnapshotDoubt(snapshot, reason, lastGood, firstDoubted.takenAt().minusSeconds(1)));
   }
