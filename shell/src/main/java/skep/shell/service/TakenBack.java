@@ -68,11 +68,13 @@ final class TakenBack {
                         .anyMatch(route -> route.state().equals(RouteInfo.FAILING)));
   }
 
-  /// Waits, because the tasks of the good release may still be starting.
+  /// Waits, because the tasks of the good release may still be starting. Services that came later
+  /// are no part of it.
   private static void requireRunning(CommandContext context, String stack, RevisionInfo good) {
     Supplier<List<String>> read =
         () ->
             health(context, stack).stream()
+                .filter(health -> !health.service().createdAt().isAfter(good.createdAt()))
                 .filter(TakenBack::isDown)
                 .map(ServiceHealth::name)
                 .toList();

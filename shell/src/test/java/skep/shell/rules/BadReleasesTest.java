@@ -256,6 +256,18 @@ final class BadReleasesTest {
   }
 
   @Test
+  void a_service_that_came_with_the_failed_release_is_no_part_of_the_good_one() throws IOException {
+    deploy(1, 2);
+    swarm.pass(Duration.ofSeconds(1));
+    var takenBack = "update_config: {failure_action: rollback, monitor: 5s}";
+    var worker = "  worker: {<<: *base, command: exit 1}\nvolumes: {data";
+    project.compose(SHOP.formatted("exit 1", takenBack).replace("volumes: {data", worker));
+    skep("up --timeout 30s").exits(5);
+
+    assertThat(skep("rollback").exits(0).out()).contains("2, already runs");
+  }
+
+  @Test
   void a_rollback_fails_if_the_release_to_which_skep_has_returned_does_not_run()
       throws IOException {
     deploy(1, 2);
