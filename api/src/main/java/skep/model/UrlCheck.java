@@ -15,7 +15,7 @@ import java.util.Optional;
 /// @param deadline present from the time at which all services run
 /// @param reason what it waits for, what it has seen, or why it has failed, for people
 /// @param hint the next step after a failure
-/// @param baselines of the URLs that have had visitors, or have failed
+/// @param baselines of the URLs of which anything is known
 @Json
 @RecordBuilder
 public record UrlCheck(
@@ -54,15 +54,22 @@ public record UrlCheck(
   ///
   /// @param failsProbes whether a later release has failed the leader's requests, and stayed
   /// @param failsVisitors the same for the requests of visitors
+  /// @param hasWorked whether it gave the leader a good response before the release. This is stored
+  ///   only for a URL that would otherwise not have to work
   @Json
   public record UrlBaseline(
       @Json.Property("Url") String url,
       @Json.Property("Requests") long requests,
       @Json.Property("Failed") long failed,
       @Json.Property("FailsProbes") boolean failsProbes,
-      @Json.Property("FailsVisitors") boolean failsVisitors) {
+      @Json.Property("FailsVisitors") boolean failsVisitors,
+      @Json.Property("Worked") boolean hasWorked) {
     public UrlBaseline {
       url = Fields.text(url);
+    }
+
+    public UrlBaseline asWorking() {
+      return new UrlBaseline(url, requests, failed, failsProbes, failsVisitors, true);
     }
 
     public boolean isFailing() {

@@ -128,7 +128,7 @@ public record OpenRelease(String stack, Optional<Deployment> deployment, List<Se
                             known.isFailing()
                                 || it.endedAt().orElse(now).plus(AFTERMATH).isAfter(now)))
         .findFirst()
-        .orElse(new UrlBaseline(url, latest.requests(), latest.failed(), false, false));
+        .orElse(new UrlBaseline(url, latest.requests(), latest.failed(), false, false, false));
   }
 
   private static Stream<UrlBaseline> stored(Deployment deployment) {

@@ -136,7 +136,10 @@ record ReleaseResult(
   }
 
   private UrlCheck withBaselines(UrlCheck check, List<UrlBaseline> baselines) {
-    var kept = baselines.stream().filter(it -> it.requests() > 0 || it.isFailing()).toList();
+    var kept =
+        baselines.stream()
+            .filter(it -> it.requests() > 0 || it.isFailing() || it.hasWorked())
+            .toList();
     return kept.isEmpty() || !Trials.canStoreEvidence(state) ? check : check.withBaselines(kept);
   }
 

@@ -18,6 +18,7 @@ import skep.core.revisions.Revisions;
 import skep.core.routing.IngressRouter;
 import skep.core.store.ClusterState;
 import skep.core.urls.ReleaseEvidence;
+import skep.core.urls.ReleaseEvidence.ReleaseKind;
 import skep.core.urls.ReleaseEvidence.ServiceEvidence;
 import skep.core.urls.ReleaseEvidence.UrlEvidence;
 import skep.core.urls.ReleaseJudge;
@@ -122,7 +123,10 @@ public final class ReleaseWatch {
       hasGap |= serving.isEmpty() && services.getLast().observedAt().isEmpty();
     }
     boolean isStarting = services.stream().anyMatch(it -> it.observedAt().isEmpty());
-    boolean hasStarted = release.services().stream().anyMatch(it -> hasStarted(state, it));
+    // Another deployment may judge the versions that a repetition waits for.
+    boolean hasStarted =
+        release.kind() == ReleaseKind.REPETITION
+            || release.services().stream().anyMatch(it -> hasStarted(state, it));
     if (timeout.isPositive() && targetsRevision != state.revision()) {
       findTargets(state, release, members);
     }
@@ -132,9 +136,10 @@ public final class ReleaseWatch {
       var watch = watches.computeIfAbsent(target.name(), _ -> watch(state, release, target, now));
       var own =
           release.services().stream().filter(it -> it.name().equals(target.service())).findFirst();
+      boolean isRequired = requiredUrls.contains(target.name()) || watch.baseline().isFailing();
       if (!isRolledOut
           && !own.map(it -> readyAt.containsKey(version(it))).orElse(!readyAt.isEmpty())) {
-        probes.addAll(watch.probeBefore(target, !hasGap && !hasStarted, now));
+        probes.addAll(watch.probeBefore(target, !hasGap && !hasStarted, isRequired, oldTasks, now));
         continue;
       }
       var observedAt = startedAt.plus(UpdateConfig.DEFAULT_MONITOR);
@@ -149,7 +154,7 @@ public final class ReleaseWatch {
       var url =
           watch.evidence(
               target,
-              requiredUrls.contains(target.name()) || watch.baseline().isFailing(),
+              isRequired,
               own.isPresent() && services.size() == 1,
               hasOldTasks,
               members.stream()

@@ -73,7 +73,7 @@ public record ReleaseEvidence(
   /// @param probes those to the new version, from its first good response on
   /// @param lastBad the new version's latest reply that was not good
   /// @param isPending whether a reply is missing that would have come from a sound task
-  /// @param silentSince when a task got ready that is kept from visitors for its replies
+  /// @param silentSince when the newest task got ready that has given no good response
   /// @param visits the route's counters; empty if `skep.compose.compare` turns them off
   /// @param hasVisitors whether any request was counted since the new version began
   /// @param takenPort see [UrlTargets#takenPort]
@@ -100,6 +100,7 @@ public record ReleaseEvidence(
           && !before.hasGoodResponse()
           && !old.hasGoodResponse()
           && !baseline.isFailing()
+          && !baseline.hasWorked()
           && (!isRequired || lastBad.filter(target::isNoUrl).isPresent());
     }
   }

@@ -141,6 +141,11 @@ public final class ReleaseJudge {
   /// The new version has given no good response at this URL.
   private void awaitResponse(UrlEvidence url) {
     var target = url.target();
+    boolean wasDown = !url.before().isEmpty() && !url.before().hasGoodResponse();
+    if (wasDown && !isChanged(url) && !release.isRolledOut()) {
+      // The old tasks do this URL no good, and may hide a fix behind it.
+      return;
+    }
     boolean isDue = release.isRolledOut() || canReturn();
     if (url.lastBad().isEmpty() || !isDue || url.isExcused()) {
       if (!url.isExcused() || (url.isPending() && url.lastBad().isPresent())) {
@@ -177,13 +182,10 @@ public final class ReleaseJudge {
   private void judgeProbes(UrlEvidence url) {
     var probes = url.probes();
     var trouble = probes.trouble(0);
-    url.silentSince().ifPresent(since -> await(url, since.plus(release.timeout()), waiting(url)));
+    url.silentSince().ifPresent(since -> awaitTask(url, since));
     boolean isSlow = probes.requests() > 1 && !now.isBefore(probes.start().plus(SLOW));
     // Behind an unchanged front, the first good responses may all come from old tasks.
-    boolean isMixed =
-        canReturn()
-            && release.services().stream()
-                .noneMatch(it -> it.name().equals(url.target().service()));
+    boolean isMixed = canReturn() && !isChanged(url);
     boolean isSuspect = url.lastBad().filter(reply -> isMixed || isError(reply)).isPresent();
     boolean hasEnough =
         (url.baseline().failsProbes() || probes.failed() > 0 || isSuspect)
@@ -219,6 +221,27 @@ public final class ReleaseJudge {
       fail(url, "%s does not work: %s".formatted(target.name(), counts), false);
     } else if (!isDue || lasting.requests() < PROBES_JUDGED) {
       await(url, end, trouble.failed() > 1 ? waiting(url) : "");
+    }
+  }
+
+  /// Other tasks of the new version respond well, but one has not. That is the release's fault,
+  /// unless a share of the old tasks failed too, as on a host that cannot reach a dependency.
+  private void awaitTask(UrlEvidence url, Instant since) {
+    var deadline = since.plus(release.timeout());
+    if (now.isBefore(deadline)) {
+      await(url, deadline, waiting(url));
+    } else if (url.baseline().failsProbes()
+        || Math.max(url.before().share(), url.old().share()) < 0.1) {
+      var target = url.target();
+      fail(
+          url,
+          "%s does not work with every new task of %s after %s: %s"
+              .formatted(
+                  target.name(),
+                  target.service(),
+                  GoDuration.format(release.timeout()),
+                  lastBad(url)),
+          false);
     }
   }
 
@@ -287,6 +310,11 @@ public final class ReleaseJudge {
         .findFirst();
   }
 
+  /// Whether the release changes the service of the URL.
+  private boolean isChanged(UrlEvidence url) {
+    return release.services().stream().anyMatch(it -> it.name().equals(url.target().service()));
+  }
+
   private boolean canReturn() {
     return release.services().stream().anyMatch(ServiceEvidence::canReturn);
   }
@@ -350,7 +378,8 @@ public final class ReleaseJudge {
         known.requests(),
         known.failed(),
         known.failsProbes() || !byVisitors,
-        known.failsVisitors() || byVisitors);
+        known.failsVisitors() || byVisitors,
+        known.hasWorked());
   }
 
   private static String label(String key, String service) {

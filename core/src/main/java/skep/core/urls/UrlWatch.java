@@ -41,7 +41,7 @@ public final class UrlWatch {
   private static final String OLD = "old";
   private static final String NEW = "new";
 
-  private final UrlBaseline baseline;
+  private UrlBaseline baseline;
 
   /// When each side or task last got a request, and when it got those that have no reply yet.
   private final TreeMap<String, Instant> askedAt = new TreeMap<>();
@@ -63,7 +63,11 @@ public final class UrlWatch {
   private Instant countedUntil = Instant.EPOCH;
   private Instant countsFrom = Instant.EPOCH;
   private Duration slowest = Duration.ZERO;
-  private boolean isBefore;
+
+  /// The old tasks that served when the last request before the release was sent. Empty once one of
+  /// them has left, because a late failure may then come from that.
+  private Optional<List<String>> servedBefore = Optional.empty();
+
   private boolean isLimited;
   private boolean hasVisitors;
   private int turn;
@@ -104,10 +108,20 @@ public final class UrlWatch {
   /// The requests that show how the URL works before the release reaches it.
   ///
   /// @param isUntouched whether the release has neither started nor stopped a task yet
-  public List<UrlProbe> probeBefore(UrlTarget target, boolean isUntouched, Instant now) {
-    isBefore = isUntouched;
+  /// @param isRequired whether the URL has to work, even if it does not now
+  /// @param oldTasks as in [Surroundings]
+  public List<UrlProbe> probeBefore(
+      UrlTarget target,
+      boolean isUntouched,
+      boolean isRequired,
+      Collection<String> oldTasks,
+      Instant now) {
+    servedBefore =
+        isUntouched
+            ? Optional.of(List.copyOf(oldTasks))
+            : servedBefore.filter(oldTasks::containsAll);
     var due = new ArrayList<UrlProbe>();
-    if (isBefore && before.requests() < BEFORE_MAX) {
+    if (isUntouched && before.requests() < BEFORE_MAX) {
       ask(
           due,
           OLD,
@@ -115,14 +129,21 @@ public final class UrlWatch {
           target.backends(),
           BEFORE_PAUSE,
           now,
-          (reply, at) -> before = isBefore ? before.with(at, 1, reply.isGood() ? 0 : 1) : before);
+          (reply, at) -> {
+            if (reply.isGood() || servedBefore.isPresent()) {
+              before = before.with(at, 1, reply.isGood() ? 0 : 1);
+            }
+            if (reply.isGood() && !isRequired) {
+              baseline = baseline.asWorking();
+            }
+          });
     }
     return due;
   }
 
   /// The requests that are due once the new version runs.
   public List<UrlProbe> probe(UrlTarget target, Surroundings around, Instant now) {
-    isBefore = false;
+    servedBefore = servedBefore.filter(around.oldTasks()::containsAll);
     var tasks =
         target.backends().stream().filter(it -> !around.oldTasks().contains(it.taskId())).toList();
     var oldTasks = target.backends().stream().filter(it -> !tasks.contains(it)).toList();
@@ -293,7 +314,7 @@ public final class UrlWatch {
             ? hasOldTasks && old.isEmpty()
             : pending.getOrDefault(NEW, new TreeSet<>()).lower(now.minus(usual)) != null;
     var silentSince =
-        hasOldTasks && oldServesWell()
+        !hasOldTasks || oldServesWell()
             ? silent.values().stream().max(Instant::compareTo)
             : Optional.<Instant>empty();
     return new UrlEvidence(

@@ -79,7 +79,7 @@ class ReleaseJudgeTest {
             target,
             !type.equals("optional"),
             false,
-            new UrlBaseline(target.name(), 100, 0, false, before.equals("failed")),
+            new UrlBaseline(target.name(), 100, 0, false, before.equals("failed"), false),
             other,
             START,
             sample(before.equals("down") ? "1" : "0", 1),

@@ -59,7 +59,8 @@ record AppCell(Application row, AppShape shape, int replicas, Traffic traffic, b
   /// A canary needs a route of its own and the order start-first, and a bot is traffic.
   private boolean isPossible() {
     return (!hasCanary || shape.dividesVisitors())
-        && (traffic != Traffic.NONE || !row.has(Trait.BOT));
+        && (traffic != Traffic.NONE || !row.has(Trait.BOT))
+        && (replicas > 1 || !row.has(Trait.REPLICAS_DIFFER));
   }
 
   /// Tells the cells of one row and column apart: `4-much-canary`.

@@ -196,7 +196,9 @@ final class AppRun {
       require(
           !tasks.hasOldVersionReturned(), Wrong.RUNS, "the old version has returned to its data");
     } else if (cell.expected() == Expected.FAILS && cell.startsFirst()) {
-      awaitVersion(endsTask() ? List.of(AppShape.WEB) : shape.takenBack(), OLD);
+      // The other services have lost their old tasks if the flaw shows only after all canaries.
+      boolean isLate = cell.hasCanary() && cell.row().has(Trait.REPLICAS_DIFFER);
+      awaitVersion(endsTask() || isLate ? List.of(AppShape.WEB) : shape.takenBack(), OLD);
     } else {
       world.runUntil(() -> !tasks.versions(AppShape.WEB).contains(NEW), SETTLING);
     }

@@ -166,6 +166,7 @@ final class AppTasks implements SimProxy.Tasks {
     boolean isRunning;
     boolean isListening;
     boolean hasHadRequest;
+    boolean isFirstNewTask;
 
     Program(Task task) {
       var image = task.spec().containerSpec().image();
@@ -225,6 +226,11 @@ final class AppTasks implements SimProxy.Tasks {
     @Override
     public boolean isFirst() {
       return !program.hasHadRequest;
+    }
+
+    @Override
+    public boolean isToFirstNewTask() {
+      return program.isFirstNewTask;
     }
 
     @Override
@@ -291,6 +297,7 @@ final class AppTasks implements SimProxy.Tasks {
       hasOldVersionReturned |= !isNew && newVersionAt.isPresent();
       if (isNew && newVersionAt.isEmpty()) {
         newVersionAt = Optional.of(world.now());
+        program.isFirstNewTask = true;
       }
       if (row.has(Trait.BLIND_HEALTH_CHECK)) {
         engine.setHealth(id, Health.STARTING);

@@ -42,7 +42,9 @@ record Application(
     /// No visitor keeps any cookie but that of a sticky route.
     ONLY_STICKY_COOKIES,
     /// The service has a health check that passes without a look at the port.
-    BLIND_HEALTH_CHECK
+    BLIND_HEALTH_CHECK,
+    /// The tasks of one version differ, so the row needs several replicas.
+    REPLICAS_DIFFER
   }
 
   /// What is wrong with the new version.
@@ -81,6 +83,9 @@ record Application(
 
     /// Whether the task has had no request before.
     boolean isFirst();
+
+    /// Whether the task is the first one of the new version.
+    boolean isToFirstNewTask();
 
     /// Whether the first release is over. The next one follows some seconds later.
     boolean isAfterFirstRelease();

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.cluster.sim.AppCell.Expected;
+import skep.cluster.sim.Application.Trait;
 
 /// A release of each of the [Applications] gets the verdict that the rule of [AppCell] demands.
 /// [WholeApplicationTableTest] runs the other cells, and names the options.
@@ -21,7 +22,7 @@ class ApplicationTableTest {
     var cells = new ArrayList<AppCell>();
     for (var row : Applications.ALL) {
       int turn = cells.size();
-      int replicas = turn % 5 == 4 ? 4 : 1;
+      int replicas = turn % 5 == 4 || row.has(Trait.REPLICAS_DIFFER) ? 4 : 1;
       var all =
           AppCell.of(row, shapes[turn % shapes.length]).stream()
               .filter(cell -> cell.replicas() == replicas)

@@ -11,6 +11,7 @@ import static skep.cluster.sim.Application.Trait.BOT;
 import static skep.cluster.sim.Application.Trait.FAULT_BEGINS_AND_LASTS;
 import static skep.cluster.sim.Application.Trait.NOTHING_WORKS;
 import static skep.cluster.sim.Application.Trait.ONLY_STICKY_COOKIES;
+import static skep.cluster.sim.Application.Trait.REPLICAS_DIFFER;
 import static skep.cluster.sim.Application.Trait.SHARED_FAULT;
 
 import java.time.Duration;
@@ -101,6 +102,13 @@ final class Applications {
                   "fix-in-outage",
                   "argoproj/argo-rollouts#995: a fix for a version that only responds with 500",
                   when(call -> call.isAfterFirstRelease() && !call.isToNewVersion(), ERROR))
+              .with(SHARED_FAULT),
+          good(
+                  "fix-in-slow-outage",
+                  "a fix for a version that responds with 500 after a connect timeout of 3 s",
+                  when(
+                      call -> call.isAfterFirstRelease() && !call.isToNewVersion(),
+                      new Reply.Status(500, Duration.ofSeconds(3))))
               .with(SHARED_FAULT));
 
   private static final List<Application> BAD =
@@ -132,7 +140,10 @@ final class Applications {
                           call.isToNewVersion()
                               || (call.sinceNewVersion() >= 0 && call.sinceNewVersion() < 10),
                       ERROR))
-              .with(SHARED_FAULT));
+              .with(SHARED_FAULT),
+          bad("only-first-works", "a lock that only one replica gets", ERROR, 0.75, 0.75, 0.75)
+              .behaving(when(call -> call.isToNewVersion() && !call.isToFirstNewTask(), ERROR))
+              .with(REPLICAS_DIFFER));
 
   static final List<Application> ALL = Stream.concat(GOOD.stream(), BAD.stream()).toList();
 

@@ -147,6 +147,25 @@ final class ReleasesTest {
   }
 
   @Test
+  void a_url_that_was_down_before_takes_no_other_service_back() throws IOException {
+    name = "beside";
+    var file =
+        """
+        services:
+          admin: {<<: *base, command: http 80 200 ok, labels: {skep.route.admin.test: 80/http}}
+          web: {<<: *base, command: http 80 200 %s, labels: {skep.route.beside.test: 80/http}}
+        """;
+    var project = ComposeDirectory.create(directory, name);
+    swarm.skep(project.compose(file.formatted("v1")).line("up")).exits(0);
+    swarm.container("beside_admin").run("http 80 500 down");
+
+    var up = swarm.skep(project.compose(file.formatted("v2")).line("up --timeout 20s"));
+
+    assertThat(up.exits(1).err()).contains("http://admin.test does not work");
+    assertServes("v2");
+  }
+
+  @Test
   void a_service_with_data_is_not_taken_back_and_the_error_names_the_command() throws IOException {
     name = "stays";
     var volume = "volumes: ['data:/data']";

@@ -66,6 +66,29 @@ final class VerdictsTest {
   }
 
   @Test
+  void a_new_leader_knows_that_the_url_of_an_unnamed_service_has_worked() throws IOException {
+    var file =
+        """
+        services:
+          proxy: {<<: *base, command: http 80 200 ok, labels: {skep.route.shop.test: 80/http}}
+          web: {<<: *base, command: %s, healthcheck: {test: [CMD, "true"]}}
+        """;
+    try (var swarm = new VirtualSwarm("manager", "manager")) {
+      var project = ComposeDirectory.create(directory, "shop");
+      swarm.skep(project.compose(file.formatted("healthy")).line("up")).exits(0);
+      var known = swarm.running("shop_web");
+      var up = swarm.inBackground(project.compose(file.formatted("idle")).line("up web"));
+      var starting = swarm.awaitContainer("shop_web", known);
+      swarm.container("shop_proxy").run("http 80 502 down");
+
+      swarm.transferLeadership(2);
+      starting.run("healthy");
+
+      assertThat(up.join().exits(1).err()).contains("http://shop.test does not work");
+    }
+  }
+
+  @Test
   void the_update_of_one_service_fails_when_another_takes_its_place() throws IOException {
     try (var swarm = new VirtualSwarm()) {
       swarm

@@ -25,6 +25,7 @@ final class ScriptedPort {
   private final Socket reservation = new Socket();
 
   private final int number;
+  private volatile Supplier<String> response = () -> "";
   private Optional<ServerSocket> server = Optional.empty();
 
   ScriptedPort() {
@@ -59,12 +60,17 @@ final class ScriptedPort {
     listen(false, () -> greeting);
   }
 
-  private synchronized void listen(boolean awaitsRequest, Supplier<String> response) {
+  /// A port that is open already gives the new response from now on.
+  private synchronized void listen(boolean awaitsRequest, Supplier<String> next) {
+    response = next;
+    if (server.filter(socket -> !socket.isClosed()).isPresent()) {
+      return;
+    }
     try {
       reservation.close();
       var socket = new ServerSocket(number, 0, LOOPBACK);
       server = Optional.of(socket);
-      Thread.startVirtualThread(() -> accept(socket, awaitsRequest, response));
+      Thread.startVirtualThread(() -> accept(socket, awaitsRequest, () -> response.get()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
