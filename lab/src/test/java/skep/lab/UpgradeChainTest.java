@@ -50,7 +50,11 @@ final class UpgradeChainTest {
   @AutoClose private final BareHosts hosts = BareHosts.many(3, "--old-engine", "h1,h2,h3");
   private final Skep skep = new Skep(hosts.lab());
   private final UpgradedProject first = new UpgradedProject(hosts, new Release(18), "");
-  private final UpgradedProject last = new UpgradedProject(hosts, Release.last(), "0.0.0.0:");
+
+  /// After this release, the address `0.0.0.0` came to mean only IPv4.
+  private final UpgradedProject ipv4 = new UpgradedProject(hosts, new Release(44), "0.0.0.0:");
+
+  private final UpgradedProject last = new UpgradedProject(hosts, Release.last(), "");
   private final Set<String> services = new TreeSet<>();
   private final Map<Release, Set<String>> backedUp = new LinkedHashMap<>();
   private int briefCount;
@@ -112,8 +116,10 @@ final class UpgradeChainTest {
     if (release.equals(first.release())) {
       hosts.sh(1, "skep node update --availability active docker-node01");
       assertThat(first.deploy()).as("it lacks Compose's rules").contains("upgrade");
+    } else if (release.equals(ipv4.release())) {
+      assertThat(ipv4.deploy()).contains("_web is open on all addresses");
     } else if (release.equals(last.release())) {
-      assertThat(last.deploy()).contains("_web is open on all addresses");
+      assertThat(last.deploy()).doesNotContain("warning");
     }
   }
 
@@ -125,12 +131,14 @@ final class UpgradeChainTest {
     lead(1);
     hosts.await(1, "skep volume create data");
 
-    var outputs = Stream.of(first, last).parallel().map(UpgradedProject::upUnchanged).toList();
+    var outputs =
+        Stream.of(first, last, ipv4).parallel().map(UpgradedProject::upUnchanged).toList();
 
     assertThat(hosts.containers()).as("%s", outputs).isEqualTo(containers);
     assertThat(skep.socket(1).exchange("GET", "/services/web", "")).contains(SETTINGS);
     assertThat(outputs.getLast()).contains("all -> IPv4 only");
     assertThat(first.migrations()).isOne();
+    assertThat(ipv4.migrations()).isEqualTo(2);
     assertThat(last.migrations()).as("a one-shot runs once for each `up`").isEqualTo(2);
     assertThat(skep.run(1, "doctor").stdout()).contains(first.name() + "_web");
   }
