@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.client.RouteInfo;
-import skep.core.notices.NoticeReconciler;
 import skep.core.notices.NoticeReconciler.TroubleChange;
 import skep.view.Problem;
 
