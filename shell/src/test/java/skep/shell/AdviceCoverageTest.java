@@ -17,7 +17,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import skep.base.testing.Obeys;
 import skep.cluster.api.swarm.ManagerFaults;
 import skep.model.ModelJson;
 import skep.model.Node;
