@@ -16,6 +16,8 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import skep.cluster.agent.AgentSession.SessionState;
+import skep.cluster.engine.TaskContainer;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlRequest;
 import skep.core.store.Batch;
@@ -67,12 +69,14 @@ final class ClusterRun {
   private final Map<String, Optional<Long>> acknowledged = new TreeMap<>();
   private final TreeSet<String> removed = new TreeSet<>();
 
-  /// Task to the host that started its container.
-  private final Map<String, String> started = new TreeMap<>();
+  /// The latest start of each task.
+  private final Map<String, Start> started = new TreeMap<>();
 
   private int checked;
   private int requests;
   private boolean isHealed;
+
+  private record Start(String host, String containerId, int powerCuts, Instant time) {}
 
   /// What the swarm runs.
   enum Workload {
@@ -202,18 +206,29 @@ final class ClusterRun {
     }
   }
 
-  /// Whatever two leaders believe: a task runs once, and on the node that the log says.
+  /// Whatever two leaders believe: a task runs once, and on the node that the log says. Only a node
+  /// that has lost its leader starts a container again, without data and never after a power cut.
   private void startsOnce(String host, String taskId) {
-    var other = Optional.ofNullable(started.putIfAbsent(taskId, host));
-    if (other.isPresent()) {
-      throw new AssertionError(
-          "task %s is started on %s, was on %s".formatted(taskId, host, other.get()));
+    var own = Objects.requireNonNull(cluster.hosts().get(host));
+    var running = new ArrayList<TaskContainer>();
+    own.engine.forEachRunning((_, container) -> running.add(container));
+    var container = running.stream().filter(it -> it.taskId().equals(taskId)).toList().getLast();
+    var start = new Start(host, container.containerId(), own.engine.powerCuts(), world.now());
+    var earlier = started.put(taskId, start);
+    if (earlier != null
+        && !(earlier.host().equals(host)
+            && earlier.containerId().equals(start.containerId())
+            && earlier.powerCuts() == start.powerCuts()
+            && container.written().isEmpty()
+            && (own.session() instanceof SessionState.Searching
+                || own.sessionSince().isAfter(earlier.time())))) {
+      throw new AssertionError("task %s has %s after %s".formatted(taskId, start, earlier));
     }
     var node = cluster.committed().task(taskId).flatMap(Task::nodeId);
     if (node.filter(id -> !id.equals(SimCluster.nodeId(host))).isPresent()) {
       throw new AssertionError("task %s of %s is started on %s".formatted(taskId, node, host));
     }
-    stack.started(Objects.requireNonNull(cluster.hosts().get(host)), taskId);
+    stack.started(own, taskId);
   }
 
   // Users.

@@ -61,6 +61,7 @@ final class SimEngine implements Engine {
   private final List<EngineListener> watchers = new ArrayList<>();
   private Consumer<String> onStart = _ -> {};
   private int made;
+  private int powerCuts;
   private boolean isUp = true;
   private boolean isDiskFull;
   private boolean isHung;
@@ -100,6 +101,10 @@ final class SimEngine implements Engine {
   /// @param listener receives the task of each container that starts
   void onStart(Consumer<String> listener) {
     onStart = listener;
+  }
+
+  int powerCuts() {
+    return powerCuts;
   }
 
   void run(Programs programs) {
@@ -177,6 +182,7 @@ final class SimEngine implements Engine {
 
   /// The power fails: what ran, ran.
   void hostDied() {
+    powerCuts++;
     forgetWatchers();
     List.copyOf(containers.keySet()).forEach(id -> end(id, 137));
   }
