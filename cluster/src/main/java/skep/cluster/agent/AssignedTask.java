@@ -83,6 +83,9 @@ final class AssignedTask {
   /// The last status in which the task was running.
   private Optional<TaskStatus> lastRunning = Optional.empty();
 
+  /// Whether this agent has seen the container run. If not, it may have ended with the host.
+  private boolean hasSeenRunning;
+
   /// When the restart that [#next] waits for is due.
   private Optional<Instant> restartAt = Optional.empty();
 
@@ -129,6 +132,7 @@ final class AssignedTask {
     if (seen.status().state() == TaskState.RUNNING) {
       lastRunning = Optional.of(seen.status());
     }
+    hasSeenRunning |= isIn(Phase.RUNNING);
     isStartDue = isIn(Phase.EXITED) && (isStartDue || seen.status().state() == TaskState.READY);
     if (seen.container().isPresent() || seen.status().state().isTerminal()) {
       fileData = Collections.emptySortedMap();
@@ -246,6 +250,7 @@ final class AssignedTask {
     boolean isUnanswered =
         seen.status().state().isTerminal()
             && isIn(Phase.EXITED)
+            && hasSeenRunning
             && orders.restart().isPresent()
             && task.filter(Task::isLive).isPresent();
     var restored = isUnanswered ? lastRunning : Optional.<TaskStatus>empty();
@@ -399,7 +404,7 @@ final class AssignedTask {
                       manual.outlivingExit(
                           early.instead(
                               AgentReconciler.next(own, orders, shown, now), own, current)));
-      if (isAlone && !NetworkOwner.isShared(this, all)) {
+      if (isAlone && hasSeenRunning && !NetworkOwner.isShared(this, all)) {
         restartAt = restarts.dueAt(planned);
       }
       return restartAt

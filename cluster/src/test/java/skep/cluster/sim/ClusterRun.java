@@ -76,7 +76,7 @@ final class ClusterRun {
   private int requests;
   private boolean isHealed;
 
-  private record Start(String host, String containerId, int powerCuts, Instant time) {}
+  private record Start(String containerId, int powerCuts, Instant time) {}
 
   /// What the swarm runs.
   enum Workload {
@@ -206,22 +206,15 @@ final class ClusterRun {
     }
   }
 
-  /// Whatever two leaders believe: a task runs once, and on the node that the log says. Only a node
-  /// that has lost its leader starts a container again, without data and never after a power cut.
+  /// Whatever two leaders believe: a task runs once, and on the node that the log says.
   private void startsOnce(String host, String taskId) {
     var own = Objects.requireNonNull(cluster.hosts().get(host));
     var running = new ArrayList<TaskContainer>();
     own.engine.forEachRunning((_, container) -> running.add(container));
     var container = running.stream().filter(it -> it.taskId().equals(taskId)).toList().getLast();
-    var start = new Start(host, container.containerId(), own.engine.powerCuts(), world.now());
+    var start = new Start(container.containerId(), own.engine.powerCuts(), world.now());
     var earlier = started.put(taskId, start);
-    if (earlier != null
-        && !(earlier.host().equals(host)
-            && earlier.containerId().equals(start.containerId())
-            && earlier.powerCuts() == start.powerCuts()
-            && container.written().isEmpty()
-            && (own.session() instanceof SessionState.Searching
-                || own.sessionSince().isAfter(earlier.time())))) {
+    if (earlier != null && !mayRepeat(own, container, earlier, start)) {
       throw new AssertionError("task %s has %s after %s".formatted(taskId, start, earlier));
     }
     var node = cluster.committed().task(taskId).flatMap(Task::nodeId);
@@ -229,6 +222,26 @@ final class ClusterRun {
       throw new AssertionError("task %s of %s is started on %s".formatted(taskId, node, host));
     }
     stack.started(own, taskId);
+  }
+
+  /// A node starts the same container again if the swarm has not learned of the first start. It
+  /// also does so without a leader, but not with data, and never after a power cut.
+  private boolean mayRepeat(
+      SimCluster.Host host, TaskContainer container, Start earlier, Start start) {
+    boolean isUnreported =
+        cluster
+            .committed()
+            .task(container.taskId())
+            .filter(task -> task.state().compareTo(TaskState.RUNNING) < 0)
+            .isPresent();
+    boolean wasAlone =
+        host.session() instanceof SessionState.Searching
+            || host.sessionSince().isAfter(earlier.time());
+    return earlier.containerId().equals(start.containerId())
+        && (isUnreported
+            || (wasAlone
+                && earlier.powerCuts() == start.powerCuts()
+                && container.written().isEmpty()));
   }
 
   // Users.

@@ -361,6 +361,21 @@ class LocalRestartsTest {
   }
 
   @Test
+  void nothing_starts_after_a_reboot_although_a_leader_has_renewed_the_order() {
+    deploy("", "");
+    worker().die(true);
+    worker().engine.setUp(false);
+    worker().start();
+    world.runFor(ofSeconds(2));
+    loseQuorum();
+
+    worker().engine.setUp(true);
+    world.runFor(ofSeconds(60));
+
+    assertThat(starts).isEmpty();
+  }
+
+  @Test
   void the_next_daemon_reports_the_new_address_of_a_restarted_container() {
     deploy("", "");
     loseQuorum();
