@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -247,7 +248,9 @@ final class FileBackupsTest {
   @Test
   void a_snapshot_without_a_wal_is_restored_only_by_choice() throws IOException {
     backedUp("wal");
-    swarm.pass(Duration.ofMinutes(1));
+    // A snapshot's time is a second of the real clock, and restic's stand-in is quicker than that.
+    long second = Instant.now().getEpochSecond();
+    swarm.await(() -> "the next second", () -> Instant.now().getEpochSecond() > second);
     project.write("app.db", WAL_MODE);
     skep("backup").exits(1);
     skep("down").exits(0);
