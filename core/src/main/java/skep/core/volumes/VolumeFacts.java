@@ -47,6 +47,7 @@ public final class VolumeFacts {
     private Optional<SortedMap<String, List<VolumeUser>>> users = Optional.empty();
 
     private Optional<List<ServiceTie>> ties = Optional.empty();
+    private Optional<List<Service>> scaledToZero = Optional.empty();
   }
 
   public VolumeFacts(ClusterState state) {
@@ -68,6 +69,15 @@ public final class VolumeFacts {
       shared.ties = Optional.of(ServiceTie.all(state));
     }
     return shared.ties.get();
+  }
+
+  private List<Service> scaledToZero() {
+    if (shared.scaledToZero.isEmpty()) {
+      var services = state.services().values().stream();
+      shared.scaledToZero =
+          Optional.of(services.filter(service -> RunState.of(service).isScaledToZero()).toList());
+    }
+    return shared.scaledToZero.get();
   }
 
   SortedMap<String, TiedGroup> tiedGroups() {
@@ -120,8 +130,7 @@ public final class VolumeFacts {
   public List<Service> usersIncludingStopped(String name) {
     var slots = numbersIn(name);
     var stopped =
-        state.services().values().stream()
-            .filter(service -> RunState.of(service).isScaledToZero())
+        scaledToZero().stream()
             .filter(
                 service ->
                     slots.stream()
