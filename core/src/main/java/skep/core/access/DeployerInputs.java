@@ -3,6 +3,7 @@ package skep.core.access;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
@@ -35,27 +36,46 @@ public final class DeployerInputs {
         new UserGrants(stacks, grants.hosts(), grants.images(), grants.ports(), grants.networks()));
   }
 
-  /// Why an administrator's write of this service is refused; empty if it is not.
+  /// Why an administrator's write of these services is refused; empty if it is not.
   ///
-  /// @param isDeployment whether the spec comes from files, and not from a flag for this service
+  /// @param isDeployment whether the specs come from files, and not from flags for a service
   public static Optional<String> check(
-      ClusterState before, ClusterState after, Service service, boolean isDeployment) {
-    return image(before, after, service, isDeployment)
-        .or(() -> isDeployment ? keptChanges(before, after, service) : Optional.empty())
-        .or(() -> volume(before, service))
-        .or(() -> sharedNetwork(before, after, service));
+      ClusterState before, ClusterState after, List<Service> services, boolean isDeployment) {
+    return first(services, it -> image(before, after, it, isDeployment))
+        .or(() -> first(isDeployment ? services : List.of(), it -> keptChanges(before, after, it)))
+        .or(() -> volumes(before, services))
+        .or(() -> first(services, it -> sharedNetwork(before, after, it)));
   }
 
-  /// `shop_x_data` looks like a new volume of the stack `shop_x`, but `shop` may have it already.
-  private static Optional<String> volume(ClusterState before, Service service) {
-    var stack = Owners.stackOf(service.spec());
-    var had =
-        before.service(service.id()).stream().flatMap(it -> Owners.sources(it.spec())).toList();
-    var added = Owners.sources(service.spec()).filter(source -> !had.contains(source)).toList();
-    if (stack.isEmpty() || added.isEmpty()) {
+  private static Optional<String> first(
+      List<Service> services, Function<Service, Optional<String>> refusal) {
+    return services.stream().map(refusal).flatMap(Optional::stream).findFirst();
+  }
+
+  /// [Owners] reads all services of the swarm, so a write builds it at most once.
+  private static Optional<String> volumes(ClusterState before, List<Service> services) {
+    var mounting =
+        services.stream()
+            .filter(it -> !Owners.stackOf(it.spec()).isEmpty() && !added(before, it).isEmpty())
+            .toList();
+    if (mounting.isEmpty()) {
       return Optional.empty();
     }
     var owners = new Owners(before);
+    return first(mounting, it -> volume(before, owners, it));
+  }
+
+  /// The sources of the volumes that the service did not mount before.
+  private static List<String> added(ClusterState before, Service service) {
+    var had =
+        before.service(service.id()).stream().flatMap(it -> Owners.sources(it.spec())).toList();
+    return Owners.sources(service.spec()).filter(source -> !had.contains(source)).toList();
+  }
+
+  /// `shop_x_data` looks like a new volume of the stack `shop_x`, but `shop` may have it already.
+  private static Optional<String> volume(ClusterState before, Owners owners, Service service) {
+    var stack = Owners.stackOf(service.spec());
+    var added = added(before, service);
     for (var name : added.stream().flatMap(source -> owners.volumes(source).stream()).toList()) {
       var owner = owners.ofVolume(name);
       boolean isGuarded =

@@ -180,11 +180,13 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
   }
 
   private void checkInputs(ControlRequest request, ClusterState after, List<StoreAction> actions) {
+    var services = new ArrayList<Service>();
     for (var action : actions) {
       if (action instanceof StoreAction.Put(Service service)) {
-        refuse(DeployerInputs.check(before, after, service, request instanceof DeployStack));
+        services.add(service);
       }
     }
+    refuse(DeployerInputs.check(before, after, services, request instanceof DeployStack));
     if (request instanceof DeployStack deploy) {
       for (var author : sourceAuthors(deploy)) {
         var rights = DeployerInputs.rightsOf(before, author, deploy.stack());

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +39,7 @@ import skep.view.GroupView;
 
 /// A manager of a [VirtualSwarm] with the leader's jobs. Any thread may call it.
 final class VirtualManager extends SimManager implements Store.Listener {
-  private static final Executor PREVIEWS =
+  static final ThreadPoolExecutor PREVIEWS =
       new ThreadPoolExecutor(
           0,
           1,

@@ -221,6 +221,11 @@ public final class VirtualSwarm extends ScriptedSwarm {
     }
   }
 
+  /// The number of dry runs that the leaders of all virtual swarms have been asked for.
+  public static long previews() {
+    return VirtualManager.PREVIEWS.getTaskCount();
+  }
+
   public void transferLeadership(int node) {
     test.runAfter(Duration.ZERO, () -> cluster.group().transferTo(address(node)));
     pass(Duration.ofSeconds(2));

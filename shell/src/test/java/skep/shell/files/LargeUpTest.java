@@ -49,12 +49,15 @@ final class LargeUpTest {
     var file = Files.writeString(directory.resolve("compose.yaml"), text);
     var up = "up --no-wait --pull never -f %s -p p%d".formatted(file, services);
     var before = allocatedByPreviews();
+    long earlier = VirtualSwarm.previews();
     swarm.skep(up + " --dry-run").exits(0);
+    // On a busy machine the request times out, and the client sends it again.
+    long attempts = VirtualSwarm.previews() - earlier;
     long preview =
         allocatedByPreviews().entrySet().stream()
             .mapToLong(thread -> thread.getValue() - before.getOrDefault(thread.getKey(), 0L))
             .sum();
-    return new Work(preview, allocated(swarm, up), allocated(swarm, up + " --dry-run"));
+    return new Work(preview / attempts, allocated(swarm, up), allocated(swarm, up + " --dry-run"));
   }
 
   /// By thread id, because an idle thread ends.
