@@ -67,7 +67,7 @@ final class HttpsTest {
   @Test
   @Order(1)
   void a_leader_that_is_killed_during_an_order_leaves_one_order() {
-    assertThat(skep.leader()).isOne();
+    new DataSwarm(skep).awaitLeadOfFirst();
     skep.shell(1, "rm -f /tmp/held; echo /order-plz >/tmp/hold").ok();
     skep.typed(
             1,
@@ -114,9 +114,7 @@ final class HttpsTest {
   @Test
   @Order(3)
   void a_browser_sockets_and_uploads_work_while_a_node_and_the_leader_die() {
-    if (skep.leader() != 1) {
-      skep.ok(1, "swarm", "transfer-leader", "docker-node01");
-    }
+    new DataSwarm(skep).awaitLeadOfFirst();
     if (Files.exists(Path.of("/usr/bin/chromium"))) {
       for (int host : HOSTS) {
         assertThat(browser(host)).contains("<p>the socket says hello</p>");

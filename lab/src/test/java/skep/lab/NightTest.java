@@ -60,7 +60,7 @@ final class NightTest {
   @Test
   void the_night_is_visible_afterwards_from_every_manager() {
     skep.form("manager", "manager");
-    assertThat(skep.leader()).isEqualTo(1);
+    new DataSwarm(skep).awaitLeadOfFirst();
     serve("web");
     serve("flaky");
     create("big", "--limit-memory 32m", HOLD_20_MIB);

@@ -145,7 +145,7 @@ final class TeamTest {
   void no_request_fails_in_a_good_deploy_and_a_bad_one_after_the_leader_has_died()
       throws Exception {
     var deployment = deployment();
-    assertThat(skep.leader()).isEqualTo(1);
+    new DataSwarm(skep).awaitLeadOfFirst();
     skep.host(1).kill();
 
     swarm.assertNoRequestFails(
