@@ -117,7 +117,7 @@ public record Feature(String name, int level) {
   public static final Feature COMMIT_SUBJECTS = new Feature("the subject of a commit", 45);
   public static final Feature RELEASE_ENTRIES = new Feature("the start of a past release", 45);
 
-  // The changes of the next release all have level 46.
+  // These were released together in 0.7.0.
   public static final Feature RELEASE_EVIDENCE = new Feature("the evidence of a release", 46);
   public static final Feature BAD_RELEASES = new Feature("a release that turned out bad", 46);
   public static final Feature SILENT_ENGINES = new Feature("an Engine that does not respond", 46);
@@ -130,8 +130,10 @@ public record Feature(String name, int level) {
   public static final Feature LOGIN_CHECKS = new Feature("a refused registry login", 46);
   public static final Feature REBOOTS = new Feature("a node that is being rebooted", 46);
 
+  // The changes of the next release all have level 47.
+
   /// The feature level of this version. The first format change after a release raises it by one.
-  public static final int LEVEL = 46;
+  public static final int LEVEL = 47;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {
